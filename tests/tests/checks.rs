@@ -205,7 +205,7 @@ fn submissions_cannot_pause_runner() {
     let checked = Fixture::new();
     fs::remove_file(checked.class.cluster.path("tests/run_autograder")).unwrap();
     let tests = serde_json::json!({"tests": [
-        {"name": "first", "run": "grep -qx 42 answer || rm -r /autograder/submission", "points": 1},
+        {"name": "first", "run": "if grep -qx '[123]' answer; then rm -r /autograder/submission; fi", "points": 1},
         {"name": "second", "run": "true", "points": 1},
     ]});
     checked.class.file("tests/autograding.json", tests.to_string());
