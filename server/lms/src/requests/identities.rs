@@ -38,6 +38,7 @@ pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims
         return refuse(because::this_account_is(&state_label(user.state())));
     }
     if has_link_rules(tx) {
+        matching::check_pending_link(tx.store, &record, claims)?;
         matching::check_old_link(&record, claims)?;
         end_earlier_access(tx, &mut record, &mut user, claims)?;
     } else if can_remove_password(tx.store, &record)? {

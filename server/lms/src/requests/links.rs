@@ -36,7 +36,7 @@ pub fn list_links(view: &View<'_>, request: &v1::ListLinksRequest) -> Result<v1:
 
 /// Links an account to a person, and unlinks whoever had it at that provider.
 ///
-/// The account's password works until the person signs in, so a mistyped name locks nobody out.
+/// The account's password works until the person signs in, so a mistyped name doesn't lock its owner out.
 pub(crate) fn link_account(tx: &mut Tx<'_, '_>, request: &v1::LinkAccountRequest) -> Result<v1::LinkAccountResponse> {
     tx.actor.require_admin()?;
     let reason = validate::optional_line("reason", &request.reason)?;

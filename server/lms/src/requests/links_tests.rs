@@ -336,6 +336,19 @@ fn admin_link_replaces_the_wrong_person() {
 }
 
 #[test]
+fn two_links_refuse_sign_in() {
+    for (wrong, right) in [("alma", "otto"), ("otto", "alma")] {
+        let mut campus = Campus::new();
+        assert_eq!(campus.sign_in(person("otto", "4711")).unwrap(), "alma");
+        campus.create("otto", "");
+        campus.link("otto", "", "otto").unwrap();
+        campus.assert_refused(person("otto", "4711"));
+        campus.unlink(wrong).unwrap();
+        assert_eq!(campus.sign_in(person("otto", "4711")).unwrap(), right);
+    }
+}
+
+#[test]
 fn bad_links_are_refused() {
     let mut campus = Campus::new();
     campus.world.person("bot", AccountRights { runner: true, ..AccountRights::default() });

@@ -68,6 +68,19 @@ pub(super) fn find_at_level_9(store: &dyn Store, claims: &SignInWithClaims) -> R
     Ok(Some(record))
 }
 
+/// Refuses a person who is linked to `record` while an administrator's link to another account waits for their username.
+///
+/// `account link` can't detect this conflict, because completed links are not indexed by username.
+pub(super) fn check_pending_link(store: &dyn Store, record: &UserRecord, claims: &SignInWithClaims) -> Result<()> {
+    let username = link::provider_username(&claims.username);
+    let Some(other) = link::by_pending_username(store, &claims.provider, &username)? else { return Ok(()) };
+    // A relinked account only waits for an earlier holder of the username.
+    if link::find(&other, &claims.provider).is_some_and(link::was_used) {
+        return Ok(());
+    }
+    refuse(because::linked_twice(&user(record).username, &user(&other).username))
+}
+
 /// Refuses a link from release 0.2.0 if neither the person's SIS id nor their username fits the account any more.
 pub(super) fn check_old_link(record: &UserRecord, claims: &SignInWithClaims) -> Result<()> {
     let is_unchecked =

@@ -84,6 +84,8 @@ refusals! {
     id_and_username_disagree(username) WrongState:
         "your institution's id for you and your username `{username}` don't match the same account",
         "ask an administrator to link your account with `account link`";
+    linked_twice(current, pending) WrongState: "you are linked to two accounts, `{current}` and `{pending}`",
+        "ask an administrator to remove the wrong link with `account unlink`";
     link_was_removed(user) WrongState: "an administrator has unlinked you from the account `{user}`",
         "if it is yours, ask them to link it again";
     link_needs_one_name() InvalidArgument: "a link needs either a username or a subject",
