@@ -473,6 +473,21 @@ fn old_link_fails_after_id_is_corrected() {
     campus.assert_refused(person("otto", "4711"));
 }
 
+/// LDAP reports no SIS id by default, so nothing tells employee 4711 from student 4711.
+#[test]
+fn old_link_without_id_needs_username() {
+    let mut campus = Campus::new();
+    campus.create("bob", "4712");
+    campus.sign_in_at_level_9("bob", person("bob", "4712"));
+    assert_eq!(campus.sign_in(person("bob", "")).unwrap(), "bob");
+
+    let mut campus = Campus::new();
+    campus.sign_in_at_level_9("laptop", person("a.smith", "4711"));
+    campus.assert_refused(person("a.smith", ""));
+    campus.link("alma", "", "a.smith").unwrap();
+    assert_eq!(campus.sign_in(person("a.smith", "")).unwrap(), "alma");
+}
+
 /// Release 0.2.0 did not record that an address came from the link.
 #[test]
 fn owner_replaces_address_of_wrong_old_link() {

@@ -81,13 +81,14 @@ pub(super) fn check_pending_link(store: &dyn Store, record: &UserRecord, claims:
     refuse(because::linked_twice(&user(record).username, &user(&other).username))
 }
 
-/// Refuses a link from release 0.2.0 if neither the person's SIS id nor their username fits the account any more.
+/// Refuses a link from release 0.2.0 unless the person's SIS id or username matches the account. A missing id matches nothing.
 pub(super) fn check_old_link(record: &UserRecord, claims: &SignInWithClaims) -> Result<()> {
     let is_unchecked =
         link::find(record, &claims.provider).is_some_and(|link| link.linked_at_ms == 0 && link.username.is_empty());
     let (user, username) = (user(record), link::provider_username(&claims.username));
-    if is_unchecked && ids_conflict(&user, claims) && user.username != username {
-        return refuse(because::id_and_username_disagree(&username));
+    let ids_match = !user.sis_user_id.is_empty() && user.sis_user_id == claims.sis_user_id;
+    if is_unchecked && !ids_match && user.username != username {
+        return refuse(because::old_link_unconfirmed(&user.username, &username));
     }
     Ok(())
 }

@@ -86,6 +86,9 @@ refusals! {
         "ask an administrator to link your account with `account link`";
     linked_twice(current, pending) WrongState: "you are linked to two accounts, `{current}` and `{pending}`",
         "ask an administrator to remove the wrong link with `account unlink`";
+    old_link_unconfirmed(user, username) WrongState:
+        "you are linked to the account `{user}`, but neither your username nor your id matches it",
+        "ask an administrator to run `account link {user} --username {username}` if it is yours, or else `account unlink {user}`";
     link_was_removed(user) WrongState: "an administrator has unlinked you from the account `{user}`",
         "if it is yours, ask them to link it again";
     link_needs_one_name() InvalidArgument: "a link needs either a username or a subject",
