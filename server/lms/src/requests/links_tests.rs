@@ -410,6 +410,22 @@ fn relink_moves_old_links_to_a_new_issuer() {
 }
 
 #[test]
+fn relinked_id_takes_no_admin_or_namesake() {
+    let events: [fn(&mut Campus); 2] =
+        [|campus| campus.update("alma", promote()), |campus| campus.create("a.smith", "")];
+    for event in events {
+        let mut campus = Campus::new();
+        campus.sign_in_at_level_9("laptop", person("a.smith", "4711"));
+        event(&mut campus);
+        campus.relink("", "ldap");
+        let claims = with_new_subject(person("a.smith", "4711"));
+        campus.assert_refused(claims.clone());
+        campus.link("alma", "", "a.smith").unwrap();
+        assert_eq!(campus.sign_in(claims).unwrap(), "alma");
+    }
+}
+
+#[test]
 fn unlink_provider_works_in_batches() {
     let mut campus = Campus::new();
     campus.link("root", "", "ada").unwrap();

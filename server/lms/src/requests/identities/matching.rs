@@ -35,8 +35,9 @@ fn by_id_or_username(store: &dyn Store, claims: &SignInWithClaims, username: &st
     let by_name = if username.is_ascii() { account::by_username(store, username)? } else { None };
     if let Some(record) = by_id {
         let has_namesake = by_name.is_some_and(|other| other.user != record.user && !is_blocked(&other, claims));
-        let needs_username = link::is_in_use(&record) || is_privileged(&user(&record)) || has_namesake;
-        if needs_username && !username_agrees(&record, username) && !is_relinked_by_id(&record, &claims.provider) {
+        let is_owned = link::is_in_use(&record) && !is_relinked_by_id(&record, &claims.provider);
+        let needs_username = is_owned || is_privileged(&user(&record)) || has_namesake;
+        if needs_username && !username_agrees(&record, username) {
             return refuse(because::id_and_username_disagree(&username));
         }
         return Ok(Some(record));
