@@ -4,13 +4,13 @@
 //!
 //! Submitting again is another way to choose. While an assignment is open, new work normally counts. But once the staff
 //! have posted a grade by hand, a new attempt is *held* (stored without counting) if the checker would change that grade,
-//! or if it repeats an earlier attempt. An extension after posting, or an extra attempt, lifts this.
+//! or if it repeats an earlier attempt. A later date or an extra attempt lifts this, if it is given after posting.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, SubmissionRecord};
-use lectern_proto::v1::Counted;
+use lectern_proto::v1::{Counted, OverrideSettings};
 
 use crate::records::quizzes::quiz;
-use crate::records::{effective_attempt, extension, grade, team, team_dates};
+use crate::records::{dates, effective_attempt, extension, grade, team, team_dates};
 use crate::store::keys::{key1, key2};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
@@ -99,6 +99,46 @@ pub(crate) fn holds(
     Ok(false)
 }
 
+/// Returns true if an update of an assignment invites more work.
+pub(crate) fn update_extends(
+    store: &dyn Store,
+    before: &AssignmentRecord,
+    after: &AssignmentRecord,
+    now_ms: i64,
+) -> StoreResult<bool> {
+    let deadlines =
+        |assignment: &AssignmentRecord| dates::configured_due_and_lock(assignment, &OverrideSettings::default());
+    Ok(store.feature_level()? >= levels::ATTEMPT_LOCK && is_postponed(deadlines(before), deadlines(after), now_ms))
+}
+
+/// Returns true if a change of an extension invites more work. `user_id` is empty for a section's extension.
+pub(crate) fn override_extends(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    before: OverrideSettings,
+    after: OverrideSettings,
+    now_ms: i64,
+) -> StoreResult<bool> {
+    if store.feature_level()? < levels::ATTEMPT_LOCK {
+        return Ok(false);
+    }
+    let sections = if user_id.is_empty() {
+        OverrideSettings::default()
+    } else {
+        extension::inherited(store, assignment, user_id)?
+    };
+    let deadlines =
+        |own: OverrideSettings| dates::configured_due_and_lock(assignment, &extension::merged(own, sections));
+    Ok(after.extra_attempts > before.extra_attempts || is_postponed(deadlines(before), deadlines(after), now_ms))
+}
+
+/// Compares pairs of due and lock dates. Returns true if either date is removed, or moves later and into the future.
+fn is_postponed(before: (Option<i64>, Option<i64>), after: (Option<i64>, Option<i64>), now_ms: i64) -> bool {
+    let is_later = |old: Option<i64>, new: Option<i64>| new.unwrap_or(i64::MAX) > old.unwrap_or(i64::MAX).max(now_ms);
+    is_later(before.0, after.0) || is_later(before.1, after.1)
+}
+
 /// Returns the posted grades of a student and their team. A score for missing work belongs to no attempt, and is skipped.
 fn posted_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<GradeRecord>> {
     let mut grades = Vec::new();
@@ -116,14 +156,15 @@ fn final_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str)
         return Ok(Vec::new());
     }
     let mut grades = posted_grades(store, assignment, user_id)?;
-    if grades.is_empty() || extension::in_effect(store, assignment, user_id)?.extra_attempts > 0 {
+    if grades.is_empty() {
         return Ok(Vec::new());
     }
-    let mut moved_at_ms = assignment.dates_moved_at_ms;
+    let mut extended_at_ms = assignment.extended_at_ms;
     for member in team::member_ids(store, &assignment.assignment_id, user_id)? {
-        moved_at_ms = moved_at_ms.max(extension::moved_at_ms(store, assignment, &member)?);
+        let latest = extension::latest_time(store, assignment, &member, |record| record.extended_at_ms)?;
+        extended_at_ms = extended_at_ms.max(latest);
     }
-    grades.retain(|grade| moved_at_ms <= grade.posted_at_ms);
+    grades.retain(|grade| extended_at_ms <= grade.posted_at_ms);
     Ok(grades)
 }
 

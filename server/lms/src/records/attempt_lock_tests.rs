@@ -130,6 +130,54 @@ fn resubmission_keeps_checker_grade() {
 }
 
 #[test]
+fn only_later_due_date_lifts_hold() {
+    let mut checked = two_attempts(graded());
+    post(&mut checked.class, &[], false);
+    let now_ms = checked.class.world.now_ms;
+    checked.class.postpone("hw1", now_ms + HOUR_MS / 2);
+    assert_eq!(resubmit(&mut checked, "10"), Some((4, 2)));
+    checked.class.postpone("hw1", now_ms + 2 * HOUR_MS);
+    assert_eq!(resubmit(&mut checked, "8"), Some((8, 4)));
+}
+
+#[test]
+fn shorter_extension_keeps_hold() {
+    let mut checked = two_attempts(graded());
+    extend(&mut checked.class, "ada");
+    post(&mut checked.class, &[], false);
+    let date = Some(OverriddenDate { at_ms: Some(checked.class.world.now_ms + 2 * HOUR_MS) });
+    checked.class.set_override("hw1", "ada", OverrideSettings { due: date, lock: date, ..Default::default() });
+    assert_eq!(resubmit(&mut checked, "10"), Some((4, 2)));
+}
+
+#[test]
+fn only_new_extra_attempt_lifts_hold() {
+    let mut checked = two_attempts(graded());
+    checked.class.set_override("hw1", "ada", OverrideSettings { extra_attempts: 1, ..Default::default() });
+    post(&mut checked.class, &[], false);
+    assert_eq!(resubmit(&mut checked, "10"), Some((4, 2)));
+    checked.class.set_override("hw1", "ada", OverrideSettings { extra_attempts: 2, ..Default::default() });
+    assert_eq!(resubmit(&mut checked, "8"), Some((8, 4)));
+}
+
+#[test]
+fn postponed_dates() {
+    for (lock_before, lock_after, expected) in [
+        (None, Some(30), false),
+        (Some(30), Some(20), false),
+        (Some(5), Some(8), false),
+        (Some(5), Some(20), true),
+        (Some(20), None, true),
+    ] {
+        assert_eq!(
+            is_postponed((None, lock_before), (None, lock_after), 10),
+            expected,
+            "{lock_before:?} {lock_after:?}"
+        );
+    }
+}
+
+#[test]
 fn better_result_keeps_posted_grade() {
     let mut checked = two_attempts(CheckerSettings { best_counts: true, ..graded() });
     post(&mut checked.class, &[], false);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_proto::internal::v1::AssignmentRecord;
+use lectern_proto::internal::v1::{AssignmentRecord, OverrideRecord};
 use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 
 use crate::access::sections;
@@ -57,35 +57,55 @@ pub(crate) fn of_student(
     assignment: &AssignmentRecord,
     user_id: &str,
 ) -> StoreResult<OverrideSettings> {
-    let read = |id: &str| -> StoreResult<OverrideSettings> {
-        let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
-        Ok(record.and_then(|record| record.settings).unwrap_or_default())
-    };
-    let enrollment = store.record(tables::Enrollments, &key2(&assignment.course_id, user_id))?;
-    let mut sections = Vec::new();
-    for id in enrollment.iter().flat_map(sections::ids) {
-        sections.push(read(id)?);
-    }
-    let (own, sections) = (read(user_id)?, merge_sections(sections));
+    let (own, sections) = (read_settings(store, assignment, user_id)?, inherited(store, assignment, user_id)?);
     let extra_seconds = combine_extra(store, own.extra_seconds, sections.extra_seconds)?;
     Ok(OverrideSettings { extra_seconds, ..merged(own, sections) })
 }
 
+/// Returns what a student gets from their sections.
+pub(crate) fn inherited(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> StoreResult<OverrideSettings> {
+    let enrollment = store.record(tables::Enrollments, &key2(&assignment.course_id, user_id))?;
+    let mut sections = Vec::new();
+    for id in enrollment.iter().flat_map(sections::ids) {
+        sections.push(read_settings(store, assignment, id)?);
+    }
+    Ok(merge_sections(sections))
+}
+
+fn read_settings(store: &dyn Store, assignment: &AssignmentRecord, id: &str) -> StoreResult<OverrideSettings> {
+    let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
+    Ok(record.and_then(|record| record.settings).unwrap_or_default())
+}
+
 /// Returns when the dates last changed in the extension of a student or any of their sections.
 pub(crate) fn moved_at_ms(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Option<i64>> {
+    latest_time(store, assignment, user_id, |record| record.dates_moved_at_ms)
+}
+
+/// Returns the latest `time` among the extensions of a student and their sections.
+pub(crate) fn latest_time(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    time: fn(&OverrideRecord) -> Option<i64>,
+) -> StoreResult<Option<i64>> {
     if assignment.overrides == 0 {
         return Ok(None);
     }
     let read = |id: &str| -> StoreResult<Option<i64>> {
         let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
-        Ok(record.and_then(|record| record.dates_moved_at_ms))
+        Ok(record.as_ref().and_then(time))
     };
     let enrollment = store.record(tables::Enrollments, &key2(&assignment.course_id, user_id))?;
-    let mut moved = read(user_id)?;
+    let mut latest = read(user_id)?;
     for id in enrollment.iter().flat_map(sections::ids) {
-        moved = moved.max(read(id)?);
+        latest = latest.max(read(id)?);
     }
-    Ok(moved)
+    Ok(latest)
 }
 
 /// Returns all extensions of an assignment, keyed by student id or section id.

@@ -110,6 +110,9 @@ pub(crate) fn update_assignment(
     if assignment::is_published(&before) && dates_of(&before) != dates_of(&assignment) {
         assignment.dates_moved_at_ms = Some(tx.now_ms());
     }
+    if attempt_lock::update_extends(&*tx.store, &before, &assignment, tx.now_ms())? {
+        assignment.extended_at_ms = Some(tx.now_ms());
+    }
     let had_passed = due_of(&before).is_some_and(|due| due < tx.now_ms());
     if due_of(&before) != due_of(&assignment) && !had_passed {
         assignment.due_moved_at_ms = Some(tx.now_ms());

@@ -18,7 +18,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::{enrollment, sections};
 use crate::records::quizzes::quiz;
-use crate::records::{anonymous, assignment, dates, extension};
+use crate::records::{anonymous, assignment, attempt_lock, dates, extension};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, deadline_sweep, gradebook_cells, missing, schedule, unknown_fields};
 use crate::store::keys::{key1, key2};
@@ -49,6 +49,8 @@ pub(crate) fn set_override(tx: &mut Tx<'_, '_>, request: &v1::SetOverrideRequest
     let dates_of = |it: &OverrideSettings| [it.unlock, it.due, it.lock];
     let old = before.as_ref().and_then(|before| before.settings).unwrap_or_default();
     let dates_changed = dates_of(&old) != dates_of(&settings);
+    let extends =
+        attempt_lock::override_extends(&*tx.store, &assignment, target.user_id(), old, settings, tx.now_ms())?;
     let record = OverrideRecord {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
@@ -61,6 +63,7 @@ pub(crate) fn set_override(tx: &mut Tx<'_, '_>, request: &v1::SetOverrideRequest
             Some(before) => before.dates_moved_at_ms,
             None => None,
         },
+        extended_at_ms: if extends { Some(tx.now_ms()) } else { before.as_ref().and_then(|it| it.extended_at_ms) },
     };
     match (before.is_some(), is_removal) {
         (false, true) => return refuse(because::no_override_to_end(&target.name())),
