@@ -33,9 +33,13 @@ pub struct OverrideArgs {
     /// Extra attempts.
     #[arg(long)]
     pub extra_attempts: Option<u32>,
-    /// Extra time in a quiz, such as 15m; 0s for none. It adds to the time from `roster extra-time`.
+    /// Extra time in a quiz, such as 15m; 0s for none. It replaces this extension's extra time, and adds to the time
+    /// from `roster extra-time`.
     #[arg(long, value_parser = lectern_cli::args::duration)]
     pub extra_time: Option<std::time::Duration>,
+    /// Time to add to this extension's extra time, such as 10m.
+    #[arg(long, value_parser = lectern_cli::args::duration, conflicts_with = "extra_time")]
+    pub add_time: Option<std::time::Duration>,
     /// Whether the student is excused. Excused work doesn't count.
     #[arg(long)]
     pub excused: Option<bool>,

@@ -1,6 +1,8 @@
 //! The `extend` subcommands (alias `override`), which manage extensions for a student or section. The API calls an
 //! extension an override.
 
+use std::time::Duration;
+
 use jiff::tz::TimeZone;
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::table::{cut, keep};
@@ -19,8 +21,12 @@ pub async fn run(command: OverrideCommand, session: &Session) -> Result<()> {
             let course = course::get(&CourseArg::new(&assignment.course), session).await?;
             let current = current(&assignment, &whom, session).await?;
             let before = current.as_ref().and_then(|current| current.settings).unwrap_or_default();
-            let settings = apply_args(&settings, before, &dates::zone(&course.time_zone)?)?;
-            set(&assignment, &whom, settings, current.as_ref(), reason.reason, session).await
+            let after = apply_args(&settings, before, &dates::zone(&course.time_zone)?)?;
+            set(&assignment, &whom, after, current.as_ref(), reason.reason, session).await?;
+            if let Some(note) = replaced_time_note(&settings, before.extra_seconds) {
+                output::note(&note);
+            }
+            Ok(())
         }
         OverrideCommand::End { assignment, whom, reason } => {
             let current = current(&assignment, &whom, session).await?;
@@ -75,11 +81,30 @@ fn apply_args(args: &OverrideArgs, before: v1::OverrideSettings, zone: &TimeZone
         lock: date(args.lock.as_deref(), dates::parse, before.lock)?,
         extra_attempts: args.extra_attempts.unwrap_or(before.extra_attempts),
         excused: args.excused.unwrap_or(before.excused),
-        // Saturate on overflow, so that the server still rejects the value as too large.
         extra_seconds: args
             .extra_time
-            .map_or(before.extra_seconds, |time| u32::try_from(time.as_secs()).unwrap_or(u32::MAX)),
+            .map_or(before.extra_seconds, whole_seconds)
+            .saturating_add(args.add_time.map_or(0, whole_seconds)),
     })
+}
+
+/// Converts a duration to seconds. It saturates, so the cluster refuses a duration that is too long.
+fn whole_seconds(time: Duration) -> u32 {
+    u32::try_from(time.as_secs()).unwrap_or(u32::MAX)
+}
+
+/// Returns a warning if `--extra-time` replaced other extra time, which may have been an accommodation.
+fn replaced_time_note(args: &OverrideArgs, old_seconds: u32) -> Option<String> {
+    let (old, new) = (u64::from(old_seconds), u64::from(whole_seconds(args.extra_time?)));
+    if old == 0 || new == 0 || old == new {
+        return None;
+    }
+    let total = old + new;
+    let total = if total.is_multiple_of(60) { format!("{}m", total / 60) } else { format!("{total}s") };
+    Some(format!(
+        "This replaced {} of extra time. To give both, use `--extra-time {total}`. Next time, `--add-time` adds instead.",
+        text::span(old)
+    ))
 }
 
 /// Excuses students, given by user id, from an assignment. Their other override settings are unchanged.
@@ -271,6 +296,22 @@ mod tests {
         let after = apply_args(&args, before, &TimeZone::UTC).unwrap();
         assert_eq!((after.due, after.lock), (Some(v1::OverriddenDate { at_ms: None }), None));
         assert_eq!(in_words(&after), "due never, 1 extra attempt, excused");
+    }
+
+    #[test]
+    fn extra_time_is_replaced_or_added() {
+        let before = v1::OverrideSettings { extra_seconds: 1_800, ..Default::default() };
+        let time = Some(Duration::from_mins(10));
+
+        let replace = OverrideArgs { extra_time: time, ..OverrideArgs::default() };
+        assert_eq!(apply_args(&replace, before, &TimeZone::UTC).unwrap().extra_seconds, 600);
+        let note = replaced_time_note(&replace, 1_800).unwrap();
+        assert!(note.contains("replaced 30 minutes") && note.contains("`--extra-time 40m`"), "{note}");
+        assert_eq!(replaced_time_note(&replace, 0), None);
+
+        let add = OverrideArgs { add_time: time, ..OverrideArgs::default() };
+        assert_eq!(apply_args(&add, before, &TimeZone::UTC).unwrap().extra_seconds, 2_400);
+        assert_eq!(replaced_time_note(&add, 1_800), None);
     }
 
     #[test]
