@@ -148,6 +148,22 @@ fn other_scale_waits_for_total() {
 }
 
 #[test]
+fn other_scale_applies_to_later_results() {
+    for (good, broken) in
+        [(scored("all", 90, 100), scored("some", 10, 10)), (scored("all", 90, 0), scored("all", 15, 0))]
+    {
+        let mut checked = CheckFixture::new(graded());
+        assert_eq!(checked.grade_for(vec![good]), None);
+
+        // A new version clears the notification. The next withheld grade brings it back.
+        checked.change("ines", graded()).unwrap();
+        assert!(!checked.is_notified("ines", NotificationKind::CheckerTotal));
+        assert_eq!(checked.grade_for(vec![broken]), None);
+        assert!(checked.is_notified("ines", NotificationKind::CheckerTotal));
+    }
+}
+
+#[test]
 fn existing_checker_keeps_largest_maximum() {
     let mut checked = CheckFixture::without_checker();
     checked.class.world.set_feature_level(CHECKER_TOTALS - 1);

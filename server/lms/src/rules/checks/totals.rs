@@ -57,7 +57,11 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     let assignment_id = &*check.assignment_id;
     let version = checker::version(&*tx.store, assignment_id, check.version)?;
     let largest_before = total::largest_max_score(&*tx.store, assignment_id, &version)?;
-    let largest = largest_before.max(check.max_score);
+    let source = total::source(&version);
+    // Some checkers report only a score. If it exceeds the assignment's points, the tests are worth at least that much.
+    let worth = if check.max_score > 0 { check.max_score } else { check.score };
+    let exceeds_points = source == TotalSource::Assignment && worth > version.total;
+    let largest = largest_before.max(if exceeds_points { worth } else { check.max_score });
     let mut bundle = checker::version(&*tx.store, assignment_id, version.bundle)?;
     if bundle.largest_max_score != Some(largest) {
         bundle.largest_max_score = Some(largest);
@@ -65,18 +69,16 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     }
 
     let total = total::of_version(&version, largest);
-    // Some checkers report only a score.
-    let worth = if check.max_score > 0 { check.max_score } else { check.score };
     let is_graded = checker::settings(&version).scores() == CheckScores::Grade;
-    match total::source(&version) {
-        TotalSource::Assignment if worth > total => {
-            // A grade can be twice the assignment's points. Tests that are worth more use another scale.
-            let fits = worth <= total.saturating_mul(2);
-            if is_graded {
-                notify_exceeded(tx, check, !fits || largest > largest_before)?;
-            }
-            Ok(if is_graded && fits { total } else { worth })
+    match source {
+        TotalSource::Assignment if is_graded && largest > total => {
+            // A grade can be twice the assignment's points. Tests that are worth more use another scale, even in a
+            // result where most of them failed to load. Instructors are notified of each grade that is withheld.
+            let fits = largest <= total.saturating_mul(2);
+            notify_exceeded(tx, check, !fits || largest > largest_before)?;
+            Ok(if fits { total } else { largest })
         }
+        TotalSource::Assignment => Ok(total.max(worth)),
         TotalSource::Reports if total == 0 => {
             let assignment = lookup::assignment(&*tx.store, &check.course_id, assignment_id)?;
             Ok(assignment.as_ref().map_or(0, points_possible))
