@@ -148,7 +148,7 @@ fn save_settings(
         ..CheckerRecord::default()
     });
     let previous = before.filter(|before| !before.removed).map(|_| &last);
-    let (total, total_source) = totals::for_version(tx, assignment, previous, request)?;
+    let (total, total_source) = totals::for_version(tx, assignment, previous, request, has_same_files)?;
     let has_totals = tx.context.feature_level >= CHECKER_TOTALS;
     let sets_total = has_totals && request.total.or(request.solution_max_score).is_some();
     if wanted.upload_id.is_empty()

@@ -181,6 +181,20 @@ fn existing_checker_keeps_largest_maximum() {
 }
 
 #[test]
+fn new_tests_drop_reported_total() {
+    let mut checked = CheckFixture::without_checker();
+    checked.class.world.set_feature_level(CHECKER_TOTALS - 1);
+    checked.set(graded()).unwrap();
+    assert_eq!(checked.grade_for(vec![scored("all", 50, 100)]), Some(5));
+
+    checked.class.world.raise_feature_level(CHECKER_TOTALS);
+    let upload_id = checked.class.upload("ines", &[("tests.zip", b"other tests")]);
+    let saved = checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap();
+    assert_eq!(saved.total_source(), TotalSource::Assignment);
+    assert_eq!(checked.grade_for(vec![scored("all", 10, 10)]), Some(10));
+}
+
+#[test]
 fn total_needs_feature_level() {
     let request = v1::SetCheckerRequest { total: Some(POINT), ..v1::SetCheckerRequest::default() };
     assert_eq!(levels::required_level(&Body::SetChecker(request)), CHECKER_TOTALS);

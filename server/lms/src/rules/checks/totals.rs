@@ -20,6 +20,7 @@ pub(crate) fn for_version(
     assignment: &AssignmentRecord,
     previous: Option<&CheckerVersionRecord>,
     request: &SetCheckerRequest,
+    has_same_files: bool,
 ) -> Result<(i64, TotalSource)> {
     if tx.context.feature_level < CHECKER_TOTALS {
         return Ok((0, TotalSource::Unspecified));
@@ -35,11 +36,13 @@ pub(crate) fn for_version(
     if let Some(total) = request.solution_max_score {
         return Ok((total, TotalSource::Solution));
     }
-    let has_new_files = request.settings.as_ref().is_some_and(|settings| !settings.upload_id.is_empty());
+    let has_upload = request.settings.as_ref().is_some_and(|settings| !settings.upload_id.is_empty());
     if let Some(previous) = previous {
         let largest = total::largest_max_score(&*tx.store, &assignment.assignment_id, previous)?;
         let (total, source) = (total::of_version(previous, largest), total::source(previous));
-        if !has_new_files || (total > 0 && source != TotalSource::Assignment) {
+        // A reported maximum says nothing about other tests.
+        let is_reported = source == TotalSource::Reports && has_same_files && total > 0;
+        if !has_upload || is_reported || source == TotalSource::Solution {
             return Ok((total, source));
         }
     }
