@@ -181,6 +181,23 @@ fn existing_checker_keeps_largest_maximum() {
 }
 
 #[test]
+fn set_and_rerun_repair_old_total() {
+    let mut checked = CheckFixture::without_checker();
+    checked.class.world.set_feature_level(CHECKER_TOTALS - 1);
+    checked.set(graded()).unwrap();
+    assert_eq!(checked.grade_for(vec![scored("all", 20, 40)]), Some(5));
+    assert_eq!(checked.grade_for(vec![scored("exists", 4, 4)]), Some(10));
+
+    checked.class.world.raise_feature_level(CHECKER_TOTALS);
+    checked.change("ines", graded()).unwrap();
+    checked.rerun(RerunAction::Start).unwrap();
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.report("robin", &lease, report_of(vec![scored("exists", 4, 4)]));
+    checked.rerun(RerunAction::Apply).unwrap();
+    assert_eq!(checked.score(&checked.class.ada), Some((1, 2)));
+}
+
+#[test]
 fn new_tests_drop_reported_total() {
     let mut checked = CheckFixture::without_checker();
     checked.class.world.set_feature_level(CHECKER_TOTALS - 1);
