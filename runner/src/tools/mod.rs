@@ -87,7 +87,7 @@ impl<'a> Tools<'a> {
         let mut tools = Self { runner, bundle, environment, missing: BTreeSet::new() };
         if !environment.verified.programs.load(Ordering::Relaxed) {
             let needs = &bundle.needs;
-            let programs = needs.programs.iter().filter(|name| !needs.has_student_commands || name.contains('/'));
+            let programs = needs.programs.iter().filter(|name| !needs.may_be_submitted(name));
             // Another `PATH` may lead to another Python.
             let modules = needs.modules.iter().filter(|_| needs.path.is_empty() && !needs.has_student_commands);
             let modules = modules.map(|(python, module)| format!("{python} {module}"));

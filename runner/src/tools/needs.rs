@@ -26,6 +26,43 @@ const HOME_PATHS: [&str; 3] = ["/root", "$HOME", "~"];
 /// The extensions of the files that students write.
 const SOURCE_EXTENSIONS: [&str; 14] =
     ["c", "cc", "cpp", "cs", "go", "h", "hs", "java", "js", "py", "rb", "rs", "sh", "ts"];
+/// Compilers, interpreters and test tools. Students don't write commands with these names.
+const KNOWN_TOOLS: &[&str] = &[
+    "bats",
+    "bundle",
+    "cargo",
+    "cc",
+    "clang",
+    "clang++",
+    "cmake",
+    "dotnet",
+    "g++",
+    "gcc",
+    "gdb",
+    "ghc",
+    "go",
+    "gradle",
+    "java",
+    "javac",
+    "jq",
+    "make",
+    "mvn",
+    "node",
+    "npm",
+    "npx",
+    "perl",
+    "php",
+    "pip",
+    "pip3",
+    "pytest",
+    "python",
+    "python3",
+    "ruby",
+    "rustc",
+    "shellcheck",
+    "valgrind",
+    "yarn",
+];
 /// Python packages that tests use. Any other missing module may be one that students have to write.
 pub const PYTHON_PACKAGES: [&str; 19] = [
     "black",
@@ -78,6 +115,11 @@ impl Needs {
         read_scripts(&Folder::open(bundle)?, &mut files)?;
         let is_overlaid = matches!(contract, Contract::Classroom(_));
         Ok(Self::scan(contract.commands(), &files, is_overlaid))
+    }
+
+    /// Returns true if a submission may be meant to define this command.
+    pub fn may_be_submitted(&self, name: &str) -> bool {
+        self.has_student_commands && !name.contains('/') && !KNOWN_TOOLS.contains(&name)
     }
 
     /// `is_overlaid` means that submitted files can replace the bundle's.
@@ -303,6 +345,16 @@ mod tests {
         let needs = scan("./run_autograder", &files);
         assert_eq!(programs(&needs), "cd clang lint make valgrind zsh");
         assert!(needs.submitted_files.contains("main.c"));
+    }
+
+    #[test]
+    fn known_tools_are_never_submitted() {
+        for (command, tool) in [("bats test.bats", "bats"), ("export PATH=$JAVA_HOME/bin:$PATH; javac A.java", "javac")]
+        {
+            let needs = scan(command, &[]);
+            assert!(needs.programs.contains(tool) && !needs.may_be_submitted(tool), "{command}");
+            assert!(needs.may_be_submitted("greet"), "{command}");
+        }
     }
 
     #[test]

@@ -80,7 +80,7 @@ pub fn problem(outcome: &Outcome, failed_downloads: &str, needs: &Needs) -> Opti
             groups.iter().skip(1).flatten().next().map(|name| name.as_str().to_owned())
         };
         let program =
-            capture(&MISSING_PROGRAM).filter(|name| !needs.has_student_commands && !needs.optional.contains(name));
+            capture(&MISSING_PROGRAM).filter(|name| !needs.may_be_submitted(name) && !needs.optional.contains(name));
         let module = capture(&MISSING_MODULE).filter(|name| PYTHON_PACKAGES.contains(&name.as_str()));
         // Some programs look up the sandbox's own host name, and go on without it.
         let is_offline = NETWORK_ERRORS.iter().any(|error| line.contains(error)) && !line.contains("sandbox");
