@@ -57,6 +57,14 @@ fn failed_download() {
 }
 
 #[test]
+fn absent_manifest_is_no_download() {
+    for (tool, arguments) in [("pip", "install -r requirements.txt"), ("pip", "install -e ."), ("npm", "ci")] {
+        let setup = format!("command -v {tool} && {tool} {arguments} || true");
+        assert_eq!(classroom(&setup, "echo Bye").check(&[]).score(), "0", "{setup}");
+    }
+}
+
+#[test]
 fn student_cannot_fake_failure() {
     let script = "echo 'sh: 1: gcc: not found'; git clone https://example.invalid/x; no-such-tool";
     assert_eq!(classroom("", "sh hello.sh").submission("hello.sh", script).check(&[]).score(), "0");

@@ -41,6 +41,8 @@ static MISSING_PROGRAM: LazyLock<Regex> = LazyLock::new(|| {
 static MISSING_MODULE: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"No module named '?(\w+)").expect("valid"));
 
 /// Returns a script that runs the real program of its own name, and records the command if a download fails.
+///
+/// A command that lacks its manifest isn't recorded: the student supplies that file, and a trial run has none.
 pub fn wrapper() -> String {
     format!(
         r#"#!/bin/sh
@@ -55,6 +57,28 @@ pip*" install "* | python*" -m pip install "* | apt*" install "* | apt*" update 
 "npm install "* | "npm i "* | "npm ci "* | "yarn  " | "yarn install "* | "cargo fetch "* | "go get "*) ;;
 "curl "*://* | "wget "*://* | "git clone "*://* | "git clone "*@* | "git pull "*) ;;
 *) exit $code ;;
+esac
+require() {{ [ -s "$1" ] || [ -s "$2" ] || exit $code; }}
+folder=. manifest= operands= previous=
+for word; do
+    case "$name $previous $word" in
+    *://* | *@*) operands="$operands $word" ;;
+    p*" -r "* | p*" --requirement "*) require "$word" ;;
+    p*" --requirement="*) require "${{word#*=}}" ;;
+    p*" -e "* | p*" ." | p*" .["* | p*" ./"* | p*" "*submission*)
+        [ -f "$word" ] || require "${{word%\[*}}/setup.py" "${{word%\[*}}/pyproject.toml" ;;
+    "npm --prefix "*) folder=$word ;;
+    "mvn -f "* | "cargo --manifest-path "*) manifest=$word ;;
+    "$name $previous -"*) ;;
+    *) operands="$operands $word" ;;
+    esac
+    previous=$word
+done
+case $name$operands in
+"npm ci") require "$folder/package-lock.json" "$folder/npm-shrinkwrap.json" ;;
+"npm install" | "npm i" | yarn | "yarn install") require "$folder/package.json" ;;
+"cargo fetch") require "${{manifest:-Cargo.toml}}" ;;
+mvn*) require "${{manifest:-pom.xml}}" ;;
 esac
 echo "$name $*" >>/tmp/{FAILED_DOWNLOADS}
 exit $code
