@@ -78,3 +78,10 @@ fn unused_tool_is_harmless() {
     assert_eq!(Fixture::new().autograder(&script).check(&[]).score(), "0");
     assert_eq!(classroom("no-such-tool hello.sh || true", "sh hello.sh").check(&[]).score(), "5");
 }
+
+#[test]
+fn appended_path_beats_stand_in() {
+    let install = "mkdir /tmp/bin; echo '#!/bin/sh' > /tmp/bin/late-tool; chmod +x /tmp/bin/late-tool";
+    let script = format!("{install}\nPATH+=:/tmp/bin\nlate-tool && {ZERO}");
+    assert_eq!(Fixture::new().autograder(&script).check(&[]).score(), "0");
+}

@@ -97,12 +97,10 @@ impl<'a> Tools<'a> {
         Ok(tools)
     }
 
-    /// Gives a stage a stand-in for each missing program. It fails as the missing program would.
+    /// Gives a stage a stand-in for each missing program.
     pub(crate) fn add_stand_ins(&self, stage: &mut Workspace) -> Result<()> {
         for name in self.missing.iter().filter(|name| has_stand_in(name)) {
-            let script =
-                format!("#!/bin/sh\ntouch /tmp/{STARTED}{name}\necho '{name}: command not found' >&2\nexit 127\n");
-            stage.add_program(name, &script)?;
+            stage.add_program(name, &stand_in(name))?;
         }
         Ok(())
     }
@@ -164,6 +162,23 @@ impl<'a> Tools<'a> {
         self.environment.verified.trial.store(problem.is_none(), Ordering::Relaxed);
         Ok(problem)
     }
+}
+
+/// Returns a script that runs another program of this name from `PATH`, which the checker may have extended. Without one,
+/// it records that it was started, and fails as a missing program would.
+fn stand_in(name: &str) -> String {
+    format!(
+        r#"#!/bin/sh
+IFS=:
+for folder in $PATH; do
+    program=${{folder:-.}}/{name}
+    [ -f "$program" ] && [ -x "$program" ] && ! [ "$program" -ef "$0" ] && exec "$program" "$@"
+done
+touch /tmp/{STARTED}{name}
+echo '{name}: command not found' >&2
+exit 127
+"#
+    )
 }
 
 /// Returns true for a program that is found through `PATH`. Paths and modules have no stand-in, and always count.
