@@ -85,3 +85,18 @@ fn appended_path_beats_stand_in() {
     let script = format!("{install}\nPATH+=:/tmp/bin\nlate-tool && {ZERO}");
     assert_eq!(Fixture::new().autograder(&script).check(&[]).score(), "0");
 }
+
+#[test]
+fn unused_path_and_module_are_harmless() {
+    let script = format!(
+        "[ -n \"$DEBUG\" ] && /usr/bin/no-such-tool\nlint() {{ python3 -m check50; }}\nsh submission/hello.sh\n{ZERO}"
+    );
+    let forged = "echo 'sh: 1: /usr/bin/no-such-tool: not found'; echo 'No module named check50'";
+    assert_eq!(Fixture::new().autograder(&script).submission("hello.sh", forged).check(&[]).score(), "0");
+}
+
+#[test]
+fn missing_module() {
+    let script = format!("grep -q Hello submission/hello.sh && python3 -m check50 2>/dev/null\n{ZERO}");
+    assert_fails(&Fixture::new().autograder(&script).submission("hello.sh", "echo Hello"), "no `check50`");
+}

@@ -3,7 +3,8 @@
 //! Students control the output and the exit codes of their run, so neither is evidence. These are:
 //!
 //! 1. The programs that the checker's scripts name ([`needs`]) are looked up in a sandbox without a submission.
-//! 2. Each missing program gets a stand-in, which records that it was started. Dead branches thus don't count.
+//! 2. Each missing program or Python module gets a stand-in, which records that it was started. Dead branches thus don't
+//!    count. A path can't have a stand-in, so it counts only if the trial run misses it, or if it is a script's interpreter.
 //! 3. A [`trial`] run on empty files finds failed downloads, and missing tools that other programs start.
 //!
 //! A result with full points always stands: whatever is missing did no harm.
@@ -97,10 +98,18 @@ impl<'a> Tools<'a> {
         Ok(tools)
     }
 
-    /// Gives a stage a stand-in for each missing program.
+    /// Gives a stage a stand-in for each missing program, and for the interpreter of each missing module.
     pub(crate) fn add_stand_ins(&self, stage: &mut Workspace) -> Result<()> {
-        for name in self.missing.iter().filter(|name| has_stand_in(name)) {
-            stage.add_program(name, &stand_in(name))?;
+        let mut pythons = BTreeSet::new();
+        for name in self.missing.iter().filter(|name| !name.contains('/')) {
+            if let Some((python, _)) = name.split_once(' ') {
+                pythons.insert(python);
+            } else {
+                stage.add_program(name, &stand_in(name))?;
+            }
+        }
+        for python in pythons {
+            stage.override_program(python, &stand_in(python))?;
         }
         Ok(())
     }
@@ -111,8 +120,13 @@ impl<'a> Tools<'a> {
             return Ok(outcome);
         }
         let temporary = stage.temporary()?;
-        let was_needed =
-            |name: &&String| !has_stand_in(name) || temporary.open_file(format!("{STARTED}{name}")).is_ok();
+        let was_needed = |name: &&String| {
+            if name.contains('/') {
+                self.bundle.needs.interpreters.contains(*name)
+            } else {
+                temporary.open_file(format!("{STARTED}{name}")).is_ok()
+            }
+        };
         let problem = match self.missing.iter().find(was_needed) {
             Some(name) => Some(Problem::Missing(name.rsplit(' ').next().unwrap_or(name).into())),
             None => self.trial(stage.limits())?,
@@ -158,17 +172,18 @@ impl<'a> Tools<'a> {
         let outcome = self.bundle.contract.check(&workspace)?;
         let failed =
             workspace.temporary()?.read(trial::FAILED_DOWNLOADS, MAX_LIST_BYTES).ok().flatten().unwrap_or_default();
-        let problem = trial::problem(&outcome, &String::from_utf8_lossy(&failed), needs);
+        let problem = trial::problem(&outcome, &String::from_utf8_lossy(&failed), needs, &self.missing);
         self.environment.verified.trial.store(problem.is_none(), Ordering::Relaxed);
         Ok(problem)
     }
 }
 
 /// Returns a script that runs another program of this name from `PATH`, which the checker may have extended. Without one,
-/// it records that it was started, and fails as a missing program would.
+/// it records that it was started, and fails as a missing program would. It also records the module of `NAME -m MODULE`.
 fn stand_in(name: &str) -> String {
     format!(
         r#"#!/bin/sh
+[ "$1" = -m ] && touch "/tmp/{STARTED}{name} $2" 2>/dev/null
 IFS=:
 for folder in $PATH; do
     program=${{folder:-.}}/{name}
@@ -179,11 +194,6 @@ echo '{name}: command not found' >&2
 exit 127
 "#
     )
-}
-
-/// Returns true for a program that is found through `PATH`. Paths and modules have no stand-in, and always count.
-fn has_stand_in(name: &str) -> bool {
-    !name.contains(['/', ' '])
 }
 
 /// Returns true if every test passed, and the score is at least `total`.

@@ -96,6 +96,8 @@ static PYTHON_CALL: LazyLock<Regex> = LazyLock::new(|| {
 pub struct Needs {
     /// The programs, by name or by a path in the system.
     pub programs: BTreeSet<String>,
+    /// The interpreters in the `#!` lines of the scripts that the checker names.
+    pub interpreters: BTreeSet<String>,
     /// The packages that run with `python -m`, with their interpreters.
     pub modules: BTreeSet<(String, String)>,
     /// The names that may be missing: shell functions, and programs that the checker looks for or has a fallback for.
@@ -177,6 +179,7 @@ impl Scan<'_> {
         let interpreter = text.lines().next().and_then(|line| line.strip_prefix("#!")).unwrap_or_default();
         let extension = extension(name);
         if extension != "py" {
+            self.needs.interpreters.extend(interpreter.split_whitespace().next().map(str::to_owned));
             self.pending.push(interpreter.into());
         }
         if extension == "py" || interpreter.contains("python") {

@@ -1,5 +1,6 @@
 //! The trial run: the tests run on empty files, so all of its errors are the checker's own.
 
+use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use fancy_regex::Regex;
@@ -87,7 +88,13 @@ exit $code
 }
 
 /// Returns the first problem of a trial run. `failed_downloads` is the text that the wrappers wrote.
-pub fn problem(outcome: &Outcome, failed_downloads: &str, needs: &Needs) -> Option<Problem> {
+/// `missing` has the programs that the checker names and the environment lacks.
+pub fn problem(
+    outcome: &Outcome,
+    failed_downloads: &str,
+    needs: &Needs,
+    missing: &BTreeSet<String>,
+) -> Option<Problem> {
     let download = |line: &str| Problem::Download(truncate_middle(line.trim(), MAX_QUOTE_BYTES).replace('\n', " "));
     if let Some(command) = failed_downloads.lines().next() {
         return Some(download(command));
@@ -106,9 +113,13 @@ pub fn problem(outcome: &Outcome, failed_downloads: &str, needs: &Needs) -> Opti
         let program =
             capture(&MISSING_PROGRAM).filter(|name| !needs.may_be_submitted(name) && !needs.optional.contains(name));
         let module = capture(&MISSING_MODULE).filter(|name| PYTHON_PACKAGES.contains(&name.as_str()));
+        let is_not_found = line.contains("not found") || line.contains("No such file");
+        let mut words = line.split([' ', ':', '\'', '"', '‘', '’']);
+        let path =
+            words.find(|word| is_not_found && word.starts_with('/') && missing.contains(*word)).map(str::to_owned);
         // Some programs look up the sandbox's own host name, and go on without it.
         let is_offline = NETWORK_ERRORS.iter().any(|error| line.contains(error)) && !line.contains("sandbox");
-        program.or(module).map(Problem::Missing).or_else(|| is_offline.then(|| download(line)))
+        program.or(module).or(path).map(Problem::Missing).or_else(|| is_offline.then(|| download(line)))
     })
 }
 
@@ -119,19 +130,22 @@ mod tests {
     #[test]
     fn classifies_errors() {
         let missing = |name: &str| Some(Problem::Missing(name.into()));
+        let paths = BTreeSet::from(["/usr/bin/python".to_owned()]);
         for (output, expected) in [
+            ("sh: 1: /usr/bin/python: not found", missing("/usr/bin/python")),
             ("sh: 1: jest: not found", missing("jest")),
             ("./driver.sh: line 3: valgrind: command not found", missing("valgrind")),
             ("make[1]: g++: No such file or directory", missing("g++")),
             ("ModuleNotFoundError: No module named 'numpy'", missing("numpy")),
             ("npm ERR! code EAI_AGAIN", Some(Problem::Download("npm ERR! code EAI_AGAIN".into()))),
             // An empty submission causes these.
+            ("/usr/bin/python3: can't open file 'a.py': No such file or directory", None),
             ("/bin/sh: 1: ./hello: not found", None),
             ("ModuleNotFoundError: No module named 'calculator'", None),
             ("cp: cannot stat 'hello.c': No such file or directory", None),
         ] {
             let outcome = Outcome::Failed { reason: String::new(), output: output.into() };
-            assert_eq!(problem(&outcome, "", &Needs::default()), expected, "{output}");
+            assert_eq!(problem(&outcome, "", &Needs::default(), &paths), expected, "{output}");
         }
     }
 }
