@@ -183,8 +183,11 @@ pub(crate) fn files(
     Ok(files)
 }
 
-/// Removes a student's names from every text of a check, if the caller must not know them. Tests print file names, and
-/// programs print their authors.
+/// Removes a student's names from a check, if the caller must not know them. Tests print file names, and programs print
+/// their authors.
+///
+/// In the names, numbers and tags of tests, only the student's file names change. The rest is the same for everybody, so
+/// `test_x_value` would reveal Max.
 pub(crate) fn redact_check(
     view: &View<'_>,
     assignment: &AssignmentRecord,
@@ -197,15 +200,17 @@ pub(crate) fn redact_check(
     // The id is a digest of the file names, so it would confirm a guess.
     check.check_id.clear();
     let mut texts = vec![&mut check.failure];
+    let mut labels: Vec<&mut String> = Vec::new();
     if let Some(report) = &mut check.report {
         texts.extend([&mut report.output, &mut report.log, &mut report.limit]);
         for test in &mut report.tests {
-            texts.extend([&mut test.name, &mut test.number, &mut test.output]);
-            texts.extend(&mut test.tags);
+            texts.push(&mut test.output);
+            labels.extend([&mut test.name, &mut test.number]);
+            labels.extend(&mut test.tags);
         }
     }
     texts.retain(|text| !text.is_empty());
-    if texts.is_empty() {
+    if texts.is_empty() && labels.is_empty() {
         return Ok(());
     }
     let key = key3(&assignment.assignment_id, user_id, check.attempt);
@@ -214,6 +219,12 @@ pub(crate) fn redact_check(
     let names = Names::of(view.store, assignment, user_id, first.as_ref())?;
     for text in texts {
         *text = names.redact(text);
+    }
+    if !labels.is_empty() {
+        let stems = names.revealing_stems(&crate::records::file::file_refs(view.store, &file_ids)?);
+        for label in labels {
+            *label = names.redact_stems(label, &stems);
+        }
     }
     Ok(())
 }
@@ -280,6 +291,22 @@ fn is_unspaced_script(letter: char) -> bool {
     has_no_spaces(letter) || is_korean(letter)
 }
 
+/// Returns true if a word can start or end at this index. `ada` is a word in `hw1ada.txt` and `AdaHomework`, but not in
+/// `adapter`.
+fn is_word_boundary(letters: &[char], at: usize) -> bool {
+    match (letters[..at].last(), letters.get(at)) {
+        (Some(before), Some(after)) if before.is_alphabetic() && after.is_alphabetic() => {
+            is_unspaced_script(*before) || is_unspaced_script(*after) || before.is_lowercase() && after.is_uppercase()
+        }
+        _ => true,
+    }
+}
+
+/// Normalises a character of a file name, so that `Ada-hw1` matches the `ada_hw1` in a test's name.
+fn fold(letter: char) -> char {
+    if letter.is_alphanumeric() { normalize_letter(letter) } else { '_' }
+}
+
 /// The normalised names of a student and their teammates, used to redact file names.
 struct Names(Vec<Vec<char>>);
 
@@ -322,21 +349,11 @@ impl Names {
         let letters: Vec<char> = file_name.nfc().collect();
         // Map each character to exactly one character, so that both vectors have the same indexes.
         let lower: Vec<char> = letters.iter().copied().map(normalize_letter).collect();
-        // Detects word boundaries. `ada` should match in `hw1ada.txt`, `AdaHomework` and `adalovelace`, but not in
-        // `adapter`.
-        let is_boundary = |before: Option<&char>, after: Option<&char>| match (before, after) {
-            (Some(before), Some(after)) if before.is_alphabetic() && after.is_alphabetic() => {
-                is_unspaced_script(*before)
-                    || is_unspaced_script(*after)
-                    || before.is_lowercase() && after.is_uppercase()
-            }
-            _ => true,
-        };
         let is_long = |name: &[char]| name.len() >= Self::MIN_SUBSTRING_CHARS;
-        let begins = |at: usize| is_boundary(at.checked_sub(1).and_then(|at| letters.get(at)), letters.get(at));
+        let begins = |at: usize| is_word_boundary(&letters, at);
         let ends = |at: usize| {
             let another_name_follows = self.0.iter().any(|name| is_long(name) && lower[at..].starts_with(name));
-            another_name_follows || is_boundary(letters.get(at - 1), letters.get(at))
+            another_name_follows || is_word_boundary(&letters, at)
         };
         let (mut cleaned, mut at, mut after_name) = (String::new(), 0, false);
         while at < letters.len() {
@@ -347,6 +364,42 @@ impl Names {
             cleaned.push(letter);
             at += length;
             after_name = found.is_some();
+        }
+        cleaned
+    }
+
+    /// Returns the folded names of files and folders that contain a name, with and without extension, longest first.
+    fn revealing_stems(&self, files: &[FileRef]) -> Vec<Vec<char>> {
+        let mut stems: Vec<Vec<char>> = files
+            .iter()
+            .flat_map(|file| file.name.split('/'))
+            .flat_map(|part| [part, part.rsplit_once('.').map_or(part, |(stem, _)| stem)])
+            .filter(|stem| self.redact(stem) != *stem)
+            .map(|stem| stem.nfc().map(fold).collect())
+            .collect();
+        stems.sort_by(|a, b| b.len().cmp(&a.len()).then_with(|| a.cmp(b)));
+        stems.dedup();
+        stems
+    }
+
+    /// Removes the names from the words of a text that match one of `stems`, and keeps the rest.
+    fn redact_stems(&self, text: &str, stems: &[Vec<char>]) -> String {
+        let letters: Vec<char> = text.nfc().collect();
+        let folded: Vec<char> = letters.iter().copied().map(fold).collect();
+        let (mut cleaned, mut at) = (String::new(), 0);
+        while at < letters.len() {
+            let candidates: &[Vec<char>] = if is_word_boundary(&letters, at) { stems } else { &[] };
+            let found = candidates
+                .iter()
+                .find(|stem| folded[at..].starts_with(stem) && is_word_boundary(&letters, at + stem.len()));
+            if let Some(stem) = found {
+                let word: String = letters[at..at + stem.len()].iter().collect();
+                cleaned.push_str(&self.redact(&word));
+                at += stem.len();
+            } else {
+                cleaned.push(letters[at]);
+                at += 1;
+            }
         }
         cleaned
     }

@@ -45,6 +45,19 @@ fn report_omits_anonymous_name() {
 }
 
 #[test]
+fn labels_lose_only_file_names() {
+    let mut checked = anonymous();
+    let labels = ["test_ada_syntax", "test_ada_hw1", "test_ada_syntax[Ada_hw1.py]"];
+    let tests = labels.iter().map(|label| test(label, 0, TestVisibility::Visible)).collect();
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.report("robin", &lease, report_of(tests));
+
+    let [_, single] = seen_by_staff(&checked);
+    let seen: Vec<String> = single.report.unwrap().tests.into_iter().map(|result| result.name).collect();
+    assert_eq!(seen, ["test_ada_syntax", "test_x_hw1", "test_ada_syntax[x_hw1.py]"]);
+}
+
+#[test]
 fn failure_omits_anonymous_name() {
     let mut checked = anonymous();
     for _ in 0..3 {
