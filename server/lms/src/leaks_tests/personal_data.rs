@@ -4,16 +4,16 @@
 
 use std::collections::BTreeSet;
 
-use lectern_proto::internal::v1::{Advance, PurgeDisks, command::Body, outcome};
+use lectern_proto::internal::v1::{Advance, IdempotencyRecord, PurgeDisks, command::Body, outcome};
 use lectern_proto::v1::{self, CourseState, EnrollmentState, own_field};
 
 use crate::fixture::{Class, HOUR_MS};
-use crate::fixture_files::submit_body;
+use crate::fixture_files::{declare, submit_body};
 use crate::leaks_tests::scene::Scene;
 use crate::leaks_tests::{BOB_SECRETS, COURSE, GRADER_SECRETS, QUIZ_SECRETS, STAFF_SECRETS, contains};
 use crate::requests::{files, own_records};
 use crate::rules::disk_purge;
-use crate::store::keys::key1;
+use crate::store::keys::{key1, key2};
 use crate::store::tables::ALL_TABLES;
 #[allow(clippy::enum_glob_use, reason = "the policy names every table")]
 use crate::store::tables::Table::{self, *};
@@ -386,4 +386,61 @@ fn export_splits_long_texts_into_pages() {
         let refused = class.world.query("ada", |view| own_records::list_own_records(view, &request));
         assert_eq!(refused, Err("INVALID_ARGUMENT".into()));
     }
+}
+
+/// Records from before the upgrade have no course id. The file's name contains the deleted course's slug.
+#[test]
+fn upgrade_keeps_answers_of_other_courses() {
+    let mut class = Class::new();
+    class.world.set_feature_level(levels::COMPLETE_DELETION - 1);
+    class.world.enroll(&class.other_course_id, &class.ada, v1::EnrollmentType::Student);
+    class.assignment("hw1", 10, |settings| settings.submission_types.push(v1::SubmissionType::Files.into()));
+    let files = vec![declare("hist1.txt", b"bytes")];
+    let pledge = v1::PledgeRequest { course: COURSE.into(), assignment: "hw1".into(), files, ..Default::default() };
+    let calls = [("pledge", Body::Pledge(pledge)), ("submit", submit_body("hw1", "words", "")), ("ask", ask("Title"))];
+    let run_all = |class: &mut Class| calls.clone().map(|(key, body)| class.world.run_with_key("ada", key, body));
+    let answers = run_all(&mut class);
+    assert!(answers.iter().all(|answer| matches!(answer.result, Some(outcome::Result::Response(_)))));
+
+    let state = Some(CourseState::Deleted.into());
+    let delete = v1::UpdateCourseRequest { course: "hist1".into(), state, ..Default::default() };
+    class.world.run::<v1::UpdateCourseResponse>("root", Body::UpdateCourse(delete)).unwrap();
+    class.world.raise_feature_level(levels::COMPLETE_DELETION);
+    class.advance(0);
+    assert_eq!(run_all(&mut class), answers);
+}
+
+#[test]
+fn teammate_erasure_keeps_submit_answer() {
+    let mut class = class_with_late_team(levels::NEWEST);
+    class.world.run_with_key("ada", "submit", submit_body("lab", "more", ""));
+    assert!(tables_with(&class, "Name of bob").contains(&Idempotency));
+    erase(&mut class, "bob", false);
+    class.advance(0);
+    assert_gone(&class, &["Name of bob"]);
+    let repeated = class.world.run_with_key("ada", "submit", submit_body("lab", "more", ""));
+    assert!(matches!(repeated.result, Some(outcome::Result::Response(_))));
+}
+
+#[test]
+fn erasures_share_one_scan() {
+    let mut class = Class::new();
+    class.world.run_with_key("ada", "key", ask("title-of-ada"));
+    // These keys sort after ada's, and take three steps to scan.
+    let caller_id = class.world.id();
+    let record = IdempotencyRecord { at_ms: class.world.now_ms, ..IdempotencyRecord::default() };
+    for number in 0..2_500 {
+        class.put(Idempotency, key2(&caller_id, &number.to_string()), &record);
+    }
+    erase(&mut class, "bob", false);
+    erase(&mut class, "eve", false);
+    let schedule = class.world.store.prefix(Schedule, &[], None, Order::Ascending, usize::MAX).unwrap();
+    assert_eq!(schedule.iter().filter(|(key, _)| contains(key, "answers")).count(), 1);
+
+    // The scan passes ada's key before she is erased.
+    class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    assert_eq!(tables_with(&class, "title-of-ada"), [Threads, Idempotency].into());
+    erase(&mut class, "ada", false);
+    class.advance(0);
+    assert_eq!(tables_with(&class, "title-of-ada"), [Threads].into());
 }

@@ -157,7 +157,8 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
             // A course without submissions and grades can still have threads and drafts.
             if request.with_work || deletion::is_complete(tx) {
                 deletion::begin(tx, &Scope::Everybody { course_id: &course.course_id, with_grades: true });
-                deletion::answers::begin(tx, "", vec![course.course_id.clone()]);
+                let index = tx.context.index;
+                deletion::answers::begin(tx, "", vec![course.course_id.clone()], index)?;
             }
         }
         tx.event(EventKind::Course, &course.course_id, &course.course_id, Audience::Course);

@@ -94,7 +94,13 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
         reason: &reason,
     };
     audit::write(tx, entry);
-    deletion::answers::begin(tx, &user.user_id, scopes.iter().filter(|scope| *scope != NO_ID).cloned().collect());
+    let index = tx.context.index;
+    deletion::answers::begin(
+        tx,
+        &user.user_id,
+        scopes.iter().filter(|scope| *scope != NO_ID).cloned().collect(),
+        index,
+    )?;
     disk_purge::schedule_next(tx);
     if request.with_work {
         for course_id in scopes.iter().filter(|scope| *scope != NO_ID).map(String::as_str).chain([""]) {

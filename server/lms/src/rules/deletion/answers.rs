@@ -3,88 +3,233 @@
 //! The answer to each keyed command is recorded for some days (`idempotency.rs`), and can quote names and work. Redaction
 //! replaces the answer with a refusal. The key stays, so a repeated request is still not executed twice.
 //!
+//! A client that gets this refusal for a pledge or a submission starts again with new keys. It would lose the submission
+//! time, or submit twice. So those answers are refused only if their caller is erased or their course is deleted.
+//!
+//! One scan of the table serves all pending deletions. Deletions that happen during a scan share the next one.
+//!
 //! Retention needs no redaction: it deletes work at least four weeks after the course's last change.
 
 use lectern_proto::internal::v1::{
-    IdempotencyRecord, Outcome, ScheduleRecord, ScheduledRedaction, outcome, schedule_record::What,
+    IdempotencyRecord, Outcome, RedactionSubjects, ScheduleRecord, ScheduledRedaction, outcome, schedule_record::What,
 };
-use lectern_proto::v1::EnrollmentType;
+use lectern_proto::v1::{self, EnrollmentType};
 use prost::Message as _;
 
 use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::rules::deletion::is_complete;
 use crate::rules::schedule;
-use crate::store::keys::{ID_BYTES, key1, key3};
+use crate::store::ids::is_id;
+use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::store::refusal::Reason;
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// Records that one step reads.
+/// The number of records that one step reads.
 const BATCH: usize = 1_000;
+/// The id of the scan in the schedule. It must sort before the cleanup's id: an `Advance` reads its entries up front, so
+/// a scan that ran after the cleanup would overwrite the subjects that the cleanup added.
+const SCHEDULE_ID: &[u8] = b"answers";
 
-/// Starts redacting the answers about a person in their courses. Without a person, redacts those about the courses.
-pub(crate) fn begin(tx: &mut Tx<'_, '_>, user_id: &str, course_ids: Vec<String>) {
-    if is_complete(tx) {
-        let before_index = tx.context.index;
-        reschedule(tx, ScheduledRedaction { user_id: user_id.into(), course_ids, before_index, after_key: Vec::new() });
+/// Schedules the redaction of answers about a person in their courses. If `user_id` is empty, the courses were deleted.
+///
+/// `index` is the log index of the erasure or deletion.
+pub(crate) fn begin(tx: &mut Tx<'_, '_>, user_id: &str, course_ids: Vec<String>, index: u64) -> StoreResult<()> {
+    if !is_complete(tx) {
+        return Ok(());
     }
+    let entry = tx.store.record(tables::Schedule, &key2(schedule::LOW_PRIORITY, SCHEDULE_ID))?;
+    let mut job = match entry.and_then(|entry| entry.what) {
+        Some(What::Redaction(job)) => job,
+        _ => ScheduledRedaction::default(),
+    };
+    let scan = if job.after_key.is_empty() { &mut job.current } else { &mut job.next };
+    let subjects = scan.get_or_insert_default();
+    subjects.before_index = subjects.before_index.max(index);
+    if user_id.is_empty() {
+        add_ids(&mut subjects.deleted_course_ids, course_ids);
+    } else {
+        add_ids(&mut subjects.user_ids, vec![user_id.to_owned()]);
+        add_ids(&mut subjects.user_course_ids, course_ids);
+    }
+    reschedule(tx, job);
+    Ok(())
+}
+
+/// Adds ids to a sorted list.
+fn add_ids(sorted: &mut Vec<String>, ids: Vec<String>) {
+    for id in ids {
+        if let Err(position) = sorted.binary_search(&id) {
+            sorted.insert(position, id);
+        }
+    }
+}
+
+/// Returns true if a sorted list contains the id.
+fn has_id(sorted: &[String], id: &[u8]) -> bool {
+    sorted.binary_search_by(|other| other.as_bytes().cmp(id)).is_ok()
 }
 
 fn reschedule(tx: &mut Tx<'_, '_>, job: ScheduledRedaction) {
-    let id = key3("answers ", &job.user_id, job.course_ids.first().map_or("", String::as_str));
-    schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::Redaction(job)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, SCHEDULE_ID, ScheduleRecord { what: Some(What::Redaction(job)) });
 }
 
-/// Redacts the next batch of answers. Returns the work.
+/// Redacts the next batch of answers. Returns the number of records read.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, job: ScheduledRedaction) -> StoreResult<usize> {
-    let after = Some(&*job.after_key).filter(|key| !key.is_empty());
+    let ScheduledRedaction { current, next, after_key } = job;
+    let subjects = current.unwrap_or_default();
+    let after = Some(&*after_key).filter(|key| !key.is_empty());
     let rows = tx.store.records(tables::Idempotency, &[], after, Order::Ascending, BATCH)?;
     let (count, last) = (rows.len(), rows.last().map(|(key, _)| key.clone()));
-    let refusal = because::answer_deleted().to_record(tx.context.feature_level);
-    let redacted = Outcome { result: Some(outcome::Result::Refusal(refusal)), rows: Vec::new() }.encode_to_vec();
+    let refusal =
+        encode_outcome(outcome::Result::Refusal(because::answer_deleted().to_record(tx.context.feature_level)));
     for (key, record) in rows {
-        let caller_id = String::from_utf8_lossy(&key[..ID_BYTES]).into_owned();
-        if record.index < job.before_index && may_quote(&*tx.store, &job, &caller_id, &record)? {
-            tx.put(tables::Idempotency, key, &IdempotencyRecord { outcome: redacted.clone(), ..record });
+        if record.index >= subjects.before_index || record.outcome == refusal {
+            continue;
         }
+        let caller_id = String::from_utf8_lossy(&key[..ID_BYTES]).into_owned();
+        let outcome = match classify(&*tx.store, &subjects, &caller_id, &record)? {
+            Action::Keep => continue,
+            Action::Refuse => refusal.clone(),
+            Action::Replace(response) => encode_outcome(outcome::Result::Response(response)),
+        };
+        tx.put(tables::Idempotency, key, &IdempotencyRecord { outcome, ..record });
     }
     if let Some(after_key) = last.filter(|_| count == BATCH) {
-        reschedule(tx, ScheduledRedaction { after_key, ..job });
+        reschedule(tx, ScheduledRedaction { current: Some(subjects), next, after_key });
+    } else if next.is_some() {
+        reschedule(tx, ScheduledRedaction { current: next, next: None, after_key: Vec::new() });
     }
     Ok(count)
 }
 
-/// Returns true if an answer may quote the erased person or the deleted course.
-///
-/// Answers to classmates are spared where possible: their programs may still repeat a submission to get its receipt.
+fn encode_outcome(result: outcome::Result) -> Vec<u8> {
+    Outcome { result: Some(result), rows: Vec::new() }.encode_to_vec()
+}
+
+/// What happens to a recorded answer.
+enum Action {
+    Keep,
+    Refuse,
+    /// The answer becomes this encoded response.
+    Replace(Vec<u8>),
+}
+
+fn classify(
+    store: &dyn Store,
+    subjects: &RedactionSubjects,
+    caller_id: &str,
+    record: &IdempotencyRecord,
+) -> StoreResult<Action> {
+    if has_id(&subjects.user_ids, caller_id.as_bytes())
+        || has_id(&subjects.deleted_course_ids, record.course_id.as_bytes())
+    {
+        return Ok(Action::Refuse);
+    }
+    // A record doesn't store its command, so the steps of a submission are recognised by their answers.
+    match Outcome::decode(&*record.outcome).unwrap_or_default().result {
+        Some(outcome::Result::Refusal(refusal)) if refusal.reason == Reason::ChunksMissing.as_str() => {
+            return Ok(Action::Keep);
+        }
+        Some(outcome::Result::Response(bytes)) => {
+            if is_pledge(&bytes) {
+                return Ok(Action::Keep);
+            }
+            if let Some((assignment_id, response)) = decode_submit(&bytes, caller_id) {
+                return classify_submit(store, subjects, &assignment_id, response);
+            }
+        }
+        _ => {}
+    }
+    Ok(if may_quote(store, subjects, caller_id, record)? { Action::Refuse } else { Action::Keep })
+}
+
+/// Returns true if the bytes are the response to a pledge. It names nobody.
+fn is_pledge(bytes: &[u8]) -> bool {
+    let pledge = v1::PledgeResponse::decode(bytes).ok().and_then(|response| response.pledge);
+    pledge.is_some_and(|it| is_id(&it.pledge_id) && it.upload.is_some_and(|upload| is_id(&upload.upload_id)))
+}
+
+/// Returns the assignment's id and the response, if the bytes are the response to the caller's submission.
+fn decode_submit(bytes: &[u8], caller_id: &str) -> Option<(String, v1::SubmitResponse)> {
+    let response = v1::SubmitResponse::decode(bytes).ok()?;
+    let (person, assignment_id) = match (&response.submission, &response.extension_request) {
+        (Some(submission), None) => (submission.submitter.as_ref()?, submission.assignment_id.clone()),
+        (None, Some(request)) => (request.requester.as_ref()?, request.assignment_id.clone()),
+        _ => return None,
+    };
+    let is_own = person.user_id == caller_id && is_id(&assignment_id);
+    is_own.then_some((assignment_id, response))
+}
+
+/// Refuses the response to a submission if its course is deleted. Otherwise only removes erased teammates and graders.
+fn classify_submit(
+    store: &dyn Store,
+    subjects: &RedactionSubjects,
+    assignment_id: &str,
+    mut response: v1::SubmitResponse,
+) -> StoreResult<Action> {
+    for course_id in &subjects.deleted_course_ids {
+        if store.contains(tables::Assignments, &key2(course_id, assignment_id))? {
+            return Ok(Action::Refuse);
+        }
+    }
+    let length = response.encoded_len();
+    let is_erased = |person: &v1::PersonRef| has_id(&subjects.user_ids, person.user_id.as_bytes());
+    if let Some(submission) = &mut response.submission {
+        if let Some(team) = &mut submission.team {
+            team.members.retain(|member| !is_erased(member));
+        }
+        if let Some(grade) = &mut submission.grade {
+            grade.grader = grade.grader.take().filter(|person| !is_erased(person));
+        }
+    }
+    Ok(if response.encoded_len() == length { Action::Keep } else { Action::Replace(response.encode_to_vec()) })
+}
+
+/// Returns true if an answer may quote an erased person or a deleted course.
 fn may_quote(
     store: &dyn Store,
-    job: &ScheduledRedaction,
+    subjects: &RedactionSubjects,
     caller_id: &str,
     record: &IdempotencyRecord,
 ) -> StoreResult<bool> {
-    let is_erasure = !job.user_id.is_empty();
-    let names_person = || record.outcome.windows(ID_BYTES).any(|window| window == job.user_id.as_bytes());
-    if is_erasure && (caller_id == job.user_id || names_person()) {
+    let words = record.outcome.split(|byte| !byte.is_ascii_alphanumeric());
+    if words.flat_map(|word| word.windows(ID_BYTES)).any(|id| has_id(&subjects.user_ids, id)) {
         return Ok(true);
     }
-    if !record.course_id.is_empty() {
-        let is_in_course = job.course_ids.contains(&record.course_id);
-        if !is_in_course || !is_erasure {
-            return Ok(is_in_course);
-        }
-    }
+    // Refusals and records from before feature level 10 have no course id. They may be about any of the caller's courses.
+    let course_ids = if record.course_id.is_empty() {
+        enrollment::courses_of(store, caller_id, usize::MAX)?
+    } else if has_id(&subjects.user_course_ids, record.course_id.as_bytes()) {
+        vec![record.course_id.clone()]
+    } else {
+        return Ok(false);
+    };
     // Answers to the staff can hold a student's work without their id, as in anonymous grading and imports.
     let caller = store.record(tables::Users, &key1(caller_id))?.and_then(|record| record.user);
     let rights = caller.and_then(|user| user.rights).unwrap_or_default();
     if rights.admin || rights.tutor {
         return Ok(true);
     }
-    for course_id in &job.course_ids {
+    for course_id in &course_ids {
+        let is_deleted = has_id(&subjects.deleted_course_ids, course_id.as_bytes());
+        if !is_deleted && !has_id(&subjects.user_course_ids, course_id.as_bytes()) {
+            continue;
+        }
         let enrollment = enrollment::find(store, course_id, caller_id)?;
-        if enrollment.is_some_and(|it| !is_erasure || it.r#type() != EnrollmentType::Student) {
+        let is_staff = enrollment.is_some_and(|it| it.r#type() != EnrollmentType::Student);
+        if is_staff || (is_deleted && names_course(store, course_id, &record.outcome)?) {
             return Ok(true);
         }
     }
     Ok(false)
+}
+
+/// Returns true if the bytes contain the course's id or slug.
+fn names_course(store: &dyn Store, course_id: &str, bytes: &[u8]) -> StoreResult<bool> {
+    let course = store.record(tables::Courses, &key1(course_id))?;
+    let text = String::from_utf8_lossy(bytes);
+    Ok(course.is_some_and(|course| text.contains(course_id) || text.contains(&course.slug)))
 }

@@ -48,8 +48,8 @@ fn courses(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>
         if course.state() == CourseState::Deleted {
             deletion::start(tx, &Scope::Everybody { course_id: &course.course_id, with_grades: true }, true);
             let last_entry = tx.store.records(tables::Audit, &key1(&course.course_id), None, Order::Descending, 1)?;
-            if last_entry.first().is_some_and(|(_, entry)| is_recent(tx, entry)) {
-                answers::begin(tx, "", vec![course.course_id.clone()]);
+            if let Some((_, entry)) = last_entry.first().filter(|(_, entry)| is_recent(tx, entry)) {
+                answers::begin(tx, "", vec![course.course_id.clone()], entry.index)?;
             }
         } else if retention::is_deleted(course) {
             disk_purge::schedule_next(tx);
@@ -72,7 +72,7 @@ fn erasures(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8
             }
         }
         if is_recent(tx, entry) {
-            answers::begin(tx, &user.user_id, course_ids);
+            answers::begin(tx, &user.user_id, course_ids, entry.index)?;
         }
         disk_purge::schedule_next(tx);
     }
