@@ -444,3 +444,15 @@ fn erasures_share_one_scan() {
     class.advance(0);
     assert_eq!(tables_with(&class, "title-of-ada"), [Threads].into());
 }
+
+#[test]
+fn erasure_keeps_draft_of_former_teammate() {
+    let mut class = class_with_late_team(levels::NEWEST);
+    save_draft(&mut class, "bob", "lab", "draft-of-bob");
+    let (course, team_set, members) = (COURSE.into(), "labs".into(), vec!["ada".into()]);
+    let team = v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None };
+    class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
+    erase(&mut class, "ada", true);
+    class.advance(0);
+    assert_eq!(tables_with(&class, "draft-of-bob"), [DraftRevisions].into());
+}

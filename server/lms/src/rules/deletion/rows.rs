@@ -147,6 +147,10 @@ pub(super) fn draft_of_solo_team(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion) ->
     let head = key2(&at.assignment_id, &team.team_id);
     let revisions = tx.store.records(tables::DraftRevisions, &head, None, Order::Ascending, usize::MAX)?;
     let work = revisions.len();
+    // A former member's revisions are not the erased person's work.
+    if revisions.iter().any(|(_, revision)| revision.writer_user_id != at.user_id) {
+        return Ok(work);
+    }
     for (key, revision) in revisions {
         usage::free_text(tx, &at.course_id, Some(&revision.writer_user_id), revision.text.len())?;
         tx.delete(tables::DraftRevisions, key);
