@@ -456,3 +456,16 @@ fn erasure_keeps_draft_of_former_teammate() {
     class.advance(0);
     assert_eq!(tables_with(&class, "draft-of-bob"), [DraftRevisions].into());
 }
+
+#[test]
+fn feedback_file_downloads_from_hidden_course() {
+    let mut class = Scene::new().class;
+    let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "hw1".into(), ..Default::default() };
+    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    class.set_course_state(CourseState::Unpublished);
+    let (records, _) = export(&class, "ada");
+    let mut listed = records.iter().flat_map(|record| &record.files);
+    let file = listed.find(|file| file.name == "file-of-hidden-feedback.txt").unwrap();
+    let opens = |who: &str| class.world.query(who, |view| files::open_file(view, &file.file_id)).is_ok();
+    assert_eq!(["ada", "bob", "eve"].map(opens), [true, false, false]);
+}

@@ -62,7 +62,7 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
             FileUse::Feedback => feedback::is_visible_to_student(view, &access, &file)?,
             FileUse::Unspecified => false,
         };
-    if !readable {
+    if !readable && !is_own_feedback(view, &file)? {
         return Err(not_found().into());
     }
     if file.r#use() == FileUse::Submission {
@@ -74,14 +74,27 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
     }
 }
 
-/// Returns true if the caller submitted the file. They can export it even if the course is hidden from them now.
+/// Returns true if the caller submitted the file or got it as feedback. They can export it even if the course is hidden
+/// from them now.
 fn is_own_work(view: &View<'_>, file: &FileRecord) -> StoreResult<bool> {
     let course = view.store.record(tables::Courses, &key1(&file.course_id))?;
-    Ok(matches!(file.r#use(), FileUse::Submission | FileUse::ExtensionRequest)
-        && course.is_some_and(|course| course.state() != lectern_proto::v1::CourseState::Deleted)
+    let is_submitter = matches!(file.r#use(), FileUse::Submission | FileUse::ExtensionRequest)
+        && file::owners(file).any(|owner| owner == view.actor.user_id());
+    Ok(course.is_some_and(|course| course.state() != lectern_proto::v1::CourseState::Deleted)
         && view.actor.delegation_allows_course(&file.course_id)
         && !view.actor.is_course_hidden(&file.course_id)
-        && file::owners(file).any(|owner| owner == view.actor.user_id()))
+        && (is_submitter || is_own_feedback(view, file)?))
+}
+
+/// Returns true if the file belongs to a posted grade of the caller. `own_records` lists these files.
+fn is_own_feedback(view: &View<'_>, file: &FileRecord) -> StoreResult<bool> {
+    if file.r#use() != FileUse::Feedback {
+        return Ok(false);
+    }
+    let record = view.store.record(tables::Assignments, &key2(&file.course_id, &file.used_by_id))?;
+    let grade = view.store.record(tables::Grades, &key2(&file.used_by_id, view.actor.user_id()))?;
+    Ok(record.as_ref().is_some_and(assignment::is_published)
+        && grade.is_some_and(|grade| grade.posted && grade.feedback_file_ids.contains(&file.file_id)))
 }
 
 /// Returns the assignment that a submitted file or a late-work request's file belongs to. Returns `None` for other
