@@ -64,15 +64,32 @@ pub(crate) fn is_in_use(record: &UserRecord) -> bool {
     record.ever_activated || !record.identities.is_empty()
 }
 
-/// Returns true if `blocked` names the person with this subject and username.
+/// Returns the block for a removed link.
+///
+/// A block stores only digests of the subject and username, because it outlasts the person's erasure.
+pub(crate) fn to_block(link: Identity) -> Identity {
+    let (subject, username) = (digest(&link.subject), digest(&link.username));
+    Identity { provider: link.provider, subject, username, ..Identity::default() }
+}
+
+/// Returns the digest of a name in hex. An empty name stays empty.
+fn digest(name: &str) -> String {
+    if name.is_empty() { String::new() } else { blake3::hash(name.as_bytes()).to_hex().to_string() }
+}
+
+/// Returns true if `blocked` is the block of the person with this subject and username.
 pub(crate) fn blocks(blocked: &Identity, provider: &str, subject: &str, username: &str) -> bool {
-    let is_same = if blocked.subject.is_empty() { blocked.username == username } else { blocked.subject == subject };
+    let is_same = if blocked.subject.is_empty() {
+        blocked.username == digest(username)
+    } else {
+        blocked.subject == digest(subject)
+    };
     blocked.provider == provider && is_same
 }
 
 /// Removes the blocks of the person who is now linked to a provider.
 pub(crate) fn lift_blocks(record: &mut UserRecord, provider: &str) {
-    let Some(link) = find(record, provider).cloned() else { return };
+    let Some(link) = find(record, provider).cloned().map(to_block) else { return };
     let same = |a: &str, b: &str| !a.is_empty() && a == b;
     record.blocked_identities.retain(|blocked| {
         blocked.provider != provider
@@ -98,7 +115,12 @@ pub(crate) fn describe(link: &Identity) -> String {
 /// Returns an account's links, the blocked ones last.
 pub(crate) fn list(record: &UserRecord) -> Vec<AccountLink> {
     let current = record.identities.iter().map(|link| to_proto(record, link));
-    let blocked = |link| AccountLink { state: LinkState::Blocked.into(), ..to_proto(record, link) };
+    let blocked = |link| AccountLink {
+        state: LinkState::Blocked.into(),
+        subject: String::new(),
+        username: String::new(),
+        ..to_proto(record, link)
+    };
     current.chain(record.blocked_identities.iter().map(blocked)).collect()
 }
 

@@ -111,8 +111,7 @@ fn unlink_and_block(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str
     let Some(identity) = unlink(tx, record, provider, reason)?.filter(link::was_used) else { return Ok(()) };
     identities::reset_mail_settings(tx, &record.user.clone().unwrap_or_default().user_id)?;
     if link::index_row(&identity).is_some() {
-        let Identity { provider, subject, username, .. } = identity;
-        record.blocked_identities.push(Identity { provider, subject, username, ..Identity::default() });
+        record.blocked_identities.push(link::to_block(identity));
     }
     Ok(())
 }

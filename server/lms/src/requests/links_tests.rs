@@ -287,6 +287,15 @@ fn unlink_locks_out_the_wrong_person() {
 }
 
 #[test]
+fn block_stores_no_names() {
+    let mut campus = Campus::new();
+    campus.sign_in(person("otto", "4711")).unwrap();
+    campus.unlink("alma").unwrap();
+    assert_eq!(campus.states(), [LinkState::Blocked]);
+    assert!(!format!("{:?}", campus.record("alma")).contains("otto"));
+}
+
+#[test]
 fn only_an_admin_lifts_a_block() {
     let mut campus = Campus::new();
     campus.create("bob", "");
