@@ -49,10 +49,10 @@ enum Export {
 const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     // Work.
     (Deleted, Deleted, Listed, &[Submissions, Pledges, DraftRevisions, QuizAttempts, ExtensionRequests, Threads]),
-    (Deleted, Deleted, Listed, &[Learners, Skills, Practice, ItemsSeen, MaterialsOpened]),
+    (Deleted, Deleted, Listed, &[Learners, Skills, Practice, ItemsSeen, MaterialsOpened, Counted]),
     (Deleted, Deleted, Listed, &[ThreadReads, AnnouncementReads, NotificationReads, MailSent]),
     (Deleted, Deleted, Separately, &[Files, Chunks, Markings, LineComments, CheckedAttempts, Checks, CheckReports]),
-    (Deleted, Deleted, Derived, &[Drafts, Uploads, UploadChunks, ChunkHolds, PledgesById, Counted, NeedsGrading]),
+    (Deleted, Deleted, Derived, &[Drafts, Uploads, UploadChunks, ChunkHolds, PledgesById, NeedsGrading]),
     (Deleted, Deleted, Derived, &[OpenQuizAttempts, RunningExams, Lessons, CheckSharers, CheckQueue]),
     (Deleted, Deleted, Derived, &[ExtensionRequestsByUser, PendingExtensionRequests, OpenRegrades, RegradesByStudent]),
     // Erasure empties messages in the threads of others, and keeps the accesses of an erased member of the staff.
@@ -468,4 +468,21 @@ fn feedback_file_downloads_from_hidden_course() {
     let file = listed.find(|file| file.name == "file-of-hidden-feedback.txt").unwrap();
     let opens = |who: &str| class.world.query(who, |view| files::open_file(view, &file.file_id)).is_ok();
     assert_eq!(["ada", "bob", "eve"].map(opens), [true, false, false]);
+}
+
+#[test]
+fn export_has_chosen_attempt() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    for text in ["first", "second"] {
+        class.submit("ada", "hw1", text, "").unwrap();
+    }
+    let (course, assignment) = (COURSE.into(), "hw1".into());
+    let request = v1::ChooseAttemptRequest { course, assignment, attempt: 1, ..Default::default() };
+    class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(request)).unwrap();
+    let (records, _) = export(&class, "ada");
+    let counted = records.into_iter().find(|record| record.kind == "counted_attempt").unwrap();
+    let values: Vec<_> = counted.fields.into_iter().filter_map(|field| field.value).collect();
+    let chosen_at = own_field::Value::TimeMs(class.world.now_ms);
+    assert_eq!(values, [own_field::Value::Number(1), own_field::Value::Text("student".into()), chosen_at]);
 }

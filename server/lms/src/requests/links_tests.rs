@@ -287,6 +287,19 @@ fn unlink_locks_out_the_wrong_person() {
 }
 
 #[test]
+fn export_has_link_details() {
+    let mut campus = Campus::new();
+    campus.sign_in_as("owner", person("alma", "4711")).unwrap();
+    let request = v1::ListOwnRecordsRequest::default();
+    let page = campus.world.query("owner", |view| crate::requests::own_records::list_own_records(view, &request));
+    let identity = page.unwrap().records.into_iter().find(|record| record.kind == "identity").unwrap();
+    let text = format!("{identity:?}");
+    for expected in ["linked_at", "by_admin", "alma@uni.example", "given_sis_user_id"] {
+        assert!(text.contains(expected), "`{expected}` is missing");
+    }
+}
+
+#[test]
 fn block_stores_no_names() {
     let mut campus = Campus::new();
     campus.sign_in(person("otto", "4711")).unwrap();

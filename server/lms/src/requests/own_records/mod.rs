@@ -51,8 +51,15 @@ pub(crate) const BY_COURSE_AND_PERSON: &[Table] = &[
 pub(crate) const BY_COURSE: &[Table] =
     &[Table::MaterialsOpened, Table::Accesses, Table::ExtensionRequests, Table::Announcements, Table::TeamSets];
 /// Tables whose keys begin with an assignment and the person.
-pub(crate) const BY_ASSIGNMENT_AND_PERSON: &[Table] =
-    &[Table::Submissions, Table::Pledges, Table::DraftRevisions, Table::QuizAttempts, Table::Grades, Table::Overrides];
+pub(crate) const BY_ASSIGNMENT_AND_PERSON: &[Table] = &[
+    Table::Submissions,
+    Table::Pledges,
+    Table::DraftRevisions,
+    Table::QuizAttempts,
+    Table::Grades,
+    Table::Overrides,
+    Table::Counted,
+];
 
 /// A range of rows that may be about the caller.
 struct Source {

@@ -6,12 +6,13 @@ use lectern_proto::internal::v1::{
     QuizAttemptRecord, SavedCommentRecord, SkillRecord, SubmissionRecord, TeamSetRecord, ThreadMessageRecord,
     ThreadRecord, UsageRecord, UserRecord,
 };
-use lectern_proto::v1::{self, CourseState};
+use lectern_proto::v1::{self, ChosenBy, CourseState};
 
 use super::fields::Record;
 use super::{Owner, Scope, Source};
+use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::records::{anonymous, assignment, file, grade, line_comments, submission, team};
+use crate::records::{anonymous, assignment, effective_attempt, file, grade, line_comments, submission, team};
 use crate::store::keys::{ID_BYTES, key2};
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
@@ -36,7 +37,11 @@ pub(super) fn export(
         Owner::Assignment(index) => {
             let assignment = &scope.assignments[index];
             assignment_slug = &assignment.slug;
-            of_assignment(view, assignment, table, key, value)?
+            if table == Table::Counted {
+                Vec::from_iter(counted_attempt(view, scope, assignment)?)
+            } else {
+                of_assignment(view, assignment, table, key, value)?
+            }
         }
     };
     let located = |Record(record)| v1::OwnRecord {
@@ -71,6 +76,10 @@ fn of_account(table: Table, key: &[u8], value: &[u8]) -> Result<Vec<Record>> {
                     .text("provider", identity.provider)
                     .text("subject", identity.subject)
                     .text("username", identity.username)
+                    .time("linked_at", (identity.linked_at_ms > 0).then_some(identity.linked_at_ms))
+                    .flag("by_admin", identity.by_admin)
+                    .text("given_email", identity.given_email)
+                    .text("given_sis_user_id", identity.given_sis_user_id)
             });
             [account].into_iter().chain(identities).collect()
         }
@@ -286,4 +295,21 @@ fn posted_grade(view: &View<'_>, assignment: &AssignmentRecord, stored: &GradeRe
         records.push(record.number("cell", comment.cell).number("line", comment.line).text("text", comment.text));
     }
     Ok(records)
+}
+
+/// Returns the attempt that counts and who chose it, unless a quiz hides which attempt was better.
+fn counted_attempt(view: &View<'_>, scope: &Scope, assignment: &AssignmentRecord) -> Result<Option<Record>> {
+    let access = CourseAccess { course: scope.course.clone(), enrollment: None, admin: false };
+    let counted = effective_attempt::visible(view, &access, assignment, view.actor.user_id())?.counted;
+    let chosen_by = match counted.chosen_by() {
+        ChosenBy::Staff => "staff",
+        ChosenBy::Posting => "posting",
+        ChosenBy::Unspecified if counted.chosen_at_ms.is_some() => "student",
+        ChosenBy::Unspecified => "rule",
+    };
+    let record = Record::new("counted_attempt")
+        .number("attempt", counted.attempt)
+        .text("chosen_by", chosen_by)
+        .time("chosen_at", counted.chosen_at_ms);
+    Ok((counted.attempt > 0).then_some(record))
 }
