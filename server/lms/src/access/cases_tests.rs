@@ -150,3 +150,19 @@ fn student_thread_is_no_case() {
     let thread = open(&mut class, "ada", "ada and bob");
     assert_eq!(["ada", "tom", "bob"].map(|user| reads(&class, user, thread)), [true, true, false]);
 }
+
+#[test]
+fn export_omits_unreadable_case() {
+    let mut class = class();
+    class.move_to("bob", "A");
+    open(&mut class, "tom", "ada and bob");
+    let request = v1::ListOwnRecordsRequest { page_token: crate::to_hex(&class.course_id) };
+    let exported = |class: &Class| {
+        let page = class.world.query("tom", |view| crate::requests::own_records::list_own_records(view, &request));
+        let text = format!("{:?}", page.unwrap());
+        ["ada and bob", "The same typo."].map(|part| text.contains(part))
+    };
+    assert_eq!(exported(&class), [true; 2]);
+    class.move_to("bob", "B");
+    assert_eq!(exported(&class), [false; 2]);
+}

@@ -7,12 +7,12 @@
 mod fields;
 mod rows;
 
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, ThreadRecord};
 use lectern_proto::v1::{self, CourseState};
 use prost::Message as _;
 
 use crate::access::context::View;
-use crate::access::enrollment;
+use crate::access::{cases, enrollment};
 use crate::records::team;
 use crate::store::hex::{from_hex, to_hex};
 use crate::store::keys::{ID_BYTES, NO_ID, key1, key2};
@@ -109,6 +109,11 @@ pub fn list_own_records(view: &View<'_>, request: &v1::ListOwnRecordsRequest) ->
     Ok(v1::ListOwnRecordsResponse { records, next_page_token: to_hex(&next) })
 }
 
+/// Returns true if the thread is a similarity case that the caller may not read. Its author can lose access too.
+fn is_hidden_case(view: &View<'_>, thread: &ThreadRecord) -> Result<bool> {
+    Ok(cases::may_read(view.store, thread, view.actor.user_id(), view.actor.rights().admin)? == Some(false))
+}
+
 impl Scope {
     fn read(view: &View<'_>, id: &str) -> Result<Self> {
         let (mut scope, user_id) = (Self::default(), view.actor.user_id());
@@ -126,7 +131,9 @@ impl Scope {
         scope.add(BY_COURSE, &key1(id), Owner::None);
         scope.add(&[Table::Threads], &key1(id), Owner::None);
         paging::each(view.store, tables::Threads, &key1(id), usize::MAX, |thread| {
-            scope.add(&[Table::ThreadMessages], &key1(&thread.thread_id), Owner::Thread(thread.number));
+            if !is_hidden_case(view, &thread)? {
+                scope.add(&[Table::ThreadMessages], &key1(&thread.thread_id), Owner::Thread(thread.number));
+            }
             Ok(())
         })?;
         for (_, assignment) in view.store.records(tables::Assignments, &key1(id), None, Order::Ascending, usize::MAX)? {

@@ -9,7 +9,7 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::{self, ChosenBy, CourseState};
 
 use super::fields::Record;
-use super::{Owner, Scope, Source};
+use super::{Owner, Scope, Source, is_hidden_case};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{anonymous, assignment, effective_attempt, file, grade, line_comments, submission, team};
@@ -158,6 +158,9 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
         }
         Table::Threads => {
             let it: ThreadRecord = decode(table, value)?;
+            if is_hidden_case(view, &it)? {
+                return Ok(None);
+            }
             let record = Record::new("thread").number("thread", it.number).text("title", it.title);
             let record = record.flag("anonymous", it.anonymous).time("created_at", it.created_at_ms);
             Some(record).filter(|_| it.author_user_id == user_id)
