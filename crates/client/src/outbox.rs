@@ -618,7 +618,7 @@ mod tests {
 
     /// An item isn't sent automatically if it was refused, or if it is old and may already have been submitted.
     #[tokio::test]
-    async fn requeueing_unblocks_stuck_item() {
+    async fn requeuing_unblocks_stuck_item() {
         let fixture = Fixture::new();
         let item = fixture.queue("1").await;
         let old = Queued { queued_at_ms: 0, ..item.clone() };
