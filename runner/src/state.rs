@@ -272,10 +272,10 @@ mod tests {
     fn removes_stale_and_dropped_scratch_folders() {
         let home = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().unwrap();
         let state = StateDir::open(home.path()).unwrap();
-        let stale = home.path().join("runs/999999999-killed");
-        fs::create_dir_all(stale.join("d/".repeat(300))).unwrap();
+        let leftover = home.path().join("runs/999999999-killed");
+        fs::create_dir_all(leftover.join("d/".repeat(300))).unwrap();
         let scratch = StateDir::open(home.path()).unwrap().create_scratch().unwrap();
-        assert!(!stale.exists() && scratch.path().exists());
+        assert!(!leftover.exists() && scratch.path().exists());
         drop(scratch);
         assert_eq!(fs::read_dir(state.path("runs")).unwrap().count(), 0);
     }

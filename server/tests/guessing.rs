@@ -268,7 +268,7 @@ fn with_token<T>(message: T, token: &str) -> Request<T> {
     request
 }
 
-/// Failed sign-ins as "join USER_ID" must not count against that user's limit for join codes.
+/// Failed sign-ins as `join USER_ID` must not count against that user's limit for join codes.
 #[tokio::test(flavor = "multi_thread")]
 async fn crafted_username_cannot_block_course_join() {
     let test_node = TestNode::new();

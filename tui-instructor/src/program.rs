@@ -62,7 +62,7 @@ impl Program for Instructor {
             Message::FileText(file, text) => cx.model.grading.set_file_text(file, text),
             Message::Submissions(hw, Ok(mut rows)) => cx.model.set_submissions(&hw, &mut rows),
             Message::GradeWaits { place: work_ref, key, failure } => {
-                cx.model.grading.set_waiting(&work_ref, &key, failure)
+                cx.model.grading.set_waiting(&work_ref, &key, failure);
             }
             Message::Graded { place: work_ref, key, result } => on_grade_result(&work_ref, &key, result, cx),
             Message::Marked { place: work_ref, key, result } => {

@@ -73,7 +73,7 @@ fn layers_do_not_import_higher_layers() {
             match layer_depth(&import) {
                 Some(other) if other >= own_depth => {}
                 Some(_) => {
-                    violations.push(format!("{name} is in `{module}` and uses `crate::{import}`, which is above it"))
+                    violations.push(format!("{name} is in `{module}` and uses `crate::{import}`, which is above it"));
                 }
                 None => violations.push(format!("{name} uses `crate::{import}`; name the layer that it is in")),
             }

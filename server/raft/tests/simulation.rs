@@ -7,7 +7,7 @@ mod lab;
 
 use std::env;
 
-use lab::{MANY, cores, play, play_all};
+use lab::{FULL_COVERAGE_SEEDS, cores, run_seed, run_seeds};
 use lectern_raft::sim::Options;
 
 /// The default number of simulated clusters. `scripts/test --long` simulates 5,000.
@@ -18,17 +18,17 @@ fn cluster_stays_safe_and_recovers_from_faults() {
     let count = env::var("LECTERN_SIM_SEEDS")
         .map_or(DEFAULT_SEEDS, |count| count.parse().expect("LECTERN_SIM_SEEDS is a number"));
     let mut seeds = 0..count;
-    let summary = play_all(|| seeds.next(), cores(), &Options::default(), |_| {});
+    let summary = run_seeds(|| seeds.next(), cores(), &Options::default(), |_| {});
     let table = summary.table();
-    let cpu = summary.cpu_ms_a_seed().unwrap_or_default();
+    let cpu = summary.cpu_ms_per_seed().unwrap_or_default();
     eprintln!("{table}{count} seeds in {:.1?}, {cpu:.0} ms of processor time each", summary.took);
     let first = summary.violations.first().map(|violation| {
         let replay = "cargo run --release -p lectern-raft --example simulate -- --seed";
         format!("{violation}\nreplay it with: {replay} {}", violation.seed)
     });
     assert!(first.is_none(), "{}", first.unwrap_or_default());
-    assert!(summary.easy.is_empty(), "fewer than 2,000 steps or 3 faults: seeds {:?}", summary.easy);
-    if count >= MANY {
+    assert!(summary.too_easy.is_empty(), "fewer than 2,000 steps or 3 faults: seeds {:?}", summary.too_easy);
+    if count >= FULL_COVERAGE_SEEDS {
         assert!(summary.missing().is_empty(), "no run met these: {:?}\n{table}", summary.missing());
     }
 }
@@ -37,6 +37,6 @@ fn cluster_stays_safe_and_recovers_from_faults() {
 fn simulation_is_deterministic() {
     let options = Options { ticks: 600, ..Options::default() };
     for seed in 0..8 {
-        assert_eq!(play(seed, &options), play(seed, &options));
+        assert_eq!(run_seed(seed, &options), run_seed(seed, &options));
     }
 }

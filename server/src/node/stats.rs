@@ -314,9 +314,9 @@ mod tests {
     fn status_lists_active_snapshot_transfer() {
         let stats = Arc::new(Stats::default());
         let listed = || {
-            let mut status = NodeStatus::default();
-            stats.fill_status(&mut status);
-            status.snapshots
+            let mut node = NodeStatus::default();
+            stats.fill_status(&mut node);
+            node.snapshots
         };
         let progress = stats.start_transfer(3, true, 100);
         progress.add_bytes(40);

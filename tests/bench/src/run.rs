@@ -119,14 +119,14 @@ fn measure_uploads(
         // Measure the disk's write rate next to each upload, because the rate can change during a run.
         let rate = machine::sequential_rate(scratch)?;
         print_line(&load_line("upload_quiet", "lectern", &measured.baseline));
-        print_line(&load_line("upload_meanwhile", "lectern", &measured.during_upload));
+        print_line(&load_line("upload_meanwhile", "lectern", &measured.loaded));
         print_line(&format!(
             "upload: {:.1} MB/s; the nodes wrote {:.1} bytes for each byte; the disk takes {:.0} MB/s in sequence",
             measured.bytes_per_second / MB,
             measured.write_amplification,
             rate / MB
         ));
-        latencies.push((measured.during_upload.percentile_ms(99.0), measured.baseline.percentile_ms(99.0)));
+        latencies.push((measured.loaded.percentile_ms(99.0), measured.baseline.percentile_ms(99.0)));
         rates.push((Some(measured.bytes_per_second / MB), ratio(Some(rate / MB), Some(measured.write_amplification))));
     }
     Ok(vec![

@@ -21,7 +21,7 @@ pub struct Upload {
     /// The figures for small writes with no upload running.
     pub baseline: Stats,
     /// The figures for small writes during the upload.
-    pub during_upload: Stats,
+    pub loaded: Stats,
     /// The upload rate, timed from starting the student program until the submission is acknowledged.
     pub bytes_per_second: f64,
     /// The bytes that all nodes together wrote to disk per byte of the file. Includes the small writes.
@@ -58,7 +58,7 @@ pub fn measure(
         let output = tokio::task::spawn_blocking(move || student.run(&["submit", "cs101/work", &path])).await;
         (output, began.elapsed(), written() - before)
     };
-    let (during_upload, (output, took, written)) = runtime.block_on(load::run(
+    let (loaded, (output, took, written)) = runtime.block_on(load::run(
         writers,
         Workload::Write,
         (&format!("meanwhile{turn}"), WRITE_INTERVAL),
@@ -70,10 +70,5 @@ pub fn measure(
         return Err(format!("the file was not handed in: {}", output.stderr).into());
     }
     let bytes_per_second = f64::from(FILE_BYTES) / took.as_secs_f64();
-    Ok(Upload {
-        baseline,
-        during_upload,
-        bytes_per_second,
-        write_amplification: written as f64 / f64::from(FILE_BYTES),
-    })
+    Ok(Upload { baseline, loaded, bytes_per_second, write_amplification: written as f64 / f64::from(FILE_BYTES) })
 }

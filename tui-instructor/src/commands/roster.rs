@@ -74,36 +74,18 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
         }
         RosterCommand::ExtraTime { course, user, percent, reason } => {
             let extra_time_percent = Some(percent);
-            update_enrollment(
-                &course,
-                user,
-                reason,
-                v1::UpdateEnrollmentRequest { extra_time_percent, ..empty_update() },
-                session,
-            )
-            .await
+            let update = v1::UpdateEnrollmentRequest { extra_time_percent, ..empty_update() };
+            update_enrollment(&course, user, reason, update, session).await
         }
         RosterCommand::Role { course, user, role, reason } => {
             let role = v1::EnrollmentType::from(role).into();
-            update_enrollment(
-                &course,
-                user,
-                reason,
-                v1::UpdateEnrollmentRequest { r#type: Some(role), ..empty_update() },
-                session,
-            )
-            .await
+            let update = v1::UpdateEnrollmentRequest { r#type: Some(role), ..empty_update() };
+            update_enrollment(&course, user, reason, update, session).await
         }
         RosterCommand::Limit { course, user, sections, reason } => {
             let only_sections = Some(v1::SectionLimit { sections });
-            update_enrollment(
-                &course,
-                user,
-                reason,
-                v1::UpdateEnrollmentRequest { only_sections, ..empty_update() },
-                session,
-            )
-            .await
+            let update = v1::UpdateEnrollmentRequest { only_sections, ..empty_update() };
+            update_enrollment(&course, user, reason, update, session).await
         }
         RosterCommand::Move { course, user, section, reason } => {
             let mut sections = section.into_iter();
@@ -113,13 +95,13 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
         }
         RosterCommand::State { course, user, state, reason } => {
             let state = Some(v1::EnrollmentState::from(state).into());
-            update_enrollment(&course, user, reason, v1::UpdateEnrollmentRequest { state, ..empty_update() }, session)
-                .await
+            let update = v1::UpdateEnrollmentRequest { state, ..empty_update() };
+            update_enrollment(&course, user, reason, update, session).await
         }
         RosterCommand::Remove { course, user, reason } => {
             let state = Some(v1::EnrollmentState::Deleted.into());
-            update_enrollment(&course, user, reason, v1::UpdateEnrollmentRequest { state, ..empty_update() }, session)
-                .await
+            let update = v1::UpdateEnrollmentRequest { state, ..empty_update() };
+            update_enrollment(&course, user, reason, update, session).await
         }
     }
 }

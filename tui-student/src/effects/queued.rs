@@ -23,7 +23,7 @@ pub struct Queued {
     /// The file names, followed by the text if there is any.
     pub contents: Vec<String>,
     /// When the work was queued, in milliseconds by this machine's clock.
-    pub queued_at_ms: i64,
+    pub added_at_ms: i64,
     /// Why the work is still queued.
     pub state: QueuedState,
 }
@@ -59,7 +59,7 @@ pub(super) fn list(session: &Session, username: &str) -> Result<Vec<Queued>, Fai
         Queued {
             assignment_ref: assignment_of(&item),
             contents: item.files.iter().cloned().chain(text).collect(),
-            queued_at_ms: item.queued_at_ms,
+            added_at_ms: item.queued_at_ms,
             id: item.id,
             state,
         }

@@ -125,10 +125,10 @@ impl Listing<Student> for OutboxListing {
             Message::QueuedWithdrawn(result) => {
                 match result {
                     Ok(assignment_ref) => {
-                        cx.toast(Tone::Plain, format!("Withdrawn. {assignment_ref} was not submitted."))
+                        cx.toast(Tone::Plain, format!("Withdrawn. {assignment_ref} was not submitted."));
                     }
                     Err(failure) => {
-                        cx.toast(Tone::Bad, format!("Not withdrawn: {}", placeholders::failure_message(&failure)))
+                        cx.toast(Tone::Bad, format!("Not withdrawn: {}", placeholders::failure_message(&failure)));
                     }
                 }
                 rows.ask(cx, self.read());
@@ -148,7 +148,7 @@ impl Listing<Student> for OutboxListing {
         let theme = ctx.theme;
         let mut lines: Vec<Line<'static>> =
             text::wrapped(&state_explanation(&row.state), width, style(row, ctx)).collect();
-        lines.push(Line::styled(format!("queued {}", ctx.time(row.queued_at_ms)), theme.dim));
+        lines.push(Line::styled(format!("queued {}", ctx.time(row.added_at_ms)), theme.dim));
         lines.push(Line::default());
         lines.extend(row.contents.iter().flat_map(|part| text::wrapped(&text::clean_body(part), width, theme.text)));
         Some(Preview { title: row.assignment_ref.to_string(), lines })
@@ -194,7 +194,7 @@ fn style(row: &Queued, ctx: &RenderContext) -> ratatui::style::Style {
 fn table() -> Table<Queued> {
     let columns = vec![
         Column::new("assignment", Width::Fixed(18), |it: &Queued, _| Line::raw(it.assignment_ref.to_string())),
-        Column::new("queued", Width::Fixed(17), |it: &Queued, ctx| Line::raw(ctx.time(it.queued_at_ms))).drop_order(1),
+        Column::new("queued", Width::Fixed(17), |it: &Queued, ctx| Line::raw(ctx.time(it.added_at_ms))).drop_order(1),
         Column::new("state", Width::Fill(1), |it: &Queued, ctx| Line::styled(state_label(&it.state), style(it, ctx)))
             .min_width(24),
     ];

@@ -160,7 +160,7 @@ fn queued() -> Vec<Queued> {
         id: id.into(),
         assignment_ref: AssignmentRef::new("cs101", assignment),
         contents: vec!["sort.py".into()],
-        queued_at_ms: NOW_MS,
+        added_at_ms: NOW_MS,
         state: status,
     };
     let refused = QueuedState::Refused("`hw1` closed on Monday".into());

@@ -75,7 +75,7 @@ impl Runner for Script {
             }
             ("transfer", [id]) => cluster.feed(parse_node_id(id)?, vec![Input::Transfer { to: None }]),
             ("transfer", [id, to]) => {
-                cluster.feed(parse_node_id(id)?, vec![Input::Transfer { to: Some(parse_node_id(to)?) }])
+                cluster.feed(parse_node_id(id)?, vec![Input::Transfer { to: Some(parse_node_id(to)?) }]);
             }
             ("deliver", []) => deliver(cluster, command)?,
             ("drop", []) => cluster.queue.clear(),

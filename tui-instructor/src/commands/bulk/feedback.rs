@@ -70,7 +70,7 @@ fn split_into_batches<T>(rows: Vec<T>, weight: impl Fn(&T) -> (usize, bool)) -> 
                     && text_bytes <= MAX_BATCH_TEXT_BYTES
                     && uploads <= MAX_BATCH_UPLOADS =>
             {
-                batch.push(row)
+                batch.push(row);
             }
             _ => {
                 batches.push(vec![row]);

@@ -33,7 +33,7 @@ impl GradingSession {
             match draft {
                 StoredDraft::ByRubric(marks) => self.sheets.entry(work_ref).or_default().restore_draft(marks.clone()),
                 StoredDraft::Comment(comment) => {
-                    comments.extend(self.pending_comments.restore_draft(work_ref, comment.clone()))
+                    comments.extend(self.pending_comments.restore_draft(work_ref, comment.clone()));
                 }
                 StoredDraft::Whole(_) if self.saves.contains_key(&work_ref) => {}
                 StoredDraft::Whole(input) => {

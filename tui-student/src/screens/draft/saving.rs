@@ -263,7 +263,7 @@ impl Draft {
                 let is_shown = saving.revision == self.editor.revision();
                 match (response.conflicting_revision, self.remote.restored.take()) {
                     (Some(other), Some(team)) if other == team.revision && is_shown => {
-                        self.switch_to_team_draft(&team, cx)
+                        self.switch_to_team_draft(&team, cx);
                     }
                     (Some(other), _) if self.remote.other != Some(OtherVersion::Revision(other)) => {
                         self.remote.other = Some(OtherVersion::Revision(other));

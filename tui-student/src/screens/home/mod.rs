@@ -524,7 +524,7 @@ impl Screen<Student> for Home {
                     account::finish_sign_out(cx);
                 }
                 Err(failure) => {
-                    cx.toast(Tone::Bad, format!("Not signed out: {}", placeholders::failure_message(&failure)))
+                    cx.toast(Tone::Bad, format!("Not signed out: {}", placeholders::failure_message(&failure)));
                 }
             },
             Message::Shared(shared::Message::Account(account::Message::InvitationAnswered(answer))) => {

@@ -182,7 +182,7 @@ impl Screen<Student> for PracticeScreen {
                 self.send_answer(self.answer.clone(), cx);
             }
             SELECT_OPTION if self.question().is_some_and(is_typed) => {
-                self.input = Some(LineInput::new(&self.answer.text))
+                self.input = Some(LineInput::new(&self.answer.text));
             }
             SELECT_OPTION => self.pick(self.cursor),
             REVEAL_ANSWER => {

@@ -191,7 +191,7 @@ mod tests {
                 result: None,
             };
             render(60, height, &RenderContext::new(ThemeName::Mono, false), |area, canvas| {
-                question_view.view(area, canvas)
+                question_view.view(area, canvas);
             })
         };
         for height in [2, 12] {
