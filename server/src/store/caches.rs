@@ -250,7 +250,7 @@ mod tests {
         let old = large_state(&temp.path().join("old"), Some("{index_type=kBinarySearch;partition_filters=false}"));
         let new = large_state(&temp.path().join("new"), None);
         let [old, new] = [old, new].map(|state| per_read(&state, true, Ticker::BlockCacheIndexBytesInsert));
-        println!("index bytes loaded per read: {old} unpartitioned, {new} partitioned");
+        eprintln!("index bytes loaded per read: {old} unpartitioned, {new} partitioned");
         assert!(old > 500_000 && new < 10_000, "{old} and {new}");
     }
 

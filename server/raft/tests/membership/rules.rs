@@ -206,7 +206,7 @@ fn changes_require_stable_idle_leader() {
     assert_blocked("not while a change is in flight", &|observed| observed.busy = true);
     assert_blocked("not without a majority", &|observed| observed.contact_since = None);
     assert_blocked("not before the majority has been there for 10 s", &|observed| {
-        observed.contact_since = Some(NOW - 9_999)
+        observed.contact_since = Some(NOW - 9_999);
     });
     assert_blocked("not by a node that does not vote", &|observed| observed.leader = 4);
 }
