@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 use crate::cluster::Cluster;
 use crate::program::Person;
@@ -19,6 +20,24 @@ pub struct Class {
 }
 
 impl Class {
+    /// Returns a single-node class that is shared with the other tests that are running. Its server is killed when the
+    /// last of them drops it.
+    ///
+    /// A test may only change and assert on its own assignments, materials, files and extra students. Their names must
+    /// be unique among all tests that share the class.
+    pub fn shared() -> Arc<Self> {
+        // Statics are never dropped, so a strong reference would leave the server running after the tests.
+        static SHARED: Mutex<Weak<Class>> = Mutex::new(Weak::new());
+        // A panic during setup poisons the lock but leaves the reference valid, so the next test can try again.
+        let mut shared = SHARED.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(class) = shared.upgrade() {
+            return class;
+        }
+        let class = Arc::new(Self::with_nodes(1));
+        *shared = Arc::downgrade(&class);
+        class
+    }
+
     /// Sets up the class on a new cluster with the given number of nodes.
     pub fn with_nodes(nodes: u32) -> Self {
         Self::with_cluster(Cluster::bootstrap(nodes))

@@ -70,12 +70,12 @@ fn rejects_unusable_input_files() {
 
 #[test]
 fn json_flag_applies_to_usage_errors() {
-    let class = Class::with_nodes(1);
+    let class = Class::shared();
     class.student.run(&["nosuchcommand"]).refused(USAGE, "USAGE");
     class.student.run(&["submit"]).refused(USAGE, "USAGE");
     class.student.run(&[]).refused(USAGE, "USAGE");
     class.instructor.run(&["grade"]).refused(USAGE, "USAGE");
-    class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "abc"]).refused(USAGE, "USAGE");
+    class.instructor.run(&["grade", "set", "cs101/bad-usage", "ada", "abc"]).refused(USAGE, "USAGE");
     class.student.run(&["next", "--profile", "nope"]).refused(USAGE, "USAGE");
 }
 

@@ -137,16 +137,16 @@ fn uploading_unedited_folder_changes_no_grades() {
 
 #[test]
 fn scores_can_be_corrected_after_interrupted_upload() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "10"]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "first").ok();
-    let dir = class.cluster.path("grading");
-    class.instructor.run(&["submission", "fetch", "cs101/hw1", "--dir", text(&dir)]).ok();
+    let class = Class::shared();
+    class.assignment("half-uploaded", &["--points", "10"]);
+    class.student.run_with_input(&["submit", "cs101/half-uploaded", "--text", "-"], "first").ok();
+    let dir = class.cluster.path("half-uploaded");
+    class.instructor.run(&["submission", "fetch", "cs101/half-uploaded", "--dir", text(&dir)]).ok();
     // Simulate an interrupted upload: the grade is saved on the server, but not recorded in the folder.
-    class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "9"]).ok();
+    class.instructor.run(&["grade", "set", "cs101/half-uploaded", "ada", "9"]).ok();
     for (score, changed) in [("9", "false"), ("8", "true")] {
         fs::write(dir.join("grades.csv"), format!("username,score\nada,{score}\n")).expect("writable");
-        let uploaded = class.instructor.run(&["feedback", "upload", "cs101/hw1", text(&dir)]);
+        let uploaded = class.instructor.run(&["feedback", "upload", "cs101/half-uploaded", text(&dir)]);
         assert_eq!(uploaded.column("changes", "changed"), [changed]);
     }
 }
@@ -204,15 +204,15 @@ fn install_nbgrader_sample(to: &Path) -> Option<PathBuf> {
 /// Fetched submissions have nbgrader's layout, and its grades and feedback can be uploaded.
 #[test]
 fn nbgrader_course_round_trips() {
-    let class = Class::with_nodes(1);
-    let Some(sample) = install_nbgrader_sample(&class.cluster.path("pip")) else { return };
+    let class = Class::shared();
+    let Some(sample) = install_nbgrader_sample(&class.cluster.path("problem-set-pip")) else { return };
     class.assignment("problem-set", &["--points", "23"]);
     let people = ["bitdiddle", "hacker"].map(|name| (name, class.another_student(name)));
     for (name, person) in &people {
         let work = sample.join("submitted").join(name).join("ps1");
         person.run(&["submit", "cs101/problem-set", text(&work)]).ok();
     }
-    let dir = class.cluster.path("course");
+    let dir = class.cluster.path("problem-set-course");
     let fetch = ["submission", "fetch", "cs101/problem-set", "--dir", text(&dir), "--nbgrader=ps1"];
     class.instructor.run(&fetch).ok();
     for (name, _) in &people {
@@ -239,7 +239,7 @@ fn nbgrader_course_round_trips() {
         saved["changes"].as_array().expect("changes").iter().map(|it| &it["after"]["score"]).collect();
     assert_eq!(scores, [&json!("1.5"), &json!("3")], "{saved}");
     class.instructor.run(&["grade", "post", "cs101/problem-set"]).ok();
-    let back = class.cluster.path("back");
+    let back = class.cluster.path("problem-set-back");
     people[0].1.run(&["grade", "fetch", "cs101/problem-set", "--dir", text(&back)]).ok();
     let html = "feedback/bitdiddle/ps1/problem1.html";
     assert_eq!(read(&back.join("problem1.html")), read(&sample.join(html)));

@@ -34,62 +34,68 @@ fn removed_student_cannot_submit() {
 
 #[test]
 fn work_after_closing_becomes_late_work_request() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--due", "2026-01-01 12:00", "--lock", "2026-01-02 12:00"]);
-    let ran = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "late, but here");
+    let class = Class::shared();
+    class.assignment("closed", &["--due", "2026-01-01 12:00", "--lock", "2026-01-02 12:00"]);
+    let ran = class.student.run_with_input(&["submit", "cs101/closed", "--text", "-"], "late, but here");
     let output: Value = serde_json::from_str(&ran.stdout).expect("the request is told");
     ran.refused(NOT_SUBMITTED, "PAST_LOCK_DATE");
     assert!(output["submission"].is_null(), "{output}");
     assert_eq!(output["extension_request"]["state"], "pending");
-    assert_eq!(class.attempts(&class.student, "cs101/hw1"), 0);
+    assert_eq!(class.attempts(&class.student, "cs101/closed"), 0);
     let request = output["extension_request"]["id"].as_str().expect("an id").to_owned();
     let accepted = class.instructor.run(&["late-work", "accept", "cs101", &request, "--reason", "was ill"]).json();
     assert_eq!(accepted["submission"]["text"], "late, but here");
     assert_eq!(accepted["submission"]["late"], true);
-    assert_eq!(class.attempts(&class.student, "cs101/hw1"), 1);
+    assert_eq!(class.attempts(&class.student, "cs101/closed"), 1);
 }
 
 #[test]
 fn refuses_attempts_over_limit() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--attempts", "1"]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "first").ok();
+    let class = Class::shared();
+    class.assignment("one-attempt", &["--attempts", "1"]);
+    class.student.run_with_input(&["submit", "cs101/one-attempt", "--text", "-"], "first").ok();
     class
         .student
-        .run_with_input(&["submit", "cs101/hw1", "--text", "-"], "second")
+        .run_with_input(&["submit", "cs101/one-attempt", "--text", "-"], "second")
         .refused(REFUSED, "NO_ATTEMPTS_LEFT");
-    assert_eq!(class.attempts(&class.student, "cs101/hw1"), 1);
+    assert_eq!(class.attempts(&class.student, "cs101/one-attempt"), 1);
 }
 
 #[test]
 fn refuses_work_before_assignment_opens() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--unlock", "+1d"]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "early").refused(REFUSED, "NOT_UNLOCKED");
+    let class = Class::shared();
+    class.assignment("not-open", &["--unlock", "+1d"]);
+    class
+        .student
+        .run_with_input(&["submit", "cs101/not-open", "--text", "-"], "early")
+        .refused(REFUSED, "NOT_UNLOCKED");
 }
 
 #[test]
 fn refuses_wrong_type_or_file_extension() {
-    let class = Class::with_nodes(1);
+    let class = Class::shared();
     class
         .instructor
-        .run(&["assignment", "create", "cs101/files", "--title", "Files", "--type", "files", "--extension", "py"])
+        .run(&["assignment", "create", "cs101/python-only", "--title", "Files", "--type", "files", "--extension", "py"])
         .ok();
-    class.student.run_with_input(&["submit", "cs101/files", "--text", "-"], "text").refused(REFUSED, "WRONG_TYPE");
-    let wrong = class.file("essay.txt", "words");
-    class.student.run(&["submit", "cs101/files", &wrong]).refused(REFUSED, "WRONG_TYPE");
-    let right = class.file("program.py", "print('hello')\n");
-    class.student.run(&["submit", "cs101/files", &right]).ok();
+    class
+        .student
+        .run_with_input(&["submit", "cs101/python-only", "--text", "-"], "text")
+        .refused(REFUSED, "WRONG_TYPE");
+    let wrong = class.file("python-only/essay.txt", "words");
+    class.student.run(&["submit", "cs101/python-only", &wrong]).refused(REFUSED, "WRONG_TYPE");
+    let right = class.file("python-only/program.py", "print('hello')\n");
+    class.student.run(&["submit", "cs101/python-only", &right]).ok();
 }
 
 #[test]
 fn refuses_oversized_file_before_upload() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--max-file-bytes", "1000"]);
-    let large = class.file("large.bin", vec![7; 1001]);
-    class.student.run(&["submit", "cs101/hw1", &large]).refused(REFUSED, "TOO_LARGE");
-    let exact = class.file("exact.bin", vec![7; 1000]);
-    class.student.run(&["submit", "cs101/hw1", &exact]).ok();
+    let class = Class::shared();
+    class.assignment("small-files", &["--max-file-bytes", "1000"]);
+    let large = class.file("small-files/large.bin", vec![7; 1001]);
+    class.student.run(&["submit", "cs101/small-files", &large]).refused(REFUSED, "TOO_LARGE");
+    let exact = class.file("small-files/exact.bin", vec![7; 1000]);
+    class.student.run(&["submit", "cs101/small-files", &exact]).ok();
 }
 
 #[test]
@@ -119,10 +125,13 @@ fn text_counts_toward_quota() {
 
 #[test]
 fn overlong_text_is_refused() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--max-text-bytes", "10"]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "eleven chars").refused(REFUSED, "TOO_LONG");
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "ten chars!").ok();
+    let class = Class::shared();
+    class.assignment("short-text", &["--max-text-bytes", "10"]);
+    class
+        .student
+        .run_with_input(&["submit", "cs101/short-text", "--text", "-"], "eleven chars")
+        .refused(REFUSED, "TOO_LONG");
+    class.student.run_with_input(&["submit", "cs101/short-text", "--text", "-"], "ten chars!").ok();
 }
 
 #[test]
@@ -141,11 +150,14 @@ fn refuses_binary_data_as_text() {
 
 #[test]
 fn duplicate_names_are_refused() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::shared();
+    class.assignment("taken-name", &[]);
     class.admin.run(&["course", "create", "cs101", "--title", "Again"]).refused(REFUSED, "DUPLICATE_NAME");
     class.admin.run(&["account", "create", "ADA", "--name", "Another"]).refused(REFUSED, "DUPLICATE_NAME");
-    class.instructor.run(&["assignment", "create", "cs101/hw1", "--title", "Again"]).refused(REFUSED, "DUPLICATE_NAME");
+    class
+        .instructor
+        .run(&["assignment", "create", "cs101/taken-name", "--title", "Again"])
+        .refused(REFUSED, "DUPLICATE_NAME");
 }
 
 /// With `--all-or-nothing`, an import with bad rows is refused and lists all of them. Otherwise, the good rows are
@@ -182,24 +194,27 @@ fn roster_import_reports_bad_rows() {
 
 #[test]
 fn graders_cannot_overwrite_each_other() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
-    class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "80", "--base", "0"]).ok();
-    class.admin.run(&["grade", "set", "cs101/hw1", "ada", "20", "--base", "0"]).refused(REFUSED, "STALE_REVISION");
-    let shown = class.instructor.run(&["submission", "show", "cs101/hw1", "ada"]).json();
+    let class = Class::shared();
+    class.assignment("two-graders", &[]);
+    class.student.run_with_input(&["submit", "cs101/two-graders", "--text", "-"], "work").ok();
+    class.instructor.run(&["grade", "set", "cs101/two-graders", "ada", "80", "--base", "0"]).ok();
+    class
+        .admin
+        .run(&["grade", "set", "cs101/two-graders", "ada", "20", "--base", "0"])
+        .refused(REFUSED, "STALE_REVISION");
+    let shown = class.instructor.run(&["submission", "show", "cs101/two-graders", "ada"]).json();
     assert_eq!(shown["grade"]["score"], "80");
 }
 
 /// The grader must say which attempt they graded, so that a grade is never attached to work they haven't seen.
 #[test]
 fn grade_must_specify_attempt() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "first").ok();
-    let grade = ["grade", "set", "cs101/hw1", "ada", "80"];
+    let class = Class::shared();
+    class.assignment("two-attempts", &[]);
+    class.student.run_with_input(&["submit", "cs101/two-attempts", "--text", "-"], "first").ok();
+    let grade = ["grade", "set", "cs101/two-attempts", "ada", "80"];
     class.instructor.run(&[&grade[..], &["--attempt", "0"]].concat()).refused(REFUSED, "ATTEMPT_REQUIRED");
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "second").ok();
+    class.student.run_with_input(&["submit", "cs101/two-attempts", "--text", "-"], "second").ok();
     let ambiguous = class.instructor.run(&grade);
     assert_eq!(ambiguous.code, 2, "{}", ambiguous.stderr);
     let graded = class.instructor.run(&[&grade[..], &["--attempt", "1"]].concat()).json();
@@ -209,16 +224,16 @@ fn grade_must_specify_attempt() {
 
 #[test]
 fn assignment_content_is_hidden_until_it_opens() {
-    let class = Class::with_nodes(1);
-    let questions = class.file("questions.pdf", "Question 1");
-    class.assignment("exam", &["--unlock", "+1d", "--description", "Prove it.", "--attach", &questions]);
-    let locked = class.student.run(&["assignment", "show", "cs101/exam"]).json();
-    assert_eq!((&locked["title"], &locked["description"]), (&"exam".into(), &"".into()), "{locked}");
+    let class = Class::shared();
+    let questions = class.file("hidden-exam/questions.pdf", "Question 1");
+    class.assignment("hidden-exam", &["--unlock", "+1d", "--description", "Prove it.", "--attach", &questions]);
+    let locked = class.student.run(&["assignment", "show", "cs101/hidden-exam"]).json();
+    assert_eq!((&locked["title"], &locked["description"]), (&"hidden-exam".into(), &"".into()), "{locked}");
     assert_eq!((&locked["content_hidden"], locked["attachments"].as_array().map(Vec::len)), (&true.into(), Some(0)));
-    let staff_view = class.instructor.run(&["assignment", "show", "cs101/exam"]).json();
+    let staff_view = class.instructor.run(&["assignment", "show", "cs101/hidden-exam"]).json();
     assert_eq!((&staff_view["description"], &staff_view["content_hidden"]), (&"Prove it.".into(), &false.into()));
-    class.instructor.run(&["assignment", "update", "cs101/exam", "--unlock", "none"]).ok();
-    let open = class.student.run(&["assignment", "show", "cs101/exam"]).json();
+    class.instructor.run(&["assignment", "update", "cs101/hidden-exam", "--unlock", "none"]).ok();
+    let open = class.student.run(&["assignment", "show", "cs101/hidden-exam"]).json();
     assert_eq!(open["description"], "Prove it.");
     assert_eq!(open["attachments"][0]["name"], "questions.pdf");
 }

@@ -106,11 +106,12 @@ fn students_with_same_name_are_distinguishable() {
 
 #[test]
 fn warns_if_extension_makes_due_date_earlier() {
-    let class = Class::with_nodes(1);
+    let class = Class::shared();
     let staff = &class.instructor;
-    staff.run(&["assignment", "create", "cs101/long", "--title", "Essay", "--due", "+10d"]).ok();
-    let extend =
-        |due: &str| staff.run_without_json(&["extend", "set", "cs101/long", "--student", "ada", "--due", due]).ok();
+    staff.run(&["assignment", "create", "cs101/long-essay", "--title", "Essay", "--due", "+10d"]).ok();
+    let extend = |due: &str| {
+        staff.run_without_json(&["extend", "set", "cs101/long-essay", "--student", "ada", "--due", due]).ok()
+    };
     let stderr = extend("+3d").stderr;
     assert!(stderr.contains("This is earlier than everyone else's due date"), "{stderr}");
     let stderr = extend("+12d").stderr;

@@ -31,14 +31,14 @@ fn names(files: &Value) -> Vec<&str> {
 /// `start` downloads attached folders and unpacks attached archives. `submit` doesn't send the archives back.
 #[test]
 fn starter_folders_and_archives_are_downloaded() {
-    let class = Class::with_nodes(1);
-    let main = class.file("given/tides.py", "print('tides')\n");
-    class.file("given/north/heights.txt", "3 1\n");
-    class.file("given/south/heights.txt", "2 2\n");
-    class.file("given/south/__pycache__/x.pyc", "x");
-    let [north, south] = ["given/north", "given/south"].map(|name| class.cluster.path(name).display().to_string());
+    let class = Class::shared();
+    let main = class.file("tides/tides.py", "print('tides')\n");
+    class.file("tides/north/heights.txt", "3 1\n");
+    class.file("tides/south/heights.txt", "2 2\n");
+    class.file("tides/south/__pycache__/x.pyc", "x");
+    let [north, south] = ["tides/north", "tides/south"].map(|name| class.cluster.path(name).display().to_string());
     let maps =
-        class.file("given/maps.zip", zip_archive(&[("maps/bay.txt", "~~~\n"), ("__MACOSX/maps/._bay.txt", "x")]));
+        class.file("tides/maps.zip", zip_archive(&[("maps/bay.txt", "~~~\n"), ("__MACOSX/maps/._bay.txt", "x")]));
     let attached = ["--attach", &main, "--attach", &north, "--attach", &south, "--attach", &maps];
     create_assignment(&class, "tides", "directory", &attached);
     let shown = class.student.run(&["assignment", "show", "cs101/tides"]).json();
@@ -69,11 +69,11 @@ fn starter_folders_and_archives_are_downloaded() {
 
 #[test]
 fn macos_zip_is_submitted_as_directory() {
-    let class = Class::with_nodes(1);
+    let class = Class::shared();
     create_assignment(&class, "site", "directory", &[]);
     let files =
         [("site/index.js", "1"), ("site/lib/a.js", "2"), ("site/.DS_Store", "x"), ("__MACOSX/site/._a.js", "x")];
-    let zip = class.file("site.zip", zip_archive(&files));
+    let zip = class.file("site/site.zip", zip_archive(&files));
     let submitted = class.student.run(&["submit", "cs101/site", &zip]).json();
     assert_eq!(submitted["submission"]["directory"], true);
     assert_eq!(names(&submitted["submission"]["files"]), ["index.js", "lib/a.js"]);
@@ -88,7 +88,7 @@ fn macos_zip_is_submitted_as_directory() {
 
 #[test]
 fn submit_warns_about_ignored_and_junk_files() {
-    let class = Class::with_nodes(1);
+    let class = Class::shared();
     create_assignment(&class, "geo", "directory", &[]);
     for (name, text) in [
         (".gitignore", "lib/\n*.csv\n"),
@@ -124,14 +124,14 @@ fn submit_warns_about_ignored_and_junk_files() {
 
 #[test]
 fn too_many_files_error_names_folder() {
-    let class = Class::with_nodes(1);
-    create_assignment(&class, "data", "directory", &[]);
+    let class = Class::shared();
+    create_assignment(&class, "many-files", "directory", &[]);
     for number in 0..501 {
-        class.file(&format!("data/samples/{number}.txt"), "x");
+        class.file(&format!("many-files/samples/{number}.txt"), "x");
     }
-    class.file("data/main.py", "1");
-    let folder = class.cluster.path("data").display().to_string();
-    let refused = class.student.run_without_json(&["submit", "cs101/data", &folder]);
+    class.file("many-files/main.py", "1");
+    let folder = class.cluster.path("many-files").display().to_string();
+    let refused = class.student.run_without_json(&["submit", "cs101/many-files", &folder]);
     assert_eq!(refused.code, 1);
     assert!(refused.stderr.contains("501 of the 502 files are in samples/."), "{}", refused.stderr);
     assert!(refused.stderr.contains("echo 'samples/' >> .gitignore"), "{}", refused.stderr);
@@ -158,35 +158,35 @@ fn using_late_days_prompts_only_in_terminal() {
 
 #[test]
 fn notebooks_are_shown_and_commented_by_cell() {
-    let class = Class::with_nodes(1);
-    create_assignment(&class, "walk", "files", &["--post-at-once", "true"]);
+    let class = Class::shared();
+    create_assignment(&class, "notebook", "files", &["--post-at-once", "true"]);
     let cells = json!([
         {"cell_type": "markdown", "source": ["# Tides"]},
         {"cell_type": "code", "source": ["h = [3, 1]\n", "max(h)"], "outputs": [
             {"output_type": "display_data", "data": {"image/png": "iVBORw0KGgo=".repeat(9_000)}},
         ]},
     ]);
-    let notebook = class.file("tides.ipynb", json!({"nbformat": 4, "cells": cells}).to_string());
-    class.student.run(&["submit", "cs101/walk", &notebook]).ok();
-    let read = class.instructor.text_output(&["submission", "read", "cs101/walk", "ada"]);
+    let notebook = class.file("notebook/tides.ipynb", json!({"nbformat": 4, "cells": cells}).to_string());
+    class.student.run(&["submit", "cs101/notebook", &notebook]).ok();
+    let read = class.instructor.text_output(&["submission", "read", "cs101/notebook", "ada"]);
     assert!(read.contains("-- cell 2: code --\n 1  h = [3, 1]\n 2  max(h)\n-- output --\n(a picture)"), "{read}");
 
-    let comment = ["comment", "line", "cs101/walk", "ada", "2", "Why max?", "--file", "tides.ipynb", "--cell", "2"];
+    let comment = ["comment", "line", "cs101/notebook", "ada", "2", "Why max?", "--file", "tides.ipynb", "--cell", "2"];
     class.instructor.run(&comment).ok();
-    class.instructor.run(&["grade", "set", "cs101/walk", "ada", "9"]).ok();
-    let shown = class.student.text_output(&["submission", "show", "cs101/walk"]);
+    class.instructor.run(&["grade", "set", "cs101/notebook", "ada", "9"]).ok();
+    let shown = class.student.text_output(&["submission", "show", "cs101/notebook"]);
     assert!(shown.contains("tides.ipynb, cell 2, line 2 (Emmy Noether): Why max?"), "{shown}");
 }
 
 #[test]
 fn reads_source_files_in_legacy_encodings() {
-    let class = Class::with_nodes(1);
-    create_assignment(&class, "area", "files", &[]);
+    let class = Class::shared();
+    create_assignment(&class, "encodings", "files", &[]);
     let utf16: Vec<u8> = "\u{feff}größe = 3\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
     for (name, bytes) in [("area.py", b"# Berechnet die Gr\xf6\xdfe der Fl\xe4che\n".to_vec()), ("size.py", utf16)] {
-        let path = class.file(name, bytes);
-        class.student.run(&["submit", "cs101/area", &path]).ok();
-        let read = class.instructor.text_output(&["submission", "read", "cs101/area", "ada"]).to_lowercase();
+        let path = class.file(&format!("encodings/{name}"), bytes);
+        class.student.run(&["submit", "cs101/encodings", &path]).ok();
+        let read = class.instructor.text_output(&["submission", "read", "cs101/encodings", "ada"]).to_lowercase();
         assert!(read.contains("größe"), "{name}: {read}");
     }
 }
