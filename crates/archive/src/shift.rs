@@ -4,7 +4,7 @@
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, ToSpan};
+use jiff::{Span, Timestamp};
 
 use crate::course::Course;
 use crate::{Problem, Result};
@@ -40,7 +40,8 @@ impl Shift {
     pub fn date(&self, ms: i64) -> Result<i64> {
         let out_of_range = |_| Problem::new("a date", format!("{} days later is out of range", self.days));
         let time = Timestamp::from_millisecond(ms).map_err(out_of_range)?.to_zoned_datetime(self.zone.clone());
-        let moved = time.datetime().checked_add(self.days.days()).map_err(out_of_range)?;
+        let span = Span::new().try_days(self.days).map_err(out_of_range)?;
+        let moved = time.datetime().checked_add(span).map_err(out_of_range)?;
         let moved = self.zone.to_ambiguous_zoned_datetime(moved).compatible().map_err(out_of_range)?;
         Ok(moved.timestamp().as_millisecond())
     }

@@ -1,3 +1,4 @@
+use jiff::ToSpan;
 use jiff::civil::date;
 use proptest::prelude::*;
 
@@ -35,6 +36,13 @@ fn shifts_course_to_new_start_date() {
     assert_eq!(first_date(&course, &berlin()), Some(date(2027, 4, 5)));
     assert_eq!(course.assignments[0].due_at, Some(ms("2027-04-12T21:59:59Z")));
     assert_eq!(first_date(&Course::default(), &berlin()), None);
+}
+
+#[test]
+fn rejects_huge_shift() {
+    for days in [99_999_999, i64::MAX, i64::MIN] {
+        assert!(Shift { days, zone: berlin() }.date(0).is_err(), "{days}");
+    }
 }
 
 proptest! {

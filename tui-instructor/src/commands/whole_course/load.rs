@@ -5,7 +5,7 @@ use std::path::{Component, Path, PathBuf};
 
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, ToSpan};
+use jiff::{Span, Timestamp};
 use lectern_archive::{About, StoredFile};
 use lectern_cli::{Error, Result, Session, format, input, text};
 use lectern_client::{LocalFile, declare};
@@ -253,7 +253,19 @@ fn last_second() -> Time {
 fn days_from_today(days: i64, time: Time, zone: &TimeZone) -> Result<i64> {
     let to_error = |error: jiff::Error| Error::local_file(format!("{days} days from now is not a date: {error}"));
     let now = Timestamp::from_millisecond(text::now_ms()).map_err(to_error)?;
-    let date = now.to_zoned_datetime(zone.clone()).date().checked_add(days.days()).map_err(to_error)?;
+    let span = Span::new().try_days(days).map_err(to_error)?;
+    let date = now.to_zoned_datetime(zone.clone()).date().checked_add(span).map_err(to_error)?;
     let zoned = zone.to_ambiguous_zoned_datetime(date.to_datetime(time)).compatible().map_err(to_error)?;
     Ok(zoned.timestamp().as_millisecond())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rejects_huge_day_count() {
+        let error = days_from_today(99_999_999, last_second(), &TimeZone::UTC).unwrap_err();
+        assert!(error.to_string().contains("is not a date"), "{error}");
+    }
 }
