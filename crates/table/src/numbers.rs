@@ -132,7 +132,9 @@ impl Digits {
         let text: String = cell.trim().nfkc().collect();
         let text = text.strip_prefix('+').unwrap_or(&text);
         let (number, exponent) = match text.split_once(['e', 'E']) {
-            Some((number, exponent)) => (number, Some(exponent.parse().ok().filter(|it: &i64| it.abs() < 100)?)),
+            Some((number, exponent)) => {
+                (number, Some(exponent.parse().ok().filter(|it: &i64| it.unsigned_abs() < 100)?))
+            }
             None => (text, None),
         };
         let (mut digits, mut separators) = (Vec::new(), Vec::new());
@@ -234,6 +236,7 @@ mod tests {
             ("1.2.3", "is not a number"),
             ("NaN", "is not a number"),
             ("1e99", "is not a number"),
+            ("1e-9223372036854775808", "is not a number"),
             ("", "is not a number"),
         ] {
             assert_eq!(read(&[cell], b','), [number], "{cell}");
