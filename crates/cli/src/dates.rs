@@ -70,7 +70,7 @@ pub fn parse_start(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, Stri
 
 fn parse_relative(text: &str, now_ms: i64) -> Option<i64> {
     let unit = text.chars().last()?;
-    let number: i64 = text.strip_suffix(unit)?.parse().ok()?;
+    let number: i64 = text.strip_suffix(unit).filter(|digits| !digits.starts_with('-'))?.parse().ok()?;
     let span = match unit {
         'd' => Span::new().try_hours(number.checked_mul(24)?).ok()?,
         'h' => Span::new().try_hours(number).ok()?,
@@ -163,7 +163,7 @@ mod tests {
         assert_eq!(berlin("+3d").unwrap(), "1970-01-04T00:00:00Z");
         assert_eq!(berlin("+90m").unwrap(), "1970-01-01T01:30:00Z");
         assert_eq!(parse("+1h", &TimeZone::UTC, 45_677), Ok(3_645_000));
-        for wrong in ["+", "+3", "+xd", "tomorrow", "2026-13-01", ""] {
+        for wrong in ["+", "+3", "+xd", "+-3d", "tomorrow", "2026-13-01", ""] {
             assert!(berlin(wrong).is_err(), "{wrong}");
         }
     }
