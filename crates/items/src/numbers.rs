@@ -44,7 +44,8 @@ pub(crate) fn points(text: &str) -> Option<i64> {
     let digits = format!("{fraction:0<width$}", width = POINT_DECIMALS + 1);
     let round_up = digits.as_bytes()[POINT_DECIMALS] >= b'5';
     let value: i64 = format!("{whole}{}", &digits[..POINT_DECIMALS]).parse().ok()?;
-    value.checked_add(i64::from(round_up))
+    let sign = if whole.starts_with('-') { -1 } else { 1 };
+    value.checked_add(sign * i64::from(round_up))
 }
 
 #[cfg(test)]
@@ -63,5 +64,12 @@ mod tests {
         assert_eq!(range("3.141", "3.142"), Some(("3.1415".into(), "0.0005".into())));
         assert_eq!(range("5", "1"), Some(("3".into(), "2".into())));
         assert_eq!(range("a", "1"), None);
+    }
+
+    #[test]
+    fn rounds_negative_points_to_nearest() {
+        for (text, expected) in [("-2.66666", -26_667), ("-0.33333", -3_333), ("-0.00006", -1)] {
+            assert_eq!(points(text), Some(expected), "{text}");
+        }
     }
 }

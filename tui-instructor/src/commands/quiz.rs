@@ -284,8 +284,8 @@ pub fn format_share(part: u32, whole: u32) -> String {
 
 /// Formats a value given in ten-thousandths with two decimals, such as `-0.31`.
 pub fn format_two_decimals(value: i64) -> String {
-    let sign = if value < 0 { "-" } else { "" };
     let rounded = (value.unsigned_abs() + 50) / 100;
+    let sign = if value < 0 && rounded > 0 { "-" } else { "" };
     format!("{sign}{}.{:02}", rounded / 100, rounded % 100)
 }
 
@@ -331,5 +331,10 @@ mod tests {
             (format_two_decimals(8_571), format_two_decimals(-50), format_two_decimals(10_000)),
             ("0.86".into(), "-0.01".into(), "1.00".into())
         );
+    }
+
+    #[test]
+    fn rounded_zero_has_no_sign() {
+        assert_eq!(format_two_decimals(-49), "0.00");
     }
 }
