@@ -51,11 +51,12 @@ impl<P: Program> App<P> {
     }
 
     pub(super) fn overlay_mouse(&mut self, event: MouseEvent) {
+        let items = if matches!(self.overlay, Some(Overlay::Palette(_))) { self.palette_items() } else { Vec::new() };
         match (&mut self.overlay, event.kind) {
             (Some(Overlay::Help(help)), MouseEventKind::ScrollDown) => help.scroll(3),
             (Some(Overlay::Help(help)), MouseEventKind::ScrollUp) => help.scroll(-3),
-            (Some(Overlay::Palette(palette)), MouseEventKind::ScrollDown) => palette.move_by(1),
-            (Some(Overlay::Palette(palette)), MouseEventKind::ScrollUp) => palette.move_by(-1),
+            (Some(Overlay::Palette(palette)), MouseEventKind::ScrollDown) => palette.move_by(1, &items),
+            (Some(Overlay::Palette(palette)), MouseEventKind::ScrollUp) => palette.move_by(-1, &items),
             _ => {}
         }
     }

@@ -88,8 +88,8 @@ impl Palette {
                 let chosen = search(&self.query, items).get(self.selected).map(|item| item.choice.clone());
                 return chosen.map_or(KeyOutcome::Stay, KeyOutcome::Choose);
             }
-            (_, "down" | "ctrl-n" | "tab") => self.move_by(1),
-            (_, "up" | "ctrl-p" | "shift-tab") => self.move_by(-1),
+            (_, "down" | "ctrl-n" | "tab") => self.move_by(1, items),
+            (_, "up" | "ctrl-p" | "shift-tab") => self.move_by(-1, items),
             (_, "ctrl-u") => self.query.clear(),
             (KeyCode::Backspace, _) | (_, "ctrl-h") => drop(self.query.pop()),
             (KeyCode::Char(letter), _) if !key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT) => {
@@ -107,8 +107,9 @@ impl Palette {
         self.selected = 0;
     }
 
-    pub(super) fn move_by(&mut self, rows: isize) {
-        self.selected = self.selected.saturating_add_signed(rows);
+    pub(super) fn move_by(&mut self, rows: isize, items: &[PaletteItem]) {
+        let last = search(&self.query, items).len().saturating_sub(1);
+        self.selected = self.selected.saturating_add_signed(rows).min(last);
     }
 }
 
@@ -249,5 +250,15 @@ mod tests {
     fn disabled_actions_are_listed_last() {
         assert_eq!(matching_names("").last().map(String::as_str), Some("open"));
         assert_eq!(matching_names("open").last().map(String::as_str), Some("open"));
+    }
+
+    #[test]
+    fn selection_stops_at_last_item() {
+        let items = ["hw1", "hw2"].map(|name| PaletteItem::from_place(Place::new(name, "Homework", "assignment")));
+        let mut palette = Palette::default();
+        for _ in 0..5 {
+            palette.move_by(1, &items);
+        }
+        assert_eq!(palette.selected, 1);
     }
 }
