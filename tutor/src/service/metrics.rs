@@ -37,7 +37,8 @@ pub const METRICS: &[Metric] = &[
 /// The refusal reasons that come from the tutor itself. Other reasons are passed on from the cluster.
 const REFUSALS: [&str; 5] = ["BUSY", "ASKED_A_LOT", "ALREADY_ASKING", "TUTOR_OFF", "INTERNAL"];
 /// The label values for how a model request ended.
-const MODEL_ENDS: [&str; 7] = ["stop", "length", "cancelled", "refused", "upstream_error", "truncated", "idle"];
+const MODEL_ENDS: [&str; 8] =
+    ["stop", "length", "cancelled", "refused", "repeats", "upstream_error", "truncated", "idle"];
 
 /// Serves the metrics at `/metrics`. If `certificate` is given, uses TLS and requires a client certificate issued by
 /// the cluster.
@@ -95,6 +96,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
+    use crate::stream::End;
 
     /// Returns the tutor metric names that appear in `text`.
     fn metric_names_in(text: &str) -> BTreeSet<&str> {
@@ -116,5 +118,10 @@ mod tests {
         let pages = pages.map(|page| page.expect("a page").path()).filter(|page| page.is_file());
         let manual: String = pages.map(|page| std::fs::read_to_string(page).expect("text")).collect();
         assert_eq!(metric_names_in(&manual), known);
+    }
+
+    #[test]
+    fn repeats_label_is_initialised() {
+        assert!(MODEL_ENDS.contains(&End::Repeats.name()));
     }
 }
