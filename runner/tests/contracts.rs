@@ -131,7 +131,7 @@ fn failed_setup_is_reported_and_not_cached() {
 
 #[test]
 fn twice_flag_detects_flaky_tests() {
-    let random = r#"printf '{"tests": [{"name": "fast", "score": %d}]}' 0x$(head -c3 /proc/sys/kernel/random/uuid) > results/results.json"#;
+    let random = r#"printf '{"tests": [{"name": "fast", "score": %d}]}' 0x$(head -c7 /proc/sys/kernel/random/uuid) > results/results.json"#;
     let run = Fixture::new().autograder(random).check(&["--twice"]);
     assert_eq!(run.code, 1);
     assert!(run.stderr.contains("disagree: `fast` got "), "{}", run.stderr);

@@ -50,8 +50,14 @@ fn refusals_are_recorded_too() {
     let first = world.run_with_key("root", "k", create("=bad"));
     assert_eq!(reason(&first), "INVALID_ARGUMENT");
     assert_eq!(world.run_with_key("root", "k", create("=bad")), first);
-    let duplicate = world.run_with_key("root", "k2", create("boss"));
-    assert_eq!(world.run_with_key("root", "k2", create("boss")), duplicate);
+
+    let rename =
+        || Body::UpdateUser(UpdateUserRequest { user: "ada".into(), name: Some("Ada".into()), ..Default::default() });
+    let refused = world.run_with_key("root", "k2", rename());
+    assert_ne!(reason(&refused), "");
+    assert_eq!(reason(&world.run_with_key("root", "k3", create("ada"))), "");
+    assert_eq!(world.run_with_key("root", "k2", rename()), refused);
+    assert_eq!(reason(&world.run_with_key("root", "k4", rename())), "");
 }
 
 #[test]
