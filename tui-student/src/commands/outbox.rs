@@ -117,29 +117,50 @@ fn report_outcome(item: &Queued, sent: &Result<Option<SubmitOutcome>>, session: 
     }
 }
 
-async fn send(outbox: &Outbox, items: &[Queued], session: &Session) -> Result<()> {
-    session.require_token()?;
-    let (mut sent, mut lines, mut failed) = (Vec::new(), Vec::new(), None);
-    for item in items {
-        match outbox.send(session.client(), item, &|_| {}).await {
+/// The results of `outbox send`.
+#[derive(Default)]
+struct SendReport {
+    sent: Vec<Value>,
+    lines: Vec<String>,
+    /// The last failure, which determines the exit code.
+    failed: Option<Error>,
+}
+
+impl SendReport {
+    /// Adds the result of sending an item. If the item is one of several, its error also gets a line.
+    fn add(&mut self, item: &Queued, result: Result<Option<SubmitOutcome>>, is_one_of_several: bool) {
+        let label = assignment_label(item);
+        match result {
             Ok(Some(outcome)) => {
-                lines.push(sent_message(item, &outcome));
-                sent.push(sent_json(item, &outcome));
+                self.lines.push(sent_message(item, &outcome));
+                self.sent.push(sent_json(item, &outcome));
                 if outcome.submission.is_none() {
-                    failed =
-                        Some(Error::PastLockDate { message: format!("{} is NOT submitted", assignment_label(item)) });
+                    self.failed = Some(Error::PastLockDate { message: format!("{label} is NOT submitted") });
                 }
             }
-            Ok(None) => lines.push(format!("Another program is submitting {}.", assignment_label(item))),
+            Ok(None) => self.lines.push(format!("Another program is submitting {label}.")),
             Err(error) => {
-                let unreachable = is_cluster_unavailable(&error);
-                failed = Some(error);
-                if unreachable {
-                    break;
+                if is_one_of_several {
+                    self.lines.push(format!("{label} is still queued and NOT submitted: {error}"));
                 }
+                self.failed = Some(error);
             }
         }
     }
+}
+
+async fn send(outbox: &Outbox, items: &[Queued], session: &Session) -> Result<()> {
+    session.require_token()?;
+    let mut report = SendReport::default();
+    for item in items {
+        let result = outbox.send(session.client(), item, &|_| {}).await;
+        let unreachable = result.as_ref().is_err_and(is_cluster_unavailable);
+        report.add(item, result, items.len() > 1);
+        if unreachable {
+            break;
+        }
+    }
+    let SendReport { sent, mut lines, failed } = report;
     if lines.is_empty() && failed.is_none() {
         lines.push("You have no queued work. To see everything in the queue: outbox list".into());
     }
@@ -221,4 +242,29 @@ fn item_json(item: &Queued, outbox: &Outbox) -> Value {
         "comment": item.comment, "directory": item.directory, "queued_at": format::rfc3339(item.queued_at_ms),
         "submitted": false, "problem": item.problem, "whose": item.owner, "goes_by_itself": outbox.can_auto_send(item),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reports_every_refused_item() {
+        let mut report = SendReport::default();
+        for (assignment, reason) in [("hw1", "no attempts left"), ("hw2", "too large")] {
+            let item = json!({
+                "id": assignment, "scope": "ada", "course": "cs101", "assignment": assignment, "text": "",
+                "comment": "", "files": [], "directory": false, "queued_at_ms": 0,
+            });
+            report.add(&serde_json::from_value(item).unwrap(), Err(Error::usage(reason)), true);
+        }
+        assert_eq!(
+            report.lines,
+            [
+                "cs101/hw1 is still queued and NOT submitted: no attempts left",
+                "cs101/hw2 is still queued and NOT submitted: too large",
+            ]
+        );
+        assert!(report.failed.is_some());
+    }
 }
