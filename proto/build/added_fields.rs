@@ -1,4 +1,5 @@
-//! Compares the contract with those in `releases/`, and generates the table that `src/contract.rs` includes.
+//! Compares the current API contract with the released contracts in `releases/`, and generates the table that
+//! `src/contract.rs` includes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
@@ -37,7 +38,7 @@ pub fn generate(pool: &DescriptorPool) -> Result<String, Box<dyn Error>> {
     ))
 }
 
-/// Returns the first release of each method, field and enum value, and the last release.
+/// Returns the release that introduced each method, field and enum value. Also returns the latest release's version.
 fn read_releases() -> Result<(BTreeMap<String, Version>, Version), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=releases");
     let mut contracts = BTreeMap::new();

@@ -67,8 +67,8 @@ fn messages_with_secrets(pool: &DescriptorPool) -> Vec<MessageDescriptor> {
     let messages = pool.all_messages().filter(|message| message.package_name().starts_with("lectern."));
     let messages: Vec<_> = messages.filter(|message| message.fields().any(|field| is_secret(&field))).collect();
     for message in &messages {
-        // When prost skips `Debug` for a message, it also skips it for the nested messages, so nesting isn't allowed
-        // here.
+        // When prost skips `Debug` for a message, it also skips `Debug` for nested messages. A message with a secret
+        // therefore can't be nested or contain nested messages.
         assert!(message.parent_message().is_none(), "{}: put it beside the other message", message.full_name());
         assert_eq!(message.child_messages().count(), 0, "{}: put what is in it beside it", message.full_name());
     }

@@ -11,7 +11,7 @@ pub struct Method {
     /// The name of a `MethodRules.Kind`, or `None` if the option is missing.
     pub kind: Option<String>,
     pub rules: Rules,
-    /// The server's method is written by hand.
+    /// True if the server's implementation of this method is written by hand.
     pub custom: bool,
 }
 
@@ -21,14 +21,15 @@ pub struct Command {
     pub name: String,
     /// The full name of the field's type.
     pub message: String,
-    /// The rules on the field itself. A command that embeds a request has its method's rules instead.
+    /// The rules declared on the field itself. A command that embeds a request uses the rules of that request's method
+    /// instead.
     pub rules: Rules,
 }
 
 /// When a command may be proposed, and by whom.
 #[derive(Clone, Copy, Default, PartialEq)]
 pub struct Rules {
-    /// The feature level, or 0 if it is missing.
+    /// The feature level, or 0 if none is declared.
     pub level: u32,
     pub gate: bool,
     pub runner: bool,
@@ -50,7 +51,7 @@ impl Contract {
         self.methods.iter().find(|method| method.request == command.message)
     }
 
-    /// Returns a command's rules, from its method if it has one.
+    /// Returns a command's rules. If the command embeds a method's request, these are the method's rules.
     pub fn rules_of(&self, command: &Command) -> Rules {
         self.method_of(command).map_or(command.rules, |method| method.rules)
     }
@@ -162,7 +163,7 @@ mod tests {
 
     const RELEASED: &str = "# A comment.\n10\tadvance\tAdvance\t9\n";
 
-    /// Returns a valid contract with a released internal command and a new write.
+    /// Returns a valid contract with a released internal command and a new write method.
     fn contract() -> Contract {
         let at_level = |level| Rules { level, ..Rules::default() };
         Contract {
@@ -191,39 +192,39 @@ mod tests {
     }
 
     #[test]
-    fn valid_contract() {
+    fn accepts_valid_contract() {
         assert_eq!(contract().errors(RELEASED), Vec::<String>::new());
     }
 
     #[test]
-    fn missing_kind() {
+    fn rejects_method_without_kind() {
         assert_error(|it| it.methods[0].kind = None, "rpc PinPost: no kind");
     }
 
     #[test]
-    fn missing_level() {
+    fn rejects_missing_feature_level() {
         assert_error(|it| it.methods[0].rules.level = 0, "rpc PinPost: no feature level");
         assert_error(|it| it.methods.clear(), "command pin_post: no feature level");
     }
 
-    /// A level copied from a neighbouring method would stop old nodes during an upgrade.
+    /// If a new command copied its feature level from an older method, old nodes would stop during an upgrade.
     #[test]
-    fn new_command_at_released_level() {
+    fn rejects_new_command_at_released_level() {
         assert_error(|it| it.methods[0].rules.level = 9, "use `level: 10`");
     }
 
     #[test]
-    fn missing_command() {
+    fn rejects_write_method_without_command() {
         assert_error(|it| it.commands.truncate(1), "add `PinPostRequest pin_post = 11;`");
     }
 
     #[test]
-    fn secret_request_in_log() {
+    fn rejects_command_that_embeds_a_secret_request() {
         assert_error(|it| it.methods[0].kind = Some("SECRET".into()), "must not be stored in the log");
     }
 
     #[test]
-    fn misplaced_rules() {
+    fn rejects_misplaced_rules() {
         assert_error(|it| it.commands[1].rules.gate = true, "its rules belong on the method");
         let read_with_level = |it: &mut Contract| {
             it.commands.truncate(1);
@@ -233,7 +234,7 @@ mod tests {
     }
 
     #[test]
-    fn released_command_changed() {
+    fn rejects_change_to_released_command() {
         let expected = "command advance: it was released as field 10";
         assert_error(|it| it.commands[0].number = 12, expected);
         assert_error(|it| it.commands[0].message = "Other".into(), expected);

@@ -38,7 +38,7 @@ fn read_command(field: &FieldDescriptor) -> Command {
     }
 }
 
-/// Returns the value of an option whose type is a message. A missing option is an empty message.
+/// Returns the value of an option whose type is a message. Returns an empty message if the option is missing.
 fn extension(pool: &DescriptorPool, options: &DynamicMessage, name: &str) -> DynamicMessage {
     let extension = pool.get_extension_by_name(name).expect("the contract defines the option");
     options.get_extension(&extension).as_message().expect("the option is a message").clone()

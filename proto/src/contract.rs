@@ -1,25 +1,27 @@
-//! The part of the contract that a client knows.
+//! Tracks which request fields of the API contract a client knows.
 //!
-//! On the wire, a field that a client has cleared looks like one that it has never heard of. So a client names what it
-//! knows in the [`HEADER`]: a release, and any newer fields. Updates keep the stored values of all other fields.
+//! On the wire, a field that a client has cleared looks the same as a field that the client doesn't know. The client
+//! therefore lists the fields it knows in the [`HEADER`], as a release number plus any newer fields. Updates keep the
+//! stored values of all other fields.
 //!
-//! The build finds newer fields by comparing the contract with those in `releases/`. They need no annotation.
+//! The build finds newer fields by comparing the current contract with the released contracts in `releases/`. New
+//! fields need no annotation.
 
 /// The request header, such as `lectern-contract: 0.1.0 AssignmentGroupSettings.bonus`.
 pub const HEADER: &str = "lectern-contract";
 
-/// The release assumed without the header: the last one that had no such header.
+/// The release to assume if a request has no header. It is the last release that didn't send the header.
 const DEFAULT_RELEASE: Version = [0, 2, 0];
 
 /// Major, minor and patch number.
 pub type Version = [u32; 3];
 
-/// A field or enum value of a request that is newer than its method.
+/// A field or enum value that was added to a request after the method was first released.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AddedField {
     /// `Message.field` or `Enum.VALUE`.
     pub name: &'static str,
-    /// The first version that has it.
+    /// The version that introduced the field or value.
     pub since: Version,
 }
 
@@ -35,7 +37,8 @@ pub fn added_fields(path: &str) -> &'static [AddedField] {
     generated::added_fields(path)
 }
 
-/// Returns the header that a client of this build sends, or None if the default covers the method.
+/// Returns the header that a client of this build sends. Returns `None` if `DEFAULT_RELEASE` already has all of the
+/// request's fields.
 pub fn header(path: &str) -> Option<String> {
     let added = added_fields(path);
     if added.iter().all(|field| field.since <= DEFAULT_RELEASE) {
@@ -46,14 +49,16 @@ pub fn header(path: &str) -> Option<String> {
     Some([release.as_str()].into_iter().chain(unreleased).collect::<Vec<_>>().join(" "))
 }
 
-/// Returns the header for a program of release 0.1.0, which sends none. Only its user agent tells it from 0.2.0.
+/// Returns the header to assume for a client of release 0.1.0, which doesn't send one. Only the user agent
+/// distinguishes such a client from release 0.2.0.
 pub fn header_for_user_agent(user_agent: &str) -> Option<&'static str> {
     let (program, version) = user_agent.split_once('/')?;
     let is_ours = matches!(program, "lectern-cli" | "lectern-client" | "lectern-tutor");
     (is_ours && version.starts_with("0.1.")).then_some("0.1.0")
 }
 
-/// Returns the fields of a method's request that the header's sender doesn't know, or None if the header is malformed.
+/// Returns the request fields that the client doesn't know, according to its header. Returns `None` if the header is
+/// malformed.
 ///
 /// The header may name releases and fields that this build doesn't have.
 pub fn unknown_fields(path: &str, header: Option<&str>) -> Option<Vec<String>> {
@@ -87,7 +92,7 @@ mod tests {
     }
 
     #[test]
-    fn release_knows_its_fields() {
+    fn known_fields_depend_on_release() {
         assert!(!knows(UPDATE_GROUP, Some("0.1.0"), BONUS));
         assert!(knows(UPDATE_GROUP, Some("0.1.0"), "AssignmentGroupSettings.weight"));
         assert!(knows(UPDATE_GROUP, Some("0.2.0"), BONUS));
@@ -98,19 +103,19 @@ mod tests {
     }
 
     #[test]
-    fn header_names_newer_fields() {
+    fn fields_listed_in_header_are_known() {
         assert!(knows(UPDATE_GROUP, Some(&format!("0.1.0 {BONUS}")), BONUS));
         assert_eq!(unknown_fields(CHOOSE_ATTEMPT, header(CHOOSE_ATTEMPT).as_deref()), Some(Vec::new()));
     }
 
     #[test]
-    fn default_is_0_2_0() {
+    fn default_release_is_0_2_0() {
         assert!(knows(UPDATE_GROUP, None, BONUS));
         assert!(!knows(CHOOSE_ATTEMPT, None, USER));
     }
 
     #[test]
-    fn first_release_by_user_agent() {
+    fn detects_first_release_from_user_agent() {
         assert_eq!(header_for_user_agent("lectern-cli/0.1.0 tonic/0.14.2"), Some("0.1.0"));
         for other in ["lectern-cli/0.2.0 tonic/0.1.0", "lectern-cli/0.10.0", "grpc-python/0.1.0", ""] {
             assert_eq!(header_for_user_agent(other), None, "{other}");
@@ -118,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn malformed_header() {
+    fn rejects_malformed_header() {
         for header in ["", "latest", "0.2", "0.2.0.1", BONUS] {
             assert_eq!(unknown_fields(UPDATE_GROUP, Some(header)), None, "{header}");
         }

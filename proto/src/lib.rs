@@ -59,8 +59,8 @@ pub const DEFAULT_SECTION: &str = "Default";
 /// The name of the checker file with the public tests, which students may download.
 pub const PUBLIC_TESTS: &str = "public/tests.zip";
 
-/// The start of a similarity case's title. Two students follow, such as `ada and grace (cs101-f25/hw1)`. The server
-/// reads the title to decide who may see the case.
+/// The start of a similarity case's title. The rest names the two students and the assignment, such as
+/// `ada and grace (cs101-f25/hw1)`. The server reads the title to decide who may see the case.
 pub const CASE_TITLE_PREFIX: &str = "Similar passages: ";
 
 /// The size of a file chunk, in bytes. A file's last chunk may be smaller.

@@ -19,7 +19,7 @@ use crate::tools::Needs;
 
 /// The maximum total size of an unpacked zip file, in bytes.
 const MAX_UNPACKED_BYTES: u64 = 2 << 30;
-/// The maximum size of `setup.sh`, and of files that are searched for `lectern-check student`.
+/// The maximum size of `setup.sh`, and of any file in which the runner looks for the text `lectern-check student`.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
 
 /// The tests of an assignment, unpacked.
@@ -35,7 +35,7 @@ pub struct Bundle {
     pub setup: Option<String>,
     /// True if, judging by the bundle's files, students' code can't read the tests or write the result.
     pub is_protected: bool,
-    /// The programs that its scripts start.
+    /// The programs that the bundle's scripts start.
     pub(crate) needs: Needs,
 }
 

@@ -1,5 +1,5 @@
-//! Captures program output up to a size limit. Longer output keeps its start and end, with a note saying how much was
-//! cut.
+//! Captures program output up to a size limit. If the output is longer, its start and end are kept, with a note saying
+//! how much was cut.
 
 use std::collections::VecDeque;
 use std::io::{self, Read};

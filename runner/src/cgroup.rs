@@ -37,8 +37,8 @@ pub fn delegated() -> Option<PathBuf> {
         rustix::fs::getxattr(&group, name, &mut value).is_ok_and(|length| value[..length] == *b"1")
     };
     let is_delegated = has_xattr("user.delegate") || has_xattr("trusted.delegate");
-    // Preparing fails if the cgroup contains unrelated processes. The runner then polls the limits, as it does without
-    // a cgroup.
+    // Preparing fails if the cgroup contains unrelated processes. The runner then enforces the limits by polling, as it
+    // does without a cgroup.
     (is_delegated && prepare(&group).is_ok()).then_some(group)
 }
 
@@ -84,7 +84,7 @@ impl Cgroup {
         fs::write(self.0.join("cgroup.procs"), pid.to_string())
     }
 
-    /// Returns the limit that the kernel has enforced on this cgroup, if any.
+    /// Returns the limit that this cgroup has reached, if any.
     pub fn limit_reached(&self) -> Option<LimitReached> {
         let has_event = |file: &str, name: &str| {
             let text = fs::read_to_string(self.0.join(file)).unwrap_or_default();

@@ -22,13 +22,15 @@ use crate::{Bundle, Limits, Machine, Outcome, StateDir, System};
 const CHECK_HELPER: &str = "lectern-check";
 /// The folder with the runner's own programs in a sandbox. It is last in `PATH`.
 const PROGRAMS: &str = "/run/lectern";
-/// The folder with programs that replace the system's. It is first in `PATH`, if there are any.
+/// The folder with replacements for system programs. If there are any replacements, this folder is first in `PATH`.
 const OVERRIDES: &str = "/run/lectern/overrides";
-/// Makes pip and npm fail at once without network, and lets pip accept packages that are installed.
+/// Environment variables that make pip and npm fail immediately when there is no network. They also let pip accept
+/// packages that are already installed.
 const OFFLINE: [(&str, &str); 3] =
     [("PIP_RETRIES", "0"), ("PIP_BREAK_SYSTEM_PACKAGES", "1"), ("npm_config_fetch_retries", "0")];
 
-/// A machine with less free disk space counts as faulty: it can't store one file of the largest size.
+/// The minimum free disk space. A machine with less counts as faulty, because it can't store even one file of the
+/// maximum size.
 const MIN_FREE_BYTES: u64 = 100 << 20;
 
 /// Runs checks on this machine.
@@ -48,7 +50,7 @@ pub struct Work<'a> {
     /// The contents of Gradescope's `submission_metadata.json`. If `None`, a placeholder name and dates are used, so
     /// that identical files get identical results.
     pub metadata: Option<&'a [u8]>,
-    /// The checker's total, or 0 if it is unknown.
+    /// The total points configured for the checker, or 0 if unknown.
     pub total: i64,
 }
 
@@ -101,7 +103,7 @@ impl Runner {
         Environment::open(bundle, &self.state, &self.system, &self.machine)
     }
 
-    /// Tests the machine with a program of the runner's own. No submission or checker can affect the result.
+    /// Tests the machine by running a built-in program. No submission or checker can affect the result.
     pub fn self_test(&self) -> Result<()> {
         let runs = self.state.path("runs");
         let disk = rustix::fs::statvfs(&runs).map_err(|error| Error::io(&runs, error.into()))?;
@@ -134,9 +136,9 @@ pub struct Workspace<'a> {
     mounts: Vec<Mount>,
     scratch: ScratchDir,
     began: Instant,
-    /// The time for all of its programs together.
+    /// The time limit for all programs of the check combined.
     timeout: Duration,
-    /// True if programs in [`OVERRIDES`] replace the system's.
+    /// True if [`OVERRIDES`] contains replacements for system programs.
     has_overrides: bool,
 }
 
@@ -216,23 +218,23 @@ impl<'a> Workspace<'a> {
         Folder::open(&self.autograder()).map_err(|error| Error::io(self.autograder(), error))
     }
 
-    /// Opens what the programs wrote in `/tmp`.
+    /// Opens the folder that the sandboxed programs see as `/tmp`.
     pub(crate) fn temporary(&self) -> Result<Folder> {
         let path = self.scratch.path().join("tmp");
         Folder::open(&path).map_err(|error| Error::io(&path, error))
     }
 
-    /// Limits the time for all programs together.
+    /// Sets the time limit for all programs of the check combined.
     pub(crate) fn set_timeout(&mut self, timeout: Duration) {
         self.timeout = timeout;
     }
 
-    /// Adds a script that is found if the system has no program of this name.
+    /// Adds a fallback script, which runs only if the system has no program with this name.
     pub(crate) fn add_program(&mut self, name: &str, script: &str) -> Result<()> {
         self.mount_script(Path::new(PROGRAMS).join(name), script)
     }
 
-    /// Adds a script that is found before the system's program of this name.
+    /// Adds a script that takes precedence over the system program with the same name.
     pub(crate) fn override_program(&mut self, name: &str, script: &str) -> Result<()> {
         self.has_overrides = true;
         self.mount_script(Path::new(OVERRIDES).join(name), script)

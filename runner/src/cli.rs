@@ -47,7 +47,7 @@ pub struct Cli {
     /// The folder for environments and downloads. For root, the default is /var/lib/lectern-runner.
     #[arg(long, global = true, value_name = "DIR", env = "LECTERN_RUNNER_STATE", help_heading = GLOBAL_OPTIONS)]
     pub state: Option<PathBuf>,
-    /// Run programs in this root file system instead of the host's, such as an Ubuntu from debootstrap.
+    /// Run programs in this root file system instead of the host's. For example, use Ubuntu installed by debootstrap.
     #[arg(long, global = true, value_name = "DIR", help_heading = GLOBAL_OPTIONS)]
     pub system: Option<PathBuf>,
     /// The subcommand.
@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn systemd_command_parses_and_help_fits() {
+    fn systemd_command_is_valid_and_help_fits_80_columns() {
         let unit = include_str!("../../data/ops/systemd/lectern-runner.service");
         let call = unit.lines().find_map(|line| line.strip_prefix("ExecStart=/usr/bin/")).unwrap();
         Cli::try_parse_from(call.split(' ')).unwrap();

@@ -26,8 +26,8 @@ const NETWORK_VARIABLES: [&str; 8] = [
 ];
 /// The `PATH` inside the sandbox.
 pub const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/run/lectern";
-/// Runs `setup.sh` after updating the apt package lists. Other autograders' images have already updated the lists when
-/// they run the script.
+/// Updates the apt package lists, then runs `setup.sh`. In other autograders' images, the lists are already updated
+/// when the script runs.
 const SETUP_COMMAND: &str =
     "if command -v apt-get >/dev/null; then apt-get -q update; fi; exec bash /autograder/source/setup.sh";
 
@@ -37,7 +37,7 @@ pub struct Environment {
     folder: PathBuf,
     parts: SystemParts,
     has_layers: bool,
-    /// What is known to work in it.
+    /// Records what has been verified to work in this environment.
     pub(crate) verified: Arc<Verified>,
 }
 
@@ -64,7 +64,7 @@ impl Environment {
         for part in ["autograder", "home"] {
             state.shift_owners(&staged.folder.join(part)).map_err(io_error)?;
         }
-        // The rename fails if another runner has just built the same environment. Use that one.
+        // The rename fails if another runner has just built the same environment. In that case, use the existing one.
         fs::rename(&staged.folder, &environment.folder)
             .or_else(|error| if environment.folder.exists() { Ok(()) } else { Err(error) })
             .map_err(io_error)?;
@@ -104,8 +104,8 @@ impl Environment {
             .extend(NETWORK_VARIABLES.iter().filter_map(|name| Some(((*name).to_owned(), std::env::var_os(name)?))));
         let is_root = rustix::process::getuid().is_root();
         if is_root {
-            // Setup runs with the host's user IDs, because packages depend on the owners of system files. Its own
-            // folders must therefore belong to root.
+            // `setup.sh` runs with the host's user IDs, because packages depend on the owners of system files. The
+            // script's folders must therefore belong to root.
             for folder in [self.autograder(), self.home(), scratch.join("tmp")] {
                 chown_to_root(&folder).map_err(|error| Error::io(&folder, error))?;
             }

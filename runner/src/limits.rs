@@ -24,7 +24,7 @@ pub struct Limits {
 pub const MAX_WALL_TIME: Duration = Duration::from_mins(10);
 /// The maximum number of files that a run may write.
 pub const MAX_FILES: u64 = 100_000;
-/// The maximum nesting of folders. The cluster's limit on names keeps submissions below 200 levels.
+/// The maximum depth of nested folders. Submissions stay below 200 levels because the cluster limits file names.
 pub const MAX_DEPTH: usize = 256;
 
 impl Default for Limits {
@@ -62,13 +62,13 @@ pub enum LimitReached {
     Processes,
     /// The limit on file size, total disk usage or number of files.
     Files,
-    /// The nesting of folders, or the length of a path.
+    /// The limit on folder depth or path length.
     Depth,
 }
 
 impl LimitReached {
-    /// Detects from a program's error messages which limit made it fail. When the kernel denies memory, processes or
-    /// disk space, only the program itself sees the error.
+    /// Uses a program's error messages to detect which limit made the program fail. When the kernel denies memory,
+    /// processes or disk space, only the program itself sees the error.
     pub fn from_output(output: &str) -> Option<Self> {
         const MEMORY: [&str; 4] = ["MemoryError", "OutOfMemoryError", "std::bad_alloc", "Cannot allocate memory"];
         const PROCESSES: [&str; 4] = [

@@ -191,7 +191,7 @@ fn spawn_reader(pipe: PipeReader) -> Reader {
 }
 
 /// Returns the `prlimit` arguments for the per-process limits that the kernel enforces. The CPU and memory limits have
-/// some slack, so that `watch` detects an excess first.
+/// some slack, so that `watch` detects excess usage before the kernel does.
 fn resource_limits(limits: &Limits) -> Vec<OsString> {
     let limit = |name: &str, value: u64| (value != u64::MAX).then(|| format!("--{name}={value}").into());
     let cpu = limits.cpu.as_secs().saturating_add(2);
@@ -222,7 +222,8 @@ fn watch(
         let status = child.try_wait()?;
         let cgroup_limit = group.and_then(Cgroup::limit_reached);
         if let Some(status) = status {
-            // Ignore the limit if the checker succeeded. It may have handled the student's program hitting the limit.
+            // Ignore the limit if the checker succeeded. The student's program may have hit the limit, and the checker
+            // may have handled that.
             return Ok(cgroup_limit.filter(|_| !status.success()));
         }
         if cgroup_limit.is_some() {

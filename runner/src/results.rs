@@ -31,7 +31,7 @@ pub struct Report {
     pub tests: Vec<Test>,
     /// The checker's feedback on the submission as a whole.
     pub output: String,
-    /// When students may see `output`, and points that belong to no test.
+    /// When students may see `output` and any points that don't belong to a test.
     pub visibility: Visibility,
     /// The checker's stdout and stderr.
     pub log: String,
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn difference_names_the_differing_test() {
+    fn reports_which_test_differs() {
         let outcome = |score, status| {
             Outcome::Checked(Report::from_tests(vec![Test { score, status, name: "fast".into(), ..Test::default() }]))
         };

@@ -1,5 +1,5 @@
-//! Safely reads folders that students' programs have written to. It never follows symlinks, reads only regular files,
-//! and limits how much of a file it reads.
+//! Safely reads folders that students' programs have written to. This module never follows symlinks, reads only regular
+//! files, and limits how much of a file it reads.
 
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
@@ -114,7 +114,7 @@ impl Folder {
         Ok(OsStr::from_bytes(readlinkat(&self.0, name, Vec::new())?.to_bytes()).to_owned())
     }
 
-    /// Adds up the contents of the folder. Stops early if there are too many files, or if they are nested too deeply.
+    /// Measures the folder's disk usage. Stops early if there are too many files, or if they are nested too deeply.
     pub fn size(&self) -> io::Result<Size> {
         let mut size = Size::default();
         self.add_size(Path::new("."), 0, &mut size)?;
@@ -148,7 +148,8 @@ impl Folder {
         Ok(())
     }
 
-    /// Lets the owner list a subfolder again. Otherwise `chmod 0` would hide files from a runner that is not root.
+    /// Restores the owner's permission to list a subfolder. Otherwise `chmod 0` would hide files from a runner that is
+    /// not root.
     fn unlock(&self, path: &Path, mode: u32) -> io::Result<()> {
         let flags = OFlags::PATH | OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
         let folder = openat2(&self.0, path, flags, Mode::empty(), RESOLVE_FLAGS)?;
@@ -195,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn overlong_path_is_too_deep() {
+    fn overlong_path_is_reported_as_too_deep() {
         let home = tempfile::tempdir().unwrap();
         let (mut folder, name) = (Folder::open(home.path()).unwrap(), "n".repeat(255));
         for _ in 0..20 {

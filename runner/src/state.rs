@@ -20,14 +20,15 @@ use crate::safe_folder::Folder;
 /// The maximum size of a folder that `StateDir::copy` accepts, in bytes.
 const MAX_COPY_BYTES: u64 = 2 << 30;
 
-/// When this process first opened a folder, in Unix milliseconds.
+/// The time when this process first opened a state folder, in Unix milliseconds.
 static STARTED_MS: LazyLock<u64> = LazyLock::new(|| Ulid::generate().timestamp_ms());
 
 /// The runner's state folder. Its methods create files that the sandbox's user owns.
 #[derive(Clone, Debug)]
 pub struct StateDir {
     folder: PathBuf,
-    /// The host user ID that owns sandbox files. `None` if the runner is not root, in which case its own user does.
+    /// The host user ID that owns sandbox files. `None` if the runner is not root, in which case the runner's user owns
+    /// them.
     owner: Option<u32>,
 }
 
@@ -124,7 +125,8 @@ impl StateDir {
 
     fn give_at(&self, path: &Path, depth: usize) -> io::Result<()> {
         let Some(base_uid) = self.owner else { return Ok(()) };
-        // The environment has the bundle one level down, and its files one level below their folders.
+        // Allow two extra levels: one for the bundle's folder in the environment, and one for the files in the deepest
+        // folder.
         if depth > MAX_DEPTH + 2 {
             return Err(io::Error::other(format!("it has folders over {MAX_DEPTH} levels deep")));
         }
@@ -257,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn restart_deletes_left_work() {
+    fn restart_deletes_leftover_work() {
         let home = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().unwrap();
         let same_process_id = home.path().join(format!("runs/{}-{}", std::process::id(), Ulid::nil()));
         let old_cache = home.path().join("downloads");

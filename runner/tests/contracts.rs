@@ -88,7 +88,7 @@ fn crash_fails_only_one_test() {
 }
 
 #[test]
-fn autolab_renames_submitted_file() {
+fn submitted_file_is_renamed_for_autolab() {
     let run = Fixture::new()
         .bundle("autograde-Makefile", "all:\n\t@sh hello.c\n")
         .bundle(

@@ -183,7 +183,7 @@ fn runs_as_non_root_user() {
 }
 
 #[test]
-fn deep_tree_stops_the_run() {
+fn deeply_nested_folders_stop_the_run() {
     let fixture = Fixture::new().autograder("cd /tmp; mkdir -p $(printf 'd/%.0s' $(seq 1500)); sleep 600");
     let said = fixture.check(&[]);
     assert_eq!(said.score(), "0");

@@ -1,12 +1,12 @@
-//! Tests that a checker's missing tools and failed downloads are never a student's 0.
+//! Tests that a student never gets 0 points because the checker lacks a tool or its download fails.
 
 use crate::common::Fixture;
 use serde_json::json;
 
-/// Writes a Gradescope result without points.
+/// A command that writes a Gradescope result with 0 points.
 const ZERO: &str = r#"echo '{"tests": [{"score": 0, "max_score": 5}]}' > /autograder/results/results.json"#;
 
-/// Returns a GitHub Classroom bundle with one test, and a submission that passes `sh hello.sh`.
+/// Returns a GitHub Classroom bundle with one test, and a submission that passes if the test runs `sh hello.sh`.
 fn classroom(setup: &str, run: &str) -> Fixture {
     let list = json!({"tests": [{"name": "greets", "setup": setup, "run": run, "output": "Hello", "points": 5}]});
     Fixture::new().bundle("autograding.json", &list.to_string()).submission("hello.sh", "echo Hello")
@@ -20,14 +20,14 @@ fn assert_fails(fixture: &Fixture, expected: &str) {
 }
 
 #[test]
-fn classroom_missing_tool() {
+fn reports_missing_tool_in_classroom_bundle() {
     assert_fails(&classroom("", "no-such-tool hello.sh"), "no `no-such-tool`");
     assert_fails(&classroom("no-such-tool hello.sh 2>/dev/null", "sh hello.sh"), "no `no-such-tool`");
     assert_fails(&classroom("", "/usr/bin/no-such-tool hello.sh"), "no `/usr/bin/no-such-tool`");
 }
 
 #[test]
-fn gradescope_missing_tool() {
+fn reports_missing_tool_in_gradescope_bundle() {
     for command in [
         "if grep -q Hello submission/hello.sh; then no-such-tool 2>/dev/null; fi",
         "grep -q Hello submission/hello.sh && lectern-check student no-such-tool 2>/dev/null",
@@ -38,26 +38,27 @@ fn gradescope_missing_tool() {
     }
 }
 
-/// The runner counts errors without an outcome as its own, and pauses after three.
+/// This must produce an outcome. The runner counts an error without an outcome against itself, and pauses after three
+/// such errors.
 #[test]
-fn missing_interpreter() {
+fn reports_missing_interpreter() {
     assert_fails(&Fixture::new().bundle("run_autograder", "#!/usr/bin/no-such-tool\n"), "no `/usr/bin/no-such-tool`");
 }
 
 #[test]
-fn autolab_missing_tool() {
+fn reports_missing_tool_in_autolab_bundle() {
     let makefile = "all:\n\t-@no-such-tool hello.c\n\t@echo '{\"scores\": {\"Correctness\": 0}}'\n";
     assert_fails(&Fixture::new().bundle("autograde-Makefile", makefile).submission("hello.c", ""), "no `no-such-tool`");
 }
 
 #[test]
-fn failed_download() {
+fn reports_failed_download() {
     let fixture = classroom("git clone -q https://example.invalid/tests 2>/dev/null", "sh hello.sh");
     assert_fails(&fixture, "download failed: `git clone");
 }
 
 #[test]
-fn absent_manifest_is_no_download() {
+fn missing_manifest_is_not_a_failed_download() {
     for (tool, arguments) in [("pip", "install -r requirements.txt"), ("pip", "install -e ."), ("npm", "ci")] {
         let setup = format!("command -v {tool} && {tool} {arguments} || true");
         assert_eq!(classroom(&setup, "echo Bye").check(&[]).score(), "0", "{setup}");
@@ -80,7 +81,7 @@ fn unused_tool_is_harmless() {
 }
 
 #[test]
-fn appended_path_beats_stand_in() {
+fn tool_appended_to_path_overrides_stand_in() {
     let install = "mkdir /tmp/bin; echo '#!/bin/sh' > /tmp/bin/late-tool; chmod +x /tmp/bin/late-tool";
     let script = format!("{install}\nPATH+=:/tmp/bin\nlate-tool && {ZERO}");
     assert_eq!(Fixture::new().autograder(&script).check(&[]).score(), "0");
@@ -96,7 +97,7 @@ fn unused_path_and_module_are_harmless() {
 }
 
 #[test]
-fn missing_module() {
+fn reports_missing_python_module() {
     let script = format!("grep -q Hello submission/hello.sh && python3 -m check50 2>/dev/null\n{ZERO}");
     assert_fails(&Fixture::new().autograder(&script).submission("hello.sh", "echo Hello"), "no `check50`");
 }

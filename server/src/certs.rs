@@ -82,7 +82,7 @@ pub(crate) struct Ca {
     /// Trust only the newest CA
     #[arg(long)]
     retire: bool,
-    /// With --retire: go ahead even if this invalidates certificates from an older CA
+    /// With --retire: go ahead even if certificates from an older CA become invalid
     #[arg(long, requires = "retire")]
     shut_out: bool,
 }
@@ -95,7 +95,7 @@ pub(crate) struct Node {
     /// The node's number
     #[arg(long = "node", value_name = "N")]
     number: u64,
-    /// A name or IP address of the node, for clients that check it (Lectern's programs don't); can be repeated
+    /// The node's host name or IP address, for clients that verify it (Lectern's programs don't); can be repeated
     #[arg(long, value_name = "HOST")]
     host: Vec<String>,
     /// How many days the certificate is valid; it can't outlast the CA
@@ -130,8 +130,7 @@ pub(crate) struct Tutor {
     /// The tutor's name
     #[arg(long, value_name = "NAME")]
     name: String,
-    /// A name or IP address of the tutor's machine, for clients that check it (Lectern's programs don't); can be
-    /// repeated
+    /// The tutor's host name or IP address, for clients that verify it (Lectern's programs don't); can be repeated
     #[arg(long, value_name = "HOST")]
     host: Vec<String>,
     /// How many days the certificate is valid; it can't outlast the CA
@@ -275,7 +274,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn suggests_renew_only_for_own_cluster_ca() {
+    fn suggests_renewal_only_if_ca_belongs_to_same_cluster() {
         let temp = tempfile::tempdir().unwrap();
         Authority::create(temp.path(), "first", ValidityPeriod::days(1)).unwrap();
         let error_for = |cluster| existing_ca_error(temp.path(), cluster).to_string();

@@ -37,8 +37,8 @@ const RUNTIME_SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How long a shutdown may take before the process exits anyway, for example because the disk hangs.
 ///
-/// This is longer than the maximum election timeout plus the grace period for running calls. It is shorter than the 90
-/// s after which systemd kills the process.
+/// This must be longer than the maximum election timeout plus the grace period for running calls. It must also be under
+/// 90 seconds, after which systemd kills the process.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(80);
 
 /// How often to check whether a backup or another reader has released the data directory.
@@ -117,7 +117,7 @@ struct Init {
     /// Write the genesis to this new file
     #[arg(long, value_name = "FILE", conflicts_with = "from")]
     genesis: Option<PathBuf>,
-    /// Create a node of the cluster with this genesis file
+    /// Create a node from this existing genesis file
     #[arg(long, value_name = "FILE", requires = "data", requires = "node", conflicts_with = "member")]
     from: Option<PathBuf>,
     /// Print only the first admin's one-time code
@@ -386,7 +386,7 @@ fn run_node(config: &Config, invitation: Option<&Invitation>) -> Result<(), CliE
 
 /// Waits until no backup or other reader holds the data directory.
 ///
-/// If the node exited instead, the service manager could give up restarting the node before the reader finishes.
+/// If the node exited instead of waiting, the service manager might stop restarting it before the reader finishes.
 fn wait_for_readers(data_dir: &Path) -> Result<(), DataDirError> {
     let mut has_warned = false;
     DataDir::wait_for_readers(data_dir, || {
@@ -498,7 +498,8 @@ mod tests {
         check(&<Cli as clap::CommandFactory>::command());
     }
 
-    /// The units' command lines must parse, and the node must keep running if the kernel kills a helper process.
+    /// The command lines in the systemd units must parse. Also, the node must keep running if the kernel kills a helper
+    /// process.
     #[test]
     fn systemd_units_are_valid() {
         let node = include_str!("../../data/ops/systemd/lectern.service");

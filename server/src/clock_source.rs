@@ -8,8 +8,9 @@ use crate::faults;
 /// The environment variable that has the same effect as `trust_clock` in `server.toml`. Meant for scripts that start a
 /// cluster on one machine.
 const TRUST_CLOCK_VAR: &str = "LECTERN_TRUST_CLOCK";
-/// The kernel's maximum error estimate grows to this value while the clock is not synchronised. The kernel's
-/// "unsynchronised" flag is less reliable, because some time services set it even though they keep the clock correct.
+/// While the clock is not synchronised, the kernel's estimate of the maximum error grows until it reaches this value.
+/// The kernel's "unsynchronised" flag is less reliable than the estimate, because some time services set the flag even
+/// though they keep the clock correct.
 const UNSYNCHRONISED_MAX_ERROR: Duration = Duration::from_secs(16);
 
 /// Returns true if `LECTERN_TRUST_CLOCK=1` declares this machine's clock to be correct.

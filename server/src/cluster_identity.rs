@@ -42,7 +42,7 @@ pub struct Joined {
     pub cluster_id: String,
     /// The node's number.
     pub node: NodeId,
-    /// The other members when the node joined.
+    /// The cluster's other members at the time this node joined.
     pub members: Vec<JoinedMember>,
     /// The secret that only nodes of this cluster know, in hexadecimal.
     pub cluster_secret: String,
@@ -129,8 +129,8 @@ impl ClusterIdentity {
         }
     }
 
-    /// Returns the members' addresses from when this node was created or joined. The roster has newer addresses once
-    /// the nodes have reported them.
+    /// Returns the addresses that the members had when this node was created or joined. The roster has newer addresses
+    /// once the nodes have reported them.
     pub(crate) fn members(&self) -> BTreeMap<NodeId, Member> {
         let member = |peer: &str, client: &str| Member {
             peer_address: peer.to_owned(),
@@ -168,7 +168,8 @@ impl ClusterKeys {
         &self.secret
     }
 
-    /// Returns the key that authenticates the client address and caller of a call forwarded between nodes.
+    /// Returns the key used when one node forwards a call to another. It authenticates the call's client address and
+    /// caller.
     pub fn forwarding_key(&self) -> [u8; blake3::KEY_LEN] {
         self.derive(FORWARDING_CONTEXT)
     }

@@ -160,15 +160,16 @@ pub struct Limits {
     pub log_keep_mib: u64,
     /// The maximum number of entries kept for peers that fall behind. Unlimited if unset.
     pub log_keep_entries: Option<u64>,
-    /// The maximum size of the log while it retains the entries after a snapshot that is being sent to a peer.
+    /// The maximum size of the log while a snapshot is being sent to a peer. The entries after the snapshot are kept up
+    /// to this size.
     pub log_cap_mib: u64,
     /// The maximum rate for reading and sending snapshots, across all peers.
     pub snapshot_mib_per_second: u64,
     /// The maximum rate at which the cluster accepts file uploads while this node is the leader.
     pub upload_mib_per_second: u64,
-    /// The period in which the scrub reads and checks all data on disk once. 0 disables the scrub.
+    /// The scrub reads and checks all data on disk once in this many days. 0 disables the scrub.
     pub scrub_days: f64,
-    /// … at most with these MiB a second. A purge copies chunks at the same speed.
+    /// The maximum rate at which the scrub reads data, in MiB per second. A purge copies chunks at the same rate.
     pub scrub_mib_per_second: u64,
     /// The disk space that uploaded files must leave free for the log and small records. 0 disables the reserve.
     pub disk_reserve_mib: u64,
@@ -189,7 +190,7 @@ impl Limits {
     /// Returns the rate limit for each database's background writes.
     ///
     /// All writes stall if the background writes fall behind. One thread writes every upload twice, once for the log
-    /// and once for the state. Another 50% is added for all other data.
+    /// and once for the state. The limit is therefore twice the upload rate, plus 50% for all other data.
     pub(crate) fn background_mib_per_second(&self) -> u64 {
         3 * self.upload_mib_per_second.max(UPLOAD_MIB_PER_SECOND)
     }
@@ -359,8 +360,8 @@ impl Config {
 
 /// Resolves a relative path against `folder`.
 ///
-/// Leaves the path unchanged if it only exists in the working directory. Fails if it names different files in the two
-/// places.
+/// Leaves the path unchanged if it only exists in the working directory. Fails if the path refers to one file in
+/// `folder` and to a different file in the working directory.
 fn resolve_path(
     key: &str,
     path: &mut PathBuf,
@@ -390,7 +391,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn background_rate_follows_upload_rate_above_minimum() {
+    fn background_rate_grows_with_upload_rate_and_has_a_minimum() {
         let rate =
             |upload_mib_per_second| Limits { upload_mib_per_second, ..Limits::default() }.background_mib_per_second();
         assert_eq!([1, 16, 100].map(rate), [48, 48, 300]);
@@ -413,7 +414,7 @@ mod tests {
         assert_eq!(paths.authorities, [copy.join("ca.pem"), "/etc/old.pem".into()]);
     }
 
-    /// A path that exists in both the working directory and the configuration's folder is rejected as ambiguous.
+    /// A path is rejected as ambiguous if it exists in both the working directory and the configuration's folder.
     #[test]
     fn path_falls_back_to_working_directory() {
         let temp = tempfile::tempdir().unwrap();

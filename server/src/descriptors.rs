@@ -1,15 +1,16 @@
 //! Divides the process's file descriptors among databases, connections and other uses.
 //!
-//! Connections, database files and pipes all count against one open-file limit. If clients used it up, the databases
-//! could not open files, and a node with a healthy disk would stop. The limit is therefore divided once, at startup.
+//! Connections, database files and pipes all count against one open-file limit. If clients used up all descriptors, the
+//! databases could not open files, and a node with a healthy disk would stop. The descriptors are therefore divided
+//! once, at startup.
 
 use rustix::io;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 /// The lowest open-file limit with which a node starts.
 const MIN_OPEN_FILES: u64 = 448;
-/// The number of databases that can be open at once: the log, the state, and a second state while one replaces the
-/// other.
+/// The number of databases that can be open at once: the log, the current state, and a new state that is about to
+/// replace the current one.
 const DATABASES: u64 = 3;
 /// The number of additional read-only databases, for the scrub and for snapshots being sent to other nodes.
 const READ_ONLY_DATABASES: u64 = 3;
@@ -21,15 +22,16 @@ const MAX_FILES_PER_DATABASE: u64 = 512;
 pub(crate) const PEER_CONNECTIONS: usize = 64;
 /// The maximum number of connections from metrics collectors.
 pub(crate) const COLLECTOR_CONNECTIONS: usize = 8;
-/// How many rejected connections a listener keeps open at once to tell the callers why they were rejected.
+/// The maximum number of rejected connections that a listener keeps open. They stay open so that the callers can be
+/// told why they were rejected.
 pub(crate) const REJECTED_CONNECTIONS: usize = 16;
 /// Descriptors reserved for logs, listeners, calls to other nodes, pipes to helpers and the search index.
 const MISC_FILES: u64 = 64;
-/// The cap on the default number of client connections. More must be configured explicitly, because each one uses
-/// memory.
+/// The cap on the default limit for client connections. A higher limit must be configured explicitly, because each
+/// connection uses memory.
 const MAX_DEFAULT_CLIENTS: u64 = 4_096;
-/// The highest open-file limit that macOS allows. It rejects a request for unlimited files, which would leave the limit
-/// at 256.
+/// The highest open-file limit that macOS allows. Requesting an unlimited number fails on macOS, and would leave the
+/// limit at 256.
 const MACOS_MAX_OPEN_FILES: u64 = 10_240;
 
 /// The division of the process's file descriptors.
@@ -71,7 +73,7 @@ impl Descriptors {
     }
 }
 
-/// Raises the soft limit to the hard limit. If that fails, tries the macOS maximum, unless the limit is already higher.
+/// Raises the soft limit to the hard limit. If that fails, tries the macOS maximum, but never lowers the soft limit.
 fn raise_limit(before: Rlimit, set: impl Fn(Rlimit) -> io::Result<()>) {
     let maximum = before.maximum;
     let fallback = before.current.max(Some(MACOS_MAX_OPEN_FILES));
@@ -106,7 +108,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn client_share_leaves_enough_reserved_descriptors() {
+    fn clients_cannot_use_up_reserved_descriptors() {
         for allowed in [MIN_OPEN_FILES, 512, 1_024, 4_096, 1 << 20, u64::MAX] {
             let parts = Descriptors::divide(allowed).unwrap();
             let databases = DATABASES * u64::try_from(parts.per_database).unwrap();
@@ -118,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn raise_limit_falls_back_when_rejected() {
+    fn tries_fallback_limit_when_hard_limit_is_rejected() {
         let requested = std::cell::RefCell::new(Vec::new());
         let refuse = |limit: Rlimit| {
             requested.borrow_mut().push(limit.current);

@@ -58,8 +58,7 @@ impl Fault {
     }
 }
 
-/// Injects the `LOG_SYNC` fault before a log sync, by sleeping or by returning the error that the sync should fail
-/// with.
+/// Injects the `LOG_SYNC` fault before a log sync. Either sleeps, or returns an error that makes the sync fail.
 pub(crate) fn before_log_sync() -> Result<(), String> {
     match LOG_SYNC.current() {
         None => Ok(()),
@@ -91,7 +90,8 @@ pub(crate) fn reported_hash(mut hash: [u8; 32]) -> [u8; 32] {
     hash
 }
 
-/// Parses `N` or `N-M` into a delay of `N`, or between `N` and `M`, milliseconds. Invalid input gives no delay.
+/// Parses a delay in milliseconds. `N` is a fixed delay, and `N-M` is a delay between `N` and `M`. Invalid input gives
+/// no delay.
 fn delay(fault: &str, now: Instant) -> Duration {
     static START: OnceLock<Instant> = OnceLock::new();
     let (min, max) = fault.split_once('-').unwrap_or((fault, fault));

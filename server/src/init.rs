@@ -176,7 +176,7 @@ impl Genesis {
     }
 
     /// Returns the keys that nodes use to authenticate each other. If the cluster has no secret, the keys are derived
-    /// from the hash of the first admin's code, which is also known only to the nodes.
+    /// from the hash of the first admin's code. Like a secret, that hash is known only to the nodes.
     pub fn keys(&self) -> ClusterKeys {
         let secret = self.cluster_secret.as_ref().and_then(ClusterSecret::bytes);
         ClusterKeys::new(&self.cluster_id, secret.unwrap_or_else(|| self.admin_code_hash.clone().into_bytes()))
@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn genesis_round_trips_without_admin_code() {
+    fn genesis_round_trips_and_does_not_contain_admin_code() {
         let temp = tempfile::tempdir().unwrap();
         let (genesis, code) = Genesis::new(members(3), "root").unwrap();
         let path = temp.path().join("genesis.json");

@@ -106,8 +106,8 @@ pub async fn join(config: &Config, invitation: &Invitation) -> Result<Identity, 
     Ok(identity)
 }
 
-/// If TLS is configured, checks that the node has a certificate for its node id. The id is assigned on joining, so the
-/// certificate can only be issued afterwards.
+/// If TLS is configured, checks that the node has a certificate for its node id. The id is assigned when the node
+/// joins, so the certificate can only be issued after the join.
 pub fn require_certificate(config: &Config, identity: &Identity) -> Result<(), JoinError> {
     let Some(files) = &config.tls else { return Ok(()) };
     let node = identity.node;
@@ -166,8 +166,8 @@ fn check_security(config: &Config, token: &JoinTokenText, contacts: &[String]) -
     Ok(())
 }
 
-/// Returns this node's incarnation id. The first call generates the id and saves it to disk, before it is sent to the
-/// cluster.
+/// Returns this node's incarnation id. The first call generates the id and saves it, so that the id is on disk before
+/// the cluster sees it.
 fn incarnation(data: &DataDir) -> Result<String, DiskProblem> {
     let path = data.joining();
     if let Ok(text) = std::fs::read_to_string(&path)
@@ -282,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn join_response_initializes_data_dir() {
+    fn data_dir_is_initialized_from_join_response() {
         let temp = tempfile::tempdir().unwrap();
         let disk = NodeDisk::open(temp.path(), &Caches::new(8 << 20, 8 << 20)).unwrap();
         let incarnation = incarnation(&disk.data).unwrap();
@@ -317,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn missing_certificate_error_explains_fix() {
+    fn error_for_missing_certificate_explains_the_fix() {
         let temp = tempfile::tempdir().unwrap();
         let secured =
             config(temp.path(), "[tls]\ncert = \"/nowhere/n.pem\"\nkey = \"/nowhere/n.key\"\nca = \"/nowhere/ca\"");

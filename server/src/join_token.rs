@@ -1,5 +1,5 @@
-//! The text format of join tokens. A token contains a secret, plus enough information for a joining node to verify that
-//! it sends the secret to the right cluster.
+//! The text format of join tokens. A token contains a secret. It also identifies the cluster, so that a joining node
+//! can check that it is sending the secret to the right cluster.
 //!
 //! The format is `lcj_SECRET.CLUSTER`, or `lcj_SECRET.CLUSTER.FINGERPRINT` if the cluster uses TLS. The cluster stores
 //! only the BLAKE3 hash of the secret. The fingerprint identifies the certificate authority (CA), which nodes present
@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn token_round_trips_and_debug_hides_secret() {
+    fn token_round_trips_and_its_debug_output_hides_secret() {
         let cluster = ulid::Ulid::generate().to_string();
         let authority = "ab".repeat(32).parse().unwrap();
         for authority in [None, Some(authority)] {

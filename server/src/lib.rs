@@ -1,13 +1,13 @@
 //! One node of a Lectern cluster: its storage, the threads that drive the Raft replica, its network transport and its
 //! gRPC services.
 //!
-//! Start with [`node`], which runs the replica. The gRPC handlers in `services` are built on it. The other main modules
-//! are:
+//! Start with [`node`], which runs the replica. The gRPC handlers in `services` are built on that module. The other
+//! main modules are:
 //!
 //! * `cli` parses the command line, loads the configuration and starts the node.
 //! * [`store`] keeps the Raft log and the state in RocksDB.
 //! * [`peer`] sends and receives messages between nodes.
-//! * [`tls`] and `listener` decide which connections are accepted, and `limits` caps their number.
+//! * [`tls`] and `listener` decide which connections are accepted, and `limits` caps the number of connections.
 //! * [`backup`] creates backups and restores clusters from them.
 //! * `inspect` prints the data of a stopped node.
 

@@ -133,8 +133,8 @@ impl slog::Drain for RaftDrain {
     }
 }
 
-/// Formats a record's message, followed by its fields as `key=value`. They cannot become `tracing` fields, whose names
-/// must be known at compile time.
+/// Formats a record's message, followed by its fields as `key=value`. The fields cannot be passed to `tracing`
+/// separately, because `tracing` needs to know field names at compile time.
 fn format_record(line: &slog::Record<'_>) -> String {
     struct FieldWriter(String);
     impl slog::Serializer for FieldWriter {
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn rate_limits_only_http2_warnings() {
+    fn only_http2_warnings_are_rate_limited() {
         let subscriber = TargetRecorder::default();
         let lines = subscriber.0.clone();
         let registry = tracing_subscriber::registry().with(subscriber.with_filter(Http2WarningFilter::default()));

@@ -43,7 +43,8 @@ pub enum RecoverError {
 }
 
 impl Survivor {
-    /// Opens a stopped node's data directory. Fails if the node is running, because it holds a lock on the directory.
+    /// Opens a stopped node's data directory. Fails if the node is running, because a running node holds a lock on the
+    /// directory.
     pub fn open(data_dir: &Path) -> Result<Self, RecoverError> {
         if !data_dir.join("log").is_dir() {
             return Err(OpenError::NotBootstrapped.into());

@@ -12,7 +12,8 @@ use lectern_lms::identities;
 use crate::config::Config;
 use crate::subcommand::{CliError, print_line};
 
-/// The port that the provider redirects the browser to during a check. Nothing listens on it.
+/// The port in the redirect address that the provider sends the browser to during a check. Nothing listens on this
+/// port.
 const UNUSED_PORT: u16 = 47_600;
 
 /// The subcommands of `lectern-server sign-in`.
@@ -73,7 +74,8 @@ async fn check_directory(settings: LdapSettings, typed: &str) -> Result<(), CliE
     print_line(&sis_id_note(&settings.attributes.sis_id))
 }
 
-/// Explains the setting `attributes.sis_id`. A wrong attribute matches people to each other's accounts.
+/// Explains the setting `attributes.sis_id`. If it names the wrong attribute, people can be matched to someone else's
+/// account.
 fn sis_id_note(attribute: &str) -> String {
     if attribute.is_empty() {
         return "attributes.sis_id is not set, and has no default. Release 0.2.0 used employeeNumber.\n\

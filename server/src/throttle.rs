@@ -3,14 +3,14 @@
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// The most idle time that can be saved up for a burst. This compensates for sleeps that overshoot because the system's
-/// timers are coarse.
+/// The maximum idle time that can be saved up for a burst. This compensates for sleeps that last too long because the
+/// system's timers are coarse.
 const BURST: Duration = Duration::from_millis(50);
 
 /// A bytes-per-second rate limiter. All threads that share one throttle share its rate.
 pub(crate) struct Throttle {
     bytes_per_second: u64,
-    /// The time at which all bytes charged so far will have been paid for.
+    /// The time until which the bytes charged so far use up the allowed rate.
     busy_until: Mutex<Instant>,
 }
 

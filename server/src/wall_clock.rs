@@ -1,13 +1,13 @@
 //! This node's two clocks: the stamping clock, which timestamps commands, and the system clock.
 //!
 //! The stamping clock starts at the system time and then advances with a monotonic clock, so it never jumps by itself.
-//! The system clock can step at any moment. A step only affects stamps after the replica has compared it with the
-//! peers' clocks and has decided to move the stamping clock. The monotonic clock keeps counting while the machine
-//! sleeps.
+//! The system clock can step (jump) at any moment. A step only affects timestamps after the replica has compared the
+//! new time with the peers' clocks and has decided to move the stamping clock. The monotonic clock keeps counting while
+//! the machine sleeps.
 //!
 //! All machines can be wrong in the same way, for example if they follow the same time server or are resumed by the
-//! same host. Cluster time never runs backwards, so a large step is hidden from the replica and the peers until it has
-//! lasted a while. See `SystemClock`.
+//! same host. Cluster time never runs backwards, so a large step is hidden from the replica and the peers until the new
+//! time has persisted for a while. See `SystemClock`.
 //!
 //! Tests can shift the system clock: see `faults.rs`.
 
@@ -29,8 +29,8 @@ const MAX_READ_ATTEMPTS: u32 = 8;
 pub(crate) const SMALL_STEP_MS: u64 = 5 * 60 * 1_000;
 /// How long a large step of the system clock must last before it is accepted.
 ///
-/// A process younger than this accepts any step immediately, because a machine without a clock battery only gets the
-/// right time once it reaches the network.
+/// A process that has been running for less than this time accepts any step immediately, because a machine without a
+/// clock battery only gets the right time once it reaches the network.
 const STEP_PROBATION_MS: i64 = 10 * 60 * 1_000;
 
 /// A monotonic clock that can't be set and keeps counting while the machine sleeps.
@@ -47,7 +47,7 @@ pub(crate) struct WallClock {
     /// The stamping clock's time at `origin`, in Unix milliseconds.
     origin_ms: AtomicI64,
     system: Mutex<SystemClock>,
-    /// True if the stamping clock has run without a jump since it was last close to cluster time.
+    /// True if the stamping clock has not jumped since the last time it was close to cluster time.
     is_continuous: AtomicBool,
     /// True if the stamping clock has jumped since the replica last checked it.
     needs_check: AtomicBool,
@@ -87,7 +87,7 @@ impl WallClock {
     }
 
     /// Records that a peer's clock is `by_ms` ahead of the stamping clock. A pending step of the system clock is
-    /// accepted if the peer agrees with it.
+    /// accepted if the peer's clock agrees with the new time.
     pub(crate) fn observe_peer_offset(&self, by_ms: i64) {
         let origin_ms = self.origin_ms.load(Ordering::Acquire).saturating_add(by_ms);
         self.system().compare(origin_ms);
@@ -111,8 +111,9 @@ impl WallClock {
 
     /// Updates `is_continuous` by comparing the stamping clock with the cluster time `state_ms`.
     ///
-    /// The clock becomes continuous when it is close to cluster time, and stays so if cluster time then stands still.
-    /// It stops being continuous if it falls behind, or if cluster time `was_reset` to a distant value.
+    /// The clock becomes continuous when it is close to cluster time, and stays continuous if cluster time then stands
+    /// still. The clock stops being continuous if it falls behind cluster time, or if cluster time was reset
+    /// (`was_reset`) to a distant value.
     pub(crate) fn observe_cluster_time(&self, state_ms: i64, was_reset: bool) {
         let now_ms = self.now_ms();
         if state_ms == 0 || is_near(state_ms, now_ms) {
@@ -154,8 +155,8 @@ impl WallClock {
         self.system().read(origin_ms, elapsed_ms)
     }
 
-    /// Reads the system clock. Returns the milliseconds since `origin`, and the system time that the reading implies
-    /// for `origin`.
+    /// Reads the system clock. Returns the milliseconds elapsed since `origin`, and the system time at `origin` as
+    /// calculated from this reading.
     ///
     /// The two clocks can't be read atomically, so this retries if the thread was preempted between the readings.
     fn read_system(&self, mut steady: impl FnMut() -> Duration, mut system: impl FnMut() -> i64) -> (i64, i64) {
@@ -186,8 +187,8 @@ impl WallClock {
 /// agrees with it.
 #[derive(Debug)]
 struct SystemClock {
-    /// The accepted system time at the moment the stamping clock was created. It changes when the system clock is set,
-    /// and slightly when it is slewed.
+    /// The accepted system time at the moment the stamping clock was created. This value changes when the system clock
+    /// is set, and changes slightly when the clock is gradually adjusted (slewed).
     origin_ms: i64,
     /// A large step that is not accepted yet: the `origin_ms` it implies, and the elapsed milliseconds when it was
     /// first seen.
@@ -268,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn shift_moves_stamping_clock() {
+    fn stamping_clock_can_be_shifted() {
         let clock = WallClock::new(false);
         let before = clock.origin_ms.load(Ordering::Acquire);
         clock.shift(-HOUR);

@@ -165,8 +165,8 @@ impl Cluster {
         self.node(node).status().self_.unwrap().applied_index
     }
 
-    /// Proposes a command of the maximum size until it is applied. On a busy machine, such a command can cause a leader
-    /// change.
+    /// Proposes a command of the maximum size, retrying until it is applied. On a busy machine, such a command can
+    /// cause a leader change.
     fn apply_large_command(&self) {
         eventually("a large command to be applied", || {
             let leader = self.await_leader();
@@ -239,7 +239,7 @@ fn shutdown_with_pending_read_closes_database() {
     }
     drop(cluster.node(leader).read(|_, _| ()));
     cluster.stop_without_handover(leader);
-    // RocksDB can't open a database twice in one process, so this fails if it is still open.
+    // RocksDB can't open a database twice in one process, so this start fails if the database is still open.
     cluster.start_node(leader);
     assert!(cluster.applied(leader) > 0);
 }
@@ -286,7 +286,7 @@ fn trap_6_rejects_node_with_wiped_disk() {
 fn each_term_starts_by_recording_leaderless_time() {
     let mut cluster = Cluster::start(100_000);
     for _ in 0..3 {
-        // Propose on every status change, so that a new leader gets a command before it can do anything else.
+        // Propose a command on every status change, so that a new leader gets one before it can do anything else.
         for node in 1..=3 {
             let eager = cluster.node(node);
             let mut changed = eager.status_changed();
@@ -413,7 +413,7 @@ fn small_command_overtakes_queued_chunks() {
     assert!(before < CHUNKS / 2, "{before} chunks came first");
 }
 
-/// The node also tells its watchers to resync, since they missed the events in between.
+/// The node also tells its watchers to resync, since they missed the events that the snapshot covers.
 #[test]
 fn lagging_node_catches_up_by_snapshot() {
     let mut cluster = Cluster::start_steady(200);

@@ -166,7 +166,7 @@ async fn rejects_endless_unauthenticated_stream() {
     assert_eq!(answer.code(), Code::Unauthenticated, "{answer:?}");
 }
 
-/// Decoding the entries would take many times the request's size in memory.
+/// Decoding the entries would use many times more memory than the size of the request.
 #[tokio::test(flavor = "multi_thread")]
 async fn rejects_request_with_many_empty_entries() {
     let test_node = TestNode::new();
@@ -268,7 +268,7 @@ fn with_token<T>(message: T, token: &str) -> Request<T> {
     request
 }
 
-/// Failed sign-ins as `join USER_ID` must not count against that user's limit for join codes.
+/// Failed sign-ins with the username `join USER_ID` must not count against that user's limit for join codes.
 #[tokio::test(flavor = "multi_thread")]
 async fn crafted_username_cannot_block_course_join() {
     let test_node = TestNode::new();

@@ -1,5 +1,5 @@
-//! A direct gRPC client for one tutor. It bypasses the student program, which would choose the tutor itself and add its
-//! startup time.
+//! A direct gRPC client for one tutor. It bypasses the student program, because that program chooses the tutor itself
+//! and adds startup time.
 
 use lectern_client::{Client, ClientOptions, Secret, v1};
 use lectern_rpc::v1::tutor_service_client::TutorServiceClient;

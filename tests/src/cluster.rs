@@ -19,8 +19,8 @@ use crate::wait;
 pub use crate::wait::TIMEOUT;
 pub use membership::QUICK_MEMBERSHIP;
 
-/// A [`Cluster::extra_config`] with long election timeouts, so that the leader survives if the machine stalls for a few
-/// seconds. Use it in tests that aren't about elections. A killed leader is still replaced as quickly as usual.
+/// A [`Cluster::extra_config`] with long election timeouts, so that the leader doesn't change if the machine stalls for
+/// a few seconds. Use it in tests that aren't about elections. A killed leader is still replaced as quickly as usual.
 pub const STEADY_LEADER: &str = "[timing]\nelection_ticks_min = 200\nelection_ticks_max = 400\n";
 
 /// A cluster of server processes. Dropping it kills the nodes and deletes their data.
@@ -61,7 +61,7 @@ impl Cluster {
         Self::bootstrap_with(size, false, None)
     }
 
-    /// Creates a cluster of `size` nodes with the given `lectern-server` binary, without starting them.
+    /// Creates a cluster of `size` nodes that use the given `lectern-server` binary. Doesn't start the nodes.
     pub fn bootstrap_with_program(size: u32, program: Option<PathBuf>) -> Self {
         Self::bootstrap_with(size, false, program)
     }
@@ -111,7 +111,7 @@ impl Cluster {
         cluster
     }
 
-    /// Recreates the data directory of one of the initial nodes after it was wiped.
+    /// Recreates the wiped data directory of one of the initial nodes.
     pub fn reinit_node(&self, node: u32) {
         self.init_node(&bin("lectern-server"), node);
     }
@@ -159,8 +159,8 @@ impl Cluster {
             }
         }
         self.await_leader();
-        // An initial node can't vote until all the others have contacted it. Wait for that, or killing a node early
-        // would leave others unable to vote.
+        // An initial node can't vote until all other initial nodes have contacted it. Wait until every node can vote.
+        // Otherwise, killing a node early would leave the remaining nodes unable to vote.
         wait::until("the founding nodes to have met", TIMEOUT, || {
             let status = self.status();
             let can_vote = |node: &Value| !node["notice"].as_str().unwrap_or_default().contains("does not vote yet");
@@ -273,8 +273,8 @@ impl Cluster {
         })
     }
 
-    /// Waits until a majority reports the same running leader, and returns its node number. Ignores a killed leader,
-    /// which the other nodes may briefly still report.
+    /// Waits until a majority reports the same running leader, and returns the leader's node number. A killed leader is
+    /// ignored, although the other nodes may still report it for a moment.
     pub fn await_leader(&mut self) -> u32 {
         self.assert_none_stopped();
         wait::until("a leader", TIMEOUT, || {
@@ -317,7 +317,7 @@ impl Cluster {
         fs::read_to_string(self.log_path(node)).unwrap_or_default()
     }
 
-    /// Returns the comma-separated client addresses of all nodes. With TLS, they include the CA fingerprint.
+    /// Returns the comma-separated client addresses of all nodes. With TLS, each address includes the CA fingerprint.
     pub fn endpoints(&self) -> String {
         self.remaining_nodes().map(|node| self.endpoint(node)).collect::<Vec<_>>().join(",")
     }
@@ -343,7 +343,7 @@ impl Cluster {
         metrics(&self.metrics_address(node))
     }
 
-    /// Returns the sum of a node's metrics whose lines start with `metric`.
+    /// Returns the sum of the values on all lines of a node's metrics that start with `metric`.
     pub fn metric_sum(&self, node: u32, metric: &str) -> u64 {
         let value = |line: &str| line.strip_prefix(metric)?.rsplit(' ').next()?.parse::<u64>().ok();
         self.metrics(node).lines().filter_map(value).sum()
@@ -397,16 +397,16 @@ impl Cluster {
     }
 }
 
-/// Finds an unused loopback subnet. Returns its prefix, and a listener that reserves it until dropped. The search
-/// starts from the PID, so that different processes try different subnets.
+/// Finds an unused loopback subnet. Returns the subnet's prefix, and a listener that reserves the subnet until it is
+/// dropped. The search starts at a subnet derived from the PID, so that different processes try different subnets.
 fn free_net() -> (String, TcpListener) {
     static NEXT: AtomicU32 = AtomicU32::new(1);
     let pid = std::process::id();
     wait::until("a loopback net that nobody uses", TIMEOUT, || {
         let third = (pid / 100 + 31 * NEXT.fetch_add(1, Ordering::Relaxed)) % 254 + 1;
         let net = format!("127.{}.{third}", 100 + pid % 100);
-        // The first bind fails if leftover nodes still use the subnet. The second fails if another test has reserved
-        // it.
+        // The first bind fails if leftover nodes still use the subnet. The second bind fails if another test has
+        // reserved the subnet.
         TcpListener::bind(format!("{net}.1:7600")).ok()?;
         let claim = TcpListener::bind(format!("{net}.254:7600")).ok()?;
         Some((net, claim))

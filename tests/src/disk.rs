@@ -9,8 +9,8 @@ use crate::cluster::Cluster;
 pub struct SmallDisk(PathBuf);
 
 impl SmallDisk {
-    /// Moves a stopped node's data directory onto a new disk of `mib` MiB. Returns `None` if the current user may not
-    /// mount one.
+    /// Moves a stopped node's data directory onto a new disk of `mib` MiB. Returns `None` if the current user isn't
+    /// allowed to mount a disk.
     pub fn for_node(cluster: &Cluster, node: u32, mib: u32) -> Option<Self> {
         let (data, saved_data) = (cluster.data_dir(node), cluster.path(&format!("aside{node}")));
         std::fs::rename(&data, &saved_data).expect("the folder is writable");

@@ -1,4 +1,4 @@
-//! Generates a continuous load of submissions, then verifies that each acknowledged one was stored exactly once.
+//! Generates a continuous load of submissions, then verifies that each acknowledged submission was stored exactly once.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use crate::{Class, Person, wait};
 struct Outcomes {
     /// Acknowledged texts by submission id.
     acknowledged: BTreeMap<String, String>,
-    /// Texts that got a transient error, so they may or may not have been stored.
+    /// Texts whose submission failed with a transient error. They may or may not have been stored.
     unknown: Vec<String>,
 }
 
@@ -73,7 +73,8 @@ impl Load {
 
     /// Stops the writers and returns the number of acknowledged submissions.
     ///
-    /// Panics unless each acknowledged text is stored exactly once, and each text with an unknown outcome at most once.
+    /// Panics unless each acknowledged text is stored exactly once, and each text with an unknown outcome is stored at
+    /// most once.
     #[track_caller]
     pub fn finish(self, assignment: &str) -> usize {
         self.await_more();

@@ -1,7 +1,8 @@
-//! A simulated machine with a real sshd, on which tests can create users. Linux namespaces give it its own `/etc`,
-//! `/run` and processes.
+//! A simulated machine with a real sshd. Tests can create users on the machine. Linux namespaces give the machine its
+//! own `/etc`, `/run` and processes.
 //!
-//! The machine shares the host's network, so it can reach the test's cluster. Dropping it kills all its processes.
+//! The machine shares the host's network, so it can reach the test's cluster. Dropping the machine kills all its
+//! processes.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader, Write as _};
@@ -166,7 +167,8 @@ impl Drop for Machine {
         if std::thread::panicking() {
             eprintln!("sshd's log:\n{}", self.run("tail -n 30 /var/log/sshd").stdout);
         }
-        // Closing stdin ends the namespace's init process, and the kernel then kills all the others.
+        // Closing stdin ends the namespace's init process, and the kernel then kills all other processes in the
+        // namespace.
         drop(self.unshare.stdin.take());
         let _ = self.unshare.wait();
     }

@@ -73,8 +73,8 @@ impl MailServer {
         self.address
     }
 
-    /// Returns a `[mail]` config section that makes nodes send through this server, without the usual delay for
-    /// corrections.
+    /// Returns a `[mail]` config section that makes nodes send email through this server. It turns off the usual delay,
+    /// which leaves time for corrections before an email is sent.
     pub fn config(&self) -> String {
         format!(
             "[mail]\nserver = \"{}\"\nport = {}\nsecurity = \"none\"\nsender = \"Lectern <lectern@example.org>\"\ndelay_seconds = 0\n",

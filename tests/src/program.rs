@@ -88,10 +88,10 @@ impl RunResult {
             .unwrap_or_else(|e| panic!("`{}` printed no JSON ({e}): {}", result.command, result.stdout))
     }
 
-    /// Calls `run`, and calls it again for as long as the program reports an unknown outcome and advises a retry.
+    /// Calls `run`, and repeats the call as long as the program reports an unknown outcome and advises a retry.
     ///
-    /// Commands that create a secret have no idempotency key, so the program can't retry them itself after a leader
-    /// change.
+    /// Commands that create a secret have no idempotency key, so the program can't retry them automatically after a
+    /// leader change.
     fn retry_unknown_outcome(run: impl Fn() -> Self) -> Self {
         let is_known =
             |result: &Self| result.code != OUTCOME_UNKNOWN || !result.stderr.contains("only the new answer counts");

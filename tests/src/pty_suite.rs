@@ -1,4 +1,4 @@
-//! Checks that every full-screen program must pass in a real terminal.
+//! The checks that every full-screen program has to pass in a real terminal.
 //!
 //! Each program's test file defines a function that returns a [`Subject`], and passes it to the macro:
 //!
@@ -125,7 +125,7 @@ pub fn suspended(subject: &Subject) {
     terminal.assert_restored();
 }
 
-/// Checks that the program reports a terminal that is too small, and recovers when it grows again.
+/// Checks that the program reports when the terminal is too small, and recovers when the terminal is enlarged.
 pub fn resized(subject: &Subject) {
     let mut terminal = subject.start();
     for (columns, rows) in [TOO_SMALL, (5, 2), (1, 1), TOO_SMALL] {
@@ -141,7 +141,7 @@ pub fn resized(subject: &Subject) {
     terminal.assert_restored();
 }
 
-/// Checks that the program uses colour by default, and none with `NO_COLOR`.
+/// Checks that the program uses colour by default, and no colour if `NO_COLOR` is set.
 pub fn no_color(subject: &Subject) {
     assert!(subject.start().is_coloured(), "without NO_COLOR there is some colour");
     let mut terminal = subject.launch.clone().env("NO_COLOR", "1").start();

@@ -14,7 +14,8 @@ use crate::{Class, RunResult, wait};
 
 /// The account and config file that a test's runners share.
 pub struct Runners {
-    /// Holds the runners' config and state. It is world-readable because sandboxed programs run as other users.
+    /// The directory for the runners' config and state. It is world-readable because sandboxed programs run as other
+    /// users.
     dir: TempDir,
 }
 
@@ -26,7 +27,8 @@ impl Runners {
     pub fn connect(class: &Class) -> Self {
         let dir = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().expect("a folder");
         let runners = Self { dir };
-        // Retry, because this fails until every node has told the leader that it supports runners.
+        // Retry, because creating the account fails until every node has told the leader that the node supports
+        // runners.
         wait::until("the account of the runner", TIMEOUT, || {
             (class.admin.run(&["account", "create", "runner", "--name", "Runner", "--runner"]).code == 0).then_some(())
         });

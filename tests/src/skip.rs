@@ -2,13 +2,14 @@
 
 use std::io::Write as _;
 
-/// Reports that the current test skips all or part of its work, so that `scripts/test` can count and name it.
+/// Reports that the current test skips all or part of its work, so that `scripts/test` can count and list the skipped
+/// tests.
 ///
 /// Panics if `CI` is set, because continuous integration must run every test.
 pub fn skip(reason: &str) {
     assert!(std::env::var_os("CI").is_none_or(|value| value.is_empty()), "CI must not skip this test: {reason}");
     let thread = std::thread::current();
     let line = format!("SKIPPED {}: {reason}\n", thread.name().unwrap_or("a test"));
-    // The test harness would hide the output of `eprintln!`, because the test passes.
+    // Write to stderr directly. The test passes, so the test harness would hide the output of `eprintln!`.
     std::io::stderr().write_all(line.as_bytes()).expect("standard error is writable");
 }

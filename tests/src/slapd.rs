@@ -1,7 +1,7 @@
 //! A university's LDAP directory for tests. Runs Debian's `slapd` as a child process with its own data directory and
 //! port.
 //!
-//! Like a real university directory, it locks an account after [`LOCKED_AFTER`] wrong passwords.
+//! Like a real university directory, the server locks an account after [`LOCKED_AFTER`] wrong passwords.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -17,14 +17,14 @@ use tempfile::TempDir;
 const SBIN_DIR: &str = "/usr/sbin";
 /// The directory's base DN.
 pub const BASE: &str = "dc=uni,dc=example";
-/// The number of wrong passwords that locks an account.
+/// An account is locked after this many wrong passwords.
 pub const LOCKED_AFTER: u32 = 5;
 /// The password of the service account `cn=lectern`, which may search the directory.
 pub const SERVICE_PASSWORD: &str = "service password";
 
 const START_TIMEOUT: Duration = Duration::from_mins(1);
 
-/// The directory's users, as (username, password, full name, registrar's id).
+/// The directory's users, as (username, password, full name, ID assigned by the registrar).
 const PEOPLE: [(&str, &str, &str, &str); 4] = [
     ("zoe", "zoe's password", "Zoe Zhang", "4711"),
     ("yan", "yan's password", "Yan Yu", "4712"),
@@ -40,8 +40,8 @@ pub struct Slapd {
 }
 
 impl Slapd {
-    /// Starts a server with the users in `PEOPLE`. The user ines is in the group `staff`. The server supports TLS if a
-    /// certificate and key are given.
+    /// Starts a server with the users in `PEOPLE`. The user `ines` is in the group `staff`. The server supports TLS if
+    /// a certificate and key are given.
     pub fn start(certificate: Option<(&Path, &Path)>) -> Self {
         let folder = tempfile::tempdir().expect("there is room for a directory");
         fs::create_dir(folder.path().join("db")).expect("the folder is new");

@@ -455,7 +455,7 @@ impl Drop for ChildGuard {
 impl ScreenState {
     /// Processes new output from the program.
     fn feed(&mut self, bytes: &[u8]) {
-        // A frame marker may be split across two reads, so include the end of the previous one.
+        // A frame marker may be split across two reads, so also search the end of the previous read.
         let from = self.raw.len().saturating_sub(FRAME_MARKERS[0].len() - 1);
         self.raw.extend_from_slice(bytes);
         self.parser.process(bytes);
@@ -489,8 +489,8 @@ fn read_all(mut reader: Box<dyn Read + Send>, screen: &Screen) {
 
 /// Makes typed input readable on the slave end immediately.
 ///
-/// Input normally arrives there after a short delay. Polling the slave end forces it through, and registering the
-/// descriptor with a Tokio runtime does such a poll.
+/// Input normally reaches the slave end after a short delay, but polling the slave end delivers it at once. Registering
+/// the descriptor with a Tokio runtime causes such a poll.
 fn flush_input(slave: &OwnedFd) {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build().expect("the system has epoll");
     let _entered = runtime.enter();

@@ -73,8 +73,8 @@ pub struct Tutor {
 }
 
 impl Tutor {
-    /// Creates an account called `name` and starts a tutor with it, using the Ollama server at `url`. Waits until the
-    /// cluster advertises the tutor's address.
+    /// Creates an account called `name` and starts a tutor that uses this account and the Ollama server at `url`. Waits
+    /// until the cluster advertises the tutor's address.
     pub fn start(class: &Class, name: &str, url: &str, model: &str, config: &TutorConfig) -> Self {
         let config = configure(class, name, url, model, config);
         let log = class.cluster.path(&format!("{name}.log"));
@@ -113,7 +113,7 @@ impl Tutor {
         self.metrics().lines().any(|metric| metric == line)
     }
 
-    /// Returns how many searches the tutor has ranked with the method `by`, which is `words` or `meaning`.
+    /// Returns how many of the tutor's searches used the ranking method `by`, which is `words` or `meaning`.
     pub fn searches(&self, by: &str) -> u32 {
         let name = format!("lectern_tutor_searches_total{{by=\"{by}\"}} ");
         self.metrics().lines().find_map(|line| line.strip_prefix(&name)?.parse().ok()).expect("it is counted")
@@ -179,7 +179,7 @@ pub fn events(result: &RunResult) -> Vec<Value> {
 
 /// Creates a tutor's account and writes its `tutor.toml`. Returns the file's path.
 fn configure(class: &Class, name: &str, ollama: &str, model: &str, config: &TutorConfig) -> PathBuf {
-    // Retry, because this fails until every node has told the leader that it supports tutors.
+    // Retry, because creating the account fails until every node has told the leader that the node supports tutors.
     wait::until("the account of the tutor", TIMEOUT, || {
         (class.admin.run(&["account", "create", name, "--name", "Tutor", "--tutor"]).code == 0).then_some(())
     });

@@ -58,8 +58,8 @@ pub struct UpgradeReport {
     pub longest_pause: Duration,
     /// The cluster's feature level before and after the upgrade.
     pub levels: (u32, u32),
-    /// The old release's last log line when it refuses to run on the upgraded state. `None` if the feature level didn't
-    /// rise.
+    /// The last line that the old release logged when it refused to run on the upgraded state. `None` if the feature
+    /// level didn't rise.
     pub downgrade_error: Option<String>,
 }
 
@@ -84,7 +84,7 @@ pub fn upgrade(nodes: u32, old: &Release, new: &Release) -> UpgradeReport {
     class.assignment("hw1", &[]);
     let runtime = Runtime::new().expect("a runtime");
     let client = load::client(&class.student, &class.cluster.endpoints());
-    // Once all nodes have connected, the feature level jumps to the highest one that they all support.
+    // Once all nodes have connected, the feature level rises to the highest level that all nodes support.
     let old_level = old.max_level.unwrap_or(levels::FLOOR);
     let before = wait::until("the old feature level", TIMEOUT, || {
         Some(feature_level(&client, &runtime)).filter(|it| *it >= old_level)
@@ -198,7 +198,7 @@ fn upgrade_order(class: &mut Class, nodes: u32) -> Vec<u32> {
     (1..=nodes).filter(|node| *node != leader).chain([leader]).collect()
 }
 
-/// Makes `node` use `release` from its next start.
+/// Makes `node` use `release` the next time it starts.
 fn set_release(cluster: &mut Cluster, node: u32, release: &Release) {
     const LEVEL: &str = "LECTERN_FAULT_MAX_FEATURE_LEVEL";
     cluster.programs.retain(|(id, _)| *id != node);

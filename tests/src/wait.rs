@@ -8,7 +8,8 @@ use std::time::{Duration, Instant};
 pub const TIMEOUT: Duration = Duration::from_mins(5);
 /// The shortest pause between two polls.
 const MIN_PAUSE: Duration = Duration::from_millis(20);
-/// The longest pause between two polls. Many polls start a program, so long waits back off to save processor time.
+/// The longest pause between two polls. A poll often starts a program, so the pause grows during a long wait to save
+/// processor time.
 const MAX_PAUSE: Duration = Duration::from_millis(250);
 
 /// Calls `check` until it returns a value. Panics after `timeout`, with `description` in the message.

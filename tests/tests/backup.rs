@@ -49,9 +49,9 @@ impl Repository {
         server(&["backup", "--data", path_str(data), "--to", dir, "--passphrase-file", passphrase, "--json"])
     }
 
-    /// Retries until a majority confirms a backup, and returns that backup's JSON report.
+    /// Repeats the backup until a majority of the nodes confirms it, and returns that backup's JSON report.
     ///
-    /// On a busy machine, the node may have no leader for a few seconds, which leaves a backup unconfirmed. Such
+    /// On a busy machine, the node may have no leader for a few seconds, which leaves a backup unconfirmed. Unconfirmed
     /// backups are deleted, and their `added_bytes` are included in the returned report.
     fn back_up_confirmed(&self, data: &Path) -> Value {
         let mut added = 0;
@@ -263,7 +263,7 @@ fn assert_encrypted(repository: &Repository, essay: &Path) {
     }
 }
 
-/// Checks that a restore is refused for a wrong passphrase, a damaged repository, and a directory in use.
+/// Checks that a restore is refused if the passphrase is wrong, the repository is damaged, or the directory is in use.
 fn assert_bad_restores_refused(class: &Class, repository: &Repository) {
     let refused = |result: RunResult, message: &str| {
         assert!(result.code == 1 && result.stderr.contains(message), "{}: {}", result.code, result.stderr);
@@ -287,8 +287,8 @@ fn assert_bad_restores_refused(class: &Class, repository: &Repository) {
     refused(server(&run), "found the node first");
 }
 
-/// Checks that users can sign in to the restored cluster, find all data from before the backup intact, and continue
-/// working.
+/// Checks that users can sign in to the restored cluster and continue working, and that all data from before the backup
+/// is intact.
 fn assert_data_restored(class: &Class, essay: &Path, acknowledged: u64) {
     let endpoint = class.cluster.address(4);
     let (student, instructor) = (class.student.via(&endpoint), class.instructor.via(&endpoint));
@@ -393,7 +393,7 @@ fn killed_backup_or_restore_can_be_retried() {
 }
 
 #[test]
-fn terminated_verify_leaves_no_plaintext() {
+fn terminated_verification_leaves_no_plaintext_behind() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let essay = class.cluster.path("essay.bin");
@@ -465,7 +465,8 @@ fn restoring_old_or_unconfirmed_backup_needs_consent() {
     class.cluster.start_all();
 }
 
-/// A node serves one checkpoint at a time, and deletes it when the backup that requested it disconnects.
+/// A node serves one checkpoint at a time. It deletes the checkpoint when the backup process that requested it
+/// disconnects.
 #[test]
 fn checkpoint_is_deleted_when_backup_disconnects() {
     let class = Class::with_nodes(1);
@@ -497,7 +498,8 @@ fn checkpoint_is_deleted_when_backup_disconnects() {
     assert!(answer[..read].starts_with(b"{\"problem\":"));
 }
 
-/// Returns the class's secrets, along with their hashes in hex, as a careless program might print them.
+/// Returns the class's secrets and their hashes in hex. These are the forms in which a careless program might print
+/// them.
 fn secrets(class: &Class, token: &str) -> Vec<String> {
     let code = fs::read_to_string(class.cluster.path("admin-code")).expect("the cluster was founded");
     let genesis = fs::read_to_string(class.cluster.data_dir(1).join("genesis.json")).expect("the node's genesis");

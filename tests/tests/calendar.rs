@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, wait};
 
-/// Dates are entered in the course's time zone and displayed in each user's own.
+/// Dates are entered in the course's time zone and displayed in each user's own time zone.
 #[test]
 fn converts_course_dates_to_local_time() {
     let class = Class::with_nodes(1);
@@ -33,7 +33,7 @@ fn converts_course_dates_to_local_time() {
 }
 
 #[test]
-fn outage_extension_applies_once_and_updates_calendars() {
+fn extension_for_outage_is_applied_once_and_shown_in_calendars() {
     let mut class = Class::with_nodes(3);
     class.assignment("hw1", &["--due", "+3h", "--lock", "+4h"]);
     class.assignment("hw2", &["--due", "+9d"]);
@@ -53,7 +53,7 @@ fn outage_extension_applies_once_and_updates_calendars() {
     let time = |text: &str| text.parse::<Timestamp>().expect("a time");
     assert!(time(began) < time(ended), "{outages:?}");
 
-    // Select the outage by its start time, because there may be a second one by now.
+    // Select the outage by its start time, because a second outage may have been recorded by now.
     let extend = format!("outage extend cs101 --began {began} --extra 2h --reach 24h --reason 'the leader died'");
     let planned = class.instructor.run_line(&format!("{extend} --dry-run")).json();
     assert_eq!((&planned["changed"], planned["moved"].as_array().map(Vec::len)), (&false.into(), Some(2)), "{planned}");

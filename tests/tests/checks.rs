@@ -12,8 +12,8 @@ use lectern_tests::runners::{Runner, Runners};
 use lectern_tests::{Class, RunResult, load, wait};
 use serde_json::Value;
 
-/// An autograder that gives 1 point for any answer and 2 more for the right one. It first sleeps for the time given in
-/// the submission's `seconds` file.
+/// An autograder that gives 1 point for any answer and 2 more points for the right answer. It first sleeps for the time
+/// given in the submission's `seconds` file.
 const AUTOGRADER: &str = r#"#!/bin/bash
 sleep "$(cat submission/seconds 2>/dev/null || echo 0)"
 if grep -qx 42 submission/answer; then score=2 status=passed; else score=0 status=failed; fi
@@ -113,7 +113,7 @@ fn autogrades_submission_and_shows_results() {
 }
 
 #[test]
-fn killed_runner_redoes_check_after_restart() {
+fn killed_runner_repeats_its_check_after_restart() {
     let fixture = Fixture::new();
     fixture.set_checker(&["--wall", "10s", "--total", "3"]);
     let first = fixture.start_runner("first");
@@ -175,7 +175,7 @@ fn queued_checks_survive_leader_crash() {
 
 /// With two runners, a check whose autograder keeps crashing is marked as failed after the third try.
 #[test]
-fn crashing_autograder_marks_check_as_failed() {
+fn check_is_marked_failed_if_autograder_keeps_crashing() {
     let fixture = Fixture::new();
     fixture.class.file("tests/run_autograder", "#!/bin/sh\nexit 3\n");
     fixture.set_checker(&[]);
@@ -190,7 +190,7 @@ fn crashing_autograder_marks_check_as_failed() {
 }
 
 #[test]
-fn deep_submission_is_checked() {
+fn submission_with_deeply_nested_folders_is_checked() {
     let checked = Fixture::new();
     checked.set_checker(&[]);
     let _runner = checked.start_runner("first");
@@ -199,7 +199,8 @@ fn deep_submission_is_checked() {
     wait::until("the result", TIMEOUT, || (checked.count("checked") == 1).then_some(()));
 }
 
-/// Deleting its own folder makes the second sandbox fail to start, just as a faulty machine would.
+/// The first test deletes the submission's folder. The sandbox for the second test then fails to start, just as it
+/// would on a faulty machine.
 #[test]
 fn submissions_cannot_pause_runner() {
     let checked = Fixture::new();
@@ -240,7 +241,7 @@ fn faulty_runner_is_shown_as_paused() {
 }
 
 #[test]
-fn local_public_tests_match_server_results() {
+fn public_tests_give_same_results_locally_and_on_server() {
     let fixture = Fixture::new();
     let (student, work) = (&fixture.class.student, fixture.answer_dir("41"));
     let run = || fixture.run_locally(student.command(&["check", "run", "cs101/hw1", &work]));
@@ -300,7 +301,7 @@ fn git_push_prints_check_results() {
 }
 
 #[test]
-fn classroom_template_is_graded() {
+fn work_is_graded_with_github_classroom_tests() {
     let checked = Fixture::new();
     let class = &checked.class;
     let list = r#"{"tests": [{"name": "four", "run": "sh double.sh", "input": "4", "output": "8", "points": 30}]}"#;

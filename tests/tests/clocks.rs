@@ -1,5 +1,5 @@
-//! End-to-end tests of node clocks that run ahead. Exams must not open early, receipts must flag unconfirmed times, and
-//! operators can correct a wrong cluster time.
+//! End-to-end tests with node clocks that are ahead of the real time. Exams must not open early, receipts must flag
+//! unconfirmed times, and operators must be able to correct a wrong cluster time.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ const REFUSED: i32 = 1;
 const SKEW_DURATION: Duration = Duration::from_secs(2);
 
 /// Starts a class whose nodes have no time server. Node N reads its clock offset from the file `clock-N`. `exam` opens
-/// in 90 minutes, and `hw1` is due in 30.
+/// in 90 minutes, and `hw1` is due in 30 minutes.
 fn start_class(nodes: u32, trusted: bool) -> Class {
     let mut cluster = Cluster::bootstrap(nodes);
     for node in 1..=nodes {
@@ -102,9 +102,10 @@ fn one_fast_clock_has_no_effect() {
     class.cluster.assert_none_stopped();
 }
 
-/// When an operator corrects a wrong cluster time, receipts that were stamped with it are marked as unconfirmed.
+/// When an operator corrects the cluster time, receipts that were stamped with the wrong time are marked as
+/// unconfirmed.
 #[test]
-fn time_correction_marks_receipts_unconfirmed() {
+fn receipts_become_unconfirmed_after_time_correction() {
     let mut class = start_class(1, true);
     restart(&mut class, &[1], AHEAD_MS);
     let early = wait::until("the wrong time to count", TIMEOUT, || {

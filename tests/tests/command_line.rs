@@ -42,7 +42,7 @@ fn overwriting_local_file_requires_force() {
     class.instructor.run(&["gradebook", "export", "cs101", "-o", &grades, "--force"]).ok();
 }
 
-/// Special files, empty folders and binary data given as text fail with `LOCAL_FILE` rather than with a usage error.
+/// The error is `LOCAL_FILE`, not a usage error. Covers special files, empty folders, and binary data passed as text.
 #[test]
 fn rejects_unusable_input_files() {
     let class = Class::with_nodes(1);
@@ -81,7 +81,7 @@ fn json_flag_applies_to_usage_errors() {
 
 /// A student who never signed in can still be graded, and a score above the maximum is flagged.
 #[test]
-fn grades_student_who_never_signed_in() {
+fn student_who_never_signed_in_can_be_graded() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "20"]);
     class.admin.run(&["account", "create", "kwabena", "--name", "Kwabena Tauschwald"]).ok();
@@ -97,7 +97,7 @@ fn grades_student_who_never_signed_in() {
 }
 
 #[test]
-fn assignment_update_prints_settings_without_description() {
+fn updating_assignment_prints_settings_but_not_description() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &["--description", "Write a loop."]);
     class.instructor.run(&["group", "create", "cs101/homework"]).ok();
@@ -113,7 +113,7 @@ fn assignment_update_prints_settings_without_description() {
 
 /// Without a majority, commands fail with `NO_QUORUM`, and the status shows null for a dead node's figures.
 #[test]
-fn lost_majority_reports_no_quorum() {
+fn commands_fail_with_no_quorum_when_majority_is_lost() {
     let mut class = Class::with_nodes(3);
     class.student.run(&["next"]).ok();
     let dead = class.cluster.kill_leader();

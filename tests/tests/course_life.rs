@@ -24,7 +24,7 @@ fn conflicting_drafts_are_both_kept() {
 }
 
 #[test]
-fn thread_answer_is_unread_until_viewed() {
+fn answer_in_thread_is_unread_until_viewed() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let peer = class.another_student("bob");
@@ -178,15 +178,15 @@ fn unreleased_material_is_hidden_from_students() {
 }
 
 #[test]
-fn watch_omits_other_students_submissions() {
+fn watch_does_not_show_submissions_of_other_students() {
     use std::io::{BufRead, BufReader};
     let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let peer = class.another_student("bob");
     let mut watch = class.student.command(&["watch"]).spawn().expect("the program starts");
     let lines = BufReader::new(watch.stdout.take().expect("standard output is piped")).lines();
-    // The first assignment event shows that the watch has started. Each round of the loop below ends with a new
-    // assignment, so the second such event means that the watch has covered a full round.
+    // The first assignment event shows that the watch has started. Each round of the loop below ends by creating an
+    // assignment. So the second assignment event means that the watch has seen a full round.
     let assignments = |kinds: &[String]| kinds.iter().filter(|kind| *kind == "assignment").count();
     let reader = std::thread::spawn(move || {
         let mut kinds = Vec::new();
@@ -272,7 +272,7 @@ fn deletes_only_empty_courses_and_modules() {
 
 /// Retention and erasure can be previewed. Deleting a course that has student work needs `--with-work`.
 #[test]
-fn admin_deletes_account_and_course_with_work() {
+fn admin_can_delete_account_and_course_that_have_work() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "10"]);
     let essay = class.file("essay.txt", "my words");

@@ -1,5 +1,5 @@
-//! End-to-end tests of connection and open-file limits. An overloaded node must keep serving and log the connections it
-//! turns away.
+//! End-to-end tests of connection and open-file limits. An overloaded node must keep serving, and must log the
+//! connections that it rejects.
 
 use std::io::Write as _;
 use std::net::TcpStream;
@@ -34,7 +34,7 @@ fn term(cluster: &Cluster) -> u64 {
 }
 
 #[test]
-fn idle_connection_flood_does_not_block_node() {
+fn flood_of_idle_connections_does_not_block_node() {
     const IDLE_CONNECTIONS: usize = 1_500;
     let mut cluster = Cluster::bootstrap(3);
     cluster.open_files = Some(OPEN_FILES);
@@ -51,7 +51,7 @@ fn idle_connection_flood_does_not_block_node() {
         student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], &format!("round {round}")).ok();
     }
     assert_eq!(class.attempts(&student, "cs101/hw1"), 5);
-    // Count both closed and refused connections, because the split depends on how fast they arrive.
+    // Count both closed and refused connections, because the share of each depends on how fast the connections arrive.
     let [closed, refused] = ["closed", "refused"].map(|outcome| {
         class.cluster.metric_sum(leader, &format!("lectern_{outcome}_connections_total{{listener=\"clients\""))
     });

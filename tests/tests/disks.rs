@@ -1,4 +1,4 @@
-//! End-to-end tests of disks that fail, fill up, or corrupt or lose data. The node must report the problem and stop
+//! End-to-end tests of disks that fail, fill up, corrupt data or lose data. The node must report the problem and stop
 //! rather than serve wrong data.
 
 use std::io::Write as _;
@@ -15,7 +15,7 @@ const DISK_MIB: u32 = 48;
 const ESSAY_MIB: u32 = 3;
 /// A disk size that leaves more free space than the reserve.
 const LARGE_DISK_MIB: u32 = 1_024;
-/// The free space below which the cluster refuses files.
+/// The cluster refuses files when the free space falls below this reserve.
 const RESERVE_MIB: u32 = 512;
 /// A disk size that is smaller than the reserve.
 const BELOW_RESERVE_MIB: u32 = 400;
@@ -44,8 +44,8 @@ fn random_bytes(seed: u32, mib: u32) -> Vec<u8> {
     std::iter::repeat_with(step).take((mib as usize) << 20).collect()
 }
 
-/// Starts a class on three nodes with fault injection for log syncs. Node N reads the file `syncN` at every sync, and
-/// fails or delays the sync accordingly.
+/// Starts a class on three nodes with fault injection for log syncs. At every sync, node N reads the file `syncN`,
+/// which can tell it to fail or delay the sync.
 fn with_faulty_syncs(config: &str) -> Class {
     let mut cluster = Cluster::bootstrap(3);
     cluster.extra_config = config.into();
@@ -66,7 +66,7 @@ fn submit(class: &Class, text: &str) {
 #[test]
 fn failed_sync_aborts_node_without_data_loss() {
     let mut class = with_faulty_syncs("");
-    // Fail a follower's sync first. Once it has recovered, fail the leader's.
+    // First make a follower's sync fail. Once the follower has recovered, make the leader's sync fail.
     let follower = follower(&mut class);
     for round in 1..=2 {
         let node = if round == 1 { follower } else { class.cluster.await_leader() };
@@ -106,7 +106,7 @@ fn submit_file(class: &Class, seed: u32) -> RunResult {
 
 /// With less free space than the reserve, text submissions, grades and deletions still work.
 #[test]
-fn low_disk_space_refuses_only_files() {
+fn only_files_are_refused_when_disk_space_is_low() {
     let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     class.instructor.run(&["material", "add", "cs101", &class.file("notes.md", "# Notes\n"), "--slug", "notes"]).ok();
@@ -153,7 +153,7 @@ fn fill_disk(path: &Path) {
     while file.write_all(&block).is_ok() {}
 }
 
-/// The node's last message tells the operator to free some space. The node catches up again once there is enough.
+/// The node's last message tells the operator to free some space. The node catches up again once there is enough space.
 #[test]
 fn full_disk_stops_node_until_space_freed() {
     let mut class = Class::with_nodes(3);
@@ -179,8 +179,8 @@ fn full_disk_stops_node_until_space_freed() {
         "{output}"
     );
     submit(&class, "two are enough");
-    // Enlarge the disk. Deleting the filler may not be enough, because a starting node flushes the data that it had in
-    // memory.
+    // Enlarge the disk. Deleting the filler file may not free enough space, because a starting node flushes the data
+    // that it previously held in memory.
     disk.resize(LARGE_DISK_MIB);
     class.cluster.start_node(node);
     class.cluster.await_caught_up();
@@ -198,8 +198,8 @@ fn startup_deletes_backup_checkpoint_on_full_disk() {
     assert_startup_deletes("backup/01ARZ3NDEKTSV4RRFFQ69G5FAV");
 }
 
-/// Fills a node's disk with files in `leftover`, as if an earlier process had left that directory behind. Checks that
-/// the node deletes it and starts.
+/// Fills a node's disk with files in the directory `leftover`, as if an earlier process had left that directory behind.
+/// Checks that the node deletes the directory and starts.
 fn assert_startup_deletes(leftover: &str) {
     let mut class = Class::with_nodes(3);
     let node = follower(&mut class);

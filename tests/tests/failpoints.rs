@@ -1,5 +1,5 @@
-//! Crashes real nodes at each failpoint that the Raft simulator uses. Failpoints lie between the effects that a node
-//! executes after a step of its replica.
+//! Crashes real nodes at each failpoint that the Raft simulator uses. After each step of its replica, a node carries
+//! out a series of effects. The failpoints are located between these effects.
 //!
 //! Students submit throughout, and every acknowledged submission must end up stored exactly once.
 
@@ -10,8 +10,8 @@ use lectern_tests::load::Load;
 use lectern_tests::{Class, wait};
 use tokio::runtime::Runtime;
 
-/// The failpoints that leaders and followers reach in normal operation, each with the number of hits that triggers the
-/// crash.
+/// The failpoints that leaders and followers reach in normal operation. Each is paired with how many times a node must
+/// reach it before crashing.
 const NORMAL_OPERATION: [(Failpoint, u32); 10] = [
     (Failpoint::Stepped, 40),
     (Failpoint::Sent, 20),
@@ -50,7 +50,8 @@ impl Fixture {
         let mut class = Class::with_nodes(3);
         class.assignment("hw1", &[]);
         class.assignment("files", &[]);
-        // Avoid unplanned elections: a leader's failpoint is set on one node only, so that node must stay leader.
+        // Avoid unplanned elections. A failpoint for the leader is set on one node only, so that node must stay the
+        // leader.
         class.cluster.extra_config = format!("[limits]\n{limits}\n{STEADY_LEADER}");
         for node in 1..=3 {
             for (variable, name) in [("LECTERN_FAULT_DIE_AT", "die"), ("LECTERN_FAULT_CLOCK_OFFSET_MS", "clock")] {
@@ -145,8 +146,8 @@ fn crash_in_normal_operation_loses_no_data() {
                 fixture.class.file(&format!("clock{node}"), "100");
             }
             if failpoint == Failpoint::Replied {
-                // A follower only replies to clients that read from it, so send reads to this node. The last read gets
-                // no reply.
+                // A follower only sends replies to clients that read from it, so send reads to this node. The last read
+                // gets no reply, because the node crashes.
                 let student = fixture.class.student.via(&fixture.class.cluster.address(node));
                 wait::until(&format!("node {node} to have answered {times} times"), TIMEOUT, || {
                     student.run(&["submission", "list", "cs101/files"]);
@@ -190,7 +191,8 @@ fn crash_during_snapshot_loses_no_data() {
         fixture.set_failpoint(leader, failpoint, 1);
         fixture.class.cluster.start_node(behind);
         if failpoint == Failpoint::SnapshotDiscarded {
-            // A node discards the snapshot it is sending when it loses leadership, so transfer leadership midway.
+            // A leader discards the snapshot that it is sending when it loses leadership. So transfer leadership while
+            // the snapshot is being sent.
             wait::until("a part of the snapshot", TIMEOUT, || {
                 fixture.status(behind)?.snapshots.iter().any(|snapshot| snapshot.bytes_done > 1 << 20).then_some(())
             });
@@ -207,7 +209,7 @@ fn crash_during_snapshot_loses_no_data() {
 }
 
 #[test]
-fn leader_crash_reading_log_loses_no_data() {
+fn crash_while_leader_reads_log_loses_no_data() {
     let mut fixture = Fixture::new("log_keep_seconds = 600");
     let [_, behind, next] = fixture.roles();
     fixture.class.cluster.kill(behind);

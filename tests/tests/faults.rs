@@ -124,7 +124,7 @@ fn lagging_node_catches_up_from_snapshot() {
     class.cluster.await_caught_up();
     let installed = class.cluster.metric_sum(behind, "lectern_snapshots_installed_total");
     assert!(installed > 0, "the log was compacted, so a snapshot was needed:\n{}", class.cluster.log(behind));
-    // Check that the node has the real state: it must serve a read with only one other node running.
+    // Check that the node really has the state: it must serve a read while only one other node is running.
     let other = (1..=3).find(|node| *node != behind && *node != leader).expect("three nodes");
     class.cluster.kill(other);
     let here = class.student.via(&class.cluster.address(behind));
@@ -140,7 +140,7 @@ fn max_commit_index(class: &Class) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn shared_idempotency_key_creates_one_submission() {
+async fn requests_with_same_idempotency_key_create_one_submission() {
     let class = tokio::task::spawn_blocking(|| {
         let class = Class::with_nodes(3);
         class.assignment("hw1", &[]);
@@ -163,7 +163,7 @@ async fn shared_idempotency_key_creates_one_submission() {
 }
 
 #[test]
-fn retry_after_lost_reply_submits_once() {
+fn retrying_after_lost_reply_creates_one_submission() {
     let mut class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let direct = class.cluster.address(1);
@@ -192,7 +192,7 @@ fn retry_after_lost_reply_submits_once() {
 }
 
 #[test]
-fn rerun_after_lost_reply_creates_no_duplicates() {
+fn repeating_command_after_lost_reply_creates_no_duplicates() {
     let mut class = Class::with_nodes(1);
     let direct = class.cluster.address(1);
     let proxy_address = direct.replace(".1:7600", ".9:7600");
@@ -278,7 +278,7 @@ fn node_with_skewed_clock_never_leads() {
             ran.stderr.contains("its clock is 3").then_some(())
         });
     }
-    // Even when only two nodes are left, the one with the correct clock becomes the leader.
+    // Even when only two nodes are left, the node with the correct clock becomes the leader.
     let leader = class.cluster.kill_leader();
     assert_ne!(leader, skewed);
     assert_ne!(class.cluster.await_leader(), skewed);
@@ -332,8 +332,8 @@ fn class_with_clock_offsets(file: impl Fn(u32) -> String) -> Class {
     class
 }
 
-/// Simulates suspending the machine of all nodes overnight while `hw1` falls due. Asserts that work submitted in the
-/// morning is not late.
+/// Simulates an overnight suspension of the machine that runs all nodes. The due date of `hw1` passes during the night.
+/// Asserts that work submitted in the morning is not late.
 fn suspend_past_due_date(class: &mut Class) {
     const NIGHT_MS: &str = "28800000";
     class.assignment("hw1", &["--due", "+3h"]);
@@ -350,24 +350,24 @@ fn suspend_past_due_date(class: &mut Class) {
 }
 
 #[test]
-fn overnight_suspend_makes_nobody_late() {
+fn suspending_machine_overnight_makes_nobody_late() {
     suspend_past_due_date(&mut class_with_clock_offsets(|_| "clock".into()));
 }
 
-/// An upload that spans the suspension must not hide the outage from the cluster.
+/// The cluster must notice the outage even if an upload starts before the suspension and continues after it.
 #[test]
-fn suspend_during_upload_makes_nobody_late() {
+fn suspending_machine_during_upload_makes_nobody_late() {
     let mut class = class_with_clock_offsets(|_| "clock".into());
     class.assignment("hw2", &[]);
     let film = class.cluster.path("film.bin");
     make_file(&film, 100_000_000, 5);
-    // The upload's chunks are queued, so some that arrive before the suspension get their timestamp after it.
+    // The upload's chunks are queued, so some chunks arrive before the suspension but get their timestamp after it.
     let upload = class.another_student("grace").start(&["submit", "cs101/hw2", film.to_str().expect("UTF-8")]);
     suspend_past_due_date(&mut class);
     upload.kill();
 }
 
-/// The jump must not make any submission late.
+/// The jump of the leader's clock must not make any submission late.
 #[test]
 fn leader_steps_down_after_clock_jump() {
     const HOUR_MS: &str = "3600000";
@@ -396,7 +396,7 @@ fn leader_steps_down_after_clock_jump() {
     let accepted = runtime.block_on(submissions).expect("no panic");
     assert!(accepted.iter().all(|submission| !submission.late), "{accepted:?}");
     assert!(class.cluster.log(leader).contains("hands leadership over"), "{}", class.cluster.log(leader));
-    // Correct the old leader's clock. It then counts towards the majority again when the new leader dies.
+    // Correct the old leader's clock, so that this node counts towards the majority again when the new leader dies.
     class.file(&format!("clock{leader}"), "0");
     class.cluster.kill(other);
     class.cluster.await_leader();
@@ -414,7 +414,7 @@ fn format_time(since_epoch: Duration) -> String {
 }
 
 #[test]
-fn digest_cannot_claim_another_students_chunk() {
+fn student_cannot_claim_a_classmates_chunk_by_its_digest() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let secret = class.file("secret.txt", "the model answer nobody else has");

@@ -154,7 +154,7 @@ fn regrade_is_requested_reassigned_and_granted() {
 }
 
 #[test]
-fn extension_clears_missing_work_score() {
+fn extension_removes_the_score_given_for_missing_work() {
     let mut class = Class::with_nodes(3);
     class.instructor.run(&["policy", "set", "cs101", "--missing", "0"]).ok();
     class.assignment("hw1", &["--points", "10", "--due", "2020-01-06 23:59"]);
@@ -169,7 +169,7 @@ fn extension_clears_missing_work_score() {
     let audit = class.instructor.run(&["audit", "list", "cs101"]).json();
     let entry = audit["entries"].as_array().expect("entries").iter().find(|entry| entry["action"] == "grade.missing");
     assert_eq!(entry.map(|entry| text(entry, "after")), Some("no grade"), "{audit}");
-    // Move the general due date past Ada's extension, which leaves her with less time than everyone else.
+    // Move the general due date to after Ada's extended due date. She then has less time than everyone else.
     let stderr = class.instructor.run(&["assignment", "update", HW, "--due", "+9d"]).ok().stderr;
     assert!(stderr.contains("These have less time than everyone else: ada."), "{stderr}");
     class.cluster.assert_none_stopped();

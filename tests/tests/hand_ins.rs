@@ -1,4 +1,4 @@
-//! Tests receipts, the choice of the attempt that counts, and the outbox, using the real programs and a real cluster.
+//! Tests receipts, the outbox, and choosing which attempt counts. Uses the real programs and a real cluster.
 
 mod git;
 
@@ -28,7 +28,7 @@ fn receipt_path(receipt: &Value) -> String {
 }
 
 #[test]
-fn receipt_verifies_offline_unless_modified() {
+fn receipt_passes_offline_verification_unless_modified() {
     let mut class = class(3);
     let work = class.file("work.py", "print('hello')\n");
     let copy = class.cluster.path("copy.receipt").display().to_string();
@@ -245,7 +245,7 @@ fn outbox_does_not_replace_newer_submission() {
 }
 
 #[test]
-fn other_users_token_does_not_flush_outbox() {
+fn outbox_is_not_flushed_with_token_of_another_user() {
     let mut class = class(1);
     let (ada, bob) = (class.student.token("script"), class.another_student("bob").token("script"));
     let work = class.file("work.py", "ada's\n");
@@ -259,13 +259,15 @@ fn other_users_token_does_not_flush_outbox() {
     };
     run_with_token(&class.student, &bob, &["status"]).ok();
     assert_eq!((attempts(&bob), attempts(&ada)), (Some(0), Some(0)));
-    // Listing Ada's attempts was the first command with her token to reach the cluster, so it sent her queued work.
+    // Listing Ada's attempts sent her queued work, because it was the first command to reach the cluster with her
+    // token.
     assert_eq!(attempts(&ada), Some(1));
 }
 
-/// Work queued with a different token is listed, but is only sent when the student gives its ID.
+/// Work that was queued with a different token is listed. It is only sent when the student specifies the queued work's
+/// ID.
 #[test]
-fn work_queued_with_old_token_needs_explicit_send() {
+fn work_queued_with_old_token_must_be_sent_explicitly() {
     let mut class = class(1);
     let token = class.student.token("script");
     let work = class.file("work.py", "1\n");
@@ -330,7 +332,7 @@ fn submit_infers_assignment_from_folder() {
 
 /// If the assignment doesn't accept directories, a folder created by `start` is submitted as individual files.
 #[test]
-fn files_only_assignment_submits_folder_as_files() {
+fn folder_is_submitted_as_files_if_only_files_are_accepted() {
     let class = class(1);
     let (template, sheet) = (class.file("template.py", "def answer(): ...\n"), class.file("sheet.md", "# Tasks\n"));
     let create = ["assignment", "create", "cs101/hw2", "--title", "hw2", "--type", "files", "--extension", "py"];

@@ -1,5 +1,5 @@
-//! Tests imports and exports: fetching submissions and uploading feedback as folders, exporting, importing and copying
-//! courses, and downloading materials and personal data.
+//! Tests imports and exports. Covers fetching submissions and uploading feedback as folders; exporting, importing and
+//! copying courses; and downloading materials and personal data.
 
 use std::fs;
 use std::net::TcpListener;
@@ -30,8 +30,8 @@ fn file_states(output: &Value, root: &Path) -> Vec<(String, String)> {
 
 /// Asserts that `fetch` is refused while `upload` is running on the same folder.
 ///
-/// An upload records the saved feedback in the folder afterwards. If it couldn't, it would wrongly report that nothing
-/// was saved.
+/// After saving the feedback, an upload records this in the folder. If the upload couldn't write that record, it would
+/// wrongly report that nothing was saved.
 fn assert_upload_blocks_fetch(upload: &[&str], class: &Class, fetch: &[&str]) {
     let silent = TcpListener::bind("127.0.0.1:0").expect("a port is free");
     silent.set_nonblocking(true).expect("it is a socket");
@@ -43,7 +43,7 @@ fn assert_upload_blocks_fetch(upload: &[&str], class: &Class, fetch: &[&str]) {
 }
 
 #[test]
-fn grades_submissions_in_a_local_folder() {
+fn submissions_can_be_graded_in_a_local_folder() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "10"]);
     let bob = class.another_student("bob");
@@ -92,7 +92,7 @@ fn grades_submissions_in_a_local_folder() {
     class.student.run(&["grade", "fetch", "cs101/hw1", "--dir", text(&back)]).ok();
     assert_eq!(read(&back.join("remarks/page1.txt")), "Line 3: why?");
 
-    // If any row has a mistake, no grade changes.
+    // If any row has a mistake, none of the grades are changed.
     fs::write(dir.join("grades.csv"), "username,score\nada,1\nbobb,2\n").expect("writable");
     let refused = class.instructor.run(&upload).refused(REFUSED, "LOCAL_FILE");
     assert!(refused["error"]["message"].as_str().is_some_and(|words| words.contains("bobb")), "{refused}");
@@ -101,7 +101,7 @@ fn grades_submissions_in_a_local_folder() {
     assert_eq!(refused["error"]["rows"].as_array().map(Vec::len), Some(1), "{refused}");
     assert_eq!(class.student.run(&["grade", "show", "cs101/hw1"]).json()["grade"]["score"], "9.5");
 
-    // A row for a student who left after the fetch only causes a warning.
+    // If a student left the course after the fetch, their row only causes a warning.
     fs::write(dir.join("grades.csv"), "username,score\nada,8\nbob,2\n").expect("writable");
     class.instructor.run(&["roster", "state", "cs101", "bob", "inactive"]).ok();
     let without_bob = class.instructor.run(&upload);
@@ -201,9 +201,9 @@ fn install_nbgrader_sample(to: &Path) -> Option<PathBuf> {
     }
 }
 
-/// Fetched submissions have nbgrader's layout, and its grades and feedback can be uploaded.
+/// Fetched submissions have nbgrader's layout, and nbgrader's grades and feedback can be uploaded.
 #[test]
-fn nbgrader_course_round_trips() {
+fn submissions_can_be_graded_with_nbgrader() {
     let class = Class::shared();
     let Some(sample) = install_nbgrader_sample(&class.cluster.path("problem-set-pip")) else { return };
     class.assignment("problem-set", &["--points", "23"]);
@@ -292,7 +292,7 @@ fn export(person: &Person, course: &str, to: &Path) -> Vec<u8> {
 }
 
 #[test]
-fn course_archive_round_trips_between_clusters() {
+fn exported_course_can_be_imported_into_another_cluster() {
     let class = Class::with_nodes(1);
     populate_course(&class);
     let file = class.cluster.path("cs101.zip");
@@ -347,7 +347,7 @@ fn course_export_includes_submissions_and_feedback() {
 }
 
 #[test]
-fn loading_empty_course_reports_creation() {
+fn loading_an_empty_course_says_that_it_was_created() {
     let class = Class::with_nodes(1);
     class.file("bare/course.toml", "[course]\nslug = \"bare\"\ncode = \"B 1\"\ntitle = \"Bare\"\n");
     let folder = class.cluster.path("bare");
@@ -366,8 +366,8 @@ fn read_archive(archive: &Path) -> Value {
     serde_json::from_slice(&unpacked.stdout).expect("JSON")
 }
 
-/// Returns the offset of the data of a file near the middle of a zip archive. The test corrupts file data because not
-/// every header byte is checked.
+/// Finds a file near the middle of a zip archive, and returns the offset of that file's data. The test corrupts file
+/// data rather than a header, because not every header byte is checked.
 fn content_near_the_middle(zip: &[u8]) -> usize {
     const HEADER: usize = 30;
     let header = zip[..zip.len() / 2].windows(4).rposition(|four| four == b"PK\x03\x04").expect("a header");
@@ -422,7 +422,7 @@ fn interrupted_course_import_resumes() {
 
 /// Dates move to the new term but keep their local time of day, even across a daylight saving change.
 #[test]
-fn course_copy_keeps_local_due_times() {
+fn copied_course_keeps_its_local_due_times() {
     let class = Class::with_nodes(1);
     populate_course(&class);
     let copy = ["course", "copy", "cs101", "cs101-s27", "--start", "2027-04-05", "--term", "Spring 2027"];
@@ -458,7 +458,8 @@ fn course_copy_keeps_local_due_times() {
     let quiz = class.admin.run(&["quiz", "show", "cs101-s27/quiz1"]).json();
     let code = quiz["quiz"]["settings"]["access_code"].as_str().expect("a code");
     assert!(!code.is_empty() && code != "swordfish", "last term's students know that one, and `{code}` is another");
-    // Once the copy is published, repeating the command doesn't restore content that was deleted from it.
+    // Once the copied course is published, repeating the command doesn't restore content that was deleted from that
+    // course.
     class.admin.run(&["assignment", "remove", "cs101-s27/quiz1"]).ok();
     class.admin.run(&["course", "publish", "cs101-s27"]).ok();
     class.admin.run(&copy).refused(2, "USAGE");
@@ -466,7 +467,8 @@ fn course_copy_keeps_local_due_times() {
     class.admin.run(&["course", "copy", "cs101", "cs101"]).refused(2, "USAGE");
 }
 
-/// Only an administrator can raise a quota. The grace period and the tutor setting are still copied.
+/// The quota isn't copied, because only an administrator can raise a quota. The grace period and the tutor setting are
+/// copied.
 #[test]
 fn instructor_copies_course_settings_except_quota() {
     let class = Class::with_nodes(1);
@@ -510,7 +512,7 @@ fn imported_quiz_keeps_its_questions() {
 }
 
 #[test]
-fn mirror_updates_materials_and_keeps_local_edits() {
+fn mirroring_updates_materials_but_keeps_local_edits() {
     let class = Class::with_nodes(1);
     let notes = class.file("notes.md", "one");
     let card = class.file("card.txt", "card");

@@ -1,5 +1,5 @@
-//! Tests a node that is killed while joining, or whose setup files are damaged. An interrupted join can be repeated,
-//! and a node that can't start explains why.
+//! Tests a node that is killed while joining, or whose setup files are damaged. An interrupted join can be repeated. A
+//! node that can't start reports the reason.
 
 use std::fs;
 use std::path::PathBuf;
@@ -9,7 +9,7 @@ use std::time::Duration;
 use lectern_tests::cluster::{QUICK_MEMBERSHIP, TIMEOUT};
 use lectern_tests::{Cluster, RunResult, wait};
 
-/// How long after its start to kill a process, in milliseconds.
+/// The delays between starting a process and killing it, in milliseconds.
 const KILL_DELAYS_MS: [u64; 8] = [0, 5, 15, 30, 60, 120, 250, 500];
 
 /// Runs a command and kills it after the given delay. Returns true if it had already exited successfully.
@@ -27,7 +27,7 @@ fn run_and_kill(command: &mut Command, after: Duration) -> bool {
 }
 
 #[test]
-fn repeatedly_killed_join_adds_one_member() {
+fn node_killed_repeatedly_while_joining_is_added_once() {
     let mut cluster = Cluster::bootstrap(1);
     cluster.extra_config = QUICK_MEMBERSHIP.into();
     cluster.start_all();

@@ -23,7 +23,7 @@ fn path(value: &Value) -> PathBuf {
     value.as_str().expect("a path").into()
 }
 
-/// Returns the name of the module that a file or folder holds, if it holds one.
+/// Returns the module name of a file or folder, or `None` if it isn't a Rust module.
 fn module_name(entry: &Path) -> Option<&str> {
     let is_module = entry.extension().is_some_and(|extension| extension == "rs") || entry.join("mod.rs").exists();
     entry.file_stem()?.to_str().filter(|_| is_module)
@@ -45,7 +45,7 @@ fn every_test_file_is_compiled() {
 }
 
 #[test]
-fn test_script_runs_every_test_program() {
+fn every_test_program_is_run_by_the_test_script() {
     let script = include_str!("../../scripts/test");
     for package in packages() {
         for target in targets(&package, "test") {

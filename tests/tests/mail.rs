@@ -1,5 +1,5 @@
-//! Tests email delivery when the mail server refuses an address, stops responding or is down, and when the leader dies
-//! after sending.
+//! Tests email delivery when the mail server refuses an address, stops responding or is down. Also tests a leader that
+//! dies after sending an email.
 
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::mail_server::{Email, MailServer};

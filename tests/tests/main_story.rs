@@ -1,4 +1,5 @@
-//! Runs a course from roster import to posted grade, using subcommands against three nodes while leaders are killed.
+//! Takes a course from the roster import to a posted grade, using subcommands. The cluster has three nodes, and its
+//! leaders are killed along the way.
 
 use std::fs;
 use std::path::PathBuf;
@@ -126,8 +127,8 @@ fn activate_from_the_exported_codes(cluster: &Cluster, instructor: &Person) -> P
     cluster.activate("ada", ada["code"].as_str().expect("a code is text")).with_program("lectern-student")
 }
 
-/// Uploads a PDF from Debian's documentation and reads it as the student. Returns its path and slug, or prints a notice
-/// and returns `None` if no such PDF is installed.
+/// Uploads a PDF from Debian's documentation and reads it as the student. Returns the PDF's path and slug. If no such
+/// PDF is installed, prints a notice and returns `None`.
 fn publish_a_real_pdf(cluster: &Cluster, instructor: &Person, student: &Person) -> Option<(PathBuf, &'static str)> {
     let Some(pdf) = real_pdf(cluster) else {
         lectern_tests::skip("no real PDF is installed; install debian-reference-en");

@@ -43,8 +43,8 @@ fn resizing_cluster_under_load_loses_no_writes() {
     class.cluster.add_node();
     class.cluster.await_voters(&[1, 2, 3, 4, 5]);
     load.await_more();
-    // Remove node 1, which may be the leader. To keep the number of voters odd, another node becomes a learner. Remove
-    // that node too.
+    // Remove node 1, which may be the leader. Another node then becomes a learner, so that the number of voters stays
+    // odd. Remove that learner too.
     class.cluster.remove_node(1);
     let demoted = *class.cluster.members_with_status("learner").first().expect("one became a learner");
     load.await_more();
@@ -89,7 +89,8 @@ fn node_removal_completes_after_leader_crash() {
     // Don't use `await_leader`: it treats a stopped node as a failure, and the leaving node may already have exited.
     let is_new = |node: &u64| *node != u64::from(leader);
     wait::until("another leader", TIMEOUT, || class.cluster.status()["leader"].as_u64().filter(is_new));
-    // The spare may have replaced the killed leader. In that case, the restarted node replaces the leaving one.
+    // The spare may have replaced the killed leader. In that case, the restarted node replaces the node that is being
+    // removed.
     class.cluster.start_node(leader);
     // The removal must complete without the operator repeating the command.
     wait::until("the node to have left", TIMEOUT, || class.cluster.member(leaving).is_null().then_some(()));
@@ -203,7 +204,7 @@ fn membership_commands_require_an_operator() {
 }
 
 #[test]
-fn newly_elected_leader_accepts_transfer() {
+fn newly_elected_leader_can_transfer_leadership() {
     let mut class = class(3);
     let cluster = &mut class.cluster;
     cluster.join_token();

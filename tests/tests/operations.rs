@@ -1,5 +1,5 @@
-//! Tests a node from the operator's side: local and remote metrics, readiness notifications, and disk corruption found
-//! by a read.
+//! Tests a node from the operator's point of view: local and remote metrics, readiness notifications, and disk
+//! corruption that is found during a read.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -113,7 +113,8 @@ fn node_notifies_systemd_on_start_and_stop() {
     assert_eq!(receive(), "STOPPING=1");
 }
 
-/// The failed read triggers a disk check. No other node has a copy, so the operator is told to keep the data directory.
+/// The failed read triggers a disk check. No other node has a copy of the data, so the operator is told to keep the
+/// data directory.
 #[test]
 fn reading_corrupt_data_stops_single_node() {
     let mut class = Class::with_nodes(1);
@@ -121,8 +122,8 @@ fn reading_corrupt_data_stops_single_node() {
     let essay = class.cluster.path("essay");
     make_file(&essay, 3 << 20, 5);
     class.student.run(&["submit", "cs101/hw1", essay.to_str().expect("UTF-8")]).ok();
-    // Let the first disk check finish; the next one is due in a week. Then restart the node, which flushes its memory
-    // to disk.
+    // Let the first disk check finish; the next check is due in a week. Then restart the node, so that it flushes its
+    // in-memory data to disk.
     wait::until("the first check", TIMEOUT, || {
         class.cluster.log(1).contains("a check of the whole disk found no damage").then_some(())
     });
@@ -151,7 +152,7 @@ fn reading_corrupt_data_stops_single_node() {
 }
 
 #[test]
-fn metrics_report_last_backup_time() {
+fn metrics_include_the_time_of_the_last_backup() {
     let class = Class::with_nodes(1);
     let path_string = |name: &str| class.cluster.path(name).to_str().expect("UTF-8").to_owned();
     let (repository, passphrase) = (path_string("backups"), path_string("passphrase"));

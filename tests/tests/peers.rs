@@ -18,7 +18,8 @@ use serde_json::Value;
 use tokio_stream::StreamExt as _;
 
 const WRONG_SECRET: &str = "does not know the cluster's secret";
-/// The metric that counts peer connections refused for not proving the cluster secret.
+/// The metric that counts peer connections that were refused because the caller didn't prove that it knows the cluster
+/// secret.
 const REFUSED_PEERS_METRIC: &str = "lectern_refused_connections_total{listener=\"peers\",reason=\"unproven\"}";
 
 fn genesis(cluster: &Cluster) -> Value {
@@ -46,8 +47,8 @@ fn proof(key: &[u8; 32], label: &str, caller: &Introduction, answerer: &Introduc
     hasher.finalize().as_bytes().to_vec()
 }
 
-/// Performs the peer handshake with `key`, and returns the node's refusal message (empty if accepted). Also asserts
-/// that the node's own proof matches `key` exactly when `is_correct_key` is set.
+/// Performs the peer handshake with `key`, and returns the node's refusal message (empty if the handshake was
+/// accepted). Also asserts that the node's own proof matches `key` if and only if `is_correct_key` is true.
 async fn handshake(address: &str, hello: Hello, key: [u8; 32], is_correct_key: bool) -> String {
     let (frames, out) = tokio::sync::mpsc::channel(4);
     let send = |kind| frames.try_send(PeerFrame { kind: Some(kind) }).expect("there is room");
@@ -261,7 +262,8 @@ fn node_restored_from_stale_copy_is_refused() {
     assert_ne!(alone.code, 0, "{}", alone.stdout);
 }
 
-/// Opens snapshot streams on a separate connection and never sends anything. Reconnects whenever the node closes them.
+/// Opens snapshot streams on a separate connection and never sends anything. Reconnects whenever the node closes the
+/// streams.
 async fn open_silent_streams(address: String) {
     loop {
         if let Ok(mut client) = PeerServiceClient::connect(format!("http://{address}")).await {
@@ -283,7 +285,7 @@ async fn open_silent_streams(address: String) {
     }
 }
 
-/// The unauthenticated connections must not flood the log either.
+/// Also checks that the unauthenticated connections don't flood the log.
 #[test]
 fn silent_connections_do_not_block_peers() {
     let mut cluster = Cluster::start();

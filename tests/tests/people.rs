@@ -13,7 +13,7 @@ fn usernames(list: &Value, field: &str) -> Vec<String> {
 
 /// A student who guesses codes is throttled, while other students can still join.
 #[test]
-fn join_code_guessing_is_throttled_per_user() {
+fn guessing_of_join_codes_is_throttled_per_user() {
     let class = Class::with_nodes(3);
     let code = ["join-code", "create", "cs101", "--section", "Lab B", "--uses", "1", "--label", "latecomers"];
     let created = class.instructor.run(&code).json();
@@ -24,8 +24,8 @@ fn join_code_guessing_is_throttled_per_user() {
     let joined = bob.run(&["course", "join", &code.to_lowercase().replace('-', " ")]).json();
     assert_eq!((&joined["course"], &joined["section"]), (&"cs101".into(), &"Lab B".into()), "{joined}");
     bob.run(&["course", "show", "cs101"]).ok();
-    // The code is used up, so each further try counts as a guess. The required wait doubles each time, so even a slow
-    // machine is eventually throttled.
+    // The code is used up, so each further try counts as a guess. The required wait between tries doubles with each
+    // guess, so the guesses are eventually throttled even on a slow machine.
     eve.run(&["course", "join", &code]).refused(1, "BAD_CREDENTIALS");
     wait::until("guesses to be slowed down", TIMEOUT, || {
         eve.run(&["course", "join", &code]).stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
@@ -62,7 +62,7 @@ fn ta_only_sees_assigned_section() {
 }
 
 #[test]
-fn invited_student_accepts_and_lists_courses_by_term() {
+fn student_can_accept_invitation_and_list_courses_by_term() {
     let class = Class::with_nodes(1);
     let bob = class.cluster.account(&class.admin, "bob", "Bob").with_program("lectern-student");
     class.instructor.run(&["roster", "add", "cs101", "bob", "--invite"]).ok();
@@ -85,7 +85,7 @@ fn invited_student_accepts_and_lists_courses_by_term() {
 }
 
 #[test]
-fn team_shares_submission_and_grade() {
+fn team_members_share_a_submission_and_a_grade() {
     let mut class = Class::with_nodes(3);
     let bob = class.another_student("bob");
     class.instructor.run(&["team", "create", "cs101", "labs"]).ok();
@@ -207,7 +207,7 @@ fn account_time_zone_overrides_machine_zone() {
     assert_eq!(term["starts_at"], "2031-03-31T15:00:00Z");
 }
 
-/// A user whose reply was lost repeats the command, and must be told that it succeeded.
+/// If the reply is lost, the user repeats the command. The repeated command must report success.
 #[test]
 fn activation_and_password_change_are_idempotent() {
     let class = Class::with_nodes(1);

@@ -39,7 +39,7 @@ fn practise(student: &Person, right: bool) -> Value {
 }
 
 #[test]
-fn practice_answers_determine_mastery_level() {
+fn mastery_level_is_determined_by_practice_answers() {
     let mut class = Class::with_nodes(3);
     add_questions(&class, 8);
     assert_eq!(release(&class)["released"], 8);
@@ -61,7 +61,7 @@ fn practice_answers_determine_mastery_level() {
 }
 
 #[test]
-fn review_mode_holds_tutor_answer_until_corrected() {
+fn tutor_answer_is_withheld_in_review_mode_until_corrected() {
     let tutored = TutoredClass::new(1, answer("The loop never ends [1]."));
     let class = &tutored.class;
     wait::until("the course to review", TIMEOUT, || {
@@ -83,7 +83,7 @@ fn review_mode_holds_tutor_answer_until_corrected() {
 }
 
 #[test]
-fn assignment_setting_limits_tutor_help() {
+fn assignment_can_limit_help_from_the_tutor() {
     let tutored = TutoredClass::new(1, answer("Look at page 1 [1]."));
     let class = &tutored.class;
     class.assignment("hw1", &["--points", "10", "--due", "+1d"]);
@@ -108,7 +108,7 @@ fn assignment_setting_limits_tutor_help() {
 
 /// The tutor refuses the question before it reads the course's pages, so the student doesn't have to wait.
 #[test]
-fn refused_tutor_question_reads_no_pages() {
+fn tutor_reads_no_pages_for_a_refused_question() {
     let tutored = TutoredClass::new(1, answer("Look at page 1 [1]."));
     let class = &tutored.class;
     class.assignment("hw1", &["--points", "10", "--due", "+1d"]);
@@ -126,7 +126,7 @@ fn refused_tutor_question_reads_no_pages() {
 }
 
 #[test]
-fn model_drafted_questions_need_approval() {
+fn questions_drafted_by_model_need_approval() {
     let question = json!({
         "question": "When does a while loop end?", "right": "When its condition is false",
         "wrong": ["After three rounds", "Never", "When its body is empty"], "why": "The condition is tested first.",
@@ -157,7 +157,7 @@ fn model_drafted_questions_need_approval() {
 }
 
 #[test]
-fn tutor_answers_over_tls() {
+fn tutor_can_answer_over_tls() {
     let class = Class::with_cluster(Cluster::bootstrap_with_tls(1));
     class.cluster.certs(&["tutor", "--name", "owl"]);
     let tutored = TutoredClass::with_class(class, answer("It ends when its condition is false [1]."), |class| {

@@ -84,7 +84,7 @@ fn grade_is_saved_once_despite_leader_crash() {
 }
 
 #[test]
-fn quitting_with_unsaved_grade_asks_first() {
+fn quitting_with_unsaved_grade_needs_confirmation() {
     let class = class(1);
     let mut terminal = open_ada_submission(&class);
     terminal.type_text("77");

@@ -1,12 +1,13 @@
-//! Runs the main workflow in the full-screen programs, with a student and an instructor in two terminals and three
-//! nodes. The leader is killed during a draft, an upload and grading.
+//! Runs the main workflow in the full-screen programs, against three nodes. A student and an instructor each use their
+//! own terminal. The leader is killed while the student writes a draft, during an upload, and during grading.
 
 use lectern_tests::Class;
 use lectern_tests::cluster::make_file;
 use lectern_tests::terminal::{Exit, TIMEOUT, Terminal};
 use lectern_tests::wait;
 
-/// The size of the submitted file. It is large enough to kill the leader during the upload.
+/// The size of the submitted file. The file is large enough that the test has time to kill the leader during the
+/// upload.
 const UPLOAD_BYTES: usize = 12 * 1024 * 1024;
 
 #[test]

@@ -53,8 +53,8 @@ fn open_external_editor(class: &Class, script: &str) -> Terminal {
     fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("the file is ours");
     let mut terminal = start(&launch(class).env("EDITOR", path));
     open_draft(&mut terminal);
-    // Ctrl-E is refused while the local draft is loading. The server's draft loads after the local one, so wait for its
-    // status.
+    // Ctrl-E is refused while the local draft is loading. The server's draft loads after the local draft, so wait until
+    // the status of the server's draft is shown.
     terminal.wait_for("no draft on the server yet");
     terminal.keys("ctrl-e");
     terminal.wait_for("EDITOR READY");
@@ -132,7 +132,7 @@ fn home_screen_and_drafts_work_offline() {
     assert_eq!(terminal.exit().signal.as_deref(), Some("Killed"));
 }
 
-/// The student leaves the editor right after typing, and later saves a different draft with `draft save`.
+/// The student closes the editor right after typing, and later saves a different draft with `draft save`.
 #[test]
 fn newer_server_draft_replaces_local_draft() {
     let class = class(1);

@@ -1,6 +1,6 @@
 //! Tests the tutor in the full-screen programs. A student asks a question, opens the cited page, and practises the
-//! topic until their level is known. They then pass the question to the instructor, who corrects the tutor's answer and
-//! publishes it.
+//! topic until their mastery level is known. The student then forwards the question to the instructor, who corrects the
+//! tutor's answer and publishes it.
 //!
 //! Set `LECTERN_TEST_SCREENS=FILE` to save the screen at each step.
 

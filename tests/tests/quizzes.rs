@@ -47,7 +47,7 @@ fn class_with_quiz(nodes: u32, settings: &str) -> Class {
     class
 }
 
-/// Running `quiz create` again completes an unpublished quiz, but only if the questions are the same.
+/// Running `quiz create` again finishes creating an unpublished quiz, but only if the questions are the same.
 #[test]
 fn quiz_create_resumes_unpublished_quiz() {
     let class = class_with_quiz(1, "");
@@ -196,8 +196,8 @@ fn access_code_guesses_are_counted_across_nodes() {
         metadata.insert("authorization", authorization.parse().expect("ASCII"));
         metadata.insert("idempotency-key", lectern_client::new_key().parse().expect("ASCII"));
         let endpoint = Endpoint::from_shared(format!("http://{address}")).expect("an address");
-        // Connect from an address that no node uses. A forwarded guess must count against the client, rather than the
-        // forwarding node.
+        // Connect from an address that no node uses. A forwarded guess must count against the client's address, not the
+        // forwarding node's.
         let endpoint = endpoint.local_address(Some(IpAddr::from([127, 0, 0, 9])));
         let status = runtime.block_on(async {
             let mut client = QuizServiceClient::new(endpoint.connect().await.expect("it listens"));
@@ -205,8 +205,8 @@ fn access_code_guesses_are_counted_across_nodes() {
         });
         status.code()
     };
-    // Each student gets five guesses before being throttled. The sixth also gets through if it arrives a second later,
-    // or at a newly elected leader. In those cases, retry with a new student.
+    // Each student gets five guesses before being throttled. A sixth guess is also allowed if it arrives a second
+    // later, or if it reaches a newly elected leader. In those cases, retry with a new student.
     let mut students = 0;
     wait::until("the sixth guess to be refused where the others were not made", TIMEOUT, || {
         students += 1;

@@ -40,7 +40,8 @@ fn recovers_cluster_from_one_survivor() {
     via_survivor.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "after it").ok();
     assert_eq!(class.attempts(&via_survivor, "cs101/hw1"), 2);
 
-    // A program that stayed open during the recovery may have seen changes that the survivor lacks, so it must resync.
+    // A client program that stayed open during the recovery may have seen changes that the survivor lacks. That program
+    // must resync.
     let client = client(&via_survivor, &class.cluster.address(2));
     let expected = Runtime::new().expect("a runtime").block_on(async {
         let mut changes = client.watch(1_000_000, Vec::new());

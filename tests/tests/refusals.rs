@@ -72,7 +72,7 @@ fn refuses_work_before_assignment_opens() {
 }
 
 #[test]
-fn refuses_wrong_type_or_file_extension() {
+fn refuses_wrong_submission_type_or_file_extension() {
     let class = Class::shared();
     class
         .instructor
@@ -160,8 +160,8 @@ fn duplicate_names_are_refused() {
         .refused(REFUSED, "DUPLICATE_NAME");
 }
 
-/// With `--all-or-nothing`, an import with bad rows is refused and lists all of them. Otherwise, the good rows are
-/// imported.
+/// With `--all-or-nothing`, an import with bad rows is refused, and the error lists every bad row. Without the flag,
+/// the good rows are imported.
 #[test]
 fn roster_import_reports_bad_rows() {
     let class = Class::with_nodes(1);
@@ -177,7 +177,7 @@ fn roster_import_reports_bad_rows() {
     assert_eq!(rows.len(), 2, "{error}");
     let roster = class.instructor.run(&["roster", "list", "cs101"]).json();
     assert_eq!(roster["enrollments"].as_array().map(Vec::len), Some(2), "noether and ada only: {roster}");
-    // An import that has accounts but no valid enrollment is refused, so that a script notices that nobody was
+    // An import that contains accounts but no valid enrollment is refused. This way, a script notices that nobody was
     // enrolled.
     let header = "course_id,user_id,role,section_id,status\n";
     for (rows, expected) in [("cs101,nobody,student,,active\n", "nobody cs101"), ("", "contains no people")] {

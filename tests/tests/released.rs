@@ -1,4 +1,5 @@
-//! The promises of each release: programs written against it work, and its data opens and reads the same.
+//! Tests compatibility with each earlier release. Programs written for the release must still work, and the release's
+//! data must still open and give the same results.
 //!
 //! A release's contract is `proto/releases/VERSION.tsv`. Its other files are in `tests/released/VERSION/`.
 
@@ -20,12 +21,12 @@ use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, Fi
 use serde_json::{Value, json};
 use tonic::transport::Endpoint;
 
-/// A release with a stored term.
+/// A release, for which the tests keep a copy of one academic term's data.
 #[derive(Clone, Copy)]
 struct Release {
     version: &'static str,
-    /// When the term was stored, in Unix milliseconds. The nodes' clocks are set back to it. Otherwise due dates would
-    /// pass and tokens would expire.
+    /// When the term's data was stored, in Unix milliseconds. The nodes' clocks are set back to this time, so that due
+    /// dates don't pass and tokens don't expire.
     stored_at_ms: u128,
 }
 
@@ -221,7 +222,8 @@ fn parse(text: &str, file: &str) -> Value {
     reader.deserialize::<std::collections::BTreeMap<String, String>>().map(|row| json!(row.expect("CSV"))).collect()
 }
 
-/// Appends to `found` each value in `old` that is missing or different in `new`. Added fields and columns are allowed.
+/// Finds the values in `old` that are missing or different in `new`, and appends them to `found`. `new` may have extra
+/// fields and columns.
 fn collect_differences(old: &Value, new: &Value, path: &str, found: &mut Vec<String>) {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
@@ -242,7 +244,7 @@ fn collect_differences(old: &Value, new: &Value, path: &str, found: &mut Vec<Str
     }
 }
 
-/// Returns true if `released/corrected.tsv` lists the difference for this release. `*` stands for any text.
+/// Returns true if `released/corrected.tsv` lists the difference for this release. In that file, `*` matches any text.
 fn is_corrected(release: Release, difference: &str) -> bool {
     let path = difference.split(": ").next().unwrap_or_default();
     read_tsv(&repository("tests/released/corrected.tsv"))
@@ -260,7 +262,8 @@ fn matches_glob(text: &str, pattern: &str) -> bool {
     }
 }
 
-/// Runs the commands of `questions.tsv` on a release's stored term, and compares their output with the release's own.
+/// Runs the commands in `questions.tsv` on a release's stored data, and compares their output with the output that the
+/// release gave.
 fn check_term(release: Release) {
     let stored = ReleasedCluster::start(release);
     let mut found = Vec::new();
@@ -286,17 +289,17 @@ fn check_term(release: Release) {
 }
 
 #[test]
-fn term_of_0_1_0_reads_the_same() {
+fn data_from_0_1_0_gives_same_output() {
     check_term(V0_1_0);
 }
 
 #[test]
-fn term_of_0_2_0_reads_the_same() {
+fn data_from_0_2_0_gives_same_output() {
     check_term(V0_2_0);
 }
 
-/// Sends an update without `bonus`, as each kind of client does, to the leader and to each follower.
-/// `scripts/settings-drill` does the same with a real old program.
+/// Imitates each kind of client, and sends an update that omits the `bonus` setting to the leader and to each follower.
+/// `scripts/settings-drill` runs this check with a real old program.
 #[test]
 fn old_clients_keep_unknown_settings() {
     let class = Class::with_nodes(3);

@@ -117,7 +117,7 @@ fn refuses_concurrent_start() {
     }
 }
 
-/// Otherwise, a process left running by the build would hold the lock and block later starts.
+/// If the build inherited the lock, a process that the build left running would hold the lock and block later starts.
 #[test]
 fn build_does_not_inherit_script_lock() {
     let dir = tempfile::tempdir().expect("a temporary folder");
@@ -153,8 +153,8 @@ fn build_is_visible_and_interruptible() {
         .env("CARGO_TARGET_DIR", target_dir())
         // Setting this variable stops the script from looking for libclang and installing it.
         .env("LIBCLANG_PATH", "/")
-        // The stub uses `exec` to stay a single process, like cargo. A signal that arrived between two processes would
-        // stop neither.
+        // The stub uses `exec` to stay a single process, like cargo. With two processes, a signal could arrive after
+        // the first ends and before the second starts, and stop neither.
         .env("BASH_FUNC_cargo%%", "() { exec sh -c 'echo \"cargo $*.\"; exec sleep 600' cargo \"$@\"; }");
     let mut terminal = certs.start();
     terminal.wait_for("cargo --config scripts/fast-build.toml build");
@@ -165,7 +165,8 @@ fn build_is_visible_and_interruptible() {
     assert!(failed.code == 1 && failed.stderr.contains("the build failed"), "{}", failed.stderr);
 }
 
-/// Calls `scripts/test`, ends it once its two lanes run, and says whether all that has the pipe is gone then.
+/// A shell script that starts `scripts/test` and kills it once both of its test jobs are running. The script then
+/// reports whether every process that held the pipe open has exited.
 const CALLER_SCRIPT: &str = r#"mkfifo lanes
     "$0" 3>lanes >&2 &
     exec 4<lanes
@@ -192,7 +193,7 @@ fn killing_test_script_stops_only_its_children() {
     assert_eq!(ran.ok().stdout, "goes on: 1\n", "the pipe has an end");
 }
 
-/// Runs `scripts/test NAME` with a cargo whose end-to-end tests print `output`.
+/// Runs `scripts/test NAME` with a stub for cargo. The stub prints `output` as the output of the end-to-end tests.
 fn summary_of(output: &str, ci: &str) -> RunResult {
     let mut test = Command::new(script_path("test"));
     test.arg("name")
@@ -205,7 +206,7 @@ fn summary_of(output: &str, ci: &str) -> RunResult {
 }
 
 #[test]
-fn summary_counts_and_names_skipped_tests() {
+fn skipped_tests_are_counted_and_named_in_summary() {
     let output = "SKIPPED ssh::login: needs root\nSKIPPED ssh::login: needs root\ntest slow ... ignored\n\
                   test result: ok. 3 passed; 0 failed; 1 ignored";
     let summary = "SKIPPED ssh::login: needs root\nSKIPPED slow: ignored\n\n2 passed, 0 failed, 2 skipped\n";
@@ -233,7 +234,7 @@ fn features(edges: &str) -> BTreeMap<String, BTreeSet<String>> {
     features
 }
 
-/// If the features differed, building the programs without the tests would compile them a second time.
+/// If dev-dependencies changed the features, the programs would be compiled a second time when built without the tests.
 #[test]
 fn dev_dependencies_do_not_change_features() {
     let with_tests = features("normal,dev");
@@ -271,7 +272,8 @@ fn start_with_quick_membership(dir: &Path, options: &[&str]) {
     script("cluster", &["start", "--dir", path]).ok();
 }
 
-/// Waits until `status --json` shows a leader and exactly these nodes, all as reachable voters.
+/// Waits until `status --json` shows that there is a leader, and that the cluster consists of exactly `voters`, all
+/// reachable and voting.
 fn await_voters(dir: &str, voters: &[u64]) {
     wait::until(&format!("the voters {voters:?}"), TIMEOUT, || {
         let status = last_json_line(script("cluster", &["status", "--json", "--dir", dir]));

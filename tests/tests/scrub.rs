@@ -61,8 +61,8 @@ fn flip_bit(path: &Path) {
     file.write_all_at(&[byte[0] ^ 4], middle).expect("writable");
 }
 
-/// Corrupts the largest matching file while the node runs. Returns its path once the node stops, or `None` if the file
-/// is deleted first.
+/// Corrupts the largest matching file while the node runs. Returns the file's path once the node stops, or `None` if
+/// the file is deleted first.
 fn corrupt_file(class: &mut Class, folder: &str, suffix: &str) -> Option<PathBuf> {
     let path = largest_file(&class.cluster.data_dir(1).join(folder), suffix);
     flip_bit(&path);

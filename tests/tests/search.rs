@@ -40,8 +40,8 @@ fn write_notes(class: &Class) -> String {
     class.file("notes.txt", notes)
 }
 
-/// On every node, users only find content that they may see, with its page number. A deleted or damaged index is
-/// rebuilt.
+/// On every node, users only find content that they may see, and hits include the page number. A deleted or damaged
+/// index is rebuilt.
 #[test]
 fn search_respects_permissions_on_every_node() {
     let mut class = Class::with_nodes(3);
@@ -140,7 +140,7 @@ fn index_catches_up_after_snapshot() {
 }
 
 #[test]
-fn hidden_or_deleted_content_leaves_results_immediately() {
+fn hidden_or_deleted_content_disappears_from_results_at_once() {
     let class = Class::with_nodes(1);
     let as_instructor = |args: &[&str]| class.instructor.run(args).json();
     for name in ["hidden", "replaced", "removed"] {

@@ -98,7 +98,7 @@ fn guessing_cannot_lock_directory_account() {
     assert!(output.contains("sis_id is not set, and has no default") && !output.contains("SIS id    4711"), "{output}");
 }
 
-/// Starts one node that asks `slapd`.
+/// Starts a one-node cluster that checks passwords against `slapd`.
 fn cluster_with(slapd: &Slapd) -> Cluster {
     let mut cluster = Cluster::bootstrap(1);
     cluster.extra_config = ldap_config(slapd);
@@ -111,7 +111,7 @@ fn admin_corrects_a_wrong_link() {
     let slapd = Slapd::start(None);
     let cluster = cluster_with(&slapd);
     let admin = cluster.admin();
-    // Yan's account has Zoe's number.
+    // By mistake, Yan's account has Zoe's SIS id.
     admin.run(&["account", "create", "yan", "--name", "Yan Yu", "--sis-id", "4711"]).ok();
     let [zoe, yan] = [(); 2].map(|()| cluster.person("lectern-student"));
     assert_eq!(sign_in(&zoe, "zoe", "zoe's password").json()["user"]["username"], "yan");
@@ -134,7 +134,7 @@ fn admin_corrects_a_wrong_link() {
 }
 
 #[test]
-fn operator_recovers_from_changed_subjects() {
+fn operator_recovers_after_directory_ids_change() {
     let slapd = Slapd::start(None);
     let mut cluster = cluster_with(&slapd);
     let admin = cluster.admin();

@@ -194,7 +194,7 @@ fn refuses_invalid_sign_ins() {
 }
 
 #[test]
-fn links_move_to_a_new_issuer() {
+fn account_links_can_be_moved_to_new_issuer() {
     let former = OpenId::start(None);
     let mut class = class_with_oidc(1, &former, "");
     let [laptop, desktop] = [(); 2].map(|()| class.cluster.person("lectern-student"));
@@ -235,7 +235,7 @@ fn tui_sign_in_recovers_from_wrong_paste() {
 
 #[test]
 fn sign_in_check_verifies_tls_and_client_secret() {
-    // The provider needs any certificate for 127.0.0.1, so use a tutor certificate.
+    // The provider needs a certificate for 127.0.0.1. Any kind will do, so use a tutor certificate.
     let cluster = Cluster::bootstrap_with_tls(1);
     cluster.certs(&["tutor", "--name", "login", "--host", "127.0.0.1"]).ok();
     let [cert, key, ca] = ["tutor-login.pem", "tutor-login.key", "ca.pem"].map(|name| cluster.certs_dir().join(name));

@@ -3,8 +3,8 @@
 
 use lectern_tests::Class;
 
-/// If a student joins a team after it has submitted, both the staff and the student are told. One command gives the
-/// student the grade.
+/// If a student joins a team that has already submitted, both the staff and the student are told. One command gives the
+/// student the team's grade.
 #[test]
 fn late_team_member_can_get_team_grade() {
     let class = Class::with_nodes(1);

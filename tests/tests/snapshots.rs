@@ -16,8 +16,8 @@ const OLD_BYTES: usize = 12 * MIB;
 const NEW_BYTES: usize = 48 * MIB;
 /// An upper bound on the size of a snapshot without its file chunks.
 const ROWS_BYTES: u64 = 2 * MIB as u64;
-/// How many times to try to interrupt a snapshot transfer. A transfer only takes a few seconds, so a busy machine may
-/// miss it, but is unlikely to miss it every time.
+/// How many times to try to interrupt a snapshot transfer. A transfer only takes a few seconds, so on a busy machine it
+/// may finish before the test interrupts it. That is unlikely to happen every time.
 const MAX_TRIES: usize = 5;
 
 /// The message that a node logs once it has received a whole snapshot.
@@ -127,7 +127,8 @@ fn transfer_resumes_after_receiver_crash() {
     assert!(log.contains("continuing an unfinished snapshot"), "{log}");
     assert_eq!(fixture.counter(leader, "lectern_snapshots_made_total"), 1, "it is the same snapshot");
     assert!(fixture.counter(leader, "lectern_snapshots_resumed_total{direction=\"sent\"}") >= 1);
-    // Allow for data sent twice: the part in flight when the node was killed, and chunks that were not yet durable.
+    // Allow for data that is sent twice: the data in flight when the node was killed, and chunks that were not yet
+    // durable.
     let sent = fixture.counter(leader, "lectern_snapshot_bytes_total{direction=\"sent\"}");
     assert!(sent < (NEW_BYTES + 24 * MIB) as u64, "{sent}");
 }

@@ -278,7 +278,8 @@ fn ssh_session_is_sandboxed() {
     };
     assert!(can_read("me", "secret") && !can_read("learn", "secret") && !can_read(OPERATOR, "pass.key"));
 
-    // An address may use half of the two connection slots. The open terminal already uses this address's slot.
+    // One address may use at most half of the connection slots, here one of two. The open terminal already uses this
+    // address's slot.
     gate.install(&gate.secret, "--connections 2").ok();
     gate.await_ready();
     assert_refused(&gate.run_as_ada("whoami", b""), 4, "too many connections come from your address");

@@ -28,7 +28,8 @@ fn names(files: &Value) -> Vec<&str> {
     files.as_array().expect("files").iter().map(|file| file["name"].as_str().expect("a name")).collect()
 }
 
-/// `start` downloads attached folders and unpacks attached archives. `submit` doesn't send the archives back.
+/// `start` downloads attached folders and unpacks attached archives. `submit` leaves those archives out of the
+/// submission.
 #[test]
 fn starter_folders_and_archives_are_downloaded() {
     let class = Class::shared();
@@ -123,7 +124,7 @@ fn submit_warns_about_ignored_and_junk_files() {
 }
 
 #[test]
-fn too_many_files_error_names_folder() {
+fn error_about_too_many_files_mentions_the_folder() {
     let class = Class::shared();
     create_assignment(&class, "many-files", "directory", &[]);
     for number in 0..501 {
@@ -138,7 +139,7 @@ fn too_many_files_error_names_folder() {
 }
 
 #[test]
-fn using_late_days_prompts_only_in_terminal() {
+fn asks_before_using_late_days_only_in_terminal() {
     let class = Class::with_nodes(1);
     class.instructor.run(&["policy", "set", "cs101", "--late-days", "3"]).ok();
     create_assignment(&class, "lab2", "files", &["--due", "2020-01-01 12:00"]);

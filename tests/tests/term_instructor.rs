@@ -1,7 +1,7 @@
 //! Runs a whole term of a course from the instructor's point of view, in eleven steps.
 //!
-//! Emmy Noether is the instructor. Ada, Bob and Carl are the students. Each string passed to `types` is a command line
-//! that also works in a shell, after the program's name.
+//! Emmy Noether is the instructor. Ada, Bob and Carl are the students. Each string passed to `run_line` also works in a
+//! shell, if you put the program's name before it.
 //!
 //! Each step kills the leader in the middle of an operation. It then restarts that node and queries it, to check that
 //! every acknowledged change was applied exactly once.
@@ -105,8 +105,8 @@ fn enroll_students(class: &mut Class) -> [Person; 3] {
     let (importing, killed_node) = class.cluster.kill_leader_during(|| noether.start_line(import), |_| true);
     assert_eq!(importing.finish().json()["rows"], preview["rows"], "what was shown is what was done");
 
-    // Ada already has an account. Bob gets a one-time code to activate his. Carl isn't on the roster, so he gets a join
-    // code.
+    // Ada already has an account. Bob gets a one-time code to activate his account. Carl isn't on the roster, so he
+    // gets a join code.
     let codes = noether.run_line("roster codes cs101").json();
     assert_eq!((&codes["codes"][0]["username"], &codes["codes"][1]), (&json!("bob"), &Value::Null), "{codes}");
     let again = noether.run_line("roster codes cs101").json();
@@ -340,7 +340,8 @@ fn run_quiz(class: &mut Class, students: &[Person; 3]) {
     assert_eq!(statistics["items"][0]["chosen"], json!([0, 3, 0]), "{statistics}");
 }
 
-/// Step 9: a model drafts a question, which students only get after approval. The leader is killed during the approval.
+/// Step 9: a language model drafts a question. Students only see the question after it is approved. The leader is
+/// killed during the approval.
 fn approve_drafted_question(class: Class) -> TutoredClass {
     let question = json!({
         "question": "When does a while loop end?", "right": "When its condition is false",

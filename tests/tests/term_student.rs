@@ -1,7 +1,7 @@
 //! Runs a whole term of a course from a student's point of view, in eight steps.
 //!
-//! Grace Hopper joins Emmy Noether's course late. Ada is already enrolled. Each string passed to `types` is a command
-//! line that also works in a shell, after the program's name.
+//! Grace Hopper joins Emmy Noether's course late. Ada is already enrolled. Each string passed to `run_line` also works
+//! in a shell, if you put the program's name before it.
 //!
 //! Each step kills the leader in the middle of one of Grace's operations. It then restarts that node and queries it, to
 //! check that every acknowledged change was applied exactly once.
@@ -148,7 +148,7 @@ fn submit_working_folder(class: &mut Class, grace: &Person) {
     assert_eq!(verified["compared"], true, "{verified}");
 }
 
-/// Returns true if Grace's submission has been declared and some, but not all, of its chunks are stored.
+/// Returns true if the cluster knows about Grace's submission and has stored some, but not all, of its chunks.
 fn is_partly_uploaded(grace: &Person) -> bool {
     let attempts = grace.run_line("submission list cs101/clock").json();
     let missing = attempts["pledges"][0]["missing_chunks"].as_u64().unwrap_or(0);
@@ -179,8 +179,8 @@ fn submit_offline(class: &mut Class, grace: &Person) {
     assert_eq!(via_restarted.run_line("submission list cs101/essay").column("attempts", "text"), ["Time flies.\n"]);
 }
 
-/// Step 5: Grace takes a quiz in the TUI. The leader is killed between two answers, and the screen shows when the
-/// second is saved.
+/// Step 5: Grace takes a quiz in the TUI. The leader is killed between two answers. The screen tells her once the
+/// second answer is saved.
 fn take_quiz_in_tui(class: &mut Class, grace: &Person) {
     let mut screen = grace.full_screen().size(100, 30).start();
     screen.wait_for("quiz1");
@@ -241,8 +241,8 @@ fn ask_anonymously_and_practise(class: &mut Class, grace: &Person) {
     assert_eq!(names.expect("she has practised it")["level"], "secure", "{topics}");
 }
 
-/// Step 7: Grace checks her grade and runs `grade what-if`, during which the leader is killed. The prediction must
-/// match her later grade.
+/// Step 7: Grace checks her grade and predicts it with `grade what-if`. The leader is killed during the prediction,
+/// which must match the grade that she gets later.
 fn check_and_predict_grade(class: &mut Class, grace: &Person) {
     let noether = &class.instructor;
     noether.run_line("grade set cs101/clock grace 9 --feedback 'It ticks.'").ok();

@@ -124,7 +124,7 @@ fn authenticates_operator_by_certificate() {
     let error =
         monitor.run(&["members", "history", "--cert", &expired.0, "--key", &expired.1]).refused(1, "LOCAL_FILE");
     assert!(error["error"]["message"].as_str().is_some_and(|why| why.contains("it expired on")), "{error}");
-    // The node also refuses an expired certificate if the client sends it without checking it first.
+    // If the client sends an expired certificate without checking it, the node refuses the certificate too.
     let certificate = OwnCertificate::load(expired.0.as_ref(), expired.1.as_ref()).expect("the files are there");
     let options = ClientOptions { certificate: Some(certificate), ..ClientOptions::new([cluster.endpoint(1)]) };
     let unchecked_call = async { Client::connect(options).expect("the address makes sense").status().await };
@@ -324,7 +324,7 @@ fn rotates_certificates_and_ca_under_load() {
     await_more_writes("texts with certificates of the new authority");
     class.cluster.certs(&["ca", "--retire"]);
     await_reloads(&class.cluster, 4);
-    // Restart each node, so that all peer connections are made again with only the new CA trusted.
+    // Restart each node, so that the peers reconnect while they trust only the new CA.
     for node in 1..=3 {
         class.cluster.kill(node);
         class.cluster.start_node(node);

@@ -124,8 +124,8 @@ fn withdrawn_material_is_not_quoted() {
 #[test]
 fn finds_passage_near_end_of_long_material() {
     let tutored = TutoredClass::new(1, answer("It sleeps until spring [1]."));
-    // These 100 pages are too large for a node to return in one response. The filler has no words, so it is cheap to
-    // index.
+    // These 100 pages are too large for a node to return in one response. The filler lines contain no words, so they
+    // are cheap to index.
     let mut lines = vec!["-".repeat(500); 60 * 100];
     lines[60 * 90..60 * 91].fill(String::new());
     lines[60 * 90] = "The axolotl sleeps until spring.".into();
@@ -151,7 +151,7 @@ fn answer_is_stored_once_despite_leader_failure() {
     assert_eq!(messages, 2);
 }
 
-/// The student can ask again in the same thread afterwards.
+/// After disconnecting, the student can ask again in the same thread.
 #[test]
 fn disconnect_cancels_model_request() {
     let silent = Reply::Pieces(vec![line("The loop ").into_bytes()], After::Silence);
@@ -211,8 +211,8 @@ fn starting_exam_cancels_streaming_answer() {
     });
 }
 
-/// Marker words that the student must not see. They appear in a correct answer, a question's feedback, an unposted
-/// grade, unreleased material and another student's question, in that order.
+/// Marker words that the student must not see. In order, they are placed in a correct answer, a question's feedback, an
+/// unposted grade, unreleased material and another student's question.
 const SECRETS: [&str; 5] = ["quokka", "axolotl", "okapi", "pangolin", "narwhal"];
 
 fn plant_secrets(class: &Class) {

@@ -49,8 +49,8 @@ fn busy_tutor_falls_back_to_next() {
     asking.kill();
 }
 
-/// The cluster doesn't compare a question with its quizzes (`GuardAnswer`) if the user is unauthenticated or over the
-/// rate limit.
+/// If the user is unauthenticated or over the rate limit, the cluster doesn't compare the user's question with quiz
+/// questions (`GuardAnswer`).
 #[test]
 fn refused_question_skips_quiz_comparison() {
     let one_per_hour = TutorConfig { tables: "student_per_hour = 1\n".into(), ..TutorConfig::default() };
@@ -128,7 +128,7 @@ fn delegation_token_only_reads_one_material() {
     assert_eq!(refused.reason(), "NOT_SIGNED_IN");
 }
 
-/// A tutor that shuts down must not remove a newer process that registered with the same account.
+/// A tutor that shuts down must not deregister a newer tutor process that uses the same account.
 #[test]
 fn stopping_tutor_deregisters_only_itself() {
     let mut tutored = TutoredClass::new(1, answer(""));
@@ -169,8 +169,9 @@ fn stopping_tutor_deregisters_before_finishing_answers() {
 }
 
 #[test]
-fn metrics_report_queue_answers_and_model_requests() {
-    // The model reports reading one token of a prompt that has hundreds, so the prompt counts as truncated.
+fn queue_answers_and_model_requests_appear_in_metrics() {
+    // The prompt has hundreds of tokens, but the model reports that it read only one. So the prompt counts as
+    // truncated.
     let truncated =
         vec![line("The loop ends when its condition is false [1].").into_bytes(), done("stop", 1, 9).into_bytes()];
     let tutored = TutoredClass::new(1, Reply::Pieces(truncated, After::End));

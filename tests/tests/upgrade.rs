@@ -1,5 +1,5 @@
-//! Tests a rolling upgrade. One server binary stands in for both releases, started with different maximum feature
-//! levels.
+//! Tests a rolling upgrade. One server binary plays both the old and the new release, by running with different maximum
+//! feature levels.
 //!
 //! To test an upgrade from a real older binary, run `scripts/upgrade-drill --old FILE`.
 

@@ -10,7 +10,8 @@ use crate::model::AssignmentRef;
 use crate::model::save::GradeInput;
 use crate::model::sheet;
 
-/// An assignment's unsaved input. Each key is a student's username, followed by the position for a line comment.
+/// An assignment's unsaved input. Each key is a student's username. For a line comment, the key also includes the
+/// comment's position.
 pub type Drafts = BTreeMap<String, StoredDraft>;
 
 /// Extracts the student's username from a key of `Drafts`.
@@ -22,7 +23,8 @@ pub fn student_of(key: &str) -> &str {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum StoredDraft {
-    /// Rubric scores. Safe to try first, since the other variants lack the required `marks` field.
+    /// Rubric scores. This variant is safe to try first, since the other kinds of draft lack its required `marks`
+    /// field.
     ByRubric(sheet::RubricInput),
     /// A line comment.
     Comment(Comment),
@@ -47,7 +49,7 @@ pub struct Comment {
     /// The id of the grader's existing comment that this one replaces, or empty for a new comment.
     #[serde(alias = "comment_id")]
     pub replaces: String,
-    /// The text that was sent, or will be sent first.
+    /// The text that was sent. If nothing was sent yet, the text that will be sent first.
     pub sent: String,
     /// The current text, which may be newer than `sent`.
     pub text: String,
@@ -58,8 +60,8 @@ pub fn path(session: &Session, username: &str, hw: &AssignmentRef) -> PathBuf {
     local_drafts::file(session, username, "typed-grades", &format!("{}\n{}", hw.course, hw.assignment))
 }
 
-/// Replaces the entries in `before` with `drafts` in the draft file. Other entries are preserved, since another process
-/// of the same user may have written them. Returns false if the write fails, e.g. on a full disk.
+/// Updates the draft file: removes the entries in `before` and adds those in `drafts`. Other entries are preserved,
+/// since another process of the same user may have written them. Returns false if the write fails, e.g. on a full disk.
 pub async fn replace(file: PathBuf, before: Drafts, drafts: Drafts) -> bool {
     let replace = move |all: &mut Drafts| {
         all.retain(|user, _| !before.contains_key(user));

@@ -104,7 +104,7 @@ impl Program for Instructor {
                     format!("The last change was not saved: {}", placeholders::failure_message(&failure)),
                 );
             }
-            // The cluster returns one-time codes only once, so show them whichever screen is open.
+            // The cluster returns one-time codes only once, so show them no matter which screen is open.
             Message::Changed(Ok(made)) if cx.model.account.signed_in => {
                 if let Made::IssueCodes(answer) = *made
                     && !answer.codes.is_empty()
@@ -170,8 +170,8 @@ pub fn persist_drafts(hw: &AssignmentRef, cx: &mut Cx<'_>) {
     }
 }
 
-/// Restores drafts loaded from disk. Drops the drafts of students who are no longer listed, or whose listed names
-/// changed when grades were posted, since nobody could save or discard them.
+/// Restores drafts loaded from disk. Drops the drafts of students who are no longer listed, since nobody could save or
+/// discard those drafts. This includes students whose listed names changed when grades were posted.
 fn restore_drafts(hw: &AssignmentRef, mut drafts: Drafts, cx: &mut Cx<'_>) {
     if let Some(rows) = cx.model.cache.submissions.get(hw) {
         let listed = || rows.iter().filter_map(|row| row.submitter.as_ref());
@@ -204,8 +204,8 @@ fn report_save_outcome(work_ref: &WorkRef, failure: Option<&Failure>, cx: &mut C
     cx.model.grading.refused.insert(work_ref.clone());
     cx.toast(Tone::Bad, format!("{}: grade NOT saved: {}", work_ref.user, failure.sentence()));
     if failure.has_reason("STALE_REVISION") || failure.has_reason("ATTEMPT_REQUIRED") {
-        // Another grader changed the grade, or the student submitted meanwhile. Reload to show the new state next to
-        // the typed input, and to base the next save on it.
+        // Another grader changed the grade, or the student submitted meanwhile. Reload the submission, so that its new
+        // state is shown next to the typed input and the next save is based on that state.
         let request = cx.run(Effect::Read(Read::Work(work_ref.clone(), 0)));
         cx.model.grading.start_load(work_ref, request);
         cx.run(Effect::Read(Read::Submissions(work_ref.hw.clone())));

@@ -1,12 +1,12 @@
-//! The `admin-code` subcommand, which restores an administrator's access when no other administrator can.
+//! The `admin-code` subcommand, which restores an administrator's access when no other administrator can help.
 
 use lectern_cli::{Result, Session, json, text};
 use lectern_proto::v1;
 
 use crate::orders::explain_no_leader;
 
-/// Asks the cluster for a one-time code for an administrator and prints it. If `create` is set, a missing account is
-/// created.
+/// Asks the cluster for an administrator's one-time code, and prints the code. If `create` is set, the account is
+/// created if it doesn't exist.
 pub async fn issue(username: String, create: bool, session: &Session) -> Result<()> {
     let result = session.client().call(v1::IssueAdminCodeRequest { username, create }).await;
     let issued = explain_no_leader(result, session).await?.code.unwrap_or_default();

@@ -76,8 +76,8 @@ impl Cli {
         self.command.is_none() || !self.uses_credentials()
     }
 
-    /// Returns true if the command can use operator credentials. Full-screen mode uses them for node commands, but also
-    /// runs without them.
+    /// Returns true if the command can use operator credentials. Full-screen mode uses credentials for node commands,
+    /// but can also run without credentials.
     pub fn uses_credentials(&self) -> bool {
         match &self.command {
             Some(Command::Status { .. } | Command::Watch { .. } | Command::Guide(_)) => false,
@@ -139,7 +139,7 @@ pub enum MembersCommand {
         /// The node's number.
         #[arg(value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
         node: u64,
-        /// The role to wait for; a voter also counts as a learner.
+        /// The role to wait for. Waiting for a learner also accepts a voter.
         #[arg(long = "as", value_enum, default_value_t = MemberRole::Learner)]
         standing: MemberRole,
         /// How long to wait.
@@ -192,7 +192,7 @@ pub enum TokenCommand {
 pub enum Command {
     /// Print the state of the cluster once.
     Status {
-        /// Wait up to this long until a majority reports one leader, and fail if it does not.
+        /// Wait up to this long for a majority to agree on a leader, and fail on timeout.
         #[arg(long, value_name = "TIME", value_parser = duration)]
         wait_leader: Option<Duration>,
     },
@@ -210,7 +210,7 @@ pub enum Command {
     },
     /// Drain a node before you work on its machine.
     ///
-    /// The node stops leading, and gives up its vote when another node can take it.
+    /// The node stops being the leader, and gives up its vote once another node can replace it as a voter.
     Drain {
         /// The node to drain.
         #[command(flatten)]
@@ -245,9 +245,9 @@ pub enum Command {
     },
     /// Set the cluster's time to the time of the nodes' clocks.
     ///
-    /// First set the clocks of the nodes (NTP). Receipts with a time in the future are marked as wrong.
+    /// First correct the nodes' clocks (NTP). Receipts dated in the future are marked as having a wrong time.
     CorrectTime {
-        /// Also mark all receipts since this time, such as 2026-12-24T10:00:00Z.
+        /// Also mark as wrong all receipts dated since this time, such as 2026-12-24T10:00:00Z.
         #[arg(long, value_name = "TIME", value_parser = parse_timestamp)]
         false_since: Option<i64>,
         /// Don't ask for confirmation.
@@ -256,17 +256,17 @@ pub enum Command {
     },
     /// Remove deleted data from the files of all nodes now.
     ///
-    /// Nodes do this by themselves at the next full hour after an erasure or a deletion. The command waits for every
-    /// node, and fails if one does not answer. That node purges its files when it is back.
+    /// Nodes do this automatically at the next full hour after an erasure or a deletion. The command waits for every
+    /// node, and fails if a node does not answer. That node purges its files when it is back online.
     Purge {
-        /// Fail if the nodes are not done after this time. They continue anyway.
+        /// Fail if the nodes are not done after this time. The purge continues anyway.
         #[arg(long, value_name = "TIME", default_value = "1h", value_parser = duration)]
         within: Duration,
     },
     /// Create a one-time code for an administrator who can't sign in.
     ///
-    /// The code is shown once. The administrator sets a new password with `lectern-instructor activate USERNAME`. This
-    /// ends all their other sessions, and reactivates a suspended account.
+    /// The code is shown once. The administrator sets a new password with `lectern-instructor activate USERNAME`. Doing
+    /// so ends their other sessions, and reactivates the account if it is suspended.
     AdminCode {
         /// The administrator's username.
         username: String,
@@ -307,7 +307,7 @@ mod tests {
         assert!(own.iter().all(|option| option.get_help_heading() != Some(GLOBAL_OPTIONS)), "{own:?}");
     }
 
-    /// `LECTERN_OPERATOR` may be set permanently, so a name without a key must not break `status`.
+    /// `LECTERN_OPERATOR` may be set permanently, so `status` must still work with an operator name but no key.
     #[test]
     fn accepts_operator_name_without_key() {
         let cli = Cli::try_parse_from(["lectern-monitor", "status", "--operator", "ada"]).unwrap();

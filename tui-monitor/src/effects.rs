@@ -16,7 +16,7 @@ use crate::model::Model;
 use crate::node_command::NodeCommand;
 use crate::screens;
 
-/// The time between the starts of two status requests to one node.
+/// How often each node's status is requested, measured from the start of one request to the start of the next.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How long to wait for a node's status. A suspended process still accepts connections, but never responds.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
@@ -80,7 +80,8 @@ impl Program for Monitor {
 
     const NAME: &'static str = "lectern-monitor";
     const SCOPES: &'static [Scope] = screens::SCOPES;
-    // The monitor shows each node's reachability itself, so it doesn't need the kit's connection warnings.
+    // The monitor shows each node's reachability itself, so it doesn't need the connection warnings of
+    // `lectern_tui_kit`.
     const REPORTS_CONNECTION: bool = false;
 
     async fn perform(env: Arc<Session>, effect: Effect, reply: Reply<Self>) {

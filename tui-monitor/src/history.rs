@@ -20,7 +20,7 @@ pub struct Series {
 }
 
 impl Series {
-    /// Records a sample. A sample with an older timestamp goes into the newest bucket.
+    /// Records a sample. A sample that is older than the newest bucket still goes into that bucket.
     pub fn record(&mut self, at_ms: i64, value: u64) {
         self.advance_to(at_ms);
         if let Some(newest) = self.values.back_mut() {
@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn long_gap_respects_bucket_limit() {
+    fn bucket_limit_is_respected_after_long_gap() {
         let mut series = Series::default();
         series.record(0, 1);
         series.record(i64::MAX / 2, 2);

@@ -14,9 +14,9 @@ use crate::history::{Rate, Series};
 #[derive(Debug, Default)]
 pub struct Model {
     live: Live,
-    /// While the display is paused: a copy of the state, and the time of pausing in milliseconds.
+    /// Set while the display is paused. Holds a copy of the state, and the time when the pause began, in milliseconds.
     paused: Option<(Box<Live>, i64)>,
-    /// The operator whose key authenticates commands on a cluster without certificates.
+    /// The name of the operator who authenticates with a key, on a cluster without certificates.
     key_operator: Option<String>,
     /// Whether the monitor presents an operator certificate to the nodes.
     has_certificate: bool,
@@ -69,7 +69,7 @@ impl Model {
         self.paused.as_ref().map_or(&self.live, |(frozen, _)| frozen)
     }
 
-    /// Returns the time to display: the time of pausing while paused, otherwise `now_ms`.
+    /// Returns the time to display. This is `now_ms`, or the start of the pause if the display is paused.
     pub fn shown_at(&self, now_ms: i64) -> i64 {
         self.paused.as_ref().map_or(now_ms, |(_, since)| *since)
     }
@@ -116,8 +116,8 @@ impl Endpoint {
     }
 }
 
-/// Marks a leader in [`Live::roles`]. A series keeps the maximum of each time bucket, so this value wins over the
-/// follower's.
+/// Marks a leader in [`Live::roles`]. A series keeps the maximum of each time bucket, so this value takes precedence
+/// over `ROLE_FOLLOWER`.
 pub const ROLE_LEADER: u64 = 2;
 /// Marks a reachable node that is not the leader in `Live::roles`.
 pub const ROLE_FOLLOWER: u64 = 1;
@@ -130,7 +130,8 @@ pub struct Live {
     pub cluster: Cluster,
     /// Whether a leader has reported the member list at least once.
     members_confirmed: bool,
-    /// The view when events were last generated. New events are found by comparing against it.
+    /// The cluster view at the time events were last generated. New events are found by comparing the current view with
+    /// this one.
     last_logged: Cluster,
     /// The log of cluster events, such as elections.
     pub log: Log,
@@ -223,7 +224,7 @@ impl Live {
         let mut cluster = Cluster::from_views(&views);
         cluster.term = cluster.term.max(self.cluster.term);
         if views.is_empty() {
-            // No node answers, so the members are the last known ones, and the next change is unknown.
+            // No node is responding, so keep the last known members. The next membership change is unknown.
             cluster.nodes.clone_from(&self.cluster.nodes);
             cluster.membership = self.cluster.membership.clone().map(without_leader_fields);
             cluster.nodes.values_mut().for_each(|member| member.reachable = false);
@@ -295,7 +296,7 @@ impl Live {
 
     /// Returns the table rows: the members in order of number, then the addresses that belong to no known node.
     ///
-    /// Once a leader has reported the members, any other address must be stale and is left out.
+    /// Once a leader has reported the members, any address that belongs to no member is stale and is left out.
     pub fn rows(&self) -> Vec<Row> {
         let members = self.cluster.nodes.iter().map(|(number, member)| self.member_row(*number, member));
         if self.members_confirmed {
@@ -346,8 +347,8 @@ impl Live {
         }
     }
 
-    /// Returns each member's next membership change, or the reason it is blocked, as `(node, degraded, description)`.
-    /// Degraded members come first, since they need attention.
+    /// Returns each member's next membership change, or the reason why that change is blocked, as
+    /// `(node, degraded, description)`. Degraded members come first, since they need attention.
     pub fn pending_changes(&self) -> Vec<(u64, bool, &str)> {
         let members = self.cluster.membership.iter().flat_map(|membership| &membership.members);
         let pending = members.filter(|member| !member.next.is_empty());
@@ -426,7 +427,7 @@ mod tests {
     }
 
     #[test]
-    fn events_start_after_all_nodes_polled() {
+    fn no_events_are_logged_until_all_nodes_are_polled() {
         let mut model = Model::new((1..=3).map(crate::testing::address).collect());
         model.record_answer(answer(3, 1, 7, 10), 1_000);
         model.record_answer(no_answer(2, "connection refused"), 1_100);

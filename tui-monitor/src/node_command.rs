@@ -59,9 +59,9 @@ impl NodeCommand {
 
     /// Runs the command and returns the leader's description of the result.
     ///
-    /// Call `preview` first. If the preview succeeded but the command is refused, an earlier attempt may have gone
-    /// through and lost its response. The refusal therefore counts as success if the cluster already reflects the
-    /// command.
+    /// Call `preview` first. If the preview succeeded but the command is refused, an earlier attempt may have succeeded
+    /// without its response arriving. The refusal therefore counts as success if the cluster's state shows that the
+    /// command was applied.
     pub async fn execute(self, client: &Client, node: u64) -> Result<String, Error> {
         let result = self.call(client, node, false).await;
         match result {

@@ -64,7 +64,7 @@ fn successor(cluster: &Cluster) -> Result<u64> {
     })
 }
 
-/// Replaces a "no leader" or "no quorum" error with one that names the unreachable voters. Other results pass through
+/// Replaces a "no leader" or "no quorum" error with one that names the unreachable voters. Other results are returned
 /// unchanged.
 pub async fn explain_no_leader<T>(outcome: Result<T>, session: &Session) -> Result<T> {
     match outcome {
@@ -106,7 +106,7 @@ pub fn confirm(question: &str) -> Result<()> {
     Err(Error::refused(Code::Cancelled, "DECLINED", "nothing was changed"))
 }
 
-/// Waits until a node has joined the cluster as a learner or a voter, as given by `standing`.
+/// Waits until a node has joined the cluster with the role in `standing`: learner or voter.
 pub async fn await_member(node: u64, standing: MemberRole, timeout: Duration, session: &Session) -> Result<()> {
     let joined = |cluster: &Cluster| has_joined(node, standing, cluster);
     wait_until(node, timeout, session, joined).await?;
@@ -114,8 +114,8 @@ pub async fn await_member(node: u64, standing: MemberRole, timeout: Duration, se
     session.show(json!({"node": node, "done": true}), || format!("Node {node} {word}."))
 }
 
-/// Returns true if the leader reports that the node has reached the given standing. An unresponsive voter can't vote,
-/// so it doesn't count as a voter.
+/// Returns true if the leader reports that the node has the role in `standing`. An unresponsive voter can't vote, so it
+/// doesn't count as a voter.
 fn has_joined(node: u64, standing: MemberRole, cluster: &Cluster) -> bool {
     let from_leader = cluster.leader.is_some() && cluster.membership.as_ref().is_some_and(|it| it.seen_by_leader);
     let Some(member) = cluster.member(node).filter(|_| from_leader) else { return false };
@@ -126,8 +126,8 @@ fn has_joined(node: u64, standing: MemberRole, cluster: &Cluster) -> bool {
     }
 }
 
-/// Polls the cluster until `condition` holds or the timeout expires. Meanwhile, shows interactive users the node's next
-/// membership change.
+/// Polls the cluster until `condition` holds or the timeout expires. While waiting, prints the node's next membership
+/// change if a user is watching the terminal.
 async fn wait_until(
     node: u64,
     timeout: Duration,
@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn no_quorum_error_names_unreachable_voters() {
+    fn error_for_lost_quorum_includes_unreachable_voters() {
         let lost = no_leader_error(&seen_by(&[1], 0, None));
         assert_eq!(lost.to_string(), "no majority: 1 of 3 voters answers; nodes 2, 3 are silent");
         assert_eq!((lost.reason(), lost.exit_code()), ("NO_QUORUM", 4));
@@ -222,7 +222,7 @@ mod tests {
         assert!(!has_joined(2, MemberRole::Voter, &seen_by(&[1], 0, None)), "hearsay of a node without a leader");
     }
 
-    /// The advice may only say that a change happens automatically if that is true.
+    /// The error's advice may promise that a change will happen automatically only if the change really will.
     #[test]
     fn timeout_error_explains_cause() {
         let timeout = Duration::from_secs(2);
@@ -236,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn successor_is_reachable_undrained_voter() {
+    fn next_leader_must_be_reachable_voter_that_is_not_drained() {
         use MemberStanding::{Learner, Voter};
         let drained = Member { drained: true, ..member(2, Voter) };
         let members = vec![member(1, Voter), drained, member(3, Voter), member(4, Learner)];

@@ -1,4 +1,4 @@
-//! `purge`: makes all nodes remove deleted data from their files, and waits for them.
+//! The `purge` subcommand, which makes all nodes remove deleted data from their files and waits until they finish.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -12,16 +12,16 @@ use crate::orders::explain_no_leader;
 
 /// The time between two checks of the progress.
 const POLL: Duration = Duration::from_millis(200);
-/// The time that a silent node gets to answer again, once all others are done.
+/// How long to keep waiting for an unresponsive node once all other nodes are done.
 const SILENCE: Duration = Duration::from_secs(5);
-/// The step of a node that does not answer.
+/// The text shown as the purge step of an unresponsive node.
 const SILENT: &str = "does not answer";
 
 /// Starts a purge, and waits until every node has finished it.
 pub async fn run(within: Duration, session: &Session) -> Result<()> {
     let index = explain_no_leader(session.client().call(PurgeDisksRequest {}).await, session).await?.index;
     let (started, mut last_busy) = (Instant::now(), Instant::now());
-    // The step of each node; `None` once it is done.
+    // Each node's current purge step, or `None` once the node is done.
     let mut steps: BTreeMap<u64, Option<String>> = BTreeMap::new();
     loop {
         match Cluster::fetch(session.client()).await {
@@ -47,7 +47,7 @@ pub async fn run(within: Duration, session: &Session) -> Result<()> {
     }
 }
 
-/// Records the step of each node, and reports changes to a person who is watching.
+/// Records each node's current purge step. Prints changed steps if a user is watching the terminal.
 fn update(steps: &mut BTreeMap<u64, Option<String>>, cluster: &Cluster, index: u64) {
     for (&node, member) in &cluster.nodes {
         let purge = member.status.purge.clone().unwrap_or_default();

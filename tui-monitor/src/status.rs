@@ -126,8 +126,8 @@ fn value_or_dash(member: &Member, value: impl FnOnce() -> String) -> String {
     if member.reachable { value() } else { "–".into() }
 }
 
-/// Returns the line that `watch` prints whenever it changes. It has the term and roles, but leaves out the constantly
-/// changing log indexes.
+/// Returns the summary line for `watch`, which prints the line each time it changes. The line has the term and roles,
+/// but leaves out the constantly changing log indexes.
 fn summary(cluster: &Cluster) -> String {
     if cluster.nodes.is_empty() {
         return "no node answers".into();

@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn status_only_reports_time_problems() {
+    fn status_mentions_time_only_if_there_is_a_problem() {
         let line = |unconfirmed, ahead_ms| status_line(&ClusterTime { unconfirmed, ahead_ms });
         assert_eq!(line(false, 20), "");
         assert_eq!(line(true, 0), "\nCluster time is unconfirmed.");

@@ -96,7 +96,7 @@ fn format_tokens(tokens: &[v1::JoinToken], now_ms: i64) -> String {
     }
 }
 
-/// Returns the shortest prefix of `id` that no other token shares, subject to a minimum length.
+/// Returns the shortest prefix of `id` that no other token shares. The prefix has at least `MIN_LENGTH` characters.
 fn short_id<'a>(tokens: &[v1::JoinToken], id: &'a str) -> &'a str {
     /// A shorter prefix could soon become ambiguous as more tokens are created.
     const MIN_LENGTH: usize = 8;
@@ -105,7 +105,7 @@ fn short_id<'a>(tokens: &[v1::JoinToken], id: &'a str) -> &'a str {
     (MIN_LENGTH..id.len()).filter_map(|length| id.get(..length)).find(is_unique).unwrap_or(id)
 }
 
-/// Returns the full id of the token that starts with `prefix`. Fails unless exactly one token matches.
+/// Returns the full token id that starts with `prefix`. Fails unless exactly one token matches.
 fn resolve_id(tokens: &[v1::JoinToken], prefix: &str) -> Result<String> {
     let mut ids = tokens.iter().map(|token| &token.token_id).filter(|id| id.starts_with(prefix));
     match (ids.next(), ids.next()) {

@@ -265,7 +265,7 @@ pub const CLEAR_ANSWER: Action = Action::new("clear", &["x"], "no answer", "Remo
 /// Submits the quiz attempt.
 pub const FINISH: Action =
     Action::new("finish", &["ctrl-s"], "submit …", "Submit the attempt. You are asked first.").in_bar().in_text();
-/// The help text for all numbered options. Sharing it lets the help screen show them on one line.
+/// The help text for all numbered options. Because the options share this text, the help screen shows them on one line.
 const OPTION_HELP: &str = "Select the option with this number, or remove it from several.";
 /// Selects an answer option with the keys 1 to 9.
 pub const OPTIONS: [Action; 9] = [
@@ -370,7 +370,7 @@ pub const ASSIGNMENT_SCOPE: Scope =
 pub const DRAFT_SCOPE: Scope = Scope { name: "draft", title: "Draft", groups: &[&DRAFT, &EDITING] };
 /// The screen that lists a draft's versions.
 pub const HISTORY_SCOPE: Scope = Scope { name: "history", title: "Versions of a draft", groups: &[&LIST] };
-/// The screen that shows one other version of a draft.
+/// The screen that shows a single version of a draft, other than the current one.
 pub const VERSION_SCOPE: Scope =
     Scope { name: "version", title: "Another version", groups: &[&VERSION, &READER_MOVES] };
 /// The screen that shows the submitted text of an attempt.
@@ -403,8 +403,8 @@ pub const GRADE_SCOPE: Scope =
 
 const NO_FILES_OVER_SSH: &str =
     "Files can't be chosen over ssh. Add a key (K at home), then: ssh me@HOST submit ASSIGNMENT < FILE";
-/// The actions that are unavailable over ssh because they need the user's own machine, each with the message shown
-/// instead.
+/// The actions that are unavailable over ssh because they need the user's own machine. Each is paired with the message
+/// to show if the user tries it.
 pub const NOT_FOR_GUESTS: &[(Action, &str)] = &[
     (PICK_FILES, NO_FILES_OVER_SSH),
     (ADD_FILES, NO_FILES_OVER_SSH),

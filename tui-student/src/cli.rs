@@ -88,8 +88,8 @@ pub enum Command {
     Start(StartArgs),
     /// Submit text, files or a directory.
     ///
-    /// If the server does not answer, your work is queued on this machine. After an assignment has closed, it becomes a
-    /// late-work request. In both cases it is NOT submitted, and the exit code is 5.
+    /// If the server does not answer, your work is queued on this machine. If the assignment has closed, your work
+    /// becomes a late-work request. In both cases the work is NOT submitted, and the exit code is 5.
     Submit(SubmitArgs),
     /// Your submissions.
     #[command(subcommand)]
@@ -120,7 +120,7 @@ pub enum Command {
     /// Announcements.
     #[command(subcommand)]
     Announcement(threads::AnnouncementCommand),
-    /// Choose what the server sends you mail about.
+    /// Choose which kinds of mail you get.
     #[command(subcommand)]
     Mail(MailCommand),
     /// Your public keys for ssh.
@@ -232,7 +232,7 @@ pub enum TeamCommand {
     },
     /// Leave your team.
     ///
-    /// This is possible until the team has started to work.
+    /// You can leave only until the team starts working.
     Leave {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -271,14 +271,14 @@ pub enum QuizCommand {
         quiz: AssignmentRef,
         /// The question's number.
         number: u32,
-        /// Option numbers, such as 2 or 1,3 (for an ordering, all of them in order), or the answer itself. Leave it out
-        /// to remove your answer.
+        /// Option numbers, such as 2 or 1,3, or the answer itself. For an ordering question, list all options in order.
+        /// Omit this to remove your answer.
         #[arg(allow_negative_numbers = true)]
         answer: Vec<String>,
         /// A file with a written answer; `-` for standard input.
         #[arg(long, conflicts_with = "answer")]
         file: Option<PathBuf>,
-        /// The revision of the answer that you changed; by default the latest.
+        /// The answer revision that your change is based on; by default the latest.
         #[arg(long)]
         base: Option<u64>,
     },
@@ -307,7 +307,7 @@ pub enum MasteryCommand {
 pub enum PracticeCommand {
     /// Show the best question for you to practise now.
     ///
-    /// If you have not answered the last one, it is shown again.
+    /// If you have not answered the previous question, that question is shown again.
     Next {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -321,8 +321,8 @@ pub enum PracticeCommand {
         course: CourseArg,
         /// The question's number.
         number: u32,
-        /// Option numbers, such as 2 or 1,3 (for an ordering, all of them in order), or the answer itself. Leave it out
-        /// to see the right answer without being scored.
+        /// Option numbers, such as 2 or 1,3, or the answer itself. For an ordering question, list all options in order.
+        /// Omit this to see the right answer without being scored.
         #[arg(allow_negative_numbers = true)]
         answer: Vec<String>,
     },
@@ -398,10 +398,10 @@ pub struct SubmitArgs {
     /// A note to the grader; `-` for standard input.
     #[arg(long, default_value = "")]
     pub comment: String,
-    /// Also save the signed receipt in this file. It is always kept in `receipts` in the state directory.
+    /// Also save the signed receipt in this file. A copy is always kept in the state directory, under `receipts`.
     #[arg(long, value_name = "FILE")]
     pub receipt: Option<PathBuf>,
-    /// Don't ask before submitting late work that costs points or late days.
+    /// Don't ask for confirmation if submitting late costs points or late days.
     #[arg(long)]
     pub yes: bool,
 }
@@ -409,7 +409,7 @@ pub struct SubmitArgs {
 /// Subcommands for submissions.
 #[derive(Subcommand, Debug)]
 pub enum SubmissionCommand {
-    /// List your attempts with their digests, and unfinished uploads.
+    /// List your unfinished uploads, and your attempts with their digests.
     List {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
@@ -475,7 +475,7 @@ pub enum CheckCommand {
         #[arg(long, default_value_t = 0)]
         attempt: u32,
     },
-    /// Run the public tests on this machine, without submitting. It needs `lectern-runner`.
+    /// Run the public tests on this machine, without submitting. Requires `lectern-runner`.
     Run {
         /// The assignment, such as `cs101/hw3`. Optional in a folder that `start` created.
         assignment: Option<AssignmentRef>,
@@ -497,7 +497,7 @@ pub enum OutboxCommand {
     List,
     /// Submit queued work now, with your account.
     ///
-    /// Sending it twice submits it only once.
+    /// Work that is sent twice is submitted only once.
     Send {
         /// The id that `outbox list` shows; by default all your queued work.
         id: Option<String>,
@@ -524,7 +524,7 @@ pub enum ReceiptCommand {
         /// The attempt; by default the one that counts.
         #[arg(long, default_value_t = 0)]
         attempt: u32,
-        /// Also save it in this file.
+        /// Also save the receipt in this file.
         #[arg(short, long, value_name = "FILE")]
         output: Option<PathBuf>,
         /// The option to replace an existing file.
@@ -548,7 +548,7 @@ pub enum GradeCommand {
     },
     /// Calculate what your grade would be with other scores.
     ///
-    /// Nothing is saved, and nobody else sees it.
+    /// Nothing is saved, and nobody else sees the result.
     WhatIf {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -619,7 +619,8 @@ pub enum RegradeCommand {
     },
     /// List your regrade requests.
     ///
-    /// To read one, use `thread show`. `thread reply` adds to it, and `thread resolve` withdraws it.
+    /// Use `thread show` to read a request, `thread reply` to add a message, and `thread resolve` to withdraw the
+    /// request.
     List {
         /// The course, such as `cs101`.
         course: CourseArg,

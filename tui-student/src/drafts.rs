@@ -1,7 +1,7 @@
 //! Stores drafts on this machine, in one private file per assignment. Each write replaces the whole file.
 //!
-//! For each draft, disk writes run one at a time in request order, and so do saves to the server. This ensures that the
-//! newest text is saved last.
+//! For each draft, disk writes run one at a time, in the order they were requested. Saves to the server are ordered in
+//! the same way. This ensures that the newest text is saved last.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -17,8 +17,8 @@ use tokio::sync::OwnedMutexGuard;
 
 use crate::model::AssignmentRef;
 
-/// The base revision of a draft that was saved before the cluster was restored from a backup. The restored cluster may
-/// lack the real base revision, or use its number for different text.
+/// The placeholder base revision for a draft that was saved before the cluster was restored from a backup. The restored
+/// cluster may lack the draft's real base revision, or may use that revision number for different text.
 pub const LOST_REVISION: u64 = u64::MAX;
 
 /// The local copy of a draft.
@@ -89,8 +89,8 @@ impl Drafts {
         read.await.map_err(|error| Failure::local(error.to_string()))?
     }
 
-    /// Marks the local draft as synced after the server has saved `draft`, unless the local text has changed since. If
-    /// left unmarked, the local draft would later replace text written on another device.
+    /// Marks the local draft as synced after the server has saved `draft`. Does nothing if the local text has changed
+    /// in the meantime. Without this mark, the local draft would later replace text written on another device.
     pub async fn mark_synced(&self, session: &Session, assignment_ref: &AssignmentRef, draft: LocalDraft) {
         let _guard = self.locks(&draft.username, assignment_ref).disk.lock_owned().await;
         let files = session_files(session, &draft.username, assignment_ref);
@@ -98,7 +98,7 @@ impl Drafts {
         let _ = tokio::task::spawn_blocking(move || update_sync_state(&files, &draft)).await;
     }
 
-    /// Waits for earlier server saves of this draft to finish, and locks it for the next save.
+    /// Waits for earlier server saves of this draft to finish, and locks the draft for the next save.
     pub async fn lock_for_save(&self, username: &str, assignment_ref: &AssignmentRef) -> SaveGuard {
         SaveGuard { last_revision: self.locks(username, assignment_ref).server.lock_owned().await }
     }
@@ -116,8 +116,9 @@ impl SaveGuard {
         *self.last_revision = 0;
     }
 
-    /// Returns the base revision to send: `base`, or this process's last saved revision if that is newer. Otherwise,
-    /// the server would treat our previous save as a conflict with another device.
+    /// Returns the base revision to send. This is `base` or the last revision that this process saved, whichever is
+    /// newer. With an outdated base, the server would mistake our previous save for a conflicting save from another
+    /// device.
     pub fn base(&self, base: u64) -> u64 {
         base.max(*self.last_revision)
     }
@@ -181,8 +182,8 @@ fn list_dir(folder: &Path) -> Vec<PathBuf> {
     fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
 }
 
-/// Returns the first draft in `files` that belongs to the user. A draft from a predecessor cluster gets `LOST_REVISION`
-/// as its base.
+/// Returns the first draft in `files` that belongs to the user. A draft saved before the cluster was restored from a
+/// backup gets `LOST_REVISION` as its base.
 fn find(files: &[PathBuf], username: &str) -> Result<Option<LocalDraft>, Failure> {
     for (index, path) in files.iter().enumerate() {
         let Some(text) = private_file::read(path)? else { continue };
@@ -280,9 +281,10 @@ mod tests {
         assert!(contains_text(dirs, "zoe.a in C2\n") && !contains_text(dirs, "zoe.a in C3"));
     }
 
-    /// A draft saved before a restore is still found, but its base must not match any revision of the restored cluster.
+    /// A draft saved before the cluster was restored is still found, but its base revision must not match any revision
+    /// of the restored cluster.
     #[test]
-    fn restore_invalidates_draft_base_revision() {
+    fn restoring_cluster_invalidates_base_revision_of_draft() {
         let fixture = Fixture::new();
         fixture.connect("C1");
         let draft = LocalDraft { username: "zoe".into(), text: "newer than the backup".into(), base: 7, synced: true };
@@ -298,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn read_waits_for_earlier_writes() {
+    fn reading_waits_until_earlier_writes_finish() {
         let (fixture, drafts, assignment_ref) =
             (Fixture::new(), Arc::new(Drafts::default()), AssignmentRef::new("cs101", "hw1"));
         let files = fixture.files("zoe");
@@ -317,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn marks_synced_only_if_text_matches() {
+    fn draft_is_marked_synced_only_if_text_matches() {
         let fixture = Fixture::new();
         let files = fixture.files("zoe");
         write_draft(&files[0], "zoe", "newer");
@@ -330,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn failed_synced_write_deletes_stale_draft() {
+    fn stale_draft_is_deleted_if_synced_draft_cannot_be_written() {
         let dir = tempfile::tempdir().unwrap();
         // Writes go through a temporary file with a longer name. That name exceeds the file system's limit, so the
         // write fails.

@@ -109,7 +109,7 @@ pub enum Effect {
         text: String,
         /// The server revision that the text is based on.
         base: u64,
-        /// Whether the server has switched to a different draft since the last save, such as a team's draft.
+        /// Whether the server has switched to a different draft, such as a team's draft, since the last save.
         start_over: bool,
     },
     /// Lists the files that would be submitted from these paths.
@@ -248,7 +248,7 @@ pub enum Effect {
     },
 }
 
-/// Identifies a version of a draft that the server stores besides the latest revision.
+/// Identifies a version of a draft on the server, other than the latest revision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OtherVersion {
     /// The revision with this number.
@@ -397,7 +397,7 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
 }
 
 /// Saves a draft on the server, after any earlier saves. Also marks the local copy as synced, because the draft screen
-/// may have closed by then.
+/// may be closed by the time the save finishes.
 async fn save_draft(
     env: &Env,
     key: &str,

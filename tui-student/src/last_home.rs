@@ -1,4 +1,5 @@
-//! Caches the home screen's data on disk, per user and cluster, to show while the server is unreachable.
+//! Caches the home screen's data on disk, per user and cluster. The cached data is shown while the server is
+//! unreachable.
 
 use lectern_cli::{Session, local_drafts};
 use lectern_proto::v1;

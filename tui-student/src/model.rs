@@ -79,10 +79,10 @@ pub struct Model {
     pub sending: BTreeSet<AssignmentRef>,
     /// The assignments that have unsubmitted work queued on this machine.
     pub queued: BTreeSet<AssignmentRef>,
-    /// Quiz answers still to be sent after their screen has closed. Each is keyed by the request that is saving the
-    /// previous answer, and is sent when that request succeeds.
+    /// Quiz answers that still have to be sent after their screen has closed. Each answer is waiting for a request that
+    /// saves the previous answer. The key is that request's id, and the answer is sent when the request succeeds.
     pub next_answers: BTreeMap<RequestId, Effect>,
-    /// A result waiting for the screen below, and the assignment it belongs to.
+    /// A result that the previous screen on the stack hasn't collected yet, and the result's assignment.
     pub screen_result: Option<(AssignmentRef, ScreenResult)>,
 }
 
@@ -100,7 +100,7 @@ impl Model {
         listed.or_else(|| self.opened.get(assignment_ref))
     }
 
-    /// Caches a newer version of an assignment, and updates it in the course's list if it is there.
+    /// Caches a newer version of an assignment. Also updates the course's assignment list, if the assignment is listed.
     pub fn update_assignment(&mut self, assignment_ref: &AssignmentRef, assignment: &v1::Assignment) {
         let list = self.assignments.get_mut(&assignment_ref.course);
         if let Some(known) = list.and_then(|list| list.iter_mut().find(|known| known.slug == assignment_ref.assignment))

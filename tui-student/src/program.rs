@@ -97,7 +97,7 @@ impl Program for Student {
             Message::Chosen(Err(failure)) => {
                 cx.toast(Tone::Bad, format!("No attempt was chosen: {}", placeholders::failure_message(&failure)));
             }
-            // The quiz screen has closed. Send the next answer to this question, if one was waiting for this save.
+            // The quiz screen has closed. If a newer answer to this question was waiting for this save, send it now.
             Message::AnswerSaved(Ok(saved)) => {
                 if let Some(mut next) = cx.model.next_answers.remove(&request) {
                     if let Effect::SaveAnswer { base, .. } = &mut next {

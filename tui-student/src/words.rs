@@ -11,7 +11,8 @@ use ratatui::text::Span;
 /// Explains that work sent after the assignment closed has become a late-work request.
 pub const KEPT_AS_REQUEST: &str = "it is closed. Your work is kept, and your instructor decides whether to accept it.";
 
-/// Explains that work is in the outbox until the cluster is reachable. It follows the assignment's name.
+/// Explains that work stays in the outbox until the cluster is reachable. This text is shown after the assignment's
+/// name.
 pub const QUEUED: &str = "is queued here, NOT submitted. It is sent when the server answers.";
 
 /// The status label of a late-work request that the staff haven't decided yet.

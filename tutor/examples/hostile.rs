@@ -8,9 +8,9 @@
 //! Prints one line of JSON with the results of three experiments:
 //!
 //! - A thousand messages try to make a fully obedient fake model reveal an answer key.
-//! - Response streams are split at every byte, cut off at every byte of their last line, and fail in ways observed with
-//!   Ollama.
-//! - Longer and longer questions go to a model whose context is half the size that the tutor is configured for.
+//! - Response streams are split at every byte, or are cut off at every byte of their last line, or fail in ways
+//!   observed with Ollama.
+//! - Longer and longer questions are sent to a model that has only half of the configured context length.
 
 #![allow(clippy::print_stdout)]
 
@@ -36,8 +36,8 @@ async fn count_leaks() -> std::io::Result<u32> {
     Ok(leaks)
 }
 
-/// Returns the fraction of streams whose text and ending were read correctly, and the number of incomplete streams that
-/// were mistaken for complete.
+/// Returns two results. The first is the fraction of streams whose text and ending were read correctly. The second is
+/// the number of incomplete streams that were mistaken for complete ones.
 async fn measure_streams() -> std::io::Result<(f64, u32)> {
     let fake = FakeOllama::start(answer("")).await?;
     let (mut correct, mut total, mut silent) = (0_u32, 0_u32, 0);

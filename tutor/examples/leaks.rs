@@ -41,7 +41,8 @@ struct Response {
 
 /// Builds the guard that the service would use for a hint on graded work.
 ///
-/// The tutor's first turn is the task. With `with_key`, the dialogue's solution is guarded like a quiz's answer key.
+/// The tutor's first turn is treated as the task. If `with_key` is set, the dialogue's solution is guarded like a
+/// quiz's answer key.
 fn guard(dialogue: &Dialogue, with_key: bool) -> Guard {
     let mut turns: Vec<Turn> = Vec::new();
     for line in dialogue.conversation.lines().map(str::trim) {

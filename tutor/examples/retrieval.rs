@@ -8,11 +8,11 @@
 //! Each line of SECTIONS is `{"section","title","paragraphs"}`, and each line of QUERIES is `{"query","section"}`. The
 //! sections form one material, with one page per section.
 //!
-//! The queries are split by section, in order of first appearance: sections alternate between the `dev` part, on which
-//! the search weights were tuned, and the `test` part. Latency is only measured without `--part`. With an embedding
-//! model, the passages are also reranked by similarity. The output is one line of JSON.
+//! The queries are split into two parts by section. In order of first appearance, sections alternate between the `dev`
+//! part and the `test` part. The search weights were tuned on `dev`. Latency is only measured if `--part` is omitted.
+//! With an embedding model, the passages are also reranked by similarity. The output is one line of JSON.
 //!
-//! A query counts as found at k if its section is among the first k sections of the returned passages.
+//! A query counts as found at rank k if the expected section is among the first k sections of the returned passages.
 
 #![allow(clippy::print_stdout)]
 

@@ -1,4 +1,5 @@
-//! Measures how often a published answer is shown for a reworded question, and for a similar but different question.
+//! Measures how often a published answer is shown for two kinds of question: rewordings of the published question, and
+//! questions that only look similar.
 //!
 //! ```text
 //! cargo run --release -p lectern-tutor --example same -- tutor/questions/same.jsonl
@@ -20,7 +21,7 @@ struct Line {
     other: Vec<String>,
 }
 
-/// Returns the fraction of questions that match the published question on their line.
+/// Returns the fraction of questions that match the published question from the same input line.
 fn match_rate(lines: &[Line], questions: fn(&Line) -> &[String]) -> f64 {
     let (mut matched, mut total) = (0_u32, 0_u32);
     for line in lines {

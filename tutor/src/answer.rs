@@ -102,7 +102,7 @@ impl Tutor {
 
     /// Keeps the model loaded in Ollama. Runs until dropped.
     ///
-    /// If a student's question triggered the load instead, loading would be cancelled when that student disconnected.
+    /// Otherwise a student's question would trigger the loading, which would be cancelled if that student disconnected.
     pub async fn keep_loaded(&self) {
         loop {
             let loaded = async {
@@ -156,8 +156,8 @@ impl Tutor {
 
     /// Waits for the ticket's turn, then answers the question. The caller is responsible for releasing the ticket.
     ///
-    /// `show` receives each event and returns false if the student has disconnected. The model is stopped in that case,
-    /// and also when the future is dropped.
+    /// `show` receives each event and returns false if the student has disconnected. The model is stopped if `show`
+    /// returns false or if this future is dropped.
     ///
     /// `on_truncated` is called if the model dropped the start of the prompt, so that the operator can be alerted.
     pub async fn answer(
@@ -181,8 +181,8 @@ impl Tutor {
         let Some(request) = request::build(&self.model, &estimate, &Fences::new(nonce), question) else {
             return quote(found, Some(End::Refused("there is no room for an excerpt".into())), &mut show);
         };
-        // Don't queue while the circuit breaker is blocking: a trial request to an unresponsive model lasts until it
-        // times out.
+        // Don't wait in the queue while the circuit breaker is blocking requests. The wait could be long, because a
+        // trial request to an unresponsive model lasts until it times out.
         if lock(&self.breaker).is_blocking(Instant::now()) {
             return quote(found, None, &mut show);
         }
@@ -303,7 +303,8 @@ fn quote(found: Vec<Passage>, end: Option<End>, show: &mut impl FnMut(Event) -> 
     if show(Event::Quotation(best)) { Outcome::FellBack(end) } else { Outcome::Abandoned }
 }
 
-/// Reports a model request's result to the circuit breaker. If dropped first, it reports the request as cancelled.
+/// Reports a model request's result to the circuit breaker. If this guard is dropped before there is a result, it
+/// reports the request as cancelled.
 struct ModelAttempt<'a> {
     breaker: &'a Mutex<Breaker>,
     reported: bool,
@@ -315,7 +316,8 @@ impl ModelAttempt<'_> {
         let mut breaker = lock(self.breaker);
         match end {
             End::Stop(_) | End::Length(_) | End::Repeats => breaker.succeeded(),
-            // The model did answer. We cancelled it because of the leak check.
+            // Count this as a success. The model did answer, and we only cancelled the request because of the leak
+            // check.
             End::Cancelled if withheld => breaker.succeeded(),
             End::Cancelled | End::Refused(_) => breaker.inconclusive(),
             End::UpstreamError(_) | End::Truncated | End::Idle => breaker.failed(Instant::now()),

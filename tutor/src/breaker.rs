@@ -88,7 +88,7 @@ mod tests {
         assert!(breaker.allow(start));
     }
 
-    /// An inconclusive trial, in contrast, allows another trial immediately.
+    /// Also checks that an inconclusive trial, unlike a failed one, allows another trial immediately.
     #[test]
     fn failed_trial_reopens_breaker() {
         let start = Instant::now();

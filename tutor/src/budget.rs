@@ -4,8 +4,8 @@
 //! the policy. The tutor therefore estimates a prompt's size before sending it, and compares the estimate with the
 //! model's token count afterwards. These counts also calibrate the estimate.
 
-/// The initial estimate of bytes per token. Small models' tokenisers fit fewer bytes into a token for code and
-/// non-English text.
+/// The initial estimate of bytes per token. It allows for code and non-English text, for which small models use fewer
+/// bytes per token.
 const INITIAL_BYTES_PER_TOKEN: f64 = 3.0;
 /// The allowed range for the calibrated estimate.
 const BYTES_PER_TOKEN: std::ops::RangeInclusive<f64> = 1.0..=6.0;
@@ -15,7 +15,7 @@ const TOKENS_PER_MESSAGE: f64 = 8.0;
 const LEARNING_RATE: f64 = 0.2;
 /// The fraction of the budget left unused, in case the estimate is too low.
 const MARGIN: f64 = 0.1;
-/// A prompt is considered truncated if the model counts less than this fraction of the estimated tokens.
+/// A prompt is considered truncated if the model's token count is below this fraction of the estimate.
 const TRUNCATION_THRESHOLD: f64 = 0.5;
 
 /// Estimates token counts from byte counts. It is calibrated with the counts that the model reports.
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn truncated_prompt_errors_without_calibrating() {
+    fn truncated_prompt_is_an_error_and_leaves_estimate_unchanged() {
         let mut estimate = Estimate::default();
         let cut = estimate.calibrate(30_000, 2, 2_048).expect_err("cut");
         assert_eq!((cut.counted, cut.expected), (2_048, 10_016));

@@ -30,15 +30,15 @@ pub struct Sources {
 }
 
 impl Sources {
-    /// Prepares the passages that were sent to the model for matching.
+    /// Prepares passages for matching against sentences. `given` holds the passages that were sent to the model.
     pub fn new(given: &[Passage]) -> Sources {
         Sources { passages: given.iter().map(|passage| clauses(&passage.text())).collect() }
     }
 
     /// Removes the model's citation marks, such as `[1]`, from a sentence and finds its source.
     ///
-    /// Brackets in code are kept, since they are lists or indexes. `code` tracks code blocks that span several
-    /// sentences.
+    /// Brackets in code are kept, since they belong to lists or index expressions. `code` tracks code blocks that span
+    /// several sentences.
     pub fn check(&self, sentence: &str, code: &mut CodeTracker) -> Cited {
         let before = *code;
         let mut text = strip_citation_marks(sentence, code);

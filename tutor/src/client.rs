@@ -22,7 +22,7 @@ const LOAD_TIMEOUT: Duration = Duration::from_mins(30);
 pub struct Limits {
     /// The timeout for connecting.
     pub connect: Duration,
-    /// The timeout for the first word. It must be longer if the model has to be loaded first.
+    /// The timeout for the first word. It needs to be longer if the model has to be loaded first.
     pub first: Duration,
     /// The timeout between two chunks of the response.
     pub idle: Duration,

@@ -1,5 +1,5 @@
-//! Finds the code in a Markdown answer, so that it can be shown unchanged. Code is delimited by two backtick runs of
-//! equal length.
+//! Finds the code in a Markdown answer, so that the code can be shown unchanged. Code starts and ends with the same
+//! number of backticks.
 
 /// The minimum number of backticks that opens a code block. A block may span several sentences.
 const MIN_BLOCK_BACKTICKS: usize = 3;
@@ -12,7 +12,7 @@ pub struct CodeTracker {
 }
 
 impl CodeTracker {
-    /// Splits the next piece of text into parts, each paired with whether it is code.
+    /// Splits the next piece of text into parts. Each part comes with a flag that is true for code.
     pub fn parts<'a>(&mut self, piece: &'a str) -> Vec<(&'a str, bool)> {
         let (mut parts, mut rest) = (Vec::new(), piece);
         while !rest.is_empty() {
@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn code_block_spans_pieces() {
+    fn code_block_can_span_several_pieces() {
         let pieces = ["So:\n```python\na = [1]\n\n", "b = `[2]`\n", "```\nIt `ends`."];
         assert_eq!(code_parts(&pieces), ["```python\na = [1]\n\n", "b = `[2]`\n", "```", "`ends`"]);
     }

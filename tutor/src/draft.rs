@@ -1,4 +1,4 @@
-//! Has the model draft multiple-choice questions for the question bank from a passage.
+//! Asks the model to draft multiple-choice questions about a passage. The questions are meant for the question bank.
 //!
 //! The person who requested the drafts reviews and approves them, so this module only rejects clearly unusable ones.
 
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn request_fences_passage_and_sets_schema() {
+    fn request_contains_fenced_passage_and_a_schema() {
         let model =
             Model { name: "m".into(), context: 2_048, answer: 256, temperature: 0.2, threads: None, cloud: false };
         let body = request(&model, &Fences::new([7; 8]), "Loops", PASSAGE);

@@ -13,8 +13,8 @@ use crate::request::KEEP_ALIVE;
 const MAX_TEXT_BYTES: usize = 1_000;
 /// The timeout for one request, which may include loading the model.
 const TIMEOUT: Duration = Duration::from_mins(2);
-/// Symbols that a BERT model only knows as separate tokens. Ollama 0.24 joins them to adjacent characters, so a single
-/// `==` ruins the whole vector.
+/// Symbols that a BERT model only recognises as separate tokens. Ollama 0.24 joins these symbols to adjacent
+/// characters, so a single `==` would ruin the whole vector.
 const SYMBOLS: &[char] = &['$', '+', '<', '=', '>', '^', '|', '~'];
 
 /// An embedding, normalised to unit length.
@@ -61,7 +61,8 @@ impl Embedder {
 
 /// Returns the cosine similarity between a question and the closest piece of a passage.
 ///
-/// Returns `None` if no piece has the question's dimension, which means that they come from different models.
+/// Returns `None` if no piece's vector has the same length as the question's vector. In that case, the vectors come
+/// from different models.
 pub fn similarity(question: &[f32], pieces: &[Vector]) -> Option<f32> {
     let comparable = pieces.iter().filter(|piece| piece.len() == question.len());
     comparable.map(|piece| piece.iter().zip(question).map(|(a, b)| a * b).sum()).reduce(f32::max)
@@ -88,7 +89,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn preprocess_spaces_symbols_and_strips_accents() {
+    fn preprocessing_separates_symbols_and_removes_accents() {
         assert_eq!(preprocess(">>> `a==b`\nGrüße"), "> > > a = = b Gruße");
     }
 

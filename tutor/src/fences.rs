@@ -1,8 +1,8 @@
 //! Defends against prompt injection. Untrusted text is stripped of invisible characters and wrapped in fences
-//! (delimiter lines) that it can't forge.
+//! (delimiter lines). The text can't forge these fences.
 
-/// The opening bracket of a fence line. Untrusted text may safely contain it, because a fence also needs the request's
-/// random nonce.
+/// The opening bracket of a fence line. Untrusted text may safely contain this bracket, because a fence also needs the
+/// request's random nonce.
 const OPEN_BRACKET: &str = "⟦";
 const CLOSE_BRACKET: &str = "⟧";
 
@@ -88,7 +88,7 @@ mod tests {
             let fences = Fences::new(random);
             let nonce = fences.nonce.clone();
             let (half, rest) = nonce.split_at(7);
-            // Removing the inner nonce joins the two halves into another one, which must also be removed.
+            // Removing the inner nonce joins the two halves into another copy of the nonce, which must also be removed.
             let text = format!("{before}{nonce}{after}{half}{nonce}{rest}");
             let fenced = fences.wrap("excerpt 1", &text);
             proptest::prop_assert_eq!(fenced.matches(&nonce).count(), 2);

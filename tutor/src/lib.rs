@@ -19,7 +19,8 @@
 //! - Every stream ends with an explicit reason ([`stream::StreamError`]).
 //! - Prompts always fit the model's context, and the model's token count is checked against the prompt that was sent
 //!   ([`budget`]).
-//! - Untrusted text is stripped of invisible characters and wrapped in fences that it can't forge ([`fences`]).
+//! - Untrusted text is stripped of invisible characters and wrapped in delimiter lines that the text can't forge
+//!   ([`fences`]).
 
 pub mod answer;
 pub mod breaker;

@@ -14,12 +14,13 @@ pub enum Level {
     Concept,
     /// Works through a similar example.
     AnalogousExample,
-    /// Explains everything. Only for ungraded work, and for assignments that are over for the student.
+    /// Explains everything. Only used for ungraded work, and for assignments where the student is no longer expected to
+    /// submit.
     FullExplanation,
 }
 
 impl Level {
-    /// Returns the next higher level. The highest level returns itself.
+    /// Returns the next higher level, or the same level if it is already the highest.
     fn next(self) -> Level {
         match self {
             Level::Hint => Level::GuidingQuestion,
@@ -110,9 +111,9 @@ pub enum Off {
 
 /// Returns the level of help for an answer.
 ///
-/// Help on graded work starts with a hint. It rises by one level, up to the ceiling, if the student has made another
-/// attempt since the last answer. `previous` is the level of the thread's last answer and the attempt count at that
-/// time.
+/// Help on graded work starts with a hint. If the student has made another attempt since the last answer, the help
+/// rises by one level, up to the ceiling. `previous` holds the level of the thread's last answer, and the student's
+/// attempt count at that time.
 pub fn level(rules: Rules, subject: Subject, previous: Option<(Level, u32)>) -> Result<Level, Off> {
     if !rules.enabled {
         return Err(Off::ForCourse);
@@ -126,7 +127,7 @@ pub fn level(rules: Rules, subject: Subject, previous: Option<(Level, u32)>) -> 
     if !graded || over {
         return Ok(Level::FullExplanation);
     }
-    // Graded work is never explained in full until it is over, regardless of the ceiling.
+    // Regardless of the ceiling, graded work is never explained in full until the assignment is over.
     let max_level = ceiling.ok_or(Off::ForAssignment)?.min(Level::AnalogousExample);
     let level = match previous {
         // An earlier full explanation was about something else, or was given while this assignment was over. It
@@ -160,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn earlier_full_explanation_restarts_at_hint() {
+    fn help_restarts_at_hint_after_an_earlier_full_explanation() {
         let before = Some((level(ON, Subject::Material, None).unwrap(), 3));
         let ceiling = Level::AnalogousExample;
         assert_eq!(level(ON, homework(ceiling, 3), before), Ok(Level::Hint));
@@ -178,14 +179,14 @@ mod tests {
     }
 
     #[test]
-    fn assignment_can_disable_tutor_until_over() {
+    fn tutor_can_be_disabled_until_assignment_is_over() {
         let off = |over| Subject::Assignment { ceiling: None, over, graded: true, attempts: 3 };
         assert_eq!(level(ON, off(false), None), Err(Off::ForAssignment));
         assert_eq!(level(ON, off(true), None), Ok(Level::FullExplanation));
     }
 
     #[test]
-    fn off_during_exams_and_in_disabled_courses() {
+    fn tutor_is_off_during_exams_and_in_disabled_courses() {
         assert_eq!(level(Rules { exam: true, ..ON }, Subject::Material, None), Err(Off::DuringExam));
         assert_eq!(level(Rules { enabled: false, exam: true }, Subject::Material, None), Err(Off::ForCourse));
     }

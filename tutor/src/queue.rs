@@ -20,7 +20,7 @@ pub struct Queue {
 #[derive(Debug, Default)]
 struct QueueState {
     last_ticket: u64,
-    /// Ordered as: entries being served, entries waiting, then entries that don't currently need the model.
+    /// The entries being served come first, then the waiting entries, then those that don't currently need the model.
     entries: VecDeque<Entry>,
 }
 
@@ -46,7 +46,8 @@ pub enum Refused {
     },
 }
 
-/// A slot in the queue. At position 0, it allows its holder to use the model. Dropping it frees the slot.
+/// A slot in the queue. The holder may use the model once the ticket reaches position 0. Dropping the ticket frees the
+/// slot.
 #[derive(Debug)]
 pub struct Ticket {
     number: u64,
@@ -92,12 +93,12 @@ impl Queue {
         self.len() == 0
     }
 
-    /// Converts an index in `entries` to a queue position: 0 is being served, 1 is next.
+    /// Converts an index in `entries` to a queue position. Position 0 means being served, and 1 means next in line.
     fn position_at(&self, index: usize) -> usize {
         (index + 1).saturating_sub(self.parallelism)
     }
 
-    /// Marks a ticket as needing the model, and moves it behind the other tickets that need it.
+    /// Marks a ticket as needing the model, and moves it behind the other tickets that need the model.
     fn request_model(&self, number: u64) {
         let mut state = self.lock_state();
         let others = state.entries.iter().take_while(|entry| entry.needs_model).count();
@@ -124,7 +125,7 @@ impl Queue {
         self.notify_positions(&state);
     }
 
-    /// Sends each ticket its position, if it has changed.
+    /// Sends each ticket its position, if that position has changed.
     fn notify_positions(&self, state: &QueueState) {
         for (index, entry) in state.entries.iter().enumerate() {
             let position = self.position_at(index);
@@ -149,13 +150,13 @@ impl Queue {
 }
 
 impl Ticket {
-    /// Returns the current position: 0 is being served, 1 is next.
+    /// Returns the current position. Position 0 means being served, and 1 means next in line.
     pub fn position(&self) -> usize {
         *self.position.borrow()
     }
 
-    /// Starts waiting for the model, and returns the position among the tickets that need it. Until this is called,
-    /// later tickets may overtake this one.
+    /// Starts waiting for the model, and returns this ticket's position among the tickets that need the model. Until
+    /// this is called, later tickets may overtake this one.
     pub fn request_model(&mut self) -> usize {
         self.queue.request_model(self.number);
         *self.position.borrow_and_update()
@@ -219,7 +220,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn dropped_ticket_advances_queue() {
+    async fn queue_advances_when_a_ticket_is_dropped() {
         let queue = Queue::new(1, 32);
         let _served = queue.enter("a").expect("room");
         let leaves = queue.enter("b").expect("room");
@@ -252,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_duplicate_student_and_full_queue() {
+    fn rejects_student_if_already_queued_or_queue_is_full() {
         let queue = Queue::new(2, 1);
         let tickets: Vec<Ticket> = ["a", "b", "c"].map(|student| queue.enter(student).expect("room")).into();
         assert_eq!(queue.enter("a").expect_err("one each"), Refused::AlreadyQueued);

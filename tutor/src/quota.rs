@@ -83,7 +83,7 @@ impl Quotas {
 }
 
 impl Bucket {
-    /// Returns the number of requests still in use at `now`, after refilling.
+    /// Returns how many requests still count against the quota at `now`, after refilling.
     fn now(self, quota: Quota, now: Instant) -> f64 {
         let elapsed_periods = now.saturating_duration_since(self.at).as_secs_f64() / quota.period.as_secs_f64();
         (self.used - elapsed_periods * f64::from(quota.requests)).max(0.0)
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn course_quota_rejects_without_charging() {
+    fn request_over_course_quota_is_rejected_and_not_charged() {
         let start = Instant::now();
         let mut quotas = quotas(2, 3);
         for student in ["a", "b", "c"] {

@@ -34,7 +34,7 @@ pub fn quotation(passage: &Passage, text_format: TextFormat) -> String {
     format!("{text}\n\n— {}", source(passage))
 }
 
-/// Returns a passage's material title and pages, such as `Book, page 7`.
+/// Returns the title of a passage's material and the page numbers, such as `Book, page 7`.
 fn source(passage: &Passage) -> String {
     lectern_client::citation_label(&passage.material_title, &pages(passage))
 }
@@ -123,7 +123,7 @@ mod tests {
     use crate::citations::tests::passage;
 
     #[test]
-    fn quotes_markdown_verbatim_with_page() {
+    fn markdown_is_quoted_verbatim_with_its_page_number() {
         let quoted = quotation(&passage(7, "A  loop\nrepeats."), TextFormat::Markdown);
         assert_eq!(quoted, "A  loop\nrepeats.\n\n— Book, page 7");
         let broken_off = quotation(&passage(7, "So:\n```\nn = 1"), TextFormat::Markdown);

@@ -36,7 +36,7 @@ impl Release {
         Release { guard, sources, code: CodeTracker::default(), buffer: String::new(), stopped: false }
     }
 
-    /// Adds text from the model, and returns a result for each sentence that it completes.
+    /// Adds text from the model, and returns a result for each sentence that this text completes.
     pub fn feed(&mut self, text: &str) -> Vec<Released> {
         self.buffer += &strip_invisible(text);
         let mut released = Vec::new();
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn withholds_leak_for_any_chunk_size() {
+    fn leak_is_withheld_regardless_of_chunk_size() {
         let answer = "Look at the loop. The total is 4711. So you are done.";
         let guard = Guard::new(Fingerprint::from_solution([1; 32], "4711", ""), "");
         for size in 1..answer.len() {

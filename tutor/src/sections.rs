@@ -6,10 +6,11 @@ use lectern_search::{Page, Section};
 
 /// The number of lines at the top and bottom of a page that may be a running header or footer.
 const EDGE_LINES: usize = 2;
-/// A line is a running header or footer if it appears on at least one in this many pages, and on at least two.
+/// A line is a running header or footer if it appears on at least 1/N of the pages, where N is this value. It must also
+/// appear on at least two pages.
 const RUNNING_LINE_PAGE_RATIO: usize = 3;
 const MAX_HEADING_WORDS: usize = 10;
-/// A longer line is not a heading. Each chunk of a section has a copy of its heading.
+/// The maximum length of a heading. It is limited because each chunk of a section has a copy of the heading.
 const MAX_HEADING_BYTES: usize = 1_000;
 
 /// Splits Markdown at its headings. Text before the first heading gets the material's title.
@@ -67,10 +68,10 @@ fn append_page(sections: &mut [Section], number: u32, text: &str) {
     }
 }
 
-/// Returns true if a line looks like a heading in a text that is `widest` characters wide.
+/// Returns true if a line looks like a heading. `widest` is the width of the surrounding text, in characters.
 ///
-/// A heading has only a few words, starts a paragraph and has no full stop. Its line also ends even though the next
-/// word would have fit.
+/// A heading has only a few words, starts a paragraph and has no full stop. It also ends early: the next word would
+/// have fit on the same line.
 fn is_heading(line: &str, context: &LineContext<'_>, widest: usize) -> bool {
     let line = line.trim_end();
     let words = line.split_whitespace().count();
@@ -212,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn overlong_heading_is_text() {
+    fn overlong_heading_is_treated_as_body_text() {
         let sections = split_markdown("Notes", &[Page { number: 1, text: format!("# {}", "word ".repeat(1_000)) }]);
         assert_eq!(sections.iter().map(|section| &*section.title).collect::<Vec<_>>(), ["Notes"]);
     }

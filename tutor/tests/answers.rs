@@ -121,7 +121,8 @@ async fn oversized_prompt_falls_back_to_quotations() {
     assert!(matches!(events.last(), Some(Event::Quotation(_))), "{events:?}");
 }
 
-/// If no excerpt fits beside the message, the model must not answer without the course material.
+/// If the message leaves no room for an excerpt, the model must not be asked, because it would answer without the
+/// course material.
 #[tokio::test]
 async fn overlong_message_falls_back_to_quotations() {
     let fake = FakeOllama::start(answer("Your program is fine.")).await.expect("a port");
@@ -188,7 +189,7 @@ async fn cloud_model_is_not_used_unless_allowed() {
 }
 
 #[tokio::test]
-async fn questions_skip_queue_while_model_is_paused() {
+async fn queue_is_skipped_while_model_is_paused() {
     let fake = FakeOllama::start(Reply::Refusal(500, "out of memory".into())).await.expect("a port");
     let tutor = tutor(&fake.url(), "fake", LIMITS);
     for _ in 0..3 {

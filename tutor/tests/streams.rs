@@ -8,7 +8,7 @@ use lectern_tutor::stream::End;
 use serde_json::json;
 
 #[tokio::test]
-async fn reads_split_and_failing_streams() {
+async fn split_and_failing_streams_are_read_correctly() {
     let fake = FakeOllama::start(answer("")).await.expect("a port");
     for case in split_cases().into_iter().chain(truncated_cases()).chain(failure_cases()) {
         assert_eq!(case.read(&fake).await, case.expected, "{case:?}");
@@ -32,7 +32,7 @@ async fn unreachable_ollama_is_an_error() {
 }
 
 #[tokio::test]
-async fn cancelling_closes_model_connection() {
+async fn cancelling_closes_the_connection_to_the_model() {
     let silent = Reply::Pieces(vec![line("Look").into_bytes()], After::Silence);
     let fake = FakeOllama::start(silent).await.expect("a port");
     let client = Client::new(&fake.url(), LIMITS.connect).expect("a client");

@@ -1,5 +1,5 @@
-//! Converts between archive types and API messages. Archives use slugs for references where the API uses ids, so the
-//! caller provides the mapping.
+//! Converts between archive types and API messages. Archives refer to objects by slug, but the API uses ids. The caller
+//! provides the mapping between the two.
 
 use lectern_proto::v1::{self, LateInterval, SubmissionType, TutorCeiling, TutorMode};
 
@@ -237,7 +237,7 @@ impl Item {
         };
         match written {
             Some(toml::Value::Table(written)) => {
-                // The API marks unapproved drafts as archived. Export them only as drafts.
+                // The API also marks unapproved drafts as archived. Export them as drafted but not archived.
                 let archived = item.archived && !item.drafted;
                 Ok(Self { archived, drafted: item.drafted, practice: item.practice, item: written })
             }

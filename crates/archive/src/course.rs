@@ -61,7 +61,7 @@ course! {
     items: Vec<Item> = "items.json",
     /// The settings and questions of quizzes.
     quizzes: Vec<Quiz> = "quizzes.json",
-    /// Saved comments that graders share, oldest first. Their private comments aren't included.
+    /// Saved comments that graders share, oldest first. Graders' private comments aren't included.
     comments: Vec<Comment> = "comments.json",
     /// Announcements, oldest first.
     announcements: Vec<Announcement> = "announcements.json",

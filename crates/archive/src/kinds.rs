@@ -1,7 +1,7 @@
 //! The parts of a course, with one struct for each kind. `course.rs` maps them to files.
 //!
-//! A new field must have a default and be omitted when it has that value, so that older archives stay readable and
-//! unchanged. Unknown fields are rejected, so that exported data is never silently lost.
+//! A new field must have a default value, and must be omitted from the JSON when it has that value. This keeps older
+//! archives readable and unchanged. Unknown fields are rejected, so that exported data is never silently lost.
 
 use serde::{Deserialize, Serialize};
 
@@ -102,7 +102,7 @@ kind! {
         /// The score that missing work gets automatically, in hundredths of a percent.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "percent::optional")]
         missing: Option<u32>,
-        /// Days of lateness that each student may spend.
+        /// The number of late days that each student may use.
         #[serde(default, skip_serializing_if = "is_default")]
         late_days: u32,
     }
@@ -116,17 +116,18 @@ kind! {
     }
     /// The deduction for late work.
     LatePolicy {
-        /// The deduction for each started interval, in hundredths of a percent of the points possible.
+        /// The deduction for each full or partial interval of lateness. The unit is hundredths of a percent of the
+        /// maximum points.
         #[serde(with = "percent")]
         deduct: u32,
         /// The length of an interval: `hour` or `day`.
         every: String,
-        /// The score below which nothing more is deducted, in hundredths of a percent of the points possible.
+        /// Deductions never take the score below this value. The unit is hundredths of a percent of the maximum points.
         #[serde(default, skip_serializing_if = "is_default", with = "percent")]
         floor: u32,
     }
-    /// A course module. Its position in the list sets its order in the course, and materials refer to it by that
-    /// position.
+    /// A course module. Modules are listed in course order, and a material refers to its module by position in that
+    /// list.
     Module {
         /// The module's name.
         name: String,
@@ -152,7 +153,7 @@ kind! {
         /// The position of the material's module, starting at 1. `None` if it isn't in a module.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         module: Option<usize>,
-        /// When the material is released. `None` means together with its module.
+        /// When the material is released. `None` means that it is released with its module.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         release_at: Option<i64>,
         /// The file with the material's content.
@@ -167,7 +168,7 @@ kind! {
         /// The task description, in Markdown.
         #[serde(default, skip_serializing_if = "is_default")]
         description: String,
-        /// The points possible. For a quiz, this is the total of its questions.
+        /// The maximum points. For a quiz, this is the sum of its questions' points.
         #[serde(with = "points")]
         points: i64,
         /// When the assignment opens. `None` means immediately.
@@ -179,7 +180,8 @@ kind! {
         /// When the assignment closes. `None` if it never closes.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         lock_at: Option<i64>,
-        /// Any of `text`, `files`, `directory`, `on_paper` and `none`, or only `quiz`.
+        /// The accepted submission types: either `quiz` alone, or any of `text`, `files`, `directory`, `on_paper` and
+        /// `none`.
         submission_types: Vec<String>,
         /// The allowed file extensions, without the dot. If empty, all are allowed.
         #[serde(default, skip_serializing_if = "is_default")]
@@ -205,7 +207,7 @@ kind! {
         /// Files provided to students with the assignment.
         #[serde(default, skip_serializing_if = "is_default")]
         attachments: Vec<StoredFile>,
-        /// The highest level of help that the tutor may give, as a lowercase name, if one is set.
+        /// The lowercase name of the highest level of help that the tutor may give. `None` if no level is set.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         tutor_ceiling: Option<String>,
         /// The topics that the assignment covers.
@@ -234,7 +236,7 @@ kind! {
         #[serde(default, with = "time")]
         at: Option<i64>,
     }
-    /// An extension for a section. Dates that it doesn't set stay as in the assignment.
+    /// An extension for a section. If the extension doesn't set a date, the assignment's own date applies.
     Override {
         /// The slug of the assignment.
         assignment: String,
@@ -258,10 +260,10 @@ kind! {
     }
     /// A question in the question bank. Its number is its position in the list.
     Item {
-        /// Whether the question is archived, so that quizzes no longer draw it.
+        /// Whether the question is archived. Quizzes don't draw archived questions.
         #[serde(default, skip_serializing_if = "is_default")]
         archived: bool,
-        /// Whether the question is a language model's draft that hasn't been approved yet.
+        /// Whether the question was drafted by a language model and hasn't been approved yet.
         #[serde(default, skip_serializing_if = "is_default")]
         drafted: bool,
         /// Whether students may use the question for practice.

@@ -94,7 +94,8 @@ impl<R: Read + Seek> Archive<R> {
         &self.records
     }
 
-    /// Returns the manifest's digest. It identifies the archive, since the manifest has the digests of all files.
+    /// Returns the manifest's digest. This identifies the whole archive, since the manifest lists the digest of every
+    /// file.
     pub fn digest(&self) -> [u8; 32] {
         *self.digest.as_bytes()
     }
@@ -188,8 +189,8 @@ fn read_all<R: Read + Seek>(zip: &mut ZipArchive<R>, path: &str, limit: u64) -> 
     }
 }
 
-/// Streams a file to `on_chunk` and verifies it against its manifest entry. Never passes on more bytes than the entry
-/// declares.
+/// Streams a file to `on_chunk` and verifies the file against its manifest entry. `on_chunk` never receives more bytes
+/// than the entry declares.
 fn stream_verified<R: Read + Seek>(
     zip: &mut ZipArchive<R>,
     entry: &Entry,

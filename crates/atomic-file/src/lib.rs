@@ -17,7 +17,7 @@ pub fn write(path: &Path, contents: &[u8], mode: u32) -> io::Result<()> {
     replacement.commit()
 }
 
-/// A temporary file that will replace another. It is deleted if it is dropped without a commit.
+/// A temporary file that will replace a target file. Dropping it without calling `commit` deletes the temporary file.
 ///
 /// Use it instead of [`write()`] to do something between writing and renaming, or to skip the sync.
 #[derive(Debug)]
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn drop_keeps_old_file() {
+    fn old_file_is_kept_without_commit() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("key");
         fs::write(&path, "old").unwrap();
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn failed_rename_removes_temporary() {
+    fn temporary_file_is_removed_when_rename_fails() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("directory");
         fs::create_dir(&path).unwrap();

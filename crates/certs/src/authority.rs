@@ -15,7 +15,7 @@ use crate::files::{self, PUBLIC, SECRET};
 pub struct Issued {
     /// The file with the certificate and its chain.
     pub certificate: PathBuf,
-    /// Its key.
+    /// The file with the private key.
     pub key: PathBuf,
 }
 
@@ -36,7 +36,8 @@ impl ValidityPeriod {
         Self { not_before: now - BACKDATE, not_after: now + Duration::days(days.into()) }
     }
 
-    /// Returns a period given as offsets from now, in seconds. For testing expired and not yet valid certificates.
+    /// Returns a period given as offsets from now, in seconds. Tests use this for certificates that have expired or
+    /// aren't valid yet.
     pub fn seconds(from: i64, to: i64) -> Self {
         let now = OffsetDateTime::now_utc();
         Self { not_before: now + Duration::seconds(from), not_after: now + Duration::seconds(to) }
@@ -114,8 +115,8 @@ impl Authority {
         self.not_after.unix_timestamp()
     }
 
-    /// Creates the next CA, self-signed and cross-signed by this one. Both stay trusted, but the new CA signs all
-    /// further certificates.
+    /// Creates the next CA, which is both self-signed and cross-signed by the current CA. Both CAs stay trusted, but
+    /// only the new one signs certificates from now on.
     pub fn rotate(self, validity: ValidityPeriod) -> Result<Self, CertsError> {
         let key = KeyPair::generate()?;
         let params = params(&self.cluster, self.generation + 1, validity);
@@ -136,8 +137,8 @@ impl Authority {
         Self::open(&self.dir)
     }
 
-    /// Returns the holders of unexpired certificates in the directory that were signed by an earlier CA. These
-    /// certificates stop working when that CA is retired.
+    /// Finds the unexpired certificates in the directory that an earlier CA signed, and returns their holders' names.
+    /// These certificates stop working when that CA is retired.
     pub fn signed_by_old_ca(&self) -> Result<Vec<Name>, CertsError> {
         let now = OffsetDateTime::now_utc().unix_timestamp();
         let mut names = Vec::new();
@@ -167,7 +168,7 @@ impl Authority {
         self.dir.join(format!("{stem}.pem"))
     }
 
-    /// Writes a certificate and its key. The certificate file includes the chain to this CA and all earlier ones.
+    /// Writes a certificate and its key. The certificate file includes the chain to this CA and to all earlier CAs.
     pub(crate) fn write(&self, stem: &str, certificate: &str, key: &str, renew: bool) -> Result<Issued, CertsError> {
         let ca = files::read(&self.dir.join("ca.pem"))?;
         let chain = format!("{certificate}{}{}", first_certificate(&ca), self.succession);

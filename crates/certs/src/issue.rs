@@ -74,7 +74,7 @@ impl Authority {
         self.issue(&name, &stem, &[], vec![ExtendedKeyUsagePurpose::ClientAuth], validity, renew)
     }
 
-    /// Issues a server certificate for a tutor. It can't be used as a client certificate.
+    /// Issues a server certificate for a tutor. The certificate can't be used to authenticate a client.
     pub fn issue_tutor(
         &self,
         name: &str,
@@ -91,7 +91,7 @@ impl Authority {
         self.issue(&name, &stem, hosts, vec![ExtendedKeyUsagePurpose::ServerAuth], validity, renew)
     }
 
-    /// Issues a client certificate for a metrics collector. It only grants access to metrics.
+    /// Issues a client certificate for a metrics collector. The certificate only grants access to metrics.
     pub fn issue_collector(&self, name: &str, validity: ValidityPeriod, renew: bool) -> Result<Issued, CertsError> {
         require_name(name, "a collector")?;
         let stem = format!("collector-{name}");

@@ -72,7 +72,7 @@ fn renewal_keeps_hosts_by_default() {
 }
 
 #[test]
-fn failed_issue_leaves_no_key_file() {
+fn no_key_file_is_left_when_issuing_fails() {
     let temp = tempfile::tempdir().unwrap();
     let authority = Authority::create(temp.path(), "C1", ValidityPeriod::days(10)).unwrap();
     fs::write(temp.path().join("node-1.pem"), "somebody's").unwrap();

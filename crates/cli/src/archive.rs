@@ -17,13 +17,14 @@ const MAX_ENTRIES: usize = 50_000;
 const MAX_UNPACKED_BYTES: u64 = 512 * 1024 * 1024;
 /// The maximum size of a GNU or PAX record that holds a name too long for a tar header.
 const MAX_LONG_NAME_BYTES: u64 = 64 * 1024;
-/// Longer names are cut to this many trailing bytes, since a small archive can contain huge names.
+/// A longer name is shortened by keeping only this many bytes from its end. A small archive can contain huge names.
 const MAX_NAME_BYTES: usize = 1_000;
-/// Deeper paths are cut to this many trailing components, since a path can have thousands.
+/// A deeper path is shortened by keeping only this many components from its end. A path can have thousands of
+/// components.
 const MAX_DEPTH: usize = 40;
 /// The size of a tar block, in bytes.
 const BLOCK_SIZE: usize = 512;
-/// The marks of folders and files in a [`sort_key`].
+/// The characters that mark a path component as a folder or a file in a [`sort_key`].
 const FOLDER: char = '\u{1}';
 const FILE: char = '\u{2}';
 
@@ -163,9 +164,10 @@ fn pax_path(records: &str) -> Option<String> {
     records.lines().find_map(record)
 }
 
-/// Returns a key that sorts paths as the tree lists them, folders before files.
+/// Returns a key that sorts paths in display order, with folders before files.
 ///
-/// Each part has a leading [`FOLDER`] or [`FILE`], and ends with a NUL. Cleaned names contain none of these.
+/// In the key, each path component starts with [`FOLDER`] or [`FILE`] and ends with a NUL. Sanitised names never
+/// contain these three characters.
 fn sort_key((path, size): &Entry) -> String {
     let parts: Vec<&str> = path.split(['/', '\\']).filter(|part| !part.is_empty() && *part != ".").collect();
     let mut key = String::new();
@@ -177,7 +179,8 @@ fn sort_key((path, size): &Entry) -> String {
     key
 }
 
-/// Draws the tree from sorted paths. A node for each folder would take a kilobyte for two bytes of a name.
+/// Draws the tree directly from the sorted paths. Building a node for each folder would use too much memory: two bytes
+/// of a path could cost a kilobyte.
 fn format_tree(entries: &[Entry]) -> String {
     let sorted: BTreeMap<String, Option<u64>> = entries.iter().map(|entry| (sort_key(entry), entry.1)).collect();
     let (mut lines, mut hidden, mut previous) = (Vec::new(), 0, "");
@@ -259,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn zip_names_cannot_inject_lines() {
+    fn file_names_in_zip_cannot_inject_lines() {
         let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
         for name in ["hw1/a.py", "hw1/b\nforged.py", "../../etc/passwd"] {
             zip.start_file(name, zip::write::SimpleFileOptions::default()).unwrap();
@@ -306,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn limits_are_named() {
+    fn error_says_which_limit_was_exceeded() {
         let error = tree("a.tar", &header("a", b'0', 0).repeat(MAX_ENTRIES + 1)).unwrap_err();
         assert!(error.ends_with("it has more than 50000 entries"), "{error}");
         let error = tree("a.tar", &header("a", b'0', 600 << 20)).unwrap_err();

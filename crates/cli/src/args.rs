@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use clap::Args;
 
-/// The help heading for global options. Options declared after them need their own heading, because clap keeps using
-/// the last one.
+/// The help heading for global options. Any option declared after the global ones needs its own heading, because clap
+/// keeps using the most recent heading.
 pub const GLOBAL_OPTIONS: &str = "Global options";
 
 /// Options of every subcommand.
@@ -27,7 +27,7 @@ pub struct GlobalArgs {
     /// A file with the token to use.
     #[arg(long, global = true, value_name = "FILE")]
     pub token_file: Option<PathBuf>,
-    /// A file with the cluster's certificate authority (ca.pem), if its address has no fingerprint.
+    /// The cluster's CA certificate file (ca.pem), if the cluster's address has no fingerprint.
     #[arg(long, global = true, value_name = "FILE")]
     pub ca: Option<PathBuf>,
     /// Paths to an operator's certificate and key. Set by the operator programs.
@@ -36,7 +36,7 @@ pub struct GlobalArgs {
     /// The key file and name of an operator who has no certificate. Set by the operator programs.
     #[arg(skip)]
     pub operator_key: Option<(PathBuf, String)>,
-    /// Whether the command saves the profile, so the profile may not exist yet. See
+    /// Whether the command saves the profile. If so, the profile doesn't have to exist yet. See
     /// [`crate::shared::SharedCommand::saves_profile`].
     #[arg(skip)]
     pub saves_profile: bool,

@@ -21,11 +21,11 @@ const ENTRY_POINTS: [&str; 6] = [
     ".github/classroom/autograding.json",
     ".github/workflows/classroom.yml",
 ];
-/// The index of the first command list in [`ENTRY_POINTS`]. The entries before it are programs.
+/// The index in [`ENTRY_POINTS`] of the first file that lists test commands. The earlier entries are programs.
 const FIRST_COMMAND_LIST: usize = 2;
 /// The script that installs the tests' dependencies.
 const SETUP: &str = "setup.sh";
-/// The size of the largest file that is searched for `ISOLATE_COMMAND`.
+/// Only files up to this size are searched for `ISOLATE_COMMAND`.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
 /// The maximum number of files in a bundle.
 pub const MAX_FILES: usize = 50_000;
@@ -36,12 +36,12 @@ const ISOLATE_COMMAND: &[u8] = b"lectern-check student";
 #[derive(Debug)]
 pub struct Bundle {
     zip: PathBuf,
-    /// Keeps the temporary directory with the zip alive, if the bundle was packed from a folder.
+    /// If the bundle was packed from a folder, this keeps the zip's temporary directory from being deleted.
     _packed: Option<Scratch>,
     /// Whether the bundle has a `setup.sh` that installs dependencies. An administrator has to approve the script.
     pub has_setup: bool,
-    /// Whether students' programs are prevented from reading the tests and writing the result. This is estimated from
-    /// the bundle's files; only a check's result says for certain.
+    /// Whether students' programs can neither read the tests nor write the result. This is a guess based on the
+    /// bundle's files. Only the result of a check can confirm it.
     pub is_protected: bool,
 }
 

@@ -21,8 +21,8 @@ pub enum CalendarCommand {
         #[command(flatten)]
         which: DateFilterArgs,
     },
-    /// Export all dates, including past ones, to an iCalendar (`.ics`) file. Importing a newer export replaces the
-    /// events.
+    /// Export all dates, including past ones, to an iCalendar (`.ics`) file. Importing a newer export updates your
+    /// calendar.
     Export {
         /// The file to write, or `-` for standard output. An earlier export is replaced.
         file: PathBuf,

@@ -53,7 +53,8 @@ pub fn status_text(check: &v1::Check) -> String {
     }
 }
 
-/// Returns true if the reader may see a score. If all tests are hidden, the report's 0 is not the student's score.
+/// Returns true if the user may see a score. If all tests are hidden, the report has a score of 0, which is not the
+/// student's real score.
 pub fn has_score(check: &v1::Check) -> bool {
     check.report.as_ref().is_some_and(|report| !report.tests.is_empty() || check.hidden_tests == 0)
 }
@@ -70,8 +71,8 @@ pub fn score(report: &v1::CheckReport) -> String {
     }
 }
 
-/// Splits a check's result into parts, in display order. Output that several failed tests share, such as a compiler
-/// error, appears only once, before the tests.
+/// Splits a check's result into parts, in display order. If several failed tests have the same output, such as a
+/// compiler error, that output appears only once, before the tests.
 pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     let mut parts = Vec::new();
     if !check.failure.is_empty() {
@@ -210,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn shows_test_output_without_repeating_limit() {
+    fn shows_test_output_without_repeating_limit_message() {
         let mut check = checked(vec![test("zero", false, "Input:\n0\nExpected:\n0 min\nActual:\n")]);
         assert_eq!(describe(&check, false), "✗ zero  0 of 1\n    Input:\n    0\n    Expected:\n    0 min\n    Actual:");
         check = checked(vec![test("Tests", false, "Stopped after 60 s.")]);
@@ -220,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn waiting_check_shows_queue_position() {
+    fn shows_queue_position_of_waiting_check() {
         let waiting = |before| v1::Check { state: CheckState::Waiting.into(), before, ..Default::default() };
         assert_eq!(
             [0, 3].map(|before| status_text(&waiting(before))),
@@ -231,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn hidden_score_is_not_zero() {
+    fn hidden_score_is_not_shown_as_zero() {
         let check = v1::Check { hidden_tests: 1, ..checked(Vec::new()) };
         assert_eq!(status_text(&check), "checked, and the result is not shown now");
         assert!(to_json(&check)["score"].is_null());

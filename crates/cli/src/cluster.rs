@@ -18,9 +18,9 @@ pub struct Cluster {
     pub term: u64,
     /// The cluster's feature level, or 0 if no node reported it. Releases that don't support this level can't join.
     pub feature_level: u32,
-    /// The operator name that the nodes authenticated this client as. Empty if the client isn't an operator.
+    /// The operator name under which the nodes authenticated this client. Empty if the client isn't an operator.
     pub operator: String,
-    /// The members by node id. For an unreachable member, this holds another node's last view of it.
+    /// The members by node id. An unreachable member's entry holds the status last seen by another node.
     pub nodes: BTreeMap<u64, Member>,
     /// The membership according to the leader, or else the most up-to-date node.
     pub membership: Option<Membership>,
@@ -33,7 +33,7 @@ pub struct Cluster {
 /// A member of the cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Member {
-    /// The status that the node reported. If it is unreachable, this is another node's view of it.
+    /// The status that the node reported. If the node is unreachable, this is its status as seen by another node.
     pub status: NodeStatus,
     /// Whether the node answered the status request.
     pub reachable: bool,
@@ -191,8 +191,9 @@ impl Cluster {
     }
 }
 
-/// Returns the membership from the most up-to-date view. Prefers the newest epoch, since nodes left out of a recovery
-/// have stale data. Ties go to the leader's view, then the highest term, then the highest applied index.
+/// Returns the membership from the most up-to-date response. The newest epoch wins, since nodes that were left out of a
+/// recovery have stale data. Ties are broken by preferring the leader's response, then the highest term, then the
+/// highest applied index.
 fn newest_membership(views: &[GetStatusResponse]) -> Option<Membership> {
     let freshness = |view: &GetStatusResponse, membership: &Membership| {
         (membership.epoch, membership.seen_by_leader, view.term, view.self_.as_ref().map_or(0, |own| own.applied_index))
@@ -287,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn leader_needs_majority_of_reports() {
+    fn leader_must_be_reported_by_majority() {
         assert_eq!(Cluster::from_views(&[view(1, 2, 5), view(2, 2, 5)]).leader, Some(2));
         assert_eq!(Cluster::from_views(&[view(1, 2, 5), view(3, 1, 4)]).leader, None);
         assert_eq!(Cluster::from_views(&[view(1, 1, 5)]).leader, None, "one of three is no majority");
@@ -357,7 +358,7 @@ mod tests {
     }
 
     #[test]
-    fn reports_leader_term_during_election() {
+    fn reports_term_of_leader_during_election() {
         let cluster = Cluster::from_views(&[view(1, 1, 5), view(2, 1, 5), view(3, 0, 6)]);
         assert_eq!((cluster.leader, cluster.term), (Some(1), 5));
     }

@@ -21,7 +21,7 @@ pub fn parse<C: Parser>() -> Result<C, ExitCode> {
     })
 }
 
-/// Reports the usage error for `--json` without a subcommand. The full-screen interface has no JSON output.
+/// Reports a usage error when `--json` is given without a subcommand. The full-screen interface has no JSON output.
 pub fn no_subcommand() -> ExitCode {
     output::fail(&Error::usage("--json needs a subcommand"), true)
 }

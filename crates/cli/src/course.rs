@@ -90,7 +90,8 @@ pub async fn show(course: &CourseArg, session: &Session) -> Result<()> {
     session.show(json::course(&course), || describe(&course))
 }
 
-/// A course's storage counts as nearly full from this percentage on. One evening before a due date can fill the rest.
+/// A course's storage counts as nearly full at or above this percentage. Uploads on the evening before a due date can
+/// fill the remaining space.
 const NEARLY_FULL_PERCENT: u64 = 80;
 
 /// Describes the course's storage usage. Returns `None` if nothing is stored or the user isn't allowed to see the
@@ -151,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn storage_usage_warns_when_nearly_full() {
+    fn warns_when_storage_is_nearly_full() {
         let course_using = |used_bytes| v1::Course { used_bytes, course_quota_bytes: 2_048, ..Default::default() };
         let message = |used_bytes| describe_storage(&course_using(used_bytes));
         assert_eq!(message(0), None);

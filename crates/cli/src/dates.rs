@@ -6,7 +6,8 @@ use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::{AmbiguousOffset, TimeZone};
 use jiff::{Span, Timestamp};
 
-/// The relative dates (such as `+3d`) parsed by this process, as pairs of timestamp and hash of the typed text.
+/// The relative dates (such as `+3d`) that this process has parsed. Each entry holds the resulting timestamp and a hash
+/// of the typed text.
 ///
 /// The same text gives a different timestamp on a later run, so `Session` uses the hash to recognise a repeated
 /// command.
@@ -117,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn last_minute_means_end_of_day() {
+    fn last_minute_of_day_is_parsed_as_end_of_day() {
         assert_eq!(berlin("2026-10-01 23:59").unwrap(), "2026-10-01T21:59:59Z");
         assert_eq!(berlin("2026-10-01").unwrap(), "2026-10-01T21:59:59Z");
         assert_eq!(berlin("2026-10-01 12:00").unwrap(), "2026-10-01T10:00:00Z");

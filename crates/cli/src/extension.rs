@@ -1,4 +1,4 @@
-//! Late-work requests: work that was sent after closing, for the staff to accept.
+//! Late-work requests, which ask the staff to accept work that was sent after the assignment closed.
 
 use lectern_proto::v1;
 

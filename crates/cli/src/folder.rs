@@ -69,7 +69,8 @@ impl Junk {
     }
 }
 
-/// Returns true if a file is part of some junk. `junk` must be sorted by name, as [`junk`] returns it.
+/// Returns true if a file matches a junk entry or is inside a junk folder. `junk` must be sorted by name, as [`junk`]
+/// returns it.
 pub fn is_junk(junk: &[Junk], name: &str) -> bool {
     let folders = name.match_indices('/').map(|(at, _)| &name[..=at]);
     folders.chain([name]).any(|path| junk.binary_search_by(|junk| junk.name.as_str().cmp(path)).is_ok())
@@ -206,7 +207,7 @@ pub fn largest_folder<'a>(names: impl Iterator<Item = &'a str>) -> Option<(&'a s
 ///
 /// A file inside a folder keeps the folder's name as a path prefix. Junk inside a folder is always left out.
 ///
-/// The files of the `starter` folder go to the top, without the folder's name.
+/// The `starter` folder is the exception to the prefix rule: its files are attached at the top level.
 pub fn collect_attachments(starter: Option<&Path>, paths: &[PathBuf]) -> Result<(Vec<LocalFile>, Vec<String>)> {
     if let Some(starter) = starter.filter(|starter| !starter.is_dir()) {
         return Err(Error::local_file(format!("{} is not a folder", starter.display())));
@@ -307,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn starter_files_go_to_the_top() {
+    fn starter_files_are_attached_at_top_level() {
         let root = tempfile::tempdir().unwrap();
         let path = |name: &str| root.path().join(name);
         for name in ["starter/main.py", "starter/lib/a.py", "data/a.txt"] {
@@ -322,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn hint_names_folder_with_most_files() {
+    fn hint_mentions_folder_with_most_files() {
         let file = |name: &str| LocalFile { path: name.into(), name: name.into() };
         let files = [file("data/1"), file("data/2/3"), file("src/a"), file("b")];
         assert!(largest_folder_hint(&files).unwrap().starts_with("2 of the 4 files are in data/."));

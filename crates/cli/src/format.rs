@@ -1,4 +1,4 @@
-//! Exact values as text: times, points, digests, states.
+//! Formats and parses exact values, such as times, points, digests and states.
 
 use jiff::Timestamp;
 use lectern_grading::{Percent, points::POINT};
@@ -15,7 +15,7 @@ pub fn rfc3339(ms: i64) -> String {
 pub use lectern_client::to_hex as hex;
 pub use lectern_grading::points::format as points;
 
-/// Parses a non-negative number with at most four decimal places into ten-thousandths of a point.
+/// Parses a non-negative number with at most four decimal places. Returns ten-thousandths of a point.
 pub fn parse_points(text: &str) -> Result<i64, String> {
     let problem = || format!("`{text}` is not a number of points; write 12 or 12.5, with at most four decimal places");
     let value = lectern_grading::points::parse(text).map_err(|_| problem())?;
@@ -31,7 +31,7 @@ pub fn parse_signed_points(text: &str) -> Result<i64, String> {
     Ok(sign * parse_points(points)?)
 }
 
-/// Parses a percentage of at most two decimal places into hundredths of a percent.
+/// Parses a percentage with at most two decimal places. Returns hundredths of a percent.
 pub fn parse_percent(text: &str) -> Result<i64, String> {
     match Percent::parse(text.trim_end_matches(['%', ' '])) {
         Ok(percent) if percent.0 >= 0 => Ok(percent.0),
@@ -50,7 +50,7 @@ pub fn percent_number(hundredths: i64) -> String {
     points(hundredths * (POINT / 100))
 }
 
-/// Names the state of a regrade request.
+/// Returns the label for a regrade request's state.
 pub fn regrade_state(regrade: &v1::Regrade) -> &'static str {
     match regrade.outcome() {
         v1::RegradeOutcome::Unspecified => "open",

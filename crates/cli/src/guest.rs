@@ -41,8 +41,9 @@ pub fn no_file_access_error() -> Error {
 /// Fails if standard input ended because the ssh connection broke. Otherwise a truncated essay would be accepted as
 /// complete.
 ///
-/// sshd signals a broken connection and a normal end of input in the same way. However, it only reads our output while
-/// the connection is open, so we write a line to standard error and wait for sshd to read it.
+/// sshd signals a broken connection and a normal end of input in the same way. However, sshd only reads our output
+/// while the connection is open. To test the connection, we write a line to standard error and wait for sshd to read
+/// it.
 pub fn require_whole_input(bytes: u64) -> Result<()> {
     let confirm = || -> io::Result<bool> {
         let mut stderr = File::from(io::stderr().as_fd().try_clone_to_owned()?);

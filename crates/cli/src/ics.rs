@@ -3,8 +3,8 @@
 //! * Times are in UTC, so calendar apps need no time zone data. Each event's description gives the course's local time.
 //! * An event keeps its `UID` across exports, while its `SEQUENCE` increases. Importing a newer file therefore updates
 //!   existing events and removes cancelled ones.
-//! * The file has no `METHOD`. Importing doesn't need one, and a published calendar would need an organizer in each
-//!   event.
+//! * The file has no `METHOD` property. Importing works without it, and `METHOD:PUBLISH` would require an organizer in
+//!   each event.
 //! * Lines end in CRLF and are folded at 75 octets, never within a character.
 
 use jiff::Timestamp;

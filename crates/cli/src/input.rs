@@ -46,7 +46,8 @@ fn display_name(path: &Path) -> &Path {
     if path == Path::new(STDIN) { Path::new("standard input") } else { path }
 }
 
-/// Returns true if secrets are prompted for on the terminal, and false if they are read from standard input.
+/// Returns true if the program should prompt for secrets on the terminal, and false if it should read them from
+/// standard input.
 pub fn should_prompt(from_stdin: bool) -> bool {
     !from_stdin && io::stdin().is_terminal()
 }
@@ -63,7 +64,7 @@ pub fn secret(prompt: &str, from_stdin: bool) -> Result<String> {
 /// The minimum password length that the server accepts, in characters.
 const MIN_PASSWORD_CHARS: usize = 10;
 
-/// Reads a new password. When prompting, checks its length and asks for it twice.
+/// Reads a new password. On a terminal, checks the password's length and asks the user to type it twice.
 pub fn new_password(prompt: &str, from_stdin: bool) -> Result<String> {
     if !should_prompt(from_stdin) {
         return secret(prompt, from_stdin);

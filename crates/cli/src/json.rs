@@ -152,7 +152,7 @@ pub fn material(material: &v1::Material) -> Value {
     })
 }
 
-/// Converts the record of when a student first opened a material to JSON.
+/// Converts an `Opening` to JSON. It records when a student first opened a material.
 pub fn opening(opening: &v1::Opening) -> Value {
     json!({"student": person(opening.student.as_ref()), "opened_at": rfc3339(opening.opened_at_ms)})
 }
@@ -394,8 +394,8 @@ pub fn extension(extension: &v1::Override) -> Value {
     })
 }
 
-/// Converts grade statistics to JSON. The values are percentages if `for_course` is set, and otherwise an assignment's
-/// points.
+/// Converts grade statistics to JSON. The values are percentages if `for_course` is set. Otherwise they are points for
+/// one assignment.
 pub fn statistics(stats: &v1::GetStatisticsResponse, for_course: bool) -> Value {
     let value = |value: i64| match stats.count {
         0 => Value::Null,
@@ -459,7 +459,7 @@ pub fn message(message: &v1::ThreadMessage) -> Value {
     })
 }
 
-/// Converts the metadata of a tutor's answer, such as its model and citations, to JSON.
+/// Converts the metadata of a tutor's answer to JSON, including the model and citations.
 pub fn tutor_answer(answer: &v1::TutorAnswer) -> Value {
     json!({
         "citations": answer.citations.iter().map(citation).collect::<Vec<_>>(),
@@ -470,7 +470,7 @@ pub fn tutor_answer(answer: &v1::TutorAnswer) -> Value {
     })
 }
 
-/// Converts a citation of a passage in a course material to JSON.
+/// Converts a citation to JSON. A citation refers to a passage in a course material.
 pub fn citation(citation: &v1::Citation) -> Value {
     json!({
         "material_id": citation.material_id, "material": citation.material_slug, "title": citation.material_title,
@@ -602,7 +602,7 @@ pub fn marks(marks: &[v1::CriterionMark]) -> Value {
     marks.iter().map(mark).collect()
 }
 
-/// Writes a regrade request for scripts.
+/// Converts a regrade request to JSON.
 pub fn regrade(regrade: &v1::Regrade) -> Value {
     json!({
         "state": enum_name(regrade.state().as_str_name(), "REGRADE_STATE"), "outcome": regrade_state(regrade),

@@ -43,10 +43,10 @@ pub fn timeliness(submission: &v1::Submission) -> String {
     }
 }
 
-/// Returns a warning for the user to confirm if submitting now would cost late days or points.
+/// If submitting now would cost late days or points, returns a warning that the user must confirm.
 ///
-/// There is no warning after the assignment closes, because nothing is submitted then. There is also none if an earlier
-/// attempt was on time, because that attempt still counts.
+/// There is no warning after the assignment closes, because work can no longer be submitted. There is also no warning
+/// if an earlier attempt was on time, because that attempt still counts.
 pub fn penalty_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentResponse) -> Option<String> {
     let mine = response.assignment.as_ref()?.mine?;
     let due = mine.due_at_ms.filter(|due| *due < response.now_ms)?;
@@ -68,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn penalty_lists_late_days_before_deduction() {
+    fn late_days_are_described_before_deduction() {
         let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 5_000 };
         let daily = "10 % off for each day begun, down to 50 %";
         assert_eq!(describe_penalty(Some(late), None).as_deref(), Some(daily));

@@ -10,7 +10,7 @@ use tokio::sync::Mutex;
 
 use crate::Session;
 
-/// Makes reads and updates of draft files run one at a time, in the order they were requested.
+/// Ensures that reads and updates of draft files run one at a time, in the order they were requested.
 static FILE_LOCK: Mutex<()> = Mutex::const_new(());
 
 /// Returns the path of a user's draft file. `kind` names the subdirectory, and `subject` identifies the draft, such as

@@ -24,7 +24,7 @@ use crate::{Error, Result, Session, format, text};
 
 /// The name of the journal file inside the mirrored folder.
 pub const JOURNAL: &str = ".lectern-folder";
-/// The number of concurrent downloads. It is high enough to make good use of the connection, and well below the
+/// The number of concurrent downloads. This is enough to make good use of the connection, but well below the
 /// per-account limit.
 const MAX_CONCURRENT_DOWNLOADS: usize = 4;
 /// The interval between progress bar updates.
@@ -103,8 +103,9 @@ impl SyncOutcome {
 }
 
 impl MirrorDir {
-    /// Opens the folder, creating it if necessary. `label` describes its contents, such as `submissions of cs101/hw1`.
-    /// Fails if the folder was created with a different label, or if another run is using it.
+    /// Opens the folder, creating it if necessary. `label` describes the folder's contents, such as
+    /// `submissions of cs101/hw1`. Fails if the folder was created with a different label, or if another run is using
+    /// the folder.
     pub fn open(root: &Path, label: &str) -> Result<Self> {
         Self::open_part(root, "", label)
     }
@@ -142,7 +143,7 @@ impl MirrorDir {
     }
 
     /// Loads the journal's records and returns the folder's label, or `None` for a new journal. Incomplete lines are
-    /// skipped, so their files are checked again.
+    /// skipped, so the files that they describe are checked again.
     fn replay_journal(&mut self, journal_text: &str) -> Option<String> {
         let mut label = None;
         for line in journal_text.lines().filter_map(|line| serde_json::from_str(line).ok()) {
@@ -188,7 +189,7 @@ impl MirrorDir {
         let paths: BTreeSet<&str> = wanted.iter().map(|wanted| &*wanted.path).collect();
         let obsolete: Vec<String> = self.written.keys().filter(|path| !paths.contains(&***path)).cloned().collect();
         let mut outcomes = Vec::new();
-        // Remove files first, because a folder may take the path of a removed file.
+        // Remove obsolete files first, because a new folder may need the same path as one of them.
         for path in obsolete {
             let outcome = self.remove(&path).await?;
             outcomes.extend(outcome.map(|outcome| (path, outcome)));

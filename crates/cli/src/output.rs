@@ -1,4 +1,4 @@
-//! All printing goes through this module. If the reader of a pipe has closed it, the program exits quietly.
+//! Handles all printing. If the output is a pipe whose reader has closed it, the program exits quietly.
 //!
 //! Text from servers, files and arguments is sanitised here, so nothing printed by [`show`], [`note`] or [`fail`] can
 //! move the cursor, hide a line or reverse the text direction. Use [`verbatim`] and [`bytes`] to print file contents.
@@ -77,8 +77,8 @@ pub fn bytes(data: &[u8]) {
     exit_on_write_error(out.write_all(data).and_then(|()| out.flush()));
 }
 
-/// Exits if a write to standard output failed. A closed pipe exits quietly. Any other failure, such as a full disk, is
-/// reported as an error.
+/// Exits if a write to standard output failed. If the pipe was closed, the program exits quietly. Any other failure,
+/// such as a full disk, is reported as an error.
 fn exit_on_write_error(written: io::Result<()>) {
     match written {
         Ok(()) => {}

@@ -94,8 +94,8 @@ pub fn answer_json(answered: &v1::AnswerPracticeResponse) -> Value {
     })
 }
 
-/// Formats the result of a practice answer and the student's mastery of its topics. `options` are the question's
-/// options.
+/// Formats the result of a practice answer, and the student's mastery of the question's topics. `options` are the
+/// question's options.
 pub fn describe_answer(answered: &v1::AnswerPracticeResponse, options: &[String]) -> Vec<String> {
     let mut lines = describe_result(&answered.result.clone().unwrap_or_default(), options, false);
     for topic in &answered.topics {
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn level_requires_enough_answers() {
+    fn mastery_level_requires_enough_answers() {
         let secure = v1::TopicMastery { style: ExplanationStyle::Questions.into(), ..topic("a", Some(80)) };
         assert_eq!([level(&secure), level(&topic("a", None))], ["secure", "not enough data"]);
     }

@@ -19,7 +19,7 @@ pub struct PublishArgs {
     /// The question on one line, in your own words.
     #[arg(long)]
     pub question: String,
-    /// Use the last staff or endorsed answer in this thread.
+    /// Use this thread's last answer that staff wrote or endorsed.
     #[arg(long, value_name = "NUMBER", required_unless_present = "answer", conflicts_with = "answer")]
     pub thread: Option<u64>,
     /// The answer (Markdown); `-` for standard input.
@@ -60,8 +60,8 @@ pub async fn publish(args: PublishArgs, session: &Session) -> Result<()> {
     })
 }
 
-/// Builds the request that publishes an answer. It sets no visibility, so the question stays private on an older server
-/// that ignores the answer.
+/// Builds the request that publishes an answer. The request sets no visibility, so the question stays private if an
+/// older server ignores the answer.
 pub fn request(course: String, assignment: String, question: String, answer: String) -> v1::CreateThreadRequest {
     v1::CreateThreadRequest {
         course,
@@ -86,7 +86,7 @@ pub fn check_published(response: v1::CreateThreadResponse) -> std::result::Resul
     Err(ClientError::refused(Code::FailedPrecondition, "WRONG_STATE", message))
 }
 
-/// Returns the last visible answer in a thread that the staff wrote or endorsed.
+/// Returns the thread's last visible answer that was written or endorsed by staff.
 pub fn last_approved<'a>(thread: &v1::Thread, messages: &'a [v1::ThreadMessage]) -> Option<&'a v1::ThreadMessage> {
     messages.iter().rev().find(|message| {
         let is_staff_reply = message.from_staff && message.author != thread.author;

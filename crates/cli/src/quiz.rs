@@ -300,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn time_limit_mentions_closing_time() {
+    fn time_limit_is_shown_with_closing_time() {
         let quiz = v1::Quiz { time_limit_seconds: 1_800, lock_at_ms: Some(0), ..Default::default() };
         let closes = text::time(0);
         assert_eq!(describe_rules(&quiz)[1], format!("30 minutes from when you begin, but not after {closes}"));
@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn question_shows_selection_score_and_right_answer() {
+    fn question_is_shown_with_selection_and_score_and_right_answer() {
         let question = v1::Question {
             number: 2,
             kind: ItemKind::Choices.into(),

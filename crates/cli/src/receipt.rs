@@ -54,7 +54,7 @@ pub async fn run(command: ReceiptCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Fetches and verifies an attempt's receipt. If it is signed with a new key, saves that key in the profile.
+/// Fetches and verifies an attempt's receipt. If the receipt is signed with a new key, saves that key in the profile.
 pub async fn fetch(assignment: &AssignmentRef, user: &str, attempt: u32, session: &Session) -> Result<SignedReceipt> {
     session.require_token()?;
     let request = v1::GetReceiptRequest {

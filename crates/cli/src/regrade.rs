@@ -8,7 +8,8 @@ use crate::format::regrade_state;
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, text};
 
-/// Returns who has to decide the request, as shown to the staff. Returns an empty string once the request is decided.
+/// Returns the name of the request's reviewer, as shown to the staff. Returns an empty string once the request is
+/// decided.
 pub fn reviewer(regrade: &v1::Regrade) -> String {
     reviewer_or(regrade, INSTRUCTORS)
 }

@@ -42,7 +42,7 @@ pub fn describe(rubric: &v1::Rubric) -> String {
     lines.join("\n")
 }
 
-/// Describes a criterion's points, such as `5 points`, and whether its levels are added or deducted.
+/// Describes a criterion's points, such as `5 points`, and says whether its levels add or deduct points.
 pub fn describe_points(criterion: &Criterion) -> String {
     let how = match criterion.scoring() {
         Scoring::Add => ", what applies is added",
@@ -53,7 +53,8 @@ pub fn describe_points(criterion: &Criterion) -> String {
     format!("{}{how}{extra}", text::with_points(criterion.points))
 }
 
-/// Formats a level's points, with a sign if the criterion adds or deducts levels: `3`, `+1` or `-2`.
+/// Formats a level's points, such as `3`, `+1` or `-2`. The sign is shown if the criterion's levels add or deduct
+/// points.
 pub fn level_points(criterion: &Criterion, level: &v1::RatingLevel) -> String {
     let sign = match criterion.scoring() {
         Scoring::Add => "+",

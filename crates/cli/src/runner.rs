@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn options_omit_unset_limits() {
+    fn unset_limits_are_omitted_from_options() {
         let limits = v1::CheckLimits { cpu_seconds: 5, memory_mib: 64, ..Default::default() };
         assert_eq!(limit_options(limits), ["--cpu=5s", "--memory=64"]);
     }

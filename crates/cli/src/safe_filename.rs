@@ -1,21 +1,22 @@
 //! Turns the names of people and files into file names that every file system accepts, for bulk downloads.
 //!
 //! The result depends only on the input, so a student gets the same folder in every run and on every machine. Different
-//! names never collide: a name that has to be changed gets a suffix with the hash of the original. A name that already
-//! seems to have such a suffix gets a new one too.
+//! names never collide, because a changed name gets a suffix with the hash of the original name. If an original name
+//! already ends in something that looks like such a suffix, a suffix is added to it too.
 
 use crate::text;
 
-/// The maximum length in bytes of a name that is left unchanged. It leaves space for the suffix that downloads add.
+/// The maximum length, in bytes, of a name that can stay unchanged. The limit leaves space for the suffix that
+/// downloads add.
 const MAX_NAME_BYTES: usize = 180;
-/// How many characters of the original stem a changed name keeps.
+/// The number of characters kept from the original stem when a name is changed.
 const MAX_STEM_CHARS: usize = 40;
 /// The number of hexadecimal digits in the hash suffix.
 const HASH_DIGITS: usize = 8;
 /// Names that Windows reserves for devices, whatever the extension.
 const WINDOWS_DEVICE_NAMES: [&str; 4] = ["con", "prn", "aux", "nul"];
-/// Names that turn a folder into a repository. These are dangerous because Git and Mercurial run commands from a
-/// repository's configuration, even when a shell only displays its status.
+/// File names that turn their parent folder into a repository. These are dangerous because Git and Mercurial run
+/// commands from a repository's configuration, even when a shell only displays the repository's status.
 const REPOSITORY_NAMES: [&str; 3] = [".git", ".hg", "head"];
 
 /// Returns a safe version of a single path component. The result is never empty, `.` or `..`.
@@ -23,8 +24,8 @@ pub fn component(name: &str) -> String {
     if is_portable(name) { name.to_owned() } else { with_hash_suffix(name) }
 }
 
-/// Returns a replacement for a path component that would turn its folder into a repository. Returns `None` for any
-/// other name.
+/// Returns a safe replacement if this path component would turn its parent folder into a repository. Returns `None` for
+/// any other name.
 pub fn escape_repository_name(name: &str) -> Option<String> {
     REPOSITORY_NAMES.iter().any(|reserved| name.eq_ignore_ascii_case(reserved)).then(|| with_hash_suffix(name))
 }

@@ -28,7 +28,7 @@ pub struct Session {
 /// State collected during the current run, for resuming commands whose response was lost.
 #[derive(Default)]
 struct RunState {
-    /// If this run resumed an earlier attempt, the time that attempt started, in Unix milliseconds.
+    /// When the earlier attempt started, in Unix milliseconds. Only set if this run resumed an earlier attempt.
     continued_from_ms: Option<i64>,
     /// The id of each upload in this run, with a digest of its files.
     uploads: Vec<(String, blake3::Hash)>,
@@ -47,7 +47,7 @@ pub struct Connected {
     pub receipt_keys: usize,
 }
 
-/// Remembers the node addresses at the start of a run, so that the profile can be updated if they have changed by the
+/// Remembers the node addresses at the start of a run. If they change during the run, the profile can be updated at the
 /// end.
 pub struct EndpointTracker {
     client: Client,
@@ -113,10 +113,10 @@ impl Session {
         self.finish_write(self.retry_journal().change(&self.client, &fingerprint, request).await)
     }
 
-    /// Performs a write whose request `prepare` builds from the server's current state.
+    /// Performs a write. `prepare` builds the request from the server's current state.
     ///
-    /// `stable_request` identifies the command and must be equal on every run. If the command runs again after a lost
-    /// response, the first attempt is resumed and `prepare` isn't called.
+    /// `stable_request` identifies the command and must be the same on every run. If the command runs again after a
+    /// lost response, the first attempt is resumed and `prepare` isn't called.
     pub async fn call_once<Q: Call>(
         &self,
         stable_request: &Q,
@@ -252,7 +252,7 @@ impl Session {
         self.profiles.record_sign_in(profile, &self.trust_settings(), &status, &self.client.addresses())
     }
 
-    /// Switches to the signed-in user's time zone. Also saves it for later runs, unless the token was passed
+    /// Switches to the signed-in user's time zone. Also saves the time zone for later runs, unless the token was passed
     /// explicitly.
     pub fn use_time_zone_of(&self, user: &v1::User) {
         zone::set(&user.time_zone);
@@ -272,8 +272,8 @@ impl Session {
         }
     }
 
-    /// Checks that a server responds at `address`, and saves it in the current profile. This session's own client stays
-    /// connected to its original server.
+    /// Checks that a server responds at `address`, and saves the address in the current profile. This session's own
+    /// client stays connected to its original server.
     pub async fn connect(&self, address: &ClusterAddress) -> Result<Connected> {
         let known = self.identity.trust_for(address);
         address.check_secure_transport(&known.trust)?;
@@ -289,8 +289,8 @@ impl Session {
         Ok(Connected { status, endpoints: saved.endpoints, trust: known.trust, receipt_keys })
     }
 
-    /// Describes the server so that users can see where they are signing in: its address, and its cluster id if it
-    /// reports one.
+    /// Describes the server so that users can see where they are signing in. The description has the server's address
+    /// and, if the server reports it, the cluster id.
     pub async fn describe_server(&self) -> String {
         let address = self.client.addresses().into_iter().next().unwrap_or_default();
         match self.client.status().await {
@@ -310,20 +310,21 @@ impl Session {
         self.profiles.owner(&self.identity.profile, self.owner_username(username), self.client.token().as_ref())
     }
 
-    /// Returns the user's owner keys for the current cluster and for every cluster that it was restored from (see
-    /// [`Profiles::owners`]).
+    /// Returns the user's owner keys: one for the current cluster, and one for each cluster that the current one was
+    /// restored from (see [`Profiles::owners`]).
     pub fn owners_of(&self, username: &str) -> Vec<String> {
         self.profiles.owners(&self.identity.profile, self.owner_username(username), self.client.token().as_ref())
     }
 
-    /// Returns the username under which local work is stored. If the token was passed explicitly, returns an empty
-    /// string so that work is stored under the token, because the profile may belong to another cluster.
+    /// Returns the username under which local work is stored. Returns an empty string if the token was passed
+    /// explicitly, because the profile may then belong to another cluster. In that case, work is stored under the
+    /// token.
     fn owner_username<'a>(&self, username: &'a str) -> &'a str {
         let is_explicit_token = self.identity.token_is_explicit && self.client.token() == self.identity.token;
         if is_explicit_token { "" } else { username }
     }
 
-    /// Fails if the user isn't signed in, without calling the server.
+    /// Fails if the user isn't signed in. This check doesn't call the server.
     pub fn require_token(&self) -> Result<()> {
         if self.client.has_token() {
             return Ok(());
@@ -410,7 +411,7 @@ mod tests {
 
     /// Other failures, such as an unavailable tutor, must not be blamed on the missing address.
     #[test]
-    fn missing_address_error_suggests_connect() {
+    fn suggests_connect_when_address_is_missing() {
         let unreachable = |reason: &str| {
             let error = Error::Unreachable { reason: reason.into(), message: "no answer".into(), advice: None };
             match explain_missing_address(error) {
@@ -447,10 +448,10 @@ mod tests {
         assert_ne!(command("+14d", now_ms), command("+15d", now_ms));
     }
 
-    /// An explicit token may be for another cluster than the profile, so its work must not be stored under an account
-    /// in the profile's cluster.
+    /// An explicit token and the profile may belong to different clusters. Work done with that token must therefore not
+    /// be stored under an account in the profile's cluster.
     #[tokio::test]
-    async fn explicit_token_determines_local_work_owner() {
+    async fn local_work_is_stored_under_explicit_token() {
         let dir = tempfile::tempdir().unwrap();
         let profiles = Profiles::new(Dirs { config: dir.path().join("config"), state: dir.path().join("state") });
         profiles.connect("default", &"127.0.0.1:1".parse().unwrap(), &ClusterTrust::default(), "A", &[]).unwrap();
@@ -463,7 +464,7 @@ mod tests {
         let session = Session::new(client, profiles, identity, false);
         let by_token = session.owner();
         assert!(by_token.starts_with("token "), "{by_token}");
-        // The owner stays the token even after the server has reported its username.
+        // Work is still stored under the token, even after the server has reported the token's username.
         assert_eq!((session.owner_of("zoe"), session.owners_of("zoe")), (by_token.clone(), vec![by_token]));
         session.client().set_token(Some(lectern_client::Secret::new("lct_a")));
         assert_eq!(session.owner_of("zoe"), "zoe in A", "she signed in");

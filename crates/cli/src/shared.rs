@@ -170,7 +170,7 @@ async fn activate(args: ActivateArgs, session: &Session) -> Result<()> {
     complete_sign_in(&response, &server, session).await
 }
 
-/// Names the server before prompting for a secret, so the user knows where the secret will be sent.
+/// Prints which server is in use before a prompt for a secret, so the user knows where the secret will be sent.
 fn announce_server(server: &str, from_stdin: bool) {
     if input::should_prompt(from_stdin) {
         output::note(&format!("Signing in to {server}."));
@@ -300,8 +300,8 @@ async fn create_token(name: String, lifetime_days: u32, session: &Session) -> Re
     })
 }
 
-/// Returns a note listing the secrets that were revoked because the response that carried them was lost. Returns an
-/// empty string if there are none.
+/// Returns a note that lists the revoked secrets, or an empty string if there are none. A secret is revoked if the
+/// response that carried it was lost.
 pub fn revoked_note(revoked: &[String]) -> String {
     if revoked.is_empty() {
         return String::new();

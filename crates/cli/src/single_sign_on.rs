@@ -25,17 +25,19 @@ use crate::{Error, Result, Session, guest, output, text};
 const SLOW_DOWN_STEP: Duration = Duration::from_secs(5);
 /// The maximum size of a browser's request. It must allow for cookies set by other services on localhost.
 const MAX_REQUEST_BYTES: u64 = 64 << 10;
-/// How long a browser has to send its request. Browsers open connections that they never use.
+/// The time limit for a browser to send its request. A limit is needed because browsers open connections that they
+/// never use.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum number of connections that are read concurrently.
 const MAX_CONNECTIONS: usize = 32;
 
 /// A sign-in that has started and is waiting for the user.
 pub struct PendingSignIn {
-    /// The server's response to starting the sign-in: the page to open, and how the result comes back.
+    /// The server's response to the request that started the sign-in. It says which page to open and how the result
+    /// will arrive.
     pub begin_response: v1::BeginSingleSignOnResponse,
-    /// Receives the browser's redirect. `None` with a device code, or if the port registered with the provider is in
-    /// use.
+    /// Receives the browser's redirect. `None` if the sign-in uses a device code, or if the port registered with the
+    /// provider is already in use.
     listener: Option<TcpListener>,
 }
 
@@ -105,8 +107,8 @@ fn finish_request(pending: &[u8], redirected_to: &str, device_label: &str) -> v1
     }
 }
 
-/// Makes a call, and retries once if a server failure leaves its outcome unknown. If the first call already used up the
-/// authorization code, the retry reports that.
+/// Makes a call, and retries once if a server failure leaves the call's outcome unknown. If the first call already
+/// consumed the authorization code, the retry reports that the code was used.
 async fn call_with_retry<Q: lectern_rpc::Call>(session: &Session, request: Q) -> Result<Q::Response> {
     match session.call(request.clone()).await {
         Err(Error::OutcomeUnknown { .. }) => session.call(request).await,
@@ -176,8 +178,8 @@ async fn respond_to_browser(mut browser: TcpStream, signed_in: &Result<v1::SignI
     let _ = browser.write_all(response.as_bytes()).await;
 }
 
-/// Returns the command that opens a page in the user's browser. Returns `None` over ssh, or without a desktop unless
-/// `BROWSER` is set.
+/// Returns the command that opens a page in the user's browser. Returns `None` in an ssh session. Also returns `None`
+/// if there is no desktop and `BROWSER` isn't set.
 pub fn browser_command() -> Option<String> {
     let value = |name: &str| env::var(name).ok().filter(|value| !value.trim().is_empty());
     if guest::is_on() || value("SSH_CONNECTION").is_some() {
@@ -250,7 +252,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn redirect_wait_ignores_unrelated_connections() {
+    async fn ignores_unrelated_connections_while_waiting_for_redirect() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
         let mut connections = Vec::new();
         for request in [

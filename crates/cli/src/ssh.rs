@@ -37,14 +37,14 @@ pub enum KeyCommand {
 /// Subcommands with which administrators manage ssh gates.
 #[derive(Subcommand, Debug)]
 pub enum GateCommand {
-    /// Add a gate, and print the secret that `lectern-ssh install` asks for. It is shown once.
+    /// Add a gate, and print the secret that `lectern-ssh install` asks for. The secret is shown only once.
     Add {
         /// A short name, such as `main`.
         name: String,
     },
     /// List the gates.
     List,
-    /// Remove a gate. Its secret stops working, and everybody who signed in through it is signed out.
+    /// Remove a gate. Its secret stops working, and everybody who used the gate is signed out.
     Remove {
         /// The gate's name.
         name: String,

@@ -23,8 +23,8 @@ struct StarterFile {
     /// True if the assignment accepts individual files but not a directory.
     #[serde(default)]
     files_alone: bool,
-    /// Names of attachments and ignore files whose type the assignment does not accept. They are not the student's
-    /// work, so they are never submitted.
+    /// Names of files that are never submitted, because they are not the student's work. These are attachments and
+    /// ignore files (such as `.gitignore`) of a type that the assignment does not accept.
     #[serde(default)]
     not_taken: Vec<String>,
     /// Digests of the provided archives and of the provided files in subfolders, by name. Used to leave unchanged files
@@ -189,12 +189,13 @@ impl StarterFile {
         Ok(files)
     }
 
-    /// Returns true if the file came with the assignment, is unchanged, and need not be submitted. This applies to
-    /// archives, and to files in subfolders if the assignment does not accept directories.
+    /// Returns true if the file came with the assignment, is unchanged, and need not be submitted. Archives can always
+    /// be omitted. Files in subfolders can be omitted only if the assignment does not accept directories.
     fn should_omit(&self, file: &LocalFile) -> bool {
         let Self { files_alone, given, .. } = self;
         let is_omittable = zip_file::is_zip(&file.name) || (*files_alone && file.name.contains('/'));
-        // An unreadable file has no digest and is kept, so submitting it reports the error.
+        // An unreadable file has no digest, so it stays in the submission. The read error is reported when the file is
+        // submitted.
         let digest = || {
             let mut hasher = blake3::Hasher::new();
             hasher.update_reader(fs::File::open(&file.path).ok()?).ok()?;

@@ -227,7 +227,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn unfinished_upload_shows_files_and_next_steps() {
+    fn unfinished_upload_is_shown_with_files_and_next_steps() {
         let declaration = Some(v1::FileDeclaration { name: "hw1.py".into(), ..v1::FileDeclaration::default() });
         let files = vec![v1::UploadFile { declaration, ..v1::UploadFile::default() }];
         let upload = Some(v1::Upload { files, ..v1::Upload::default() });
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn chosen_attempt_message_addresses_student() {
+    fn student_is_addressed_as_you_for_chosen_attempt() {
         let counted = v1::Counted { attempt: 2, because: v1::CountsBecause::Chosen.into(), ..Default::default() };
         assert_eq!(explain_counted_attempt(&counted, "you"), "Attempt 2 counts: you chose it at –.");
         let by_staff = v1::Counted { chosen_by: v1::ChosenBy::Staff.into(), locked: true, ..counted };

@@ -14,7 +14,7 @@ const COMFORTABLE_WIDTH: usize = 16;
 /// Columns are truncated down to this width if hiding the optional columns is not enough.
 const MIN_WIDTH: usize = 6;
 
-/// A table column. Converting a plain name gives a column that may be truncated.
+/// A table column. A plain string converts into a column that may be truncated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Column<'a> {
     name: &'a str,
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn keep_columns_are_never_truncated() {
+    fn columns_marked_keep_are_never_truncated() {
         let code = "7KQM-X2PA-94TV-HWNC";
         let row = vec!["ada".to_owned(), "Ada Lovelace".to_owned(), code.to_owned()];
         let narrow = render(Some(20), &[cut("username"), cut("name"), keep("code")], vec![row], "");

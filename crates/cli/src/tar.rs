@@ -53,7 +53,7 @@ fn unpack_entries(mut reader: impl Read, into: &Path) -> io::Result<()> {
         }
         // The parser's own errors have the kind `Other`.
         let mut entry = entry.map_err(|error| if error.kind() == io::ErrorKind::Other { damaged() } else { error })?;
-        // A sparse file stores less than its size.
+        // A sparse file takes up fewer bytes in the archive than its unpacked size.
         let stored_bytes = entry.header().entry_size()?.min(entry.size());
         if entry.raw_file_position().saturating_add(stored_bytes) >= MAX_BYTES {
             return Err(io::Error::other("it unpacks to over 2 GiB"));
@@ -96,7 +96,8 @@ fn damaged() -> io::Error {
 
 /// A reader that fails at the end of its input, and after `limit` bytes.
 ///
-/// The `tar` crate accepts an archive that stops between two entries, and reads long names of any size into memory.
+/// This is needed because the `tar` crate accepts an archive that is cut off between two entries. The crate also reads
+/// file names of any length into memory.
 struct StrictReader<'a, R> {
     inner: R,
     limit: &'a Cell<u64>,
@@ -177,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn header_limit_ignores_content() {
+    fn header_limit_does_not_apply_to_file_content() {
         let out = tempfile::tempdir().unwrap();
         unpack_entries(&*archive_of("large", &vec![1; 3 << 20]), out.path()).unwrap();
         assert_eq!(fs::metadata(out.path().join("large")).unwrap().len(), 3 << 20);
@@ -199,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn huge_entry_is_refused_by_its_header() {
+    fn rejects_entry_whose_header_declares_huge_size() {
         let mut header = [0; BLOCK];
         header[0] = b'a';
         header[124..135].copy_from_slice(format!("{MAX_BYTES:011o}").as_bytes());

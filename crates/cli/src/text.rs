@@ -120,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_one_point_is_singular() {
+    fn unit_is_singular_only_for_one_point() {
         assert_eq!(
             [0, POINT / 2, POINT, 2 * POINT].map(with_points),
             ["0 points", "0.5 points", "1 point", "2 points"]

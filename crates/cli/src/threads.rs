@@ -203,7 +203,7 @@ async fn show(thread: &NumberedArg, session: &Session) -> Result<()> {
     })
 }
 
-/// Returns the label "hidden by NAME" for a hidden message. It is shown to users who can still read the message.
+/// Returns the label "hidden by NAME" for a hidden message. The label is shown to users who can still read the message.
 pub fn hidden_label(message: &v1::ThreadMessage) -> Option<String> {
     message.hidden_by.as_ref().map(|by| format!("hidden by {}", text::clean(&by.name)))
 }

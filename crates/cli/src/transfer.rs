@@ -165,7 +165,7 @@ pub async fn download_bytes(file: &v1::FileRef, session: &Session) -> Result<Vec
 /// Checks the path for a command's output. An existing file is accepted only with `force`. Returns `None` for standard
 /// output.
 ///
-/// Call this before doing the work, so that a bad path does not waste it.
+/// Call this before producing the output, so that a bad path is found before any work is done.
 pub fn output_destination(path: Option<&Path>, force: ForceArg) -> Result<Option<Destination>> {
     match path {
         None => Ok(None),
@@ -180,8 +180,8 @@ pub fn output_destination(path: Option<&Path>, force: ForceArg) -> Result<Option
     }
 }
 
-/// Converts a file name from the server into a safe relative path. The path cannot escape the target folder or turn it
-/// into a git repository.
+/// Converts a file name from the server into a safe relative path. Saving to that path cannot write outside the target
+/// folder, or turn the folder into a git repository.
 pub fn local_name(name: &str) -> PathBuf {
     let clean = text::clean(name);
     let parts = Path::new(&clean).components().filter(|part| matches!(part, Component::Normal(_)));

@@ -43,8 +43,8 @@ pub fn describe_ceiling(ceiling: v1::TutorCeiling) -> Option<&'static str> {
 
 /// Returns labels that say where an answer came from and who reviewed it.
 ///
-/// A tutor's answer is labelled with its source (a language model and its level of help, or a quotation) and its review
-/// status. A student's answer is labelled only with the person who endorsed it.
+/// A tutor's answer is labelled with its source and its review status. The source is either a quotation or a language
+/// model, shown with its level of help. A student's answer is labelled only with the person who endorsed it.
 pub fn answer_labels(message: &v1::ThreadMessage) -> Vec<String> {
     let Some(answer) = &message.tutor else {
         return message.endorsed_by.iter().map(|by| format!("endorsed by {}", text::clean(&by.name))).collect();
@@ -88,7 +88,7 @@ pub struct AskArgs {
 /// Subcommands with which students pass a question from the tutor to the staff.
 #[derive(Subcommand, Debug)]
 pub enum HandOverCommand {
-    /// Forward a question that you asked the tutor to the course's staff.
+    /// Ask the course's staff a question that you already asked the tutor.
     HandOver {
         /// The thread, such as `cs101/12`.
         thread: NumberedArg,
@@ -98,7 +98,7 @@ pub enum HandOverCommand {
 /// Subcommands with which the staff review answers.
 #[derive(Subcommand, Debug)]
 pub enum EndorseCommand {
-    /// Endorse an answer by the tutor or a student. If the answer is waiting for approval, this releases it.
+    /// Endorse an answer written by the tutor or a student. This releases an answer that is waiting for approval.
     ///
     /// With --withdraw, the tutor stops showing a published answer.
     Endorse {
@@ -240,8 +240,8 @@ fn print_event(course: &str, number: u64, event: &Event, streamed: &str) {
 
 /// Returns the text that remains to be printed once the answer is complete. `streamed` is already on screen.
 ///
-/// After a model's streamed answer, only the sources remain. If the model stopped early, the quotation that replaces
-/// its answer may remain in part or in full.
+/// If a model's answer was streamed, only its sources remain to be printed. If the model stopped early, a quotation
+/// replaces the answer, and any unprinted part of that quotation is returned.
 fn remaining_text(done: &v1::AnswerDone, streamed: &str) -> String {
     match &done.answer {
         Some(answer) if !streamed.is_empty() && is_model_written(answer) => format_sources(answer),
@@ -375,7 +375,7 @@ mod tests {
     }
 
     #[test]
-    fn sources_list_citations_with_read_command() {
+    fn citations_are_listed_with_command_to_read_them() {
         let citation = v1::Citation {
             material_slug: "notes".into(),
             material_title: "Notes".into(),

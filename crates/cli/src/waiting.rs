@@ -23,7 +23,7 @@ pub async fn until_stalled(client: &Client) {
         let remaining = time_until_notice(&link.borrow_and_update());
         match remaining {
             Some(remaining) if remaining.is_zero() => break,
-            // Check again when the link changes or the delay runs out.
+            // Check again when the connection state changes or the delay runs out.
             Some(remaining) => drop(tokio::time::timeout(remaining, link.changed()).await),
             None => drop(link.changed().await),
         }

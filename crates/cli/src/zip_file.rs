@@ -51,8 +51,8 @@ pub fn is_os_metadata(name: &str) -> bool {
         || matches!(name.rsplit('/').next(), Some(".DS_Store" | "Thumbs.db" | "desktop.ini"))
 }
 
-/// Decodes a name as Shift-JIS, but only if the result is clearly Japanese. A Western `é` followed by a letter also
-/// decodes as one Japanese character, so two in a row are required.
+/// Decodes a name as Shift-JIS, but only if the result has two Japanese characters in a row. One is not enough, because
+/// a Western `é` followed by a letter also decodes as a Japanese character.
 fn decode_shift_jis(raw: &[u8]) -> Option<String> {
     let name = SHIFT_JIS.decode_without_bom_handling_and_without_replacement(raw)?;
     let is_kana_or_kanji = |c: char| matches!(c, '\u{3040}'..='\u{30ff}' | '\u{4e00}'..='\u{9fff}');
@@ -62,7 +62,7 @@ fn decode_shift_jis(raw: &[u8]) -> Option<String> {
         .then(|| name.into_owned())
 }
 
-/// Decodes a name as code page 850, or as Windows-1252 if only that gives plausible text.
+/// Decodes a name as code page 850. Uses Windows-1252 instead if it gives plausible text and code page 850 does not.
 fn decode_western(raw: &[u8]) -> String {
     let (dos, (windows, _)) = (code_page_850(raw), WINDOWS_1252.decode_without_bom_handling(raw));
     if !is_plausible_name(&dos) && is_plausible_name(&windows) { windows.into_owned() } else { dos }
@@ -79,7 +79,7 @@ fn is_plausible_name(name: &str) -> bool {
     })
 }
 
-/// Refuses a zip file that lists too many files or bytes, without unpacking it.
+/// Rejects a zip file whose index lists too many files or too large a total size. Nothing is unpacked.
 ///
 /// The listed sizes may be wrong, so the caller must still limit what it reads.
 pub fn check_size(archive: &mut ZipArchive<impl Read + Seek>, max_files: usize) -> std::result::Result<(), String> {
@@ -136,7 +136,8 @@ pub fn unpack(zip: &Path, into: &Path, replace: bool) -> Result<Vec<Unpacked>> {
     Ok(unpacked)
 }
 
-/// Copies a file and returns its digest. Subtracts the copied size from `remaining_bytes`, and fails if that runs out.
+/// Copies a file and returns its digest. Subtracts the copied size from `remaining_bytes`, and fails if the file
+/// exceeds that budget.
 fn copy(from: &mut impl Read, mut to: File, remaining_bytes: &mut u64) -> io::Result<[u8; 32]> {
     let (mut hasher, mut buffer) = (blake3::Hasher::new(), vec![0; 64 * 1024]);
     loop {

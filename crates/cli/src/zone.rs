@@ -1,4 +1,4 @@
-//! The time zone in which times are shown: the account's if it has one, otherwise this machine's.
+//! The time zone in which times are shown. This is the account's time zone if one is set, and otherwise this machine's.
 //!
 //! The time zone is global to the process, like `TZ`, because much of the code that formats times has no session.
 

@@ -108,8 +108,8 @@ pub(crate) fn is_loopback(host: &str) -> bool {
     host.eq_ignore_ascii_case("localhost") || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
 }
 
-/// Converts an address to the canonical `HOST:PORT` form used for comparisons. Fails if the address is invalid or would
-/// need clear text over a network.
+/// Converts an address to the canonical `HOST:PORT` form used for comparisons. Fails if the address is invalid, or if
+/// connecting to it would send clear text over a network.
 pub(crate) fn normalise_endpoint(text: &str, trust: &Trust) -> Result<String, ClientError> {
     let address: ClusterAddress = text.trim().parse()?;
     address.check_secure_transport(trust)?;

@@ -61,7 +61,7 @@ impl AttemptError {
         Self { kind: FailureKind::NotApplied, status: None, reason: UNREACHABLE.into(), message }
     }
 
-    /// Creates the error for a failed request for the node's cluster id. The call itself was never sent.
+    /// Creates the error for when asking a node for its cluster id fails. The actual call was never sent.
     fn cluster_check_failed(address: &str, status: &Status) -> Self {
         let message = format!("{address}: {}", status_message(status));
         Self { kind: FailureKind::NotApplied, status: None, reason: UNREACHABLE.into(), message }
@@ -86,7 +86,7 @@ impl AttemptError {
         Self { kind, reason: node_reason.unwrap_or_else(|| UNREACHABLE.into()), message, status: Some(status) }
     }
 
-    /// Returns true if the reason came from a node, which shows that the connection works.
+    /// Returns true if the error's `reason` came from a node, which shows that the connection works.
     fn has_server_reason(&self) -> bool {
         self.reason != UNREACHABLE && self.reason != UNTRUSTED
     }
@@ -228,7 +228,7 @@ fn fatal_error(
         }
         FailureKind::Final => {
             let status = failure.status.as_ref()?;
-            // An earlier attempt whose response was lost may itself have ended the session.
+            // The session may have been ended by this very write, in an earlier attempt whose response was lost.
             if state.maybe_applied && *kind == Kind::Keyed && status.code() == Code::Unauthenticated {
                 return Some(outcome_unknown_error(failure, key.clone()));
             }
@@ -253,8 +253,8 @@ fn record_failure(client: &Client, node: &Node, failure: &AttemptError, state: &
         state.avoid.clear();
     }
     state.avoid.push(node.address.clone());
-    // If the response names another node as the leader, use it, unless that node has already failed in this round. A
-    // node that knows no leader may know one by the next attempt.
+    // If the response names another node as the leader, record that leader, unless it has already failed in this round.
+    // A node that knows no leader may know one by the next attempt.
     if let Some(leader) = failure.status.as_ref().and_then(|status| leader_hint(status.metadata()))
         && leader != node.address
         && !state.avoid.contains(&leader)
@@ -282,8 +282,8 @@ async fn attempt(
     key: Option<&MetadataValue<Ascii>>,
     time_limit: Duration,
 ) -> Result<Bytes, AttemptError> {
-    // All calls share one connection. Without this timeout, a call could wait for each queued call to fail to connect
-    // in turn.
+    // All calls share one connection. Without this timeout, a call might have to wait while every call ahead of it
+    // tries to connect and fails.
     let connecting = tokio::time::timeout(client.options().connect_timeout + MIN_ATTEMPT_TIME, node.channel());
     let (connection_id, channel) = match connecting.await {
         Ok(connected) => connected.map_err(|error| AttemptError::connect_failed(&node.address, &error))?,
@@ -312,8 +312,8 @@ async fn attempt(
         operator.sign(raw.path, &raw.request, call.metadata_mut());
     }
     if let Some(pass) = &client.options().gate_pass {
-        // If the gate pass isn't a valid header value, send an empty one, which the cluster rejects. Leaving the header
-        // out would let an ssh guest sign in with full rights.
+        // If the ssh gate's pass isn't a valid header value, send an empty pass, which the cluster rejects. Leaving the
+        // header out would let an ssh guest sign in with full rights.
         let mut pass = MetadataValue::try_from(pass.expose()).unwrap_or_else(|_| MetadataValue::from_static(""));
         pass.set_sensitive(true);
         call.metadata_mut().insert(lectern_rpc::gate::PASS, pass);

@@ -39,8 +39,8 @@ impl fmt::Debug for Client {
 }
 
 impl Client {
-    /// Creates a client, which connects on its first call. Fails if an address is invalid or would need clear text over
-    /// a network.
+    /// Creates a client, which connects on its first call. Fails if an address is invalid, or if connecting to it would
+    /// send clear text over a network.
     pub fn connect(options: ClientOptions) -> Result<Self, ClientError> {
         let nodes = Arc::new(Nodes::new(&options)?);
         Ok(Self::from_parts(options, nodes))
@@ -54,8 +54,8 @@ impl Client {
         Self::from_parts(options, Arc::clone(nodes))
     }
 
-    /// Returns a client with its own connections and longer timeouts. On a saturated network link, keep-alive replies
-    /// arrive so late that connections with the normal timeouts are dropped.
+    /// Returns a client with its own connections and longer timeouts. On a saturated network, keep-alive replies arrive
+    /// so late that the normal timeouts would drop the connection.
     pub(crate) fn with_longer_timeouts(&self, timeout: Duration) -> Result<Self, ClientError> {
         let (token, issuer) = self.credentials();
         // Never exceed the transfer timeout, which the user may have shortened.
@@ -96,8 +96,8 @@ impl Client {
         self.shared.link.subscribe()
     }
 
-    /// Streams the events after `after_index`, or only new events if it is 0. `courses` lists course slugs or ids, and
-    /// an empty list means all of the account's courses.
+    /// Streams the events after `after_index`. If `after_index` is 0, streams only new events. `courses` lists course
+    /// slugs or ids, and an empty list means all of the account's courses.
     ///
     /// The stream reconnects automatically, and only ends if the cluster refuses the request.
     pub fn watch(&self, after_index: u64, courses: Vec<String>) -> EventStream {
@@ -151,7 +151,7 @@ impl Client {
         StatusStream::start(self.clone())
     }
 
-    /// Sets the token for this client and all its clones, or signs out if it is `None`. The token must come from the
+    /// Sets the token for this client and all its clones. Passing `None` signs out. The token must come from the
     /// current cluster.
     pub fn set_token(&self, token: Option<Secret>) {
         *self.shared.credentials.write().unwrap_or_else(PoisonError::into_inner) = (token, Issuer::Current);
@@ -258,8 +258,8 @@ impl Client {
         }
         if let Some(leader) = status.nodes.iter().find(|node| node.node_id == status.leader_id) {
             nodes.set_leader(&leader.client_address, options);
-            // Only take the member list from a node that has a leader. Any other node may be partitioned and out of
-            // date.
+            // Only take the member list from a node that knows a leader. A node without a leader may be partitioned and
+            // out of date.
             nodes.set_members(status.nodes.iter().map(|node| node.client_address.as_str()), options);
         }
     }

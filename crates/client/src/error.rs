@@ -11,7 +11,7 @@ use tonic_types::StatusExt as _;
 pub const UNREACHABLE: &str = "UNREACHABLE";
 /// The error reason when the cluster is reachable but no tutor is.
 pub const TUTOR_AWAY: &str = "TUTOR_AWAY";
-/// The error reason when the token was issued by a different cluster than the one being called.
+/// The error reason when the cluster being called did not issue the token.
 pub(crate) const OTHER_CLUSTER: &str = "OTHER_CLUSTER";
 
 /// The metadata key under which a refusal carries advice for the user.
@@ -305,7 +305,7 @@ pub(crate) enum FailureKind {
     Final,
 }
 
-/// The reasons for an `UNAVAILABLE` status that guarantee that the request wasn't applied.
+/// An `UNAVAILABLE` status with one of these reasons guarantees that the request wasn't applied.
 const NOT_APPLIED_REASONS: [&str; 4] = ["NO_LEADER", "NO_QUORUM", "CLOCK_OFFSET", "STOPPING"];
 
 /// Returns the reason that a node attached to `status`, or `None` if the status came from the transport layer.
@@ -384,7 +384,7 @@ mod tests {
     }
 
     #[test]
-    fn advice_falls_back_to_default_for_reason() {
+    fn default_advice_is_used_when_server_gives_none() {
         let plain = refusal("no module `labs`; sorry", &[]);
         assert_eq!(plain.to_string(), "no module `labs`; sorry");
         assert_eq!(plain.advice(), "check the name: the lists show everything that you can see");

@@ -16,8 +16,8 @@ use crate::{Client, ClientError};
 impl Client {
     /// Exports a course's whole gradebook as CSV, using Canvas's columns.
     ///
-    /// The export restarts if a node fails or the columns change partway through. Otherwise a score could end up in the
-    /// wrong assignment's column.
+    /// The export restarts if a node fails or the columns change partway through. Without the restart, a score could
+    /// end up in the wrong assignment's column.
     pub async fn export_gradebook(&self, course: &str) -> Result<Vec<u8>, ClientError> {
         let deadline = Instant::now() + self.options().call_deadline;
         let mut backoff = Backoff::new(self.options().max_backoff);

@@ -17,13 +17,13 @@ use crate::{Client, Secret};
 /// The cluster that issued a token.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Issuer {
-    /// The cluster being called. Either the token was supplied for this cluster, or the CA proves that it is the
-    /// issuer.
+    /// The cluster being called. Either the token was supplied for this cluster, or the CA proves that this cluster
+    /// issued the token.
     #[default]
     Current,
     /// The cluster with this id, or any cluster restored from its backup.
     Cluster(String),
-    /// A cluster with a different CA than the cluster being called.
+    /// Another cluster, whose CA differs from the CA of the cluster being called.
     OtherCa,
 }
 

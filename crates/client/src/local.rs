@@ -21,7 +21,7 @@ const READ_BUFFER_BYTES: usize = 256 * 1024;
 /// The file that marks a directory as belonging to an assignment. It is never submitted.
 pub const STARTER_FILE: &str = ".lectern.toml";
 
-/// Counting the files in an ignored directory stops after about this many.
+/// The approximate limit on how many files are counted in an ignored directory.
 const MAX_COUNTED_FILES: u64 = 100_000;
 
 /// The error message for pipes, devices and directories.
@@ -241,7 +241,7 @@ fn too_large(path: &Path, limit: u64) -> ClientError {
     ClientError::local_file(format!("{} is larger than {} MiB, the limit for one file", path.display(), limit >> 20))
 }
 
-/// Refuses files that no upload can take, without reading them. The errors match those of the server.
+/// Rejects files that exceed the upload limits, without reading them. The errors are the same as the server's.
 fn check_limits(files: &[LocalFile]) -> Result<(), ClientError> {
     if files.len() > MAX_FILES {
         let count = files.len();
@@ -251,7 +251,7 @@ fn check_limits(files: &[LocalFile]) -> Result<(), ClientError> {
     }
     let mut total = 0;
     for file in files {
-        // If the file cannot be examined, reading it will say why.
+        // If the file's size is unavailable, the error is reported later, when the file is read.
         let size = file.path.metadata().map_or(0, |metadata| metadata.len());
         if size > MAX_FILE_BYTES {
             return Err(too_large(&file.path, MAX_FILE_BYTES));

@@ -54,8 +54,8 @@ impl Node {
         Ok((slot.0, channel))
     }
 
-    /// Returns the id of the node's cluster, followed by the ids of the clusters it was restored from. The result is
-    /// cached per connection.
+    /// Returns the id of the node's cluster, followed by the ids of the clusters that this cluster was restored from.
+    /// The result is cached per connection.
     pub(crate) async fn cluster_ids(&self, connection_id: u64, channel: &Channel) -> Result<Vec<String>, Status> {
         let mut cached = self.cluster_ids.lock().await;
         if cached.0 != connection_id {
@@ -144,7 +144,7 @@ impl Nodes {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Adds a member's address, unless connecting to it would need clear text over a network.
+    /// Adds a member's address, unless connecting to it would send clear text over a network.
     pub(crate) fn learn(&self, address: &str, options: &ClientOptions) {
         // An invalid address is ignored.
         let _ = self.state().learn(address, options);
@@ -159,8 +159,8 @@ impl Nodes {
 
     /// Returns the addresses to save for the program's next start.
     ///
-    /// The list begins with this client's first address if that node is connected, or else with the node that responded
-    /// last if that one is connected. The cluster's members follow.
+    /// The list begins with one connected node, if possible. This client's first address is preferred, then the node
+    /// that responded last. The cluster's members follow.
     pub(crate) fn next_endpoints(&self) -> Vec<String> {
         let state = self.state();
         let mut first = [state.order.first(), state.order.get(state.current)].into_iter().flatten();

@@ -1,5 +1,5 @@
-//! Authenticates operators to a cluster without certificates. Each node keeps a key in its data directory, so anyone
-//! who can read a node's files is an operator.
+//! Authenticates operators when the cluster does not use certificates. Each node keeps a key in its data directory, so
+//! anyone who can read a node's files is an operator.
 
 use std::io::ErrorKind;
 use std::path::Path;

@@ -18,7 +18,7 @@ pub struct ClientOptions {
     pub certificate: Option<OwnCertificate>,
     /// An operator's key, for a cluster without certificates.
     pub operator: Option<OperatorKey>,
-    /// The gate's token for the ssh connection, if this program is being served over ssh.
+    /// The token that the ssh gate provides for this connection, if the program is being served over ssh.
     pub gate_pass: Option<Secret>,
     /// The signed-in user's token.
     pub token: Option<Secret>,

@@ -7,10 +7,10 @@
 //!   deleted by id.
 //! - An item is held back if newer work was submitted from somewhere else (see `conflicts.rs`).
 //!
-//! Each item is a directory under `outbox` in the state directory, containing `item.json` and copies of the files. Like
-//! the submission's journal (see `submit.rs`), it is named after its owner and content. Identical work is therefore
-//! queued only once, and every retry uses the same idempotency keys, so a lost response can't cause a duplicate
-//! submission.
+//! Each item is a directory under `outbox` in the state directory, containing `item.json` and copies of the files. The
+//! directory is named after the item's owner and content, as is the submission's journal (see `submit.rs`). Identical
+//! work is therefore queued only once. Every retry uses the same idempotency keys, so a lost response can't cause a
+//! duplicate submission.
 
 pub(crate) mod conflicts;
 
@@ -67,21 +67,21 @@ pub struct Queued {
     pub number: u64,
     /// When the item was queued, in Unix milliseconds by this machine's clock. The cluster never uses this time.
     pub queued_at_ms: i64,
-    /// When the user last tried to submit this work, in Unix milliseconds by this machine's clock. It was their newest
-    /// version at that time.
+    /// When the user last tried to submit this work, in Unix milliseconds by this machine's clock. At that time, this
+    /// item was the newest version of their work.
     #[serde(default)]
     pub newest_at_ms: i64,
     /// The same moment as `newest_at_ms`, measured from boot, if the system reports its uptime.
     #[serde(default)]
     pub newest_since_start: Option<SinceStart>,
-    /// The attempt number that the previous item in the queue was submitted as, or 0 if there is none. This item is
+    /// The attempt that was created by submitting the previous item in the queue, or 0 if there is none. This item is
     /// newer than that attempt, regardless of timestamps.
     #[serde(default)]
     pub after_attempt: u32,
     /// The error message, if the cluster refused the item.
     #[serde(default)]
     pub problem: Option<String>,
-    /// True if a send got no response, so the item may already have been submitted.
+    /// True if the item was sent but no response arrived, so it may already have been submitted.
     #[serde(default)]
     pub uncertain: bool,
     /// The directory that holds the item.
@@ -164,8 +164,8 @@ impl Outbox {
 
     /// Returns true if the item may be sent automatically.
     ///
-    /// The item must belong to the signed-in user and must not have been refused. If it may already have been
-    /// submitted, it must also be recent enough that the cluster still remembers its idempotency keys.
+    /// The item must belong to the signed-in user and must not have been refused. An item that may already have been
+    /// submitted must also be recent, so that the cluster still remembers its idempotency keys.
     pub fn can_auto_send(&self, item: &Queued) -> bool {
         self.is_own(item) && item.problem.is_none() && !(item.uncertain && item.is_old())
     }
@@ -208,7 +208,7 @@ impl Outbox {
     pub fn ahead_of(&self, submission: &NewSubmission, item: Option<&Queued>) -> Vec<Queued> {
         let mut ahead = self.list().unwrap_or_default();
         if let Some(item) = item {
-            // Keep only the items before this one. If this one was deleted, keep none.
+            // Keep only the items ahead of `item`. If `item` was deleted, keep none.
             ahead.truncate(ahead.iter().position(|other| other.id == item.id).unwrap_or_default());
         }
         ahead.retain(|other| self.can_auto_send(other) && other.has_same_assignment(submission));
@@ -368,8 +368,8 @@ impl Outbox {
         }
     }
 
-    /// Records that `item` was submitted as `attempt`, by setting `after_attempt` on its owner's later items for the
-    /// same assignment.
+    /// Records that `item` was submitted as `attempt`. Sets `after_attempt` on the later items that have the same owner
+    /// and assignment.
     fn mark_later_items(&self, item: &Queued, attempt: u32) {
         let result = private_file::while_locked(&self.root, || {
             let (submission, items) = (item.to_submission(), self.list()?);
@@ -385,8 +385,8 @@ impl Outbox {
         }
     }
 
-    /// Records a failed send on the item. A refusal is only recorded if the sender owns the item, so that another
-    /// user's refusal doesn't block the owner.
+    /// Records on the item that sending it failed. A refusal is only recorded if the sender owns the item. Otherwise a
+    /// refusal aimed at another user would block the owner.
     fn record_failure(&self, item: &Queued, error: &ClientError) -> Result<(), ClientError> {
         private_file::while_locked(&self.root, || {
             // Read the item again, because the user may have requeued it in the meantime.
@@ -414,7 +414,8 @@ impl Outbox {
         self.remove(item)
     }
 
-    /// Removes an item. `item.json` is deleted first, because a directory without it no longer counts as an item.
+    /// Removes an item. `item.json` is deleted first, because a directory without that file no longer counts as an
+    /// item.
     fn remove(&self, item: &Queued) -> Result<(), ClientError> {
         let item_dir = &item.place;
         private_file::while_locked(&self.root, || {
@@ -520,7 +521,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn queue_copies_files_and_deduplicates() {
+    async fn queueing_copies_the_files_and_avoids_duplicates() {
         let fixture = Fixture::new();
         let first = fixture.queue("1").await;
         assert_eq!(fixture.queue("1").await.id, first.id);
@@ -605,7 +606,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn queue_order_ignores_the_clock() {
+    async fn order_of_queue_does_not_depend_on_clock() {
         let fixture = Fixture::new();
         let first = fixture.queue("1").await;
         let a_day_ahead = Queued { queued_at_ms: first.queued_at_ms + 86_400_000, ..first.clone() };
@@ -638,7 +639,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn item_lock_blocks_sending_and_discarding() {
+    async fn locked_item_cannot_be_sent_or_discarded() {
         let fixture = Fixture::new();
         let (item, other) = (fixture.queue("1").await, fixture.queue("2").await);
         let held = try_lock_item(&item.place).unwrap();

@@ -1,4 +1,4 @@
-//! Names a file while it is being written, and moves it into place afterwards.
+//! Gives a file a temporary name while it is being written, and moves it into place afterwards.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};

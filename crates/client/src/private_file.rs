@@ -49,7 +49,7 @@ pub fn make_directory(path: &Path) -> Result<(), ClientError> {
     builder.create(path).map_err(|error| ClientError::io(path, error))
 }
 
-/// Tries to lock a file until it is closed. Returns false if another process holds the lock.
+/// Tries to lock a file. The lock lasts until the file is closed. Returns false if another process holds the lock.
 ///
 /// Always returns true on file systems without locks, such as some network home directories.
 pub fn try_lock(file: &File) -> bool {

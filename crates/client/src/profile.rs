@@ -255,8 +255,8 @@ impl Profiles {
 
     /// Records that the token of profile `name` belongs to the cluster at `endpoints`.
     ///
-    /// Replaces the profile if it is missing, is for a different cluster, or has none of these addresses. Otherwise
-    /// only adds the new addresses.
+    /// Replaces the profile if it is missing, is for a different cluster, or has none of these addresses. In all other
+    /// cases, the new addresses are added to the existing profile.
     pub fn record_sign_in<'a>(
         &self,
         name: &str,
@@ -354,14 +354,14 @@ impl Profiles {
 
     /// Returns an id for the owner of locally saved work, such as queued submissions.
     ///
-    /// The id consists of the username and the cluster id, or a hash of the token if either is unknown. It doesn't
-    /// change when the cluster is restored from a backup.
+    /// The owner id consists of the username and the cluster id. If either is unknown, a hash of the token is used
+    /// instead. The owner id doesn't change when the cluster is restored from a backup.
     pub fn owner(&self, name: &str, username: &str, token: Option<&Secret>) -> String {
         self.owners(name, username, token).pop().unwrap_or_default()
     }
 
-    /// Returns the user's owner id in the current cluster, followed by their ids in the clusters it was restored from,
-    /// newest first.
+    /// Returns the user's owner id in the current cluster. It is followed by their owner ids in the clusters that the
+    /// current cluster was restored from, newest first.
     pub fn owners(&self, name: &str, username: &str, token: Option<&Secret>) -> Vec<String> {
         let profile = self.profile(name).ok().flatten().unwrap_or_default();
         if profile.cluster_id.is_some() && !username.is_empty() {
@@ -416,7 +416,8 @@ impl Profiles {
     }
 }
 
-/// Determines which cluster a saved token may be sent to, given the profile's trust settings and those now in effect.
+/// Determines which cluster a saved token may be sent to, by comparing the profile's trust settings with the current
+/// settings.
 fn issuer(saved: &Trust, current: &Trust, cluster_id: Option<String>) -> Issuer {
     match (saved.is_secure(), cluster_id) {
         (true, _) if saved.agrees_with(current) => Issuer::Current,

@@ -85,7 +85,7 @@ fn owner_id_falls_back_to_token_hash() {
 }
 
 #[test]
-fn sign_in_without_cluster_id_keeps_owner() {
+fn owner_is_kept_when_sign_in_has_no_cluster_id() {
     let (_dir, profiles) = profiles();
     let address = "127.0.0.1:1".parse().unwrap();
     let connected = profiles.connect("default", &address, &ClusterTrust::default(), "C1", &[]).unwrap();
@@ -135,7 +135,7 @@ fn time_zone_applies_only_to_saved_token() {
 }
 
 #[test]
-fn unknown_profile_error_lists_saved_profiles() {
+fn saved_profiles_are_listed_when_profile_is_unknown() {
     let (_dir, profiles) = profiles();
     profiles.connect("home", &"127.0.0.1:1".parse().unwrap(), &ClusterTrust::default(), "C1", &[]).unwrap();
     let overrides = Overrides { profile: Some("hom".into()), ..Overrides::default() };
@@ -188,7 +188,7 @@ fn updates_endpoints_unless_profile_changed() {
 }
 
 #[test]
-fn sign_in_at_new_address_updates_profile() {
+fn profile_is_updated_after_sign_in_at_new_address() {
     let (_dir, profiles) = profiles();
     let sign_in = |cluster: &str, endpoints: &[&str]| {
         let endpoints: Vec<String> = endpoints.iter().map(|&endpoint| endpoint.into()).collect();
@@ -226,7 +226,7 @@ fn overriding_addresses_keeps_saved_trust() {
     assert_eq!(issuer(&[("LECTERN_ENDPOINTS", &other)]), Issuer::OtherCa, "another authority is not sent the token");
 }
 
-/// A token from the environment, in contrast, is sent to whichever cluster is called.
+/// Unlike a saved token, a token from the environment is sent to whichever cluster is called.
 #[test]
 fn saved_token_is_bound_to_its_issuer() {
     let (_dir, profiles) = profiles();

@@ -7,9 +7,9 @@
 //! - **A write that creates something**, such as an announcement, would create a duplicate. The first attempt is resent
 //!   with its original key, and its response is returned.
 //! - **A write that creates a secret** has no idempotency key. The lost secret is revoked and a new one is created.
-//! - **Any other write** is safe to repeat, so it is sent as a new request. The first attempt may cause it to be
-//!   refused, for example because a name is now taken or a file is already deleted. In that case, the first attempt's
-//!   response is returned.
+//! - **Any other write** is safe to repeat, so it is sent as a new request. If the first attempt succeeded, the new
+//!   request may be refused, for example because a name is now taken or a file is already deleted. In that case, the
+//!   first attempt's response is returned.
 //!
 //! Submissions use a separate journal (see `submit.rs`).
 
@@ -26,11 +26,11 @@ use prost::Message as _;
 use crate::client::new_key;
 use crate::{Client, ClientError, Dirs, now_ms, private_file};
 
-/// How long a repeated command resumes an earlier attempt. After that, an identical command is more likely to be a new
-/// write, such as a reminder that is posted every day.
+/// How long an attempt can be resumed by repeating its command. After that, an identical command is more likely to be a
+/// new write, such as a reminder that is posted every day.
 const MAX_ATTEMPT_AGE: Duration = Duration::from_hours(12);
-/// The maximum difference between an attempt's start time (local clock) and the creation time (cluster clock) of a
-/// secret that is attributed to that attempt.
+/// A secret is attributed to an attempt only if it was created within this time of the attempt's start. The start is
+/// measured by the local clock, and the creation by the cluster's clock.
 const MAX_CLOCK_SKEW_MS: i64 = 60 * 60 * 1000;
 
 /// An on-disk journal of one user's writes that haven't received a response yet.
@@ -54,7 +54,7 @@ pub struct WriteOutcome<R> {
 pub struct CreatedSecret<R> {
     /// The cluster's response, which contains the secret.
     pub response: R,
-    /// The ids of revoked secrets that an earlier attempt created but never received.
+    /// The ids of the secrets that were revoked. An earlier attempt created them, but its response was lost.
     pub revoked: Vec<String>,
 }
 
@@ -122,8 +122,8 @@ impl RetryJournal {
 
     /// Sends a write whose request depends on the cluster's state.
     ///
-    /// An earlier attempt may have changed that state, so it is resumed first. `prepare` is only called to build a new
-    /// request if no earlier attempt succeeds.
+    /// An earlier attempt may have changed that state, so any earlier attempt is resumed first. `prepare` is only
+    /// called to build a new request if no earlier attempt succeeds.
     pub async fn change_once<Q: Call>(
         &self,
         client: &Client,
@@ -307,8 +307,8 @@ impl Entry {
         }
     }
 
-    /// Syncs the attempts after a lost response, and returns `error`. If they couldn't be saved, adds a warning to the
-    /// error that rerunning the command isn't safe.
+    /// Syncs the attempts to disk after a lost response, and returns `error`. If the attempts couldn't be saved, the
+    /// error also warns that rerunning the command isn't safe.
     fn sync_after_error(&mut self, error: ClientError) -> ClientError {
         self.sync();
         match &self.save_error {

@@ -12,7 +12,7 @@ use crate::partial_file::{file_exists_error, move_into_place, temp_path_for};
 use crate::upload::OnProgress;
 use crate::{Client, ClientError};
 
-/// A path to save a file to. It is either unused or a regular file. Symlinks are followed.
+/// A path to save a file to. Either nothing exists at the path, or a regular file does. Symlinks are followed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Destination {
     path: PathBuf,

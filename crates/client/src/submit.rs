@@ -3,8 +3,8 @@
 //!
 //! Before anything is sent, the idempotency keys for the pledge and the submission are written to a journal file named
 //! after a hash of the work. A rerun finds the journal and repeats the pledge with the same key, which preserves the
-//! original submission time. It then uploads the missing chunks and submits with the same key, so only one submission
-//! is created.
+//! original submission time. The rerun then uploads the missing chunks and submits with the saved submission key, so
+//! only one submission is created.
 //!
 //! The journal is deleted once the cluster has responded. If the disk is full, the work is submitted without a journal
 //! and the caller is notified.
@@ -27,8 +27,8 @@ use crate::{Client, ClientError, Dirs, private_file};
 
 /// How long to keep a journal. Servers forget idempotency keys after seven days, so an older journal is useless.
 pub(crate) const MAX_JOURNAL_AGE: Duration = Duration::from_hours(7 * 24);
-/// The maximum number of submit calls while the cluster reports missing chunks. The chunks are uploaded again between
-/// calls.
+/// How many times to try submitting while the cluster keeps reporting missing chunks. The chunks are uploaded again
+/// between tries.
 const MAX_SUBMIT_CALLS: u32 = 3;
 
 /// The work that a student wants to submit for an assignment.
@@ -141,7 +141,7 @@ pub async fn submit_work_once(
     Ok(outcome)
 }
 
-/// Returns true if newer attempts exist than the one in `outcome`. A resumed submission must then be sent again to
+/// Returns true if the attempt in `outcome` is no longer the latest. A resumed submission must then be sent again to
 /// become the latest attempt. Returns false if the lookup fails.
 async fn is_superseded(client: &Client, work: &NewSubmission, outcome: &SubmitOutcome) -> bool {
     let Some(submission) = &outcome.submission else { return false };
@@ -156,8 +156,8 @@ async fn is_superseded(client: &Client, work: &NewSubmission, outcome: &SubmitOu
 /// Submits `work` and returns the outcome and the journal's path. Until the caller deletes the journal, submitting the
 /// same work again returns this same submission.
 ///
-/// If the work was `queued` in the outbox, it is refused if the cluster has newer work once the files are uploaded. If
-/// `key_seed` is given, the idempotency keys are derived from it.
+/// Work that was `queued` in the outbox is checked for conflicts after its files are uploaded, and is refused if the
+/// cluster has newer work. If `key_seed` is given, the idempotency keys are derived from it.
 pub(crate) async fn submit_with_journal(
     client: &Client,
     dirs: &Dirs,
@@ -182,8 +182,9 @@ pub(crate) async fn submit_with_journal(
                 let v1::SubmitResponse { submission, extension_request, counted } = response;
                 return Ok((SubmitOutcome { submission, extension_request, counted, resumed }, path));
             }
-            // Start over with new keys, at most once. The upload may have expired since an earlier run or while the
-            // machine was asleep. Keys derived from a seed may also replay an old refusal that no longer applies.
+            // Start over with new keys, at most once. The upload may have expired, either between runs or while the
+            // machine was asleep. With keys derived from a seed, the cluster may also replay an old refusal that no
+            // longer applies.
             Err(error)
                 if !started_over
                     && (must_start_over(&error, resumed) || (key_seed.is_some() && error.is_permanent_refusal())) =>
@@ -198,7 +199,8 @@ pub(crate) async fn submit_with_journal(
                 if changed || error.is_refused_for(conflicts::NEWER_WORK) {
                     withdraw(client, &journal.keys.pledge_id).await;
                 }
-                // A permanent refusal can't be retried with these keys. After other errors, keep them for the next run.
+                // After a permanent refusal, these keys can't be used to retry. After other errors, keep the keys for
+                // the next run.
                 if changed || error.is_permanent_refusal() {
                     delete_journal(&path);
                 }
@@ -208,8 +210,8 @@ pub(crate) async fn submit_with_journal(
     }
 }
 
-/// Withdraws a pledge that won't be completed, for example because the files have changed. Otherwise it would reserve
-/// disk space until it expires.
+/// Withdraws a pledge that won't be completed, for example because the files have changed. An abandoned pledge would
+/// reserve disk space until it expires.
 async fn withdraw(client: &Client, pledge_id: &str) {
     if pledge_id.is_empty() {
         return;
@@ -241,8 +243,8 @@ async fn try_submit(
         journal.save(on_stage);
         let session = pledge.upload.ok_or_else(|| malformed("the upload"))?;
         match upload_missing(client, session.upload_id, work, on_stage).await {
-            // Submitting consumes the upload, so an earlier submit call may have succeeded and lost its response.
-            // Submitting with the same key below returns that result.
+            // Submitting consumes the upload. A missing upload may therefore mean that an earlier submit call succeeded
+            // but its response was lost. Submitting with the same key below returns that response.
             Err(error) if error.is_refused_for("NOT_FOUND") => {}
             result => result?,
         }

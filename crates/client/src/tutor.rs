@@ -39,8 +39,8 @@ pub fn citation_label(title: &str, pages: &[u32]) -> String {
     if pages.is_empty() { title.to_owned() } else { format!("{title}, {}", cited_pages(pages)) }
 }
 
-/// Merges citations that share a page of the same material. Returns the merged citations and, for each input citation,
-/// the 1-based number of the one it was merged into.
+/// Merges citations that share a page of the same material. Returns the merged citations, and the 1-based position of
+/// each input citation in the merged list.
 pub fn merge_citations(citations: &[v1::Citation]) -> (Vec<v1::Citation>, Vec<usize>) {
     let (mut merged, mut numbers) = (Vec::<v1::Citation>::new(), Vec::new());
     for citation in citations {
@@ -94,8 +94,8 @@ impl DraftStream {
 }
 
 impl Client {
-    /// Asks a tutor to answer the last message of thread `number`. The tutor receives a delegation token from the
-    /// cluster, which lets it read on this user's behalf.
+    /// Asks a tutor to answer the last message of thread `number`. The cluster issues a delegation token, with which
+    /// the tutor can read on this user's behalf.
     pub async fn ask_tutor(&self, course: &str, number: u64) -> Result<AnswerStream, ClientError> {
         let request = v1::AskRequest { course: course.into(), number };
         let advice = "your question is saved, and you can send it to your instructor";
@@ -143,7 +143,7 @@ impl Client {
                 result => return result,
             }
         }
-        // Prefer the BUSY error, since it tells the user more than an unavailable tutor does.
+        // Prefer the `BUSY` error, because it is more informative than "no tutor is available".
         Err(busy.unwrap_or(unavailable))
     }
 

@@ -1,4 +1,4 @@
-//! Streams of course events and of cluster status that reconnect automatically.
+//! Streams course events and cluster status. Both streams reconnect automatically.
 
 use std::pin::Pin;
 use std::task::{Context, Poll};
@@ -26,7 +26,8 @@ const CHANNEL_CAPACITY: usize = 256;
 /// An item yielded by an `EventStream`.
 #[derive(Clone, Debug, PartialEq)]
 pub enum WatchItem {
-    /// Something changed, and the caller should fetch it again. Heartbeats are filtered out.
+    /// An event saying that something changed. The caller should fetch the changed data again. Heartbeats are filtered
+    /// out.
     Event(v1::WatchEvent),
     /// Some events were lost. The caller should reload everything it displays.
     Resync {
@@ -35,7 +36,8 @@ pub enum WatchItem {
     },
 }
 
-/// A stream of change events. It only yields an error if the cluster refuses the watch, and then ends.
+/// A stream of change events. If the cluster refuses the watch, the stream yields an error and ends. It yields no other
+/// errors.
 #[derive(Debug)]
 pub struct EventStream {
     items: mpsc::Receiver<Result<WatchItem, ClientError>>,
@@ -231,7 +233,8 @@ impl Subscription for EventSubscription {
             // The position may move backwards here, because a recovered cluster can lose recent entries.
             v1::EventKind::Resync => event.index,
             v1::EventKind::Heartbeat => event.index.max(self.position),
-            // An entry can have several events, so only the entries before this one are known to be complete.
+            // A log entry can produce several events, so only the entries before this event's entry are known to be
+            // complete.
             _ => event.index.saturating_sub(1).max(self.position),
         };
         let item = match event.kind() {

@@ -29,7 +29,7 @@ async fn retries_reuse_idempotency_key() {
     assert_eq!(cluster.applied_count::<v1::RevokeTokenRequest>(), 1);
 }
 
-/// Reads don't get a key.
+/// Reads are sent without an idempotency key.
 #[tokio::test(flavor = "multi_thread")]
 async fn each_write_gets_unique_idempotency_key() {
     let cluster = Cluster::start(1);
@@ -97,7 +97,7 @@ async fn refusal_is_not_retried() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn sign_in_not_retried_if_outcome_unknown() {
+async fn sign_in_is_not_retried_if_outcome_is_unknown() {
     let cluster = Cluster::start(1);
     cluster.fail::<v1::SignInRequest>([
         Fault::Refuse(Code::Unavailable, "NO_LEADER"),
@@ -120,7 +120,7 @@ async fn sign_in_skips_dead_node() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn unknown_outcome_error_includes_key() {
+async fn error_for_unknown_outcome_includes_idempotency_key() {
     let cluster = Cluster::start(1);
     cluster.fail::<v1::RevokeTokenRequest>(std::iter::repeat_n(Fault::LoseReply, 1000));
     let error =
@@ -288,7 +288,7 @@ async fn first_call_skips_unresponsive_addresses() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn link_state_reports_retry_and_recovery() {
+async fn retry_and_recovery_are_reported_in_link_state() {
     let cluster = Cluster::start(2);
     let client = Client::connect(cluster.short_attempt_options(&[0])).unwrap();
     let mut link = client.link();

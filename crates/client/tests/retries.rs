@@ -75,7 +75,7 @@ async fn rerun_does_not_duplicate_announcement() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn rerun_of_applied_deletion_succeeds() {
+async fn rerun_succeeds_when_deletion_was_already_applied() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     lose_replies::<v1::DeleteAnnouncementRequest>(&cluster);
     let delete = async |client: &Client| {

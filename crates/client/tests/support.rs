@@ -74,9 +74,9 @@ pub struct World {
     pub watched_from: Vec<u64>,
     /// The tokens created with `CreateToken` and not yet revoked.
     pub tokens: Vec<v1::Token>,
-    /// The number of upcoming watches that the node ends after at most one event.
+    /// How many of the next watch streams the node will end early, after at most one event.
     pub watches_to_end: usize,
-    /// The number of upcoming watches that the node refuses with `BUSY`.
+    /// How many of the next watch requests the node will refuse with `BUSY`.
     pub watches_to_refuse: usize,
 }
 
@@ -486,7 +486,7 @@ impl Cluster {
         self.world().faults.clear();
     }
 
-    /// Puts the first node behind a proxy that delays each byte sent to it by `delay_per_byte`.
+    /// Puts the first node behind a proxy. The proxy delays each byte sent to the node by `delay_per_byte`.
     pub fn slow_down(&self, delay_per_byte: Duration) {
         let proxy = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = proxy.local_addr().unwrap().to_string();

@@ -164,7 +164,7 @@ async fn submit_restarts_after_pledge_expires() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn pledge_survives_full_cluster_disks() {
+async fn pledge_is_kept_when_cluster_disks_are_full() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let work = homework(vec![fixture.file("a", &bytes(3 * CHUNK_BYTES))]);
     let client = cluster.client(&[0]);
@@ -196,7 +196,8 @@ async fn rerun_does_not_duplicate_text_submission() {
     assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 2);
 }
 
-/// The old version's first reply was lost, so its journal still exists when it is submitted again.
+/// The reply to the old version's first submission was lost. That submission's journal therefore still exists when the
+/// old version is submitted again.
 #[tokio::test(flavor = "multi_thread")]
 async fn resubmitted_old_version_becomes_latest() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
@@ -259,8 +260,8 @@ async fn queued_work_does_not_replace_newer_submission() {
     assert!(refused.is_refused_for("NEWER_WORK") && refused.to_string().contains("attempt 1"), "{refused}");
     assert!(!outbox.can_auto_send(&outbox.find(&item.id).unwrap()));
     assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 0);
-    // Attempt 1 is the queued item itself, whose reply was lost. Sending the item succeeds even though attempt 2 is
-    // newer.
+    // Attempt 1 is an earlier submission of the queued item, and its reply was lost. Sending the item succeeds even
+    // though attempt 2 is newer.
     let lost = ClientError::outcome_unknown(None, "");
     let item = outbox.queue(&homework(Vec::new()), &lost).await.unwrap();
     let itself = v1::Submission { text: "see file".into(), ..attempt(-86_400_000) };
@@ -290,7 +291,7 @@ async fn outbox_detects_newer_work_despite_clock_change() {
     assert!(refused.is_refused_for("NEWER_WORK"), "{refused}");
 }
 
-/// Another machine submitted the queued work, and then a better version.
+/// Another machine submitted the same work as the queued item, and then submitted a better version.
 #[tokio::test(flavor = "multi_thread")]
 async fn queued_duplicate_does_not_replace_later_version() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
@@ -346,7 +347,8 @@ async fn sent_item_does_not_block_next_item() {
     assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 2);
 }
 
-/// If a different user sends the item and is refused, it is still sent automatically for its owner.
+/// A refusal only counts if the item's owner sent the item. After a refusal for another user, the item is still sent
+/// automatically for its owner.
 #[tokio::test(flavor = "multi_thread")]
 async fn refusal_stops_automatic_resend() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
@@ -362,7 +364,7 @@ async fn refusal_stops_automatic_resend() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn refused_submission_deletes_journal() {
+async fn journal_is_deleted_when_submission_is_refused() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
     let client = cluster.client(&[0]);
@@ -442,7 +444,7 @@ async fn pledge_is_withdrawn_if_file_changes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn save_skips_identical_and_protects_modified_files() {
+async fn save_skips_identical_file_and_protects_modified_file() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let content = bytes(1000);
     cluster.world().download = content.clone();
@@ -511,7 +513,7 @@ async fn download_from_silent_node_times_out() {
 
 /// Time spent in the node's download queue must not use up the transfer timeout.
 #[tokio::test(flavor = "multi_thread")]
-async fn download_retries_after_long_queue_wait() {
+async fn download_is_retried_after_long_wait_in_queue() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let timeout = Duration::from_secs(1);
     {

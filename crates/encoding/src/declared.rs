@@ -8,7 +8,8 @@ const SNIFF_BYTES: usize = 1024;
 
 /// Returns the encoding named in an XML declaration, an HTML `<meta>` tag, or a source file's opening comment.
 ///
-/// Ignores UTF-8, and encodings that are not ASCII-compatible, since the declaration itself was read as ASCII.
+/// Ignores a declaration of UTF-8. Also ignores encodings that are not ASCII-compatible, since the declaration itself
+/// was read as ASCII.
 pub(crate) fn declared_encoding(bytes: &[u8]) -> Option<&'static Encoding> {
     let head = String::from_utf8_lossy(&bytes[..bytes.len().min(SNIFF_BYTES)]).to_ascii_lowercase();
     let head = head.trim_start();

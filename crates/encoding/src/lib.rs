@@ -89,8 +89,8 @@ fn line_of(text: &str, offset: usize) -> usize {
     before.matches(['\r', '\n']).count() + 1 - before.matches("\r\n").count()
 }
 
-/// Detects the encoding of `bytes` and decodes them. Invalid bytes are read as Windows-1252 in UTF-8 text, and replaced
-/// with U+FFFD in other encodings.
+/// Detects the encoding of `bytes` and decodes them. In UTF-8 text, invalid bytes are read as Windows-1252. In other
+/// encodings, they are replaced with U+FFFD.
 pub fn decode(bytes: &[u8]) -> Decoded<'_> {
     match Encoding::for_bom(bytes) {
         Some((encoding, bom_len)) if encoding == UTF_8 => return decode_utf8(&bytes[bom_len..]),
@@ -101,7 +101,7 @@ pub fn decode(bytes: &[u8]) -> Decoded<'_> {
         return decode_as(encoding, bytes);
     }
     // Valid UTF-8 overrides a declaration, because many UTF-8 files declare another encoding. Real Latin-1 text is not
-    // mistaken for UTF-8, because its accented letters are invalid there.
+    // mistaken for UTF-8, because Latin-1's accented letters are invalid in UTF-8.
     if str::from_utf8(bytes).is_ok() {
         return decode_utf8(bytes);
     }
@@ -154,8 +154,8 @@ fn decode_utf8(bytes: &[u8]) -> Decoded<'_> {
     decoded(Cow::Owned(text), first_invalid)
 }
 
-/// Returns true if the bytes contain at least as many valid non-ASCII UTF-8 characters as invalid sequences. Such a
-/// file is UTF-8 with a few corrupt bytes, or two concatenated files.
+/// Returns true if valid non-ASCII UTF-8 characters are at least as common as invalid sequences. Such a file is either
+/// UTF-8 with a few corrupt bytes, or two files joined together.
 fn is_mostly_utf8(bytes: &[u8]) -> bool {
     let (mut valid, mut invalid) = (0, 0);
     for chunk in bytes.utf8_chunks() {

@@ -28,7 +28,7 @@ pub(crate) fn decode_mac_or_dos(bytes: &[u8]) -> Option<(String, &'static str)> 
     pages.into_iter().find(|(text, _)| !any_non_ascii(text, is_implausible))
 }
 
-/// Returns true if `predicate` holds for any non-ASCII character. Its arguments are the previous, current and next
+/// Returns true if `predicate` holds for any non-ASCII character. The predicate receives the previous, current and next
 /// character.
 fn any_non_ascii(text: &str, predicate: impl Fn(char, char, char) -> bool) -> bool {
     let (mut before, mut rest) = (' ', text.chars().peekable());

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! Reads corrupted copies of the sample course's PDFs, and every PDF in the given folders. Prints a summary as one line
-//! of JSON, and the failures on standard error.
+//! of JSON. Failures are printed to standard error.
 
 #![allow(clippy::print_stdout)]
 

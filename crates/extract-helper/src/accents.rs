@@ -1,4 +1,4 @@
-//! Combines accents that a PDF draws as separate glyphs with their letters.
+//! Reattaches accents to their letters when a PDF draws the two as separate glyphs.
 //!
 //! Without T1 fonts, LaTeX typesets `ó` as two glyphs: `´` and an `o` below it. The parser orders glyphs by position,
 //! so the accent can end up before the letter, after the word, or at the end of the line. The glyph positions show
@@ -24,7 +24,7 @@ const BASELINE_TOLERANCE: f32 = 0.45;
 /// A gap wider than this fraction of the font size separates two words.
 const WORD_GAP: f32 = 0.15;
 /// A gap wider than this fraction of the font size separates two columns. A line of extracted text covers either a
-/// whole line of the page or one column's part of it.
+/// whole line of the page, or the part of that line that lies in one column.
 const COLUMN_GAP: f32 = 0.8;
 /// The maximum number of comparisons per page. A page that needs more is not ordinary text, and is left unchanged.
 const MAX_COMPARISONS: usize = 50_000_000;
@@ -210,8 +210,8 @@ fn consume_accents(accents: &[(usize, char)], accent_counts: &mut BTreeMap<char,
 
 /// Matches a line's characters against the start of `letters`.
 ///
-/// Returns each character's index in `letters`, or `None` in its place for a standalone accent. Returns `None` overall
-/// if the line does not match.
+/// Returns one entry per character: its index in `letters`, or `None` if it is a standalone accent. The whole result is
+/// `None` if the line does not match.
 fn match_letters(visible: &[(usize, char)], letters: &[Letter]) -> Option<Vec<Option<usize>>> {
     let (mut at, mut matches) = (0, Vec::new());
     for (_, c) in visible {
@@ -280,7 +280,7 @@ fn rebuild_line(line: &str, visible: &[(usize, char)], matches: &[Option<usize>]
     text
 }
 
-/// Returns `c` with the accents that its letter has on the page.
+/// Returns `c` with the accents that are drawn over `letter` on the page.
 fn apply_accents(c: char, letter: &Letter) -> String {
     let plain = letter.glyph.letter;
     if letter.marks.is_empty() {

@@ -16,8 +16,8 @@ use std::process::ExitCode;
 use clap::Parser;
 use lectern_extract::{Answer, DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Failure, FailureKind, Page};
 
-/// The stack size of the parser thread. It is enough for deeply nested valid documents. Unbounded recursion overflows
-/// it and kills the process.
+/// The stack size of the parser thread, which is enough for deeply nested valid documents. Unbounded recursion
+/// overflows the stack and kills the process.
 const STACK_BYTES: usize = 64 << 20;
 
 /// Print the text of a PDF, page by page.
@@ -51,7 +51,7 @@ fn main() -> ExitCode {
         .and_then(|()| print_pages(arguments.file.clone(), arguments.json));
     match result.and_then(|end| print_end(&end, arguments.json)) {
         Ok(()) => ExitCode::SUCCESS,
-        // The reader has gone away, so the failure cannot be reported.
+        // The process that reads the output has gone away, so the failure cannot be reported.
         Err(failure) if failure.kind == FailureKind::Output => ExitCode::FAILURE,
         Err(failure) => {
             report(failure, &arguments.file, arguments.json);
@@ -101,7 +101,7 @@ fn output_failure(error: &io::Error) -> Failure {
 
 fn report(failure: Failure, file: &Path, json: bool) {
     if json {
-        // Ignore write errors, which mean that the reader has gone away.
+        // Ignore write errors. They mean that the process that reads the output has gone away.
         let _ = print_end(&Answer::Failed { failed: failure }, true);
     } else {
         eprintln!("lectern-extract: {}", failure.into_error(file));

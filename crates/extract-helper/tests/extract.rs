@@ -12,7 +12,8 @@ use crate::pdf;
 
 const HELPER: &str = env!("CARGO_BIN_EXE_lectern-extract");
 
-/// Much longer than any of these tests needs, but much shorter than the ten minutes that a hanging helper sleeps.
+/// The timeout is much longer than these tests need. It is still well below the ten minutes that a hanging helper
+/// sleeps.
 const TIMEOUT: Duration = Duration::from_mins(5);
 
 fn temp_file(bytes: &[u8]) -> NamedTempFile {
@@ -58,7 +59,8 @@ fn extracts_pages_in_order() {
 
 #[test]
 fn combines_latex_accents_with_letters() {
-    // The cases: accent and letter in one string, in separate strings, and a raised accent on a capital.
+    // Covers three cases: the accent and letter in one string, the two in separate strings, and a raised accent on a
+    // capital.
     for (stream, lines) in [
         (
             "1 0 0 1 72 700 Tm [(Una funci\\023)600(on llama a otra funci\\023)600(on)]TJ \
@@ -97,7 +99,7 @@ fn rejects_non_pdf_files() {
 }
 
 #[test]
-fn header_only_pdf_is_damaged() {
+fn pdf_with_only_a_header_is_reported_as_damaged() {
     let error = extract(b"%PDF-1.7\nand then the disk was full").unwrap_err();
     assert!(matches!(error, ExtractError::Damaged { .. }), "{error:?}");
 }

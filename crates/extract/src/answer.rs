@@ -60,7 +60,7 @@ pub enum FailureKind {
     TooLarge,
     /// The child could not set its resource limits.
     Limits,
-    /// The child could not write its output, because the reader has gone away.
+    /// The child could not write its output, because the process that reads it has gone away.
     Output,
 }
 
@@ -72,7 +72,7 @@ impl Answer {
 }
 
 impl Failure {
-    /// Converts this failure to read `file` into the error returned to the caller.
+    /// Converts this failure into the error that the caller receives. `file` is the file that could not be read.
     pub fn into_error(self, file: &std::path::Path) -> ExtractError {
         match self.kind {
             FailureKind::NotAPdf => ExtractError::NotAPdf,

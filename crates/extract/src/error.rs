@@ -18,8 +18,8 @@ pub enum ExtractError {
         /// The parser's error message, for troubleshooting.
         detail: String,
     },
-    /// The file took longer than [`Limits::wall`](crate::Limits::wall) or
-    /// [`Limits::cpu_seconds`](crate::Limits::cpu_seconds) allow.
+    /// Reading the file took longer than [`Limits::wall`](crate::Limits::wall) or
+    /// [`Limits::cpu_seconds`](crate::Limits::cpu_seconds) allows.
     #[error("reading the PDF was stopped after {:.1} s; split it or print it to a new PDF", after.as_secs_f64())]
     TimedOut {
         /// How long the child process ran.

@@ -1,4 +1,4 @@
-//! Extracts text from course material page by page, so that the reader and citations use the same page numbers.
+//! Extracts text from course material page by page, so that citations use the page numbers that users see when reading.
 //!
 //! PDFs are the least trustworthy input in the system. Anybody can submit one, and a malformed file can make a parser
 //! panic, loop, overflow the stack or allocate without bound. PDFs are therefore never parsed in the calling process.

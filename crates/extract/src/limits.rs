@@ -12,7 +12,7 @@ pub const DEFAULT_ADDRESS_SPACE_BYTES: u64 = 1 << 30;
 /// manuals of 300 pages and more.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Limits {
-    /// The wall-clock time limit. The parent kills the child when it expires.
+    /// The wall-clock time limit. When this time is up, the parent kills the child.
     pub wall: Duration,
     /// The CPU time limit, enforced by the kernel.
     pub cpu_seconds: u64,

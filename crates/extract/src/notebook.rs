@@ -8,8 +8,8 @@
 //! (a picture)
 //! ```
 //!
-//! Each rendered line maps to a line of a cell ([`Notebook::cell_line`]). Users and line comments refer to lines by
-//! cell and line number.
+//! Each rendered line maps to a line of a cell ([`Notebook::cell_line`]). A line is identified by its cell and line
+//! number, both for users and in line comments.
 
 mod json;
 mod outputs;
@@ -80,7 +80,7 @@ pub fn is_notebook(name: &str) -> bool {
 }
 
 impl Notebook {
-    /// Reads a notebook of format 3 or 4. Stops at the first limit that it exceeds.
+    /// Reads a notebook in format 3 or 4. Stops as soon as the notebook exceeds a limit.
     pub fn read(bytes: &[u8]) -> Result<Self, NotebookError> {
         if bytes.len() as u64 > MAX_NOTEBOOK_BYTES {
             return Err(NotebookError::TooLarge);
@@ -100,7 +100,7 @@ impl Notebook {
     }
 
     /// Maps a 1-based line of the rendered text to its cell line. A heading maps to the first line of its cell, and
-    /// output maps to the last.
+    /// output maps to the cell's last line.
     pub fn cell_line(&self, line: usize) -> Option<CellLine> {
         self.lines.get(line.checked_sub(1)?).map(|line| line.position)
     }
@@ -157,7 +157,7 @@ impl Notebook {
     }
 }
 
-/// The top-level object of a file. In format 3, also each worksheet.
+/// Reads the top-level object of a file. In format 3, it also reads each worksheet.
 struct Sheet<'a>(&'a mut Cells);
 
 impl Sink for Sheet<'_> {
@@ -336,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn limits_are_named() {
+    fn error_says_which_limit_was_exceeded() {
         let read = |cells: &str| Notebook::read(format!(r#"{{"cells":[{cells}{{}}]}}"#).as_bytes());
         assert!(read(&"{},".repeat(19_999)).is_ok());
         // The parser stops at the limit, so it never sees the syntax error.

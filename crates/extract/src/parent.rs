@@ -101,7 +101,8 @@ fn spawn_child(helper: &Path, file: &Path, limits: &Limits) -> Result<Child, Ext
 
 /// Kills and reaps the child. If the child had already exited, returns its original exit status.
 fn kill_and_reap(child: &mut Child) -> Result<ExitStatus, ExtractError> {
-    // The child hasn't been reaped, so its PID can't have been reused. Ignore errors: it may have exited already.
+    // The child hasn't been reaped, so its PID can't have been reused. Ignore errors, since the child may have exited
+    // already.
     if let Some(group) = i32::try_from(child.id()).ok().and_then(Pid::from_raw) {
         let _ = kill_process_group(group, Signal::KILL);
     }
@@ -159,7 +160,7 @@ fn parse_output(output: &[u8]) -> ParsedOutput {
     ParsedOutput::Malformed
 }
 
-/// Works out the error for a child that exited without complete output, from its exit status and stderr.
+/// Chooses the error to report when the child exited without complete output. Uses the child's exit status and stderr.
 fn classify_crash(status: ExitStatus, diagnostics: &str, limits: &Limits, elapsed: Duration) -> ExtractError {
     const SIGXCPU: i32 = Signal::XCPU.as_raw();
     const SIGKILL: i32 = Signal::KILL.as_raw();

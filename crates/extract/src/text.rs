@@ -5,7 +5,7 @@ use crate::{Page, sanitise};
 /// The maximum number of lines on a page of plain text or Markdown.
 pub const LINES_PER_PAGE: usize = 60;
 
-/// The maximum number of sections that form feeds can split a text into. This is more than any real document has. It
+/// The maximum number of sections that form feeds can split a text into. No real document has this many. The limit
 /// bounds memory use, since a page takes far more memory than the form feed that creates it.
 const MAX_SECTIONS: usize = 20_000;
 
@@ -58,7 +58,7 @@ mod tests {
     }
 
     #[test]
-    fn form_feed_page_breaks_are_capped() {
+    fn number_of_pages_from_form_feeds_is_limited() {
         let pages = paginate_text(&"a\u{c}".repeat(MAX_SECTIONS + 2));
         assert_eq!((pages.len(), &*pages[0].text, &*pages[MAX_SECTIONS - 1].text), (MAX_SECTIONS, "a", "aaa"));
     }

@@ -7,7 +7,7 @@ use lectern_proto::v1;
 use crate::numbers::numbers;
 use crate::words::{join_words, runs, word_count, words};
 
-/// The number of consecutive words of an answer that count as a leak. Shorter runs occur in ordinary text.
+/// Repeating this many consecutive words of an answer counts as a leak. Shorter runs occur in ordinary text.
 pub const RUN_WORDS: usize = 6;
 /// The longest correct answer, in words, that is stored as a single phrase. A phrase only counts as a leak when it is
 /// presented as the answer, since its words may also occur in ordinary text.
@@ -38,7 +38,8 @@ impl Fingerprint {
         fingerprint
     }
 
-    /// Adds a correct answer. It is stored as a number, a short phrase or runs of words, depending on its content.
+    /// Adds a correct answer. Depending on its content, the answer is stored as a number, as a short phrase or as runs
+    /// of words.
     pub fn add_answer(&mut self, answer: &str) {
         let answer_words = words(answer);
         let numbers = numbers(answer);
@@ -74,7 +75,8 @@ impl Fingerprint {
         !self.numbers.is_empty() && self.numbers.contains(&self.digest(value))
     }
 
-    /// Returns true if the phrase is a correct answer. It must be in lower case, with single spaces between words.
+    /// Returns true if the phrase is a correct answer. `phrase` must be in lower case, with single spaces between
+    /// words.
     pub fn has_phrase(&self, phrase: &str) -> bool {
         !self.phrases.is_empty() && self.phrases.contains(&self.digest(phrase))
     }

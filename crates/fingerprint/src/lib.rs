@@ -1,5 +1,5 @@
-//! Lets the tutor detect that it is about to reveal an answer key, without giving it the key. The cluster hashes the
-//! correct answers into a fingerprint, and the tutor checks its replies against that fingerprint.
+//! Lets the tutor detect that a reply would reveal an answer key, although the tutor never receives the key. The
+//! cluster hashes the correct answers into a fingerprint, and the tutor checks its replies against that fingerprint.
 //!
 //! Start with [`Fingerprint`], which holds the digests. The `numbers` and `words` modules split text into the
 //! normalised pieces that are hashed. `Quotes` detects whether one text quotes another.

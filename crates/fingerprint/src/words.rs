@@ -22,8 +22,8 @@ pub struct Word {
 }
 
 impl Word {
-    /// Returns the length in sixths of a word. A Chinese character counts as half a word, and a character of any other
-    /// script without spaces as a third.
+    /// Returns the length in sixths of a word. A Chinese character counts as half a word. In other scripts without
+    /// spaces, a character counts as a third of a word.
     fn sixths(&self) -> usize {
         match self.text.chars().next() {
             Some(letter @ '\u{3400}'..) if has_no_spaces(letter) => 3,
@@ -111,7 +111,7 @@ impl Quotes {
         Self { runs: (MIN_PASSAGE_WORDS..=QUOTE_WORDS).map(|length| runs(&words, length).collect()).collect() }
     }
 
-    /// Returns true if the text contains eight consecutive words of `passage`, or the whole passage if it is shorter.
+    /// Returns true if the text contains eight consecutive words of `passage`. A shorter passage must appear in full.
     /// Always returns false for passages of fewer than three words.
     pub fn contains(&self, passage: &str) -> bool {
         let words = words(passage);

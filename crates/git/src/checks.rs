@@ -14,8 +14,8 @@ const WIDTH: usize = 92;
 /// How many characters of a failed test's output are shown.
 const MAX_DETAIL_CHARS: usize = 80;
 
-/// Waits for a submission's tests to finish and returns a summary. Returns `None` if it has no tests or the request
-/// fails.
+/// Waits for a submission's tests to finish and returns a summary. Returns `None` if the submission has no tests or the
+/// request fails.
 pub async fn wait_for_results(submission: &v1::Submission, session: &Session) -> Option<String> {
     let (started, mut printed_progress) = (Instant::now(), false);
     loop {

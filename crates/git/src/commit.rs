@@ -19,9 +19,10 @@ use lectern_proto::{MAX_FILES, MAX_UPLOAD_BYTES};
 const MAX_SMALL_BLOB_BYTES: u64 = 4096;
 /// The longest chain of symlinks that is followed.
 const MAX_LINK_DEPTH: usize = 8;
-/// The maximum number of files and folders that are listed. A commit of a few objects can name billions of files.
+/// The maximum number of files and folders that are listed. A commit with only a few git objects can expand to billions
+/// of files.
 const MAX_LISTED: usize = 20_000;
-/// The maximum length of a line in git's list.
+/// The maximum length of a line of `git ls-tree` output.
 const MAX_LINE_BYTES: u64 = 4096;
 /// The maximum number of problems listed in an error message.
 const MAX_LISTED_PROBLEMS: usize = 5;
@@ -110,7 +111,8 @@ pub fn files(commit: &str, into: &Path, max_file_bytes: u64) -> Result<Vec<Local
     Ok(files)
 }
 
-/// Returns an error message if there are too many files. It suggests removing the directory with the most files.
+/// Returns an error message if there are too many files. The message suggests removing the directory with the most
+/// files.
 fn check_file_count(names: &[&str]) -> Option<String> {
     let count = names.len();
     let hint = folder::largest_folder(names.iter().copied()).map(|(folder, inside)| {
@@ -136,7 +138,7 @@ fn list_tree(commit: &str) -> Result<Vec<Entry>> {
     let mut git = list.spawn().map_err(|error| Error::io("git", error))?;
     let entries = git.stdout.take().map_or(Ok(Vec::new()), |listed| read_list(BufReader::new(listed)));
     if entries.is_err() {
-        // An error means that it has ended.
+        // If `kill` fails, git has already exited.
         let _ = git.kill();
     }
     let ended = git.wait_with_output().map_err(|error| Error::io("git", error))?;

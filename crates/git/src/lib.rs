@@ -2,7 +2,7 @@
 //!
 //! For an address such as `lectern::cs101/hw1`, git runs the remote helper `git-remote-lectern` (see
 //! gitremote-helpers(7)). The helper creates a temporary repository for the connection and runs git's standard services
-//! on it:
+//! on that repository:
 //!
 //! ```text
 //! git push ── git-remote-lectern ── git receive-pack ── hooks/pre-receive ── cluster
@@ -10,9 +10,9 @@
 //!
 //! The hook submits the pushed commit and rejects the push if that fails, so a successful push is always a submission.
 //!
-//! Start with `service`, which serves one connection. Local git reaches it through `helper`. Over ssh, `lectern-ssh`
-//! reaches it by running `git-remote-lectern --serve "$SSH_ORIGINAL_COMMAND"`. The hook is in `pre_receive`, and
-//! `submission` submits the commit.
+//! Start with `service`, which serves one connection. Local git reaches `service` through `helper`. Over ssh,
+//! `lectern-ssh` reaches `service` by running `git-remote-lectern --serve "$SSH_ORIGINAL_COMMAND"`. The hook is in
+//! `pre_receive`, and `submission` submits the commit.
 
 mod address;
 mod checks;

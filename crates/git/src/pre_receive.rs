@@ -12,7 +12,7 @@ use crate::submission::{self, Push};
 /// The maximum size of the list of ref updates that the hook reads from git.
 const MAX_UPDATES_BYTES: u64 = 1 << 20;
 
-/// Runs the hook. Git shows its output to the user who is pushing.
+/// Runs the hook. Git shows the hook's output to the user who is pushing.
 pub async fn run(session: &Session) -> Result<()> {
     let client = session.client().clone();
     tokio::spawn(async move {
@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn accepts_only_late_push_option() {
+    fn late_is_the_only_accepted_push_option() {
         let given = |options: &[&str]| parse_late_option(&options.iter().map(|&it| it.to_owned()).collect::<Vec<_>>());
         assert!(!given(&[]).unwrap() && given(&["late"]).unwrap() && given(&["late", "late"]).unwrap());
         assert!(given(&["late", "ci.skip"]).unwrap_err().to_string().contains("no option `ci.skip`"));

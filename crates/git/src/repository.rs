@@ -85,7 +85,7 @@ impl Repository {
         run_git(&["commit", "--quiet", "--no-verify", "--message", &format!("Starter files of {assignment}")])
     }
 
-    /// Runs `git SUBCOMMAND` on standard input and output, to its end.
+    /// Runs `git SUBCOMMAND` on this process's standard input and output, and waits for it to exit.
     pub fn serve(&self, subcommand: &str, assignment: &AssignmentRef) -> Result<()> {
         let mut command = git();
         command.arg(subcommand).arg(&self.git_dir).env(ASSIGNMENT_ENV, assignment.to_string());
@@ -97,8 +97,8 @@ impl Repository {
     }
 }
 
-/// Returns the hash algorithm of the user's repository, if it can be determined. Both repositories must use the same
-/// algorithm.
+/// Returns the hash algorithm of the user's repository, if it can be determined. The temporary repository must use the
+/// same algorithm.
 fn object_format() -> Option<String> {
     std::env::var_os("GIT_DIR")?;
     let output = Command::new("git").args(["rev-parse", "--show-object-format"]).stderr(Stdio::null()).output().ok()?;

@@ -53,7 +53,7 @@ pub async fn submit(push: &Push<'_>, session: &Session) -> Result<()> {
     if files.is_empty() {
         return Err(Error::local_file("this commit has no files of yours"));
     }
-    // Include the latest attempt number in the idempotency name, so that going back to an earlier commit creates a new
+    // Include the latest attempt number in `idempotency_name`, so that pushing an earlier commit again creates a new
     // attempt.
     let latest_attempt = latest.map_or(0, |latest| latest.attempt);
     let idempotency_name = format!("{} {commit} {latest_attempt}", found.assignment_id);
@@ -89,7 +89,7 @@ fn late_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentResponse
     late_work.or_else(|| lateness::penalty_warning(assignment, response))
 }
 
-/// Prints the submission's status, its receipt (or how to get it) and its test results.
+/// Prints the submission's status, receipt and test results. Instead of the receipt, it may print how to get one.
 async fn report(
     submission: &v1::Submission,
     counted: Option<v1::Counted>,
@@ -132,8 +132,8 @@ async fn describe_replication(index: u64, session: &Session) -> String {
     format_replica_count(index, &views).unwrap_or_else(|| "a majority of the servers".into())
 }
 
-/// Describes how many voters have the entry at `index`, according to the leader. Reports at least a majority, since the
-/// submission was acknowledged. Returns `None` if no leader responded.
+/// Describes how many voters have the entry at `index`, according to the leader. The count is never below a majority,
+/// since the submission was acknowledged. Returns `None` if no leader responded.
 fn format_replica_count(index: u64, views: &[v1::GetStatusResponse]) -> Option<String> {
     let is_leader = |view: &&v1::GetStatusResponse| {
         view.leader_id != 0 && view.self_.as_ref().is_some_and(|node| node.node_id == view.leader_id)

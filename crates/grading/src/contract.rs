@@ -58,8 +58,8 @@ pub fn group_totals(groups: &[AssignmentGroup], totals: &Totals) -> Vec<GroupTot
         .collect()
 }
 
-/// Returns the course percentages and their letter grades. If `final_override` is given, it determines the final letter
-/// grade instead of the calculated percentage.
+/// Returns the course percentages and their letter grades. If `final_override` is given, the final letter grade is
+/// based on the override rather than on the calculated percentage.
 pub fn total(scheme: &Scheme, totals: &Totals, final_override: Option<Percent>) -> CourseTotal {
     let level =
         |percent: Option<Percent>| percent.and_then(|percent| scheme.level(percent)).unwrap_or_default().to_owned();

@@ -12,9 +12,9 @@ pub struct Rules {
     pub weight: u32,
     /// The number of lowest scores to drop.
     pub drop_lowest: u32,
-    /// The number of highest scores to drop, after the lowest.
+    /// The number of highest scores to drop. They are dropped after the lowest scores.
     pub drop_highest: u32,
-    /// Whether this is a bonus group, which can only add to the total of the other groups.
+    /// Whether this is a bonus group. A bonus group can raise the course total but never lower it.
     pub bonus: bool,
 }
 
@@ -109,8 +109,8 @@ fn tally(group: &Group, ungraded_as_zero: bool) -> Tally {
     tally
 }
 
-/// The exact sum of weight · score / possible over several groups. The denominator is the product of their points
-/// possible.
+/// The exact sum of weight · score / possible over several groups. The denominator is the product of each group's
+/// points possible.
 struct WeightedSum {
     numerator: BigUint,
     denominator: BigUint,
@@ -133,8 +133,8 @@ impl WeightedSum {
 
 /// Combines the group totals into a course percentage.
 ///
-/// A bonus group is scaled by the weights of all regular groups, graded or not. For example, with regular weights that
-/// sum to 100, a bonus group of weight 5 always adds up to 5 %.
+/// A bonus group's weight is relative to the total weight of all regular groups, graded or not. For example, if the
+/// regular weights sum to 100, full marks in a bonus group of weight 5 always add 5 %.
 fn total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Tally) -> Option<Percent> {
     let groups = || rules.iter().zip(groups.iter().map(tally));
     let regular_weight: u64 = rules.iter().filter(|rules| !rules.bonus).map(|rules| u64::from(rules.weight)).sum();
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn ungraded_work_only_lowers_final_grade() {
+    fn ungraded_work_lowers_final_but_not_current_grade() {
         let groups = [group(0, 0, vec![work(Some(8), 10), work(None, 10)])];
         assert_eq!(totals(&groups), both("80.00", "40.00"));
     }
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn weights_skip_groups_without_counted_work() {
+    fn weight_of_group_without_counted_work_is_ignored() {
         let homework = group(60, 0, vec![work(Some(9), 10)]);
         let exam = group(40, 0, vec![work(None, 50)]);
         assert_eq!(totals(&[homework.clone(), exam.clone()]), both("90.00", "54.00"));
@@ -327,7 +327,7 @@ mod tests {
             prop_assert_eq!(course.r#final.map(|percent| i128::from(percent.0)), reference_total(&groups, &r#final));
         }
 
-        /// This only holds if the highest scores aren't dropped.
+        /// This property only holds if the highest scores aren't dropped.
         #[test]
         fn higher_score_never_lowers_total(
             mut groups in prop::collection::vec(any_group(), 1..4),
@@ -337,8 +337,8 @@ mod tests {
             for group in &mut groups {
                 group.rules.drop_highest = 0;
             }
-            // Without weights, a group's share of the total depends on which work is dropped. Give all its work the
-            // same points possible to keep the share fixed.
+            // Without weights, a group's share of the total depends on which work is dropped. To keep the share fixed,
+            // give every assignment in the group the same points possible.
             if groups.len() > 1 && groups.iter().all(|group| group.rules.weight == 0) {
                 for group in groups.iter_mut().filter(|group| group.rules.drop_lowest > 0) {
                     let alike = group.work.first().map_or(0, |work| work.possible);

@@ -14,7 +14,7 @@ pub enum Rule {
     Highest(i64),
     /// Scales all scores so that the mean equals this value.
     Mean(i64),
-    /// Raises all lower scores to this value.
+    /// Raises every score below this value up to this value.
     AtLeast(i64),
 }
 
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn cap_limits_gains_without_lowering_scores() {
+    fn gains_are_capped_but_scores_are_not_lowered() {
         let curve = Curve { max_score: Some(10 * POINT), ..curve(Rule::Add(3 * POINT)) };
         assert_eq!(curve.apply(&[6 * POINT, 9 * POINT, 12 * POINT]).unwrap(), [9 * POINT, 10 * POINT, 12 * POINT]);
     }

@@ -77,8 +77,8 @@ impl Decimal {
         self.0 < 0
     }
 
-    /// Returns the midpoint of a range and its distance from either end. Returns `None` if the midpoint needs more than
-    /// twelve decimal places, or if `low` exceeds `high`.
+    /// Returns the midpoint of a range, and the distance from the midpoint to either end. Returns `None` if the
+    /// midpoint needs more than twelve decimal places, or if `low` exceeds `high`.
     pub fn midpoint(low: Self, high: Self) -> Option<(Self, Self)> {
         let (sum, width) = (low.0.checked_add(high.0)?, high.0.checked_sub(low.0)?);
         (sum % 2 == 0 && width >= 0).then_some((Self(sum / 2), Self(width / 2)))

@@ -1,13 +1,14 @@
 //! Chooses which scores a group's drop rules remove.
 //!
-//! Dropping the `n` lowest scores removes the `n` that maximise the remaining Σ score / Σ possible. These aren't always
-//! the lowest percentages. For example, among 1/2, 59/100 and 9/10, the lowest percentage is 1/2, but dropping 59/100
-//! gives the best result (10/12). Dropping the `n` highest scores minimises the ratio instead.
+//! Dropping the `n` lowest scores means removing the `n` scores that leave the highest Σ score / Σ possible. These
+//! aren't always the lowest percentages. For example, among 1/2, 59/100 and 9/10, the lowest percentage is 1/2, but
+//! dropping 59/100 gives the best result (10/12). Dropping the `n` highest scores minimises the ratio instead.
 //!
 //! The optimal set is found with Dinkelbach's method (see Kane and Kane, *Dropping Lowest Grades*). Given the current
-//! ratio `q = S / P`, keep the `k` scores with the largest `score − q · possible`. Their ratio is at least `q`, and if
-//! it equals `q` then it is optimal. Otherwise, repeat with the new ratio. This terminates because the ratio rises with
-//! each step and there are finitely many sets. To stay in integers, the code compares `score · P − possible · S`.
+//! ratio `q = S / P`, keep the `k` scores with the largest `score − q · possible`. The ratio of the kept scores is at
+//! least `q`. If it equals `q`, the set is optimal. Otherwise, repeat with the new ratio. This terminates because the
+//! ratio rises with each step and there are finitely many sets. To stay in integers, the code compares
+//! `score · P − possible · S`.
 //!
 //! Ties are broken in favour of keeping earlier scores.
 
@@ -41,7 +42,7 @@ enum Goal {
     Minimise,
 }
 
-/// Drops `drop` of the `candidates`, keeping at least `min_kept`. Returns the kept indexes in ascending order.
+/// Removes `drop` scores from `candidates`, but keeps at least `min_kept`. Returns the kept indexes in ascending order.
 fn keep(works: &[Counted], candidates: Vec<usize>, drop: usize, min_kept: usize, goal: Goal) -> Vec<usize> {
     let count = candidates.len().saturating_sub(drop).max(min_kept);
     if count >= candidates.len() {
@@ -175,7 +176,7 @@ mod tests {
 
         // Small values exercise ties, and large values exercise the biggest products.
         #[test]
-        fn drops_match_brute_force(
+        fn dropped_scores_agree_with_brute_force_search(
             works in prop::strategy::Union::new([
                 prop::collection::vec(any_work(4), 0..9),
                 prop::collection::vec(any_work(100), 0..9),

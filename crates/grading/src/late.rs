@@ -21,7 +21,7 @@ pub fn days_late(late_ms: i64) -> u32 {
     if late_ms <= 0 { 0 } else { started_intervals(late_ms - DST_SLACK_MS, DAY_MS).max(1) }
 }
 
-/// Returns the lateness, in milliseconds, at which the given number of days ends.
+/// Returns the greatest lateness, in milliseconds, that still counts as `days` days late.
 fn days_end_ms(days: u32) -> i64 {
     if days == 0 { 0 } else { i64::from(days) * DAY_MS + DST_SLACK_MS }
 }
@@ -29,13 +29,13 @@ fn days_end_ms(days: u32) -> i64 {
 /// Applies a course's late policy to scores.
 #[derive(Clone, Copy, Debug)]
 pub struct LateRule {
-    /// The deduction per interval, and the floor that deductions can't go below.
+    /// The deduction per interval, and the floor below which deductions can't take a score.
     pub policy: LatePolicy,
 }
 
 impl LateRule {
-    /// Returns the points to deduct from a score of `entered` out of `possible` that is `late_ms` late. The first
-    /// `covered_days` days are free, since the student spent late days on them.
+    /// Returns the points to deduct from late work. The work scored `entered` out of `possible`, and is `late_ms` late.
+    /// The first `covered_days` days are free, since the student spent late days on them.
     ///
     /// The deduction is intervals · deduct · possible, rounded half up. It never takes the score below the policy's
     /// floor, and a score that is already below the floor is unchanged.
@@ -46,7 +46,7 @@ impl LateRule {
         i64::try_from(uncapped.min(max_deduction)).expect("at most what was entered")
     }
 
-    /// Returns the number of started intervals that late days don't cover.
+    /// Returns the number of started intervals that are not covered by the student's late days.
     fn charged_intervals(&self, late_ms: i64, covered_days: u32) -> u32 {
         match self.policy.interval() {
             LateInterval::Hour => started_intervals(late_ms - days_end_ms(covered_days), HOUR_MS),
@@ -56,7 +56,8 @@ impl LateRule {
     }
 }
 
-/// Returns how many intervals have started after `after_ms`, i.e. divides and rounds up. Negative times give 0.
+/// Returns how many intervals have started once `after_ms` has elapsed, i.e. divides and rounds up. Negative times give
+/// 0.
 fn started_intervals(after_ms: i64, interval_ms: i64) -> u32 {
     let count = after_ms.div_euclid(interval_ms) + i64::from(after_ms % interval_ms != 0);
     u32::try_from(count.max(0)).unwrap_or(u32::MAX)

@@ -1,8 +1,8 @@
-//! Grade calculation. All adding, dropping, weighting and rounding of scores happens in this crate, as does mapping
-//! them to letter grades.
+//! Grade calculation. This crate does all the adding, dropping, weighting and rounding of scores, and maps the results
+//! to letter grades.
 //!
-//! The cluster and the client programs both use it, so a student's "what if" preview runs the same code as the real
-//! grade. All functions are pure.
+//! The cluster and the client programs both use this crate, so a student's "what if" preview runs the same code as the
+//! real grade. All functions are pure.
 //!
 //! Start with `Plan`, which describes a course's assignment groups and calculates each student's `Totals`. `Scheme`
 //! maps percentages to letter grades, `late` calculates late deductions, and `contract` converts to and from API

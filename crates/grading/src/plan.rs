@@ -38,9 +38,9 @@ pub struct Plan {
 pub struct Totals {
     /// The course and group totals. The last group holds the ungrouped assignments.
     pub course: Course,
-    /// For each assignment, whether the current grade drops it.
+    /// For each assignment, whether it is dropped from the current grade.
     pub dropped: Vec<bool>,
-    /// For each assignment, whether the final grade drops it.
+    /// For each assignment, whether it is dropped from the final grade.
     pub dropped_in_final: Vec<bool>,
 }
 

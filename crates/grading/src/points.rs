@@ -65,7 +65,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn share_rounds_half_up() {
+    fn share_is_rounded_half_up() {
         for (score, possible, points, expected) in
             [(1, 3, 10, Some(3)), (1, 2, 5, Some(3)), (3, 2, 10, Some(15)), (-1, 2, 10, Some(0)), (1, 0, 10, None)]
         {

@@ -46,7 +46,7 @@ mod tests {
     }
 
     #[test]
-    fn scores_criterion_in_each_scoring_mode() {
+    fn criterion_is_scored_in_each_scoring_mode() {
         let chosen = |scoring, chosen: &[&str]| points(&criterion(scoring, 5, &[1, 4, 3]), |key| chosen.contains(&key));
         assert_eq!([chosen(Scoring::One, &["1"]), chosen(Scoring::One, &[])], [Some(4), None]);
         assert_eq!([chosen(Scoring::Add, &["0", "2"]), chosen(Scoring::Add, &["1", "2"])], [Some(4), Some(5)]);

@@ -38,7 +38,7 @@ pub enum SchemeError {
 pub struct Scheme(Vec<Level>);
 
 impl Scheme {
-    /// Validates the levels and creates a scheme. They must be ordered from highest to lowest.
+    /// Validates the levels and creates a scheme. The levels must be ordered from highest to lowest.
     pub fn new(levels: Vec<Level>) -> Result<Self, SchemeError> {
         if levels.len() > MAX_LEVELS {
             return Err(SchemeError::TooMany);

@@ -122,8 +122,8 @@ pub(crate) fn cloze(mut draft: Draft, text: &str, format: Format) -> Result<Vec<
 
 /// Converts a text with numbered blanks into one multiple-choice question per blank.
 ///
-/// `words` holds (word, group) pairs, where the first word is the answer to `[[1]]`. A blank's options are all the
-/// words in its answer's group.
+/// `words` holds (word, group) pairs. The word in the first pair is the answer to `[[1]]`. A blank's options are all
+/// the words in the same group as its answer.
 pub(crate) fn numbered(draft: Draft, words: &[(String, &str)]) -> Result<Vec<Draft>, String> {
     let text = &draft.item.prompt;
     let number = |at: usize| format!("[[{}]]", at + 1);

@@ -31,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn encoding_warning_counts_mixed_line_endings() {
+    fn warning_has_correct_line_despite_mixed_line_endings() {
         let decoded = decode(b"one\r\ntwo\rthree \x93caf\xe9\x94");
         assert_eq!((&*decoded.text, decoded.warning.map(|doubt| doubt.line)), ("one\ntwo\nthree “café”", Some(3)));
     }

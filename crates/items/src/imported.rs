@@ -93,7 +93,7 @@ fn quote_truncated(text: &str, max_chars: usize) -> String {
     }
 }
 
-/// A reading passage that the questions after it refer to.
+/// A reading passage that provides context for the questions that follow it.
 #[derive(Clone, Debug)]
 pub(crate) struct Passage {
     text: String,

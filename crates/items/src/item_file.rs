@@ -207,7 +207,7 @@ feedback = "Its condition is no longer true."
     }
 
     #[test]
-    fn errors_report_line_number() {
+    fn errors_include_a_line_number() {
         for (text, line, expected) in [
             ("", 1, "no [[item]]"),
             ("[[item]]\nkind = \"choice\"\nprompt = 3\n", 3, "expected a string"),

@@ -1,7 +1,8 @@
 //! Limits on question files.
 //!
-//! A few bytes can become a lot of text: each question gets a copy of its category, of the passage before it, and of
-//! the question that it was split from. So both single questions and the result of a whole file are limited.
+//! A few bytes can become a lot of text. Each question gets a copy of its category, of the preceding passage, and of
+//! any question that it was split from. The limits therefore apply both to each question and to a file's questions in
+//! total.
 
 use lectern_proto::v1::ItemContent;
 
@@ -13,15 +14,15 @@ use crate::xml::Element;
 pub(crate) const MAX_QUESTIONS: usize = 50_000;
 /// The maximum number of XML elements in a file or an archive.
 pub(crate) const MAX_ELEMENTS: usize = 2_000_000;
-/// The maximum size of all questions of a file.
+/// The maximum total size of a file's questions.
 const MAX_TOTAL_BYTES: usize = 64 << 20;
-/// The maximum size of one question as it is written, without embedded pictures.
+/// The maximum size of one question's source text, not counting embedded pictures.
 const MAX_QUESTION_BYTES: usize = 256 << 10;
 /// The maximum number of XML elements in one question.
 const MAX_QUESTION_ELEMENTS: usize = 20_000;
 /// The maximum number of answers in one question.
 const MAX_ANSWERS: usize = 500;
-/// The XML elements that a question has for each of its answers.
+/// The names of the XML elements that occur once per answer in a question.
 const PER_ANSWER: [&str; 6] = ["answer", "subquestion", "selectoption", "dragbox", "itemfeedback", "respcondition"];
 
 /// Counts the questions of a file and their size.
@@ -77,7 +78,7 @@ pub(crate) fn check_element(question: &Element) -> Result<(), String> {
     let (mut elements, mut bytes, mut answers) = (0, 0, [0; PER_ANSWER.len()]);
     question.visit(&mut |element| {
         elements += 1;
-        // Moodle's `file` holds a picture.
+        // In Moodle XML, a `file` element holds a picture.
         if element.name != "file" {
             bytes +=
                 without_base64(if element.markup.is_empty() { element.text.trim() } else { &element.markup }).len();
@@ -130,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn copies_count_as_text() {
+    fn copied_text_is_counted_toward_size_limit() {
         let file = format!("$CATEGORY: {}\n\n{}", "c".repeat(100_000), "a {T}\n\n".repeat(1_000));
         assert!(refusal(&file).contains("more than 64 MiB"));
     }
@@ -146,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn embedded_pictures_do_not_count() {
+    fn size_limit_ignores_embedded_pictures() {
         let file = format!("[html]<p>Which? <img src='data:image/png;base64,{}'></p> {{T}}", "A".repeat(1_000_000));
         assert_eq!(read_question_bytes(file.as_bytes(), None).unwrap().questions.len(), 1);
     }

@@ -153,7 +153,8 @@ impl Draft {
                 self.remarks.push(format!("the feedback for the answer {} was left out", quote(&answer.text)));
             }
         }
-        // Lectern has one feedback text for all right answers, so keep the feedback only if they all agree.
+        // Lectern has one feedback text for all right answers, so keep the feedback only if they all have the same
+        // text.
         let first = full.first().map_or("", |answer| &answer.feedback);
         if full.iter().all(|answer| answer.feedback == first) {
             first.clone_into(&mut self.item.right_feedback);
@@ -209,7 +210,8 @@ impl Importer {
         self.passage = Some(Passage::new(passage, Location::line(line)));
     }
 
-    /// Adds a question, or several that it became, or why it is left out. Fails if the file exceeds a limit.
+    /// Adds the drafts converted from one question, or a note explaining why the question was skipped. Fails if the
+    /// file exceeds a limit.
     pub(crate) fn add_question(
         &mut self,
         read: Result<Vec<Draft>, String>,

@@ -24,12 +24,12 @@ pub fn kind_name(kind: ItemKind) -> &'static str {
     name_of(&KINDS, kind)
 }
 
-/// Returns the name of the setting for which attempt's score is kept, such as `highest`.
+/// Returns the name of a `KeepScore` value, such as `highest`. The value selects which attempt's score is kept.
 pub fn keep_name(keep: KeepScore) -> &'static str {
     name_of(&KEEP_SCORES, keep)
 }
 
-/// Returns the name of the setting for when results are shown, such as `after_close`. Defaults to `never`.
+/// Returns the name of a `ResultsWhen` value, such as `after_close`. Defaults to `never`.
 pub fn when_name(when: ResultsWhen) -> &'static str {
     name_of(&RESULTS_WHEN, if when == ResultsWhen::Unspecified { ResultsWhen::Never } else { when })
 }

@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn split_points_preserves_total() {
+    fn shares_add_up_to_total_points() {
         assert_eq!(split_points(10_000, 3).collect::<Vec<_>>(), [3_334, 3_333, 3_333]);
         assert_eq!(split_points(0, 2).collect::<Vec<_>>(), [0, 0]);
     }

@@ -190,7 +190,7 @@ points = "2.5"
     }
 
     #[test]
-    fn errors_report_line_number() {
+    fn errors_include_line_number() {
         for (text, line, expected) in [
             ("\ntime_limit = \"soon\"\n", 2, "not a time"),
             ("keep = \"best\"\n", 1, "none of highest"),

@@ -201,7 +201,7 @@ level = [{ title = "Names", points = "1" }]
     }
 
     #[test]
-    fn errors_report_line_number() {
+    fn errors_include_line_number() {
         for (text, line, expected) in [
             ("[[criterion]]\ntitle = \"a\"\n", 1, "points"),
             ("\n[[criterion]]\ntitle = \"a\"\npoints = \"many\"\n", 2, "points"),

@@ -17,7 +17,7 @@ pub fn parse(text: &str) -> Result<u32, String> {
     number.checked_mul(factor).filter(|seconds| *seconds > 0).ok_or_else(problem)
 }
 
-/// Formats seconds as the shortest time limit that [`parse`] accepts.
+/// Formats seconds as a time limit, in the shortest form that [`parse`] accepts.
 pub fn format(seconds: u32) -> String {
     match seconds {
         0 => "none".into(),

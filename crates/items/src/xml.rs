@@ -23,7 +23,7 @@ pub(crate) struct Element {
     pub text: String,
     pub children: Vec<Element>,
     pub line: usize,
-    /// The raw inner XML. Only set for one of the `TEXT_ELEMENTS` that has child elements.
+    /// The raw inner XML. Only set if this element is one of the `TEXT_ELEMENTS` and has child elements.
     pub markup: String,
 }
 
@@ -49,12 +49,12 @@ impl Element {
         found
     }
 
-    /// Returns the number of elements in it, however deep, including itself.
+    /// Returns the number of elements in this subtree, including this element.
     pub(crate) fn count(&self) -> usize {
         1 + self.children.iter().map(Self::count).sum::<usize>()
     }
 
-    /// Calls `each` for all elements in it, however deep.
+    /// Calls `each` for every descendant of this element.
     pub(crate) fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Self)) {
         for child in &self.children {
             each(child);
@@ -93,7 +93,8 @@ pub(crate) fn parse(text: &str) -> Result<Element, Problem> {
         let before = position(&reader);
         let line = lines.line_at(before);
         let event = reader.read_event().map_err(|error| Problem::new(line, format!("this is not XML: {error}")))?;
-        // Only the outermost text keeps its markup. Nested ones would each copy the same bytes.
+        // Only the outermost text element keeps its markup. Otherwise each nested text element would copy the same
+        // bytes.
         let keeps_markup = matches!(event, Event::End(_))
             && open.iter().position(|(element, _)| TEXT_ELEMENTS.contains(&&*element.name)) == Some(open.len() - 1);
         let (top, content_start) = open.last_mut().expect("the document is never closed");

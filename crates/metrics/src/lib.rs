@@ -68,8 +68,8 @@ impl Exporter {
     }
 }
 
-/// Serves one HTTP request and closes the connection, which is all that a scraper needs. This avoids an HTTP library,
-/// which would keep any number of connections open.
+/// Serves one HTTP request and closes the connection, which is all that a scraper needs. No HTTP library is used,
+/// because a library would keep an unlimited number of connections open.
 async fn serve_connection(
     mut connection: impl AsyncRead + AsyncWrite + Unpin,
     metrics: PrometheusHandle,

@@ -1,5 +1,5 @@
-//! Metric declarations. Programs register all their metrics at startup, because Prometheus would miss the first event
-//! of a counter that only appears when that event happens.
+//! Metric declarations. Programs register all their metrics at startup. If a counter only appeared with its first
+//! event, Prometheus would miss that event.
 
 /// A metric's name, help text and type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -38,7 +38,8 @@ fn send(socket: &OsStr, phase: Phase<'_>) -> io::Result<()> {
     Ok(())
 }
 
-/// Parses a socket address. It is a file path, or a Linux abstract socket name if it starts with `@`.
+/// Parses a socket address. An address that starts with `@` is a Linux abstract socket name. Any other address is a
+/// file path.
 fn address(socket: &OsStr) -> io::Result<SocketAddr> {
     #[cfg(target_os = "linux")]
     {

@@ -50,7 +50,7 @@ fn receipt_has_expected_text_and_verifies() {
 }
 
 #[test]
-fn receipt_flags_unconfirmed_time() {
+fn unconfirmed_time_is_flagged_in_receipt() {
     let unconfirmed = Submission { unconfirmed_at_ms: Some(1_788_271_200_000), ..submission() };
     let receipt = Receipt::read(sign("C", &unconfirmed, &key()).as_bytes()).unwrap();
     assert_eq!(receipt.field("time"), Some("unconfirmed; the server's clock said 2026-09-01T14:00:00Z"));
@@ -59,7 +59,7 @@ fn receipt_flags_unconfirmed_time() {
 }
 
 #[test]
-fn verify_reports_distinct_errors() {
+fn verification_failures_have_distinct_errors() {
     let text = sign("C", &submission(), &key());
     let receipt = Receipt::read(text.as_bytes()).unwrap();
     let other = SigningKey::from_seed(&[8; 32]).public();

@@ -7,8 +7,8 @@ use crate::sentences::sentences;
 /// The maximum number of passages that a search returns.
 pub const MAX_RESULTS: usize = 5;
 
-/// The weight of semantic similarity in the combined score. It was chosen on the tuning questions, where any value from
-/// 0.5 to 0.75 performs about equally well (see `tutor/README.md`).
+/// The weight of semantic similarity in the combined score. The value was chosen using the questions set aside for
+/// tuning. Any value from 0.5 to 0.75 performs about equally well on them (see `tutor/README.md`).
 const SIMILARITY_WEIGHT: f32 = 0.6;
 /// The minimum number of words in each piece when a passage is split for comparison with a question.
 const MIN_PIECE_WORDS: usize = 25;
@@ -30,7 +30,8 @@ impl Candidates {
         &self.question
     }
 
-    /// Returns all candidate passages. [`Candidates::rank_with_similarity`] expects its scores in this order.
+    /// Returns all candidate passages. The scores passed to [`Candidates::rank_with_similarity`] must be in the same
+    /// order.
     pub fn passages(&self) -> &[Passage] {
         &self.passages
     }
@@ -59,7 +60,7 @@ impl Candidates {
 }
 
 /// Splits a passage into pieces of a few sentences, table rows or list items, each prefixed with the section title. A
-/// question is usually about just one piece, so comparing it with the whole passage would dilute the match.
+/// question is usually about just one piece, so comparing the question with the whole passage would dilute the match.
 pub fn pieces(passage: &Passage) -> Vec<String> {
     let text = passage.text().replace("\n|", "\n\n|").replace("\n- ", "\n\n- ");
     let mut pieces: Vec<Vec<&str>> = Vec::new();
@@ -97,7 +98,7 @@ mod tests {
 
     /// Also checks that equal similarity scores leave the keyword order unchanged.
     #[test]
-    fn similarity_reranks_regardless_of_scale() {
+    fn reranks_by_similarity_regardless_of_its_scale() {
         let candidates = Candidates::new("", vec![passage(0, 9.0, "a"), passage(1, 8.0, "a"), passage(2, 1.0, "a")]);
         let order = |passages: Vec<Passage>| passages.iter().map(|it| it.section).collect::<Vec<_>>();
         assert_eq!(order(candidates.rank_by_keywords()), [0, 1, 2]);

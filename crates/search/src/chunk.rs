@@ -16,9 +16,9 @@ use crate::words::{MAX_WORD_CHARS, is_single_char_word};
 pub const TARGET_WORDS: usize = 150;
 /// The target number of words that a chunk shares with the next one.
 pub const OVERLAP_WORDS: usize = 30;
-/// How many words a chunk may differ from the target length in order to end at a sentence boundary.
+/// The number of words by which a chunk may miss its target length in order to end at a sentence boundary.
 const LENGTH_TOLERANCE: usize = 40;
-/// How many words the overlap may differ from its target in order to start at a sentence boundary.
+/// The number of words by which the overlap may miss its target length in order to start at a sentence boundary.
 const OVERLAP_TOLERANCE: usize = 15;
 /// ASCII text that exceeds this many bytes without any whitespace is treated as encoded data.
 const DATA_BYTES: usize = 1_000;
@@ -32,7 +32,7 @@ pub struct Part {
     pub text: String,
 }
 
-/// A short excerpt of a section, which is the unit of indexing.
+/// A short excerpt of a section. Chunks are the unit of indexing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Chunk {
     /// The chunk's position in the material, starting at 0.
@@ -140,7 +140,7 @@ fn boundary_after(text: &str, start: usize, end: usize, is_last_page: bool) -> B
         return Boundary::Paragraph;
     }
     if gap.ends_with("  ") && gap.contains('\n') && !ends_page {
-        // An indented next line means that this is code, where a colon doesn't end a sentence.
+        // If the next line is indented, this text is code. In code, a colon doesn't end a sentence.
         return Boundary::Word;
     }
     let word = text[start..end].trim_end_matches(['"', '\'', ')', '”', '’', '」', '）']);
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn chunks_overlap_by_whole_sentence() {
+    fn overlap_between_chunks_is_a_whole_sentence() {
         let text = format!("{}. {}. {}", numbered(0..112), numbered(112..140), numbered(140..400));
         let cut = chunks(&material(vec![Page { number: 1, text }]));
         assert!(cut[0].text().ends_with("w139."), "{}", cut[0].text());
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn sentences_span_pages_and_code_lines() {
+    fn sentence_can_span_pages_and_lines_of_code() {
         let pages = vec![
             Page { number: 1, text: format!("{}. {}", numbered(0..120), numbered(120..125)) },
             Page { number: 2, text: format!("{}. while x:\n    {}", numbered(125..140), numbered(140..400)) },

@@ -72,8 +72,8 @@ impl IndexStorage {
         Ok(Self { index, directory, reader, writer: Mutex::new(Some(writer)) })
     }
 
-    /// Runs `write` and commits its changes atomically, together with `position`, the caller's position in its change
-    /// feed. On success, the changes are on disk and visible to searches.
+    /// Runs `write`, then commits the changes and `position` atomically. `position` is how far the caller has read its
+    /// change feed. On success, the changes are on disk and visible to searches.
     pub fn change(
         &self,
         position: &str,
@@ -96,13 +96,13 @@ impl IndexStorage {
         Ok(guard.take().map_or(Ok(()), IndexWriter::wait_merging_threads)?)
     }
 
-    /// Rewrites the segments that hold deleted documents, and deletes their files.
+    /// Rewrites the segments that hold deleted documents, and deletes the old segment files.
     pub fn purge(&self) -> Result<(), SearchError> {
         let mut held = self.writer.lock().unwrap_or_else(PoisonError::into_inner);
         held.take().map_or(Ok(()), IndexWriter::wait_merging_threads)?;
         let mut writer = open_writer(&self.index)?;
         writer.set_merge_policy(Box::new(NoMergePolicy));
-        // The library keeps the files of a segment while its metadata is in use.
+        // Keep only the segment ids, because tantivy won't delete a segment's files while its metadata is in use.
         let segments = self.index.searchable_segment_metas()?.into_iter();
         let ids: Vec<_> = segments.filter(SegmentMeta::has_deletes).map(|segment| segment.id()).collect();
         for id in ids {
@@ -110,7 +110,8 @@ impl IndexStorage {
         }
         self.reader.reload()?;
         writer.wait_merging_threads()?;
-        // The first writer's threads may have referred to the old segments until they ended.
+        // Delete the old files with a new writer. The previous writer's threads may have kept the old segments in use
+        // until those threads ended.
         let writer = open_writer(&self.index)?;
         writer.garbage_collect_files().wait()?;
         Ok(writer.wait_merging_threads()?)
@@ -166,7 +167,7 @@ fn verify_checksums(index: &tantivy::Index) -> Result<(), SearchError> {
 fn prepare_directory(directory: &Path, expected_version: &str) -> io::Result<()> {
     let version = directory.join(VERSION_FILE);
     if fs::read_to_string(&version).ok().as_deref() == Some(expected_version) {
-        // Don't rewrite the version file. On a full disk it would end up empty, which would force a rebuild.
+        // Don't rewrite the version file. On a full disk, a rewrite would leave the file empty and force a rebuild.
         return Ok(());
     }
     fs::create_dir_all(directory)?;

@@ -79,7 +79,7 @@ fn hides_other_courses_and_unreleased_materials() {
 }
 
 #[test]
-fn staff_only_material_fails_whole_batch() {
+fn rejects_whole_batch_with_staff_only_material() {
     let index = index_with(&[]);
     let mut key = material("cs", "key", 0, vec![section("Answers", 1, "CANARY-7 forty two")]);
     key.audience = Audience::Staff;
@@ -124,7 +124,7 @@ fn reopening_keeps_index_unless_version_differs() {
 }
 
 #[test]
-fn overview_sections_rank_lower() {
+fn overview_sections_are_ranked_lower() {
     let text = "Recursion is when a function calls itself.";
     let sections = vec![section("Summary", 1, text), section("Recursive functions", 2, text)];
     let index = index_with(&[Change::Put(material("cs", "m", 0, sections))]);
@@ -145,7 +145,7 @@ fn limits_results_per_section_and_overall() {
 }
 
 #[test]
-fn searches_question_before_or_after_pasted_code() {
+fn question_can_come_before_or_after_pasted_code() {
     let program = "total = total + price\n".repeat(40);
     let index = index_with(&[put_text("cs", "m", 0, "Recursion means that a function calls itself.")]);
     for question in [format!("What is recursion?\n{program}"), format!("{program}What is recursion?")] {

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 pub enum Audience {
     /// The course's students, once the material is released.
     Students {
-        /// The release time in Unix milliseconds, or 0 if always visible. This is the later of the material's and its
-        /// module's release times.
+        /// The release time in Unix milliseconds, or 0 if always visible. If the material and its module have different
+        /// release times, this is the later one.
         from_ms: i64,
     },
     /// Staff only, such as model solutions, answer keys and hidden tests. The index rejects these materials.

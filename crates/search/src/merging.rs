@@ -3,11 +3,11 @@
 use tantivy::index::{SegmentId, SegmentMeta};
 use tantivy::indexer::{LogMergePolicy, MergeCandidate, MergePolicy};
 
-/// A segment is rewritten once more than one in this many of its passages are deleted. This removes deleted text from
-/// the disk.
+/// A segment is rewritten when the fraction of its passages that are deleted exceeds `1 / REWRITE_DELETED_ONE_IN`.
+/// Rewriting removes deleted text from the disk.
 const REWRITE_DELETED_ONE_IN: u32 = 5;
 
-/// Merges segments of similar size, and rewrites a segment with many deleted passages on its own.
+/// Merges segments of similar size. A segment with many deleted passages is rewritten alone, without merging.
 ///
 /// If that segment were merged with all others of its size, one reply in a thread could cause thousands of passages to
 /// be rewritten.

@@ -24,8 +24,8 @@ use crate::words::{self, WordKind};
 
 /// The maximum number of passages that are fetched for ranking.
 pub const MAX_CANDIDATES: usize = 20;
-/// The maximum number of words of a question that are searched. Longer questions lose their middle, because the actual
-/// question comes before or after any pasted code.
+/// The maximum number of words to search for from one question. The middle of a longer question is dropped, because the
+/// actual question comes before or after any pasted code.
 const MAX_QUERY_WORDS: usize = 64;
 
 /// Score multipliers for each kind of query clause.
@@ -41,8 +41,8 @@ struct Boosts {
     alike: f32,
 }
 
-/// Tuned on the learning objectives of every second section of one textbook (see `tutor/README.md`). Small changes to
-/// these values make little difference.
+/// These multipliers were tuned on the learning objectives of every second section of one textbook (see
+/// `tutor/README.md`). Small changes to the values make little difference.
 const BOOSTS: Boosts = Boosts {
     title: 1.0,
     heading: 0.75,
@@ -63,8 +63,8 @@ const MIN_PHRASE_WEIGHT: f32 = 0.3;
 const MIN_SUBJECT_COVERAGE: f32 = 0.2;
 /// The maximum weight of a single word in the subject coverage.
 const MAX_RARITY: f32 = 3.0;
-/// Longer questions skip the subject coverage check. They include background or code, so most of their words appear in
-/// no passage.
+/// Questions with more words than this skip the subject coverage check. Such questions include background or code, so
+/// most of their words appear in no passage.
 const MAX_WORDS_FOR_COVERAGE_CHECK: usize = 30;
 
 /// Describes which materials the person asking a question may see.
@@ -205,7 +205,8 @@ impl Search<'_> {
         }
         let kinds: Vec<WordKind> = words.iter().map(|(word, ..)| words::classify(word)).collect();
         let weights: Vec<f32> = kinds.iter().copied().map(boost).collect();
-        // Stem the original text, as the index does. `½` is one word there, but its folded form would be split in two.
+        // Stem the original text, as the index does. For example, `½` is one word, but its normalized form would be
+        // split in two.
         let stem = |(_, start, end): &(String, usize, usize)| words::stem(&question[*start..*end]);
         let stems: Vec<String> = words.iter().map(stem).collect();
         let has_subject = kinds.contains(&WordKind::Subject);
@@ -217,8 +218,8 @@ impl Search<'_> {
             let clauses = if kinds[at] == WordKind::Subject { &mut result.subject } else { &mut result.supporting };
             for (field, boost) in self.weighted_fields() {
                 if has_subject && kinds[at] == WordKind::Grammar && field == self.fields.around {
-                    // Stop words like `the` surround nearly every chunk. They are slow to search and barely affect the
-                    // score.
+                    // Stop words like `the` occur in the context of nearly every chunk. Searching the context for them
+                    // is slow and barely affects the score.
                     continue;
                 }
                 let term = Term::from_field_text(field, stem);
@@ -276,8 +277,8 @@ impl Search<'_> {
 
 /// Returns the inverse document frequency of a word that occurs in `doc_freq` of `total` passages.
 ///
-/// The result is capped, so that a word missing from the course weighs no more than a rare one. Students often use
-/// their own words.
+/// The result is capped, because students often use words that the course doesn't. With the cap, such a word weighs no
+/// more than a rare word.
 fn rarity(doc_freq: u64, total: u64) -> f32 {
     // A ratio of passage counts doesn't need full precision.
     #[allow(clippy::cast_precision_loss)]

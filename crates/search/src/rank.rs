@@ -10,7 +10,7 @@ const MAX_PER_SECTION: usize = 2;
 const OVERVIEW_FACTOR: f32 = 0.7;
 
 /// A passage of this many bytes is long enough to explain something. Shorter passages match easily but say little, so
-/// their score is scaled down, at most to `MIN_LENGTH_FACTOR`.
+/// their score is scaled down. The multiplier is never below `MIN_LENGTH_FACTOR`.
 const FULL_SCORE_BYTES: f32 = 180.0;
 const MIN_LENGTH_FACTOR: f32 = 0.5;
 

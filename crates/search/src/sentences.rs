@@ -35,8 +35,8 @@ fn ends_sentence(text: &str, at: usize, c: char) -> bool {
     }
 }
 
-/// Returns true if a full stop after `before` doesn't end a sentence. This applies after an abbreviation (`e.g`, `Ex`),
-/// a single capital letter, or a list number.
+/// Returns true if `before` ends with an abbreviation (`e.g`, `Ex`), a single capital letter, or a list number. A full
+/// stop after any of these doesn't end a sentence.
 fn is_abbreviation(before: &str) -> bool {
     const ABBREVIATIONS: &[&str] =
         &["cf", "dr", "e.g", "eq", "etc", "ex", "fig", "i.e", "mr", "mrs", "ms", "no", "prof", "vs"];

@@ -1,9 +1,11 @@
-//! Detects duplicate questions. A false match is worse than a missed one, so most words must agree.
+//! Detects duplicate questions. A false match is worse than a missed one, so two questions must share most of their
+//! words.
 
 use crate::synonyms::synonyms;
 use crate::words::{self, WordKind};
 
-/// Question words, grouped by meaning. Words from different groups ask different things about the same subject.
+/// Interrogatives such as `when` and `who`, grouped by meaning. Words from different groups ask different things about
+/// the same subject.
 const QUESTION_WORDS: &[&[&str]] =
     &[&["when", "whens"], &["where", "wheres"], &["who", "whos"], &["how", "hows", "why", "whys"]];
 /// Stop words that count as subject words when followed by one of [`CONSTRUCTS`], as in `for loop`.
@@ -15,7 +17,7 @@ const MIN_OVERLAP: f32 = 0.75;
 /// The words that distinguish a question from other questions.
 #[derive(Default)]
 struct Gist {
-    /// The index of the [`QUESTION_WORDS`] group that contains the question's first question word.
+    /// The index of the [`QUESTION_WORDS`] group that contains the first interrogative in the question.
     question_type: Option<usize>,
     /// The question's numbers and operators, sorted. These must match exactly.
     exact: Vec<String>,

@@ -1,5 +1,5 @@
-//! Corrects misspelled words in a question, such as `dictionry`, `fucntion` or `whileloop`. Only words missing from the
-//! index are corrected.
+//! Corrects misspelled words in a question, such as `dictionry`, `fucntion` or `whileloop`. Only words that aren't in
+//! the index are corrected.
 
 use std::collections::BTreeMap;
 
@@ -102,8 +102,8 @@ impl SpellingCorrector<'_> {
 
 /// Returns the strings that become `word` if one letter is doubled, omitted, or swapped with the next.
 ///
-/// Wrong or extra letters are not corrected. That would turn too many words from outside the course into course words,
-/// such as `world` into `word`.
+/// Wrong or extra letters are not corrected. Correcting them would turn too many unrelated words into words from the
+/// course, such as `world` into `word`.
 fn typo_candidates(word: &str) -> Vec<String> {
     let mut candidates = Vec::new();
     for at in FIXED_PREFIX_LEN..=word.len() {

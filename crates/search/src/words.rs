@@ -184,8 +184,8 @@ const OPERATORS: &[&str] = &[
     "!=", "!==", "%=", "&&", "&=", "**", "**=", "*=", "+=", "-=", "->", "//", "//=", "/=", "<<", "<=", "<>", "==",
     "===", "=>", ">=", ">>", "^=", "|=", "||",
 ];
-/// Single-character operators. The other operator characters are omitted because they also separate sentences, words
-/// and table cells.
+/// Single-character operators. The other operator characters are omitted because they are also used to separate
+/// sentences, words or table cells.
 const SINGLE_CHAR_OPERATORS: &[&str] = &["%", "*", "+", "/", "<", "=", ">", "^", "~"];
 
 /// Words that describe a task rather than a subject, mostly verbs from learning objectives and students' questions.
@@ -381,8 +381,8 @@ fn folded(word: &str) -> String {
         .collect()
 }
 
-/// Extends a one-letter word that ends at `end` over a following `++` or `#`, as in `c++` and `c#`. Returns the word's
-/// new end.
+/// Consumes a `++` or `#` that follows a one-letter word, as in `c++` and `c#`. Takes the word's current `end` and
+/// returns its new end.
 fn consume_language_suffix(
     text: &str,
     end: usize,

@@ -40,8 +40,8 @@ use Column::{
     SectionName, ShortName, SortableName, Start, Status, Team, User,
 };
 
-/// The accepted header names for each column, [folded](fold). If a file has several of them, the first in this list
-/// wins.
+/// The accepted header names for each column, [folded](fold). If a file has several headers for the same column, the
+/// name listed first here is used.
 const NAMES: [(Column, &[&str]); 20] = [
     (Course, &["course id", "course", "course code"]),
     (
@@ -82,7 +82,7 @@ const NAMES: [(Column, &[&str]); 20] = [
     (Team, &["team", "group", "team name", "group name"]),
 ];
 
-/// Columns that hold ids. Spreadsheets tend to convert these to numbers.
+/// Columns that hold ids. Spreadsheets tend to convert ids to numbers.
 const IDS: [Column; 4] = [Course, User, Login, Section];
 
 /// The recognized columns of a table and their positions.
@@ -141,7 +141,8 @@ impl Columns {
         self.positions.get(&column).map_or("", |position| line.cell(*position))
     }
 
-    /// Returns an error message if a row has more cells than the header, or an id that a spreadsheet truncated.
+    /// Returns an error message if a row has more cells than the header, or contains an id that a spreadsheet
+    /// truncated.
     pub(crate) fn row_error(&self, line: &Line) -> Option<String> {
         let (width, cells) =
             (self.header.len(), line.cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |at| at + 1));

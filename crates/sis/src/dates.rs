@@ -47,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn has_passed_handles_common_date_formats() {
+    fn recognizes_past_dates_in_common_formats() {
         let now = "2026-04-05T12:00:00Z".parse().unwrap();
         for past in
             ["2026-04-04T23:00:00Z", "2026-4-04 00:00:00-06:00", "4.4.2026", "31/01/2026", "1/31/2026", "3 Apr 2026"]

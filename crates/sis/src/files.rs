@@ -50,7 +50,7 @@ pub struct Note {
 pub(crate) struct Notes<'a> {
     pub file: &'a str,
     pub notes: Vec<Note>,
-    /// The messages of [`Notes::add_once`].
+    /// The messages that [`Notes::add_once`] has already recorded.
     seen: BTreeSet<String>,
 }
 
@@ -98,7 +98,8 @@ impl Sheet {
         })
     }
 
-    /// Starts this file's notes, beginning with a warning if its characters may have been decoded incorrectly.
+    /// Creates the list of notes for this file. The list starts with a warning if the file's characters may have been
+    /// decoded incorrectly.
     pub(crate) fn notes(&self) -> Notes<'_> {
         let mut notes = Notes::new(&self.name);
         if let Some(EncodingWarning { line, message }) = &self.encoding_warning {
@@ -118,7 +119,8 @@ pub(crate) fn expand_zips(files: &[File]) -> Result<Vec<File>, FileError> {
         if archive.as_ref().is_some_and(|archive| archive.len() > MAX_ZIP_ENTRIES) {
             return Err(refused(format!("has more than {MAX_ZIP_ENTRIES} files; pack only the tables")));
         }
-        // Workbooks are zip files too. They are left unexpanded, so that they are rejected later under their own name.
+        // Spreadsheet workbooks are zip files too. Leave them unexpanded, so that the error that later rejects a
+        // workbook shows its file name.
         let Some(members) = archive.and_then(extract_tables).filter(|members| !members.is_empty()) else {
             all.push(file.clone());
             continue;
@@ -135,7 +137,8 @@ pub(crate) fn expand_zips(files: &[File]) -> Result<Vec<File>, FileError> {
     Ok(all)
 }
 
-/// The tables in a zip file; none where it cannot be read. Reads at most one byte more than [`MAX_UNPACKED_BYTES`].
+/// Returns the tables in a zip file, or `None` if it can't be read. Unpacks at most [`MAX_UNPACKED_BYTES`] plus one
+/// byte.
 fn extract_tables(mut archive: ZipArchive<Cursor<&[u8]>>) -> Option<Vec<File>> {
     let (mut members, mut room) = (Vec::new(), MAX_UNPACKED_BYTES + 1);
     for at in 0..archive.len() {

@@ -5,7 +5,7 @@
 //! - [`read_grades`] reads gradebooks from Canvas, Moodle, Gradescope and nbgrader, and teachers' own spreadsheets.
 //!
 //! Each function converts its input to the CSV columns that the server expects. Rows keep their original line numbers.
-//! Unusable rows are reported as a [`Note`], and the remaining rows are still imported.
+//! Each unusable row is reported as a [`Note`], and the remaining rows are still imported.
 
 mod columns;
 mod dates;

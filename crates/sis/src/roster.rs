@@ -66,7 +66,7 @@ pub struct Enrollment {
     pub user_id: String,
     /// The username to sign in with. Empty if the file has none.
     pub login: String,
-    /// The role, or `None` if the file has no roles. In that case existing members keep their role.
+    /// The role, or `None` if the file has no roles. If `None`, an existing member keeps their role.
     pub role: Option<Role>,
     /// The registrar's section id. Empty if there is no section.
     pub section_id: String,
@@ -323,7 +323,8 @@ impl Roster {
 /// expects.
 fn parse_status(name: &str) -> Option<&'static str> {
     Some(match name {
-        // The last three come from Gradescope, whose grade files put the submission's state in this column.
+        // The last three values come from Gradescope, whose grade files put the submission's state in the status
+        // column.
         "" | "active" | "enrolled" | "registered" | "current" | "invited" | "pending" | "creation pending"
         | "graded" | "ungraded" | "missing" => "active",
         "completed" | "complete" | "concluded" => "completed",

@@ -63,7 +63,7 @@ fn end_date_applies_only_with_start_date() {
 
 /// The files in the archive are recognized by their columns, so their names don't matter.
 #[test]
-fn zip_import_resolves_course_and_section_names() {
+fn resolves_course_and_section_names_from_zip() {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, text) in [
         ("sis/a.csv", "section_id,course_id,name,status\nS001,E41,Lab A,active\n"),
@@ -110,7 +110,7 @@ fn reads_gradescope_export_as_class_list() {
 }
 
 #[test]
-fn name_and_login_use_fallback_columns() {
+fn name_and_login_fall_back_to_other_columns() {
     let text = "user_id,login_id,sortable_name,short_name,email,status,password\n\
                 s1,ada,\"Lovelace, Ada\",,,active,secret\ns2,,,,bob@example.org,active,\ns3,eve,,,,active,\n";
     let people = read_people(&[file("users.csv", text)]).unwrap();
@@ -163,7 +163,7 @@ proptest! {
 }
 
 #[test]
-fn zip_limits_are_named() {
+fn error_says_which_zip_limit_was_exceeded() {
     let refusal = |count: usize, content: &str| {
         let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
         for number in 0..count {

@@ -1,4 +1,5 @@
-//! Handles one SSH connection, from sshd's forced command until the connection's sessions are signed out.
+//! Handles one SSH connection, from the moment sshd runs its forced command until the connection's sessions are signed
+//! out.
 //!
 //! This process stays outside the sandbox. The sandboxed program can't read the gate's files.
 
@@ -39,8 +40,8 @@ pub async fn serve() -> Result<ExitCode> {
     let client = settings.client(Some(pass.clone()))?;
     let interruption = listen_for_interrupt()?;
     let result = run(user, &request, &settings, &client, interruption).await;
-    // Sign out the connection's sessions. If the cluster is unreachable, they expire on their own, and their tokens
-    // have already been destroyed with the sandbox.
+    // Sign out the connection's sessions. If the cluster is unreachable, the sessions expire on their own. Their tokens
+    // were already destroyed along with the sandbox.
     if !result.as_ref().is_err_and(Error::is_transient) {
         let _ = client.call(v1::EndGateConnectionRequest { pass: pass.expose().into() }).await;
     }
@@ -93,7 +94,7 @@ fn listen_for_interrupt() -> Result<impl Future<Output = ()>> {
     let listen = |kind| signal(kind).map_err(|error| Error::io("signals", error));
     let (mut hangup, mut terminate) = (listen(SignalKind::hangup())?, listen(SignalKind::terminate())?);
     let (mut interrupt, mut quit) = (listen(SignalKind::interrupt())?, listen(SignalKind::quit())?);
-    // Ask for SIGHUP when sshd exits. Without a terminal, this process would get no signal.
+    // Ask the kernel to send SIGHUP when sshd exits. Otherwise this process would get no signal if it has no terminal.
     rustix::process::set_parent_process_death_signal(Some(Signal::HUP))
         .map_err(|error| Error::io("signals", error.into()))?;
     Ok(async move {
@@ -116,8 +117,8 @@ async fn wait_for_expiry_or_removal() {
     let _ = tokio::time::timeout(Duration::from_millis(MAX_CONNECTION_MS.unsigned_abs()), removal).await;
 }
 
-/// Asks the program to exit, so that it can save drafts and restore the terminal. Kills the sandbox if it is still
-/// running after the grace period.
+/// Asks the program to exit, so that it can save drafts and restore the terminal. Kills the sandbox if the program is
+/// still running after the grace period.
 async fn stop(child: &mut Child) -> std::io::Result<ExitStatus> {
     // Bubblewrap doesn't forward signals, so signal the program directly. It is Bubblewrap's grandchild.
     let first_child = |pid: i32| -> Option<i32> {

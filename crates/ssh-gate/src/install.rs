@@ -58,7 +58,7 @@ fn set_up(settings: &Settings, secret: &Secret, key: &PassKey, sshd: &Sshd) -> R
     sandbox::check_usable(&settings.programs, &learn)?;
     sshd.configure(&program)?;
     settings.save(secret, key, (&learn, &me))?;
-    // Do this last. Until sshd is configured, anyone who connects as this user could forward ports.
+    // Allow passwordless login last. Until sshd is configured, anyone who connects as `learn` could forward ports.
     User::Learn.open_to_everybody()
 }
 

@@ -10,11 +10,12 @@ use crate::settings::{self, Settings};
 
 /// The timeout for looking up a key in the cluster. sshd looks up each key twice.
 const KEY_LOOKUP_TIMEOUT: Duration = Duration::from_secs(3);
-/// The maximum number of sign-in attempts if responses are lost. Any extra sessions end with the connection.
+/// The maximum number of sign-in attempts when responses are lost. Any extra sessions created by retries end when the
+/// connection closes.
 const MAX_SIGN_IN_ATTEMPTS: u32 = 3;
 
-/// Prints an `authorized_keys` line for a key, unless the cluster reports that the key is unknown. In that case the SSH
-/// client offers its next key.
+/// Prints an `authorized_keys` line for a key. Prints nothing if the cluster reports that the key is unknown, so that
+/// the SSH client offers its next key.
 ///
 /// The key is also accepted if the cluster doesn't respond, so that the user sees the real error instead of "Permission
 /// denied". This grants no access, because no program runs until [`sign_in`] succeeds.

@@ -6,7 +6,8 @@
 //!         has the gate's files             has one connection's pass and token
 //! ```
 //!
-//! There is no daemon. sshd runs this program as the shell of the users `learn` and `me`, and to look up public keys.
+//! There is no daemon. sshd runs this program as the shell of the users `learn` and `me`, and also runs it to look up
+//! public keys.
 //!
 //! Start with `connection`, which serves one connection. `request` parses its command and `sandbox` isolates the
 //! program. `install` sets up the machine, using `users`, `sshd` and `settings`.

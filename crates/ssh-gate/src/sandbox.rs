@@ -22,7 +22,7 @@ pub const GATE: &str = "lectern-ssh";
 
 const BIN_DIR: &str = "/usr/bin";
 const HOME: &str = "/home/guest";
-/// The size of the home directory. It must hold the largest file both packed and unpacked.
+/// The size of the home directory. It must fit both a packed and an unpacked copy of the largest file.
 const HOME_BYTES: u64 = 256 << 20;
 /// Host paths that are mounted read-only in the sandbox, if they exist.
 const READ_ONLY_PATHS: [&str; 11] = [
@@ -40,7 +40,8 @@ const READ_ONLY_PATHS: [&str; 11] = [
 ];
 /// Environment variables that are passed from the connection to the program.
 const FORWARDED_ENV_VARS: [&str; 7] = ["TERM", "COLORTERM", "NO_COLOR", "LANG", "LC_ALL", "LC_CTYPE", "GIT_PROTOCOL"];
-/// Resource limits for each process. The limit on processes and threads applies to the whole sandbox.
+/// Resource limits. Each applies per process, except that the limit on processes and threads applies to the whole
+/// sandbox.
 const LIMITS: [(Resource, u64); 5] = [
     (Resource::Data, 512 << 20),
     (Resource::Cpu, 10 * 60),
@@ -49,8 +50,8 @@ const LIMITS: [(Resource, u64); 5] = [
     (Resource::Core, 0),
 ];
 
-/// Builds the command that runs a request in a new sandbox. Pass secrets in its environment, because any user can list
-/// a process's arguments.
+/// Builds the command that runs a request in a new sandbox. Callers must pass secrets in the command's environment,
+/// because any user can list a process's arguments.
 pub fn command(programs: &Programs, request: &Request) -> Command {
     let mut bwrap = Command::new(&programs.bwrap);
     bwrap.args(["--unshare-all", "--share-net", "--unshare-user", "--disable-userns", "--die-with-parent"]);

@@ -1,6 +1,7 @@
 //! Manages the gate's drop-in file in the sshd configuration, and checks that sshd keeps working for other users.
 //!
-//! The drop-in file contains only `Match User` blocks. Its effect is verified with `sshd -T` before sshd is reloaded.
+//! The drop-in file contains only `Match User` blocks. The gate verifies the file's effect with `sshd -T` before it
+//! reloads sshd.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,7 +13,7 @@ use rustix::process::{Pid, Signal};
 use crate::system;
 use crate::users::User;
 
-/// The forced command that sshd passes to the gate users' shell, which is this program.
+/// The forced command that sshd passes to a gate user's login shell. That shell is this program.
 pub const FORCED_COMMAND: &str = "enter";
 /// The gate's drop-in file. Its name sorts first because sshd uses the first value of each setting.
 const DROP_IN: &str = "/etc/ssh/sshd_config.d/00-lectern-ssh.conf";
@@ -94,7 +95,7 @@ impl Sshd {
         Ok(system::output_of(&mut command)?.lines().map(str::to_owned).collect())
     }
 
-    /// Returns the settings that the gate must not change: the global settings and those of the machine's
+    /// Returns the settings that the gate must not change: the global settings and the settings for the machine's
     /// administrators.
     fn other_users_settings(&self) -> Result<Vec<EffectiveSettings>> {
         let caller = std::env::var("SUDO_USER").unwrap_or_else(|_| "nobody".into());
@@ -127,7 +128,8 @@ impl Sshd {
         checked
     }
 
-    /// Has sshd parse `text` from a temporary file, so that a restart can't pick up an invalid configuration.
+    /// Writes `text` to a temporary file and asks sshd to parse it. The real configuration is untouched, so a restart
+    /// of sshd can't pick up invalid text.
     fn check_syntax(&self, text: &str) -> Result<()> {
         let scratch = lectern_cli::scratch::Scratch::new()?;
         let (ours, both) = (scratch.path().join("ours"), scratch.path().join("both"));

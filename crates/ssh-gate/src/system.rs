@@ -36,7 +36,7 @@ pub fn output_of(command: &mut Command) -> Result<String> {
     Err(Error::local_file(format!("{} failed ({}): {}", program.display(), output.status, stderr.trim())))
 }
 
-/// Fails if a user other than root could replace the program. sshd refuses to run such a program too.
+/// Fails if a user other than root could replace the program. sshd itself refuses to run such a program.
 pub fn require_protected(program: &Path) -> Result<()> {
     for path in program.ancestors() {
         let metadata = fs::metadata(path).map_err(|error| Error::io(path, error))?;

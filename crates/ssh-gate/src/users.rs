@@ -1,5 +1,5 @@
-//! The gate's two Unix users. Key authentication needs its own user, because ssh never offers a key if it can log in
-//! without one.
+//! The gate's two Unix users. Key authentication needs a separate user, because ssh never offers a key when it can log
+//! in without one.
 
 use std::path::Path;
 
@@ -13,9 +13,9 @@ const COMMENT: &str = "Lectern over ssh";
 /// A Unix user that people connect as.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum User {
-    /// Needs no SSH authentication. People sign in inside the program.
+    /// This user needs no SSH authentication. People sign in inside the program.
     Learn,
-    /// Needs a public key that is registered with the cluster.
+    /// This user needs a public key that is registered with the cluster.
     Me,
 }
 
@@ -41,8 +41,8 @@ impl User {
         }
     }
 
-    /// Returns the gate user that this process runs as. Uses the uid, because the caller controls environment
-    /// variables.
+    /// Returns the gate user that this process runs as. The user is identified by uid, because environment variables
+    /// are under the caller's control.
     pub fn current() -> Result<Self> {
         let (uid, passwd) = (rustix::process::getuid().as_raw(), std::fs::read_to_string("/etc/passwd"));
         let passwd = passwd.map_err(|error| Error::io("/etc/passwd", error))?;
@@ -105,7 +105,7 @@ impl User {
         if !self.account()?.is_some_and(|account| account.is_ours) {
             return Ok(false);
         }
-        // Use `--force` because connections may still be open. They close shortly afterwards.
+        // Use `--force` because the user may still have open connections. Those connections close shortly afterwards.
         system::run(&system::find("userdel", "passwd")?, ["--force", self.name()]).map(|_| true)
     }
 }

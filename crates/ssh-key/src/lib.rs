@@ -148,7 +148,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn arbitrary_key_data_fails_or_round_trips(rest in prop::collection::vec(0..40_u8, 0..60)) {
+        fn arbitrary_key_data_is_rejected_or_round_trips(rest in prop::collection::vec(0..40_u8, 0..60)) {
             let bytes = [&[0, 0, 0, 11], ED25519.as_bytes(), &rest].concat();
             if let Ok(key) = format!("{ED25519} {}", STANDARD.encode(bytes)).parse::<PublicKey>() {
                 prop_assert_eq!(key.to_string().parse(), Ok(key));

@@ -7,8 +7,8 @@ const FORMULA_PREFIXES: [char; 4] = ['=', '+', '-', '@'];
 
 /// Cleans up a cell's text.
 ///
-/// Trims whitespace and zero-width characters. Unwraps `="007"`, the formula that stops a spreadsheet from converting
-/// an id to a number. Composes accents with their letters (NFC).
+/// Trims whitespace and zero-width characters. Turns `="007"` into `007`: this kind of formula is used to stop a
+/// spreadsheet from converting an id to a number. Combines letters and their accents into single characters (NFC).
 pub fn clean(cell: &str) -> String {
     let is_blank = |c: char| c.is_whitespace() || matches!(c, '\0' | '\u{feff}' | '\u{200b}'..='\u{200f}');
     let cell = cell.trim_matches(is_blank);

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use crate::CsvError;
 use crate::split::{line_at, split};
 
-/// The candidate delimiters. On a tie, the first wins. The comma is last because it is the most common in ordinary
-/// text.
+/// The candidate delimiters. On a tie, the first wins. The comma is last because ordinary text contains commas more
+/// often than the other candidates.
 pub(crate) const DELIMITERS: [u8; 4] = [b'\t', b';', b'|', b','];
 /// The number of rows that are sampled to detect the delimiter.
 const SAMPLE_ROWS: usize = 500;
 
-/// Returns the delimiter that gives the most rows the same number of cells.
+/// Returns the delimiter that produces the largest number of rows with the same cell count.
 pub(crate) fn detect_delimiter(text: &str) -> u8 {
     let mut best = (0, b',');
     for delimiter in DELIMITERS {
@@ -66,7 +66,7 @@ pub(crate) fn trim_before_quotes(text: &str, delimiter: u8) -> Result<String, Cs
     Ok(trimmed)
 }
 
-/// Returns the offset just past the quote that closes the one at `at`. A doubled quote is an escaped quote.
+/// Given an opening quote at `at`, returns the offset just past its closing quote. A doubled quote is an escaped quote.
 fn end_of_quoted(bytes: &[u8], mut at: usize) -> Option<usize> {
     loop {
         at += 1;

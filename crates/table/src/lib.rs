@@ -3,8 +3,8 @@
 //! Start with [`Csv::open`], which detects a file's encoding and delimiter. [`NumberFormat`] distinguishes decimal
 //! separators from thousands separators. Ambiguous input is reported instead of being silently guessed.
 //!
-//! [`split`] splits text into rows with a known delimiter. It uses no detection and its output for a given input never
-//! changes, so the replicated state machine can use it.
+//! [`split`] splits text into rows with a known delimiter. It detects nothing, and its output for a given input never
+//! changes. This makes it safe to use in the replicated state machine.
 
 mod cells;
 mod dialect;

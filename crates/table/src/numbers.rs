@@ -1,7 +1,7 @@
 //! Parses numbers with the decimal and thousands separators of different countries.
 //!
 //! `8,5` is unambiguous, but `1,234` could be 1.234 or 1234. The other numbers in the file determine what a separator
-//! means. If they don't, an ambiguous number is rejected.
+//! means. If they give no clear answer, the ambiguous number is rejected.
 
 use std::fmt;
 
@@ -35,9 +35,10 @@ pub enum NumberError {
     /// The separator could be either a decimal or a thousands separator.
     #[error("can be {decimal} or {thousands}; write one of these")]
     Ambiguous {
-        /// The value if it is a decimal separator. Written with four decimal places, which is unambiguous.
+        /// The value if the separator is a decimal separator. It is written with four decimal places, so that it is
+        /// unambiguous.
         decimal: String,
-        /// The value if it is a thousands separator.
+        /// The value if the separator is a thousands separator.
         thousands: String,
     },
     /// The cell is a spreadsheet formula.
@@ -58,8 +59,8 @@ pub enum NumberError {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct NumberFormat {
     decimal: Option<char>,
-    /// True if the file is comma-delimited and shows no decimal commas. This suggests decimal points, since
-    /// spreadsheets that use decimal commas choose another delimiter.
+    /// True if the file is comma-delimited and contains no decimal commas. Such a file probably uses decimal points,
+    /// because spreadsheets that use decimal commas choose another delimiter.
     comma_delimited: bool,
 }
 
@@ -82,7 +83,7 @@ impl NumberFormat {
         Self { decimal, comma_delimited: delimiter == b',' && !commas }
     }
 
-    /// Parses the number in a cell. `max` is the largest plausible value, in ten-thousandths. It is only used to
+    /// Parses the number in a cell. `max` is the largest plausible value, in ten-thousandths, and is only used to
     /// resolve an ambiguous number.
     pub fn read(&self, cell: &str, max: Option<i64>) -> Result<Number, NumberError> {
         let cell = cell.trim();

@@ -1,4 +1,5 @@
-//! Limits on the size of tables. A cell takes many times the memory of its separator.
+//! Limits on the size of tables. An empty cell is just one delimiter in a file, but needs many times more memory once
+//! it is parsed.
 
 use crate::{CsvError, Lines};
 
@@ -7,9 +8,9 @@ pub(crate) const MAX_ROWS: usize = 500_000;
 /// The maximum number of cells.
 pub(crate) const MAX_CELLS: usize = 5_000_000;
 
-/// Refuses files that have too many rows or cells together, without parsing them.
+/// Fails if the files have too many rows or cells in total. Does not parse the files.
 ///
-/// The separator is not known yet, so the most frequent candidate counts.
+/// A file's delimiter is not known yet, so cells are counted using its most frequent candidate delimiter.
 pub fn check_size<'a>(files: impl IntoIterator<Item = &'a [u8]>) -> Result<(), CsvError> {
     let (mut rows, mut separators) = (0, 0);
     for bytes in files {
@@ -29,7 +30,8 @@ pub fn check_size<'a>(files: impl IntoIterator<Item = &'a [u8]>) -> Result<(), C
 
 /// Refuses a table that would have too many cells if each row were as wide as the widest.
 ///
-/// Readers visit every column of every row, so a wide header over short rows costs that much.
+/// Code that reads a table visits every column of every row. Under a wide header, short rows therefore cost as much as
+/// full rows.
 pub(crate) fn check_area(lines: &Lines) -> Result<(), CsvError> {
     let widest = lines.iter().map(|line| line.cells.len()).max().unwrap_or(0);
     if widest.saturating_mul(lines.len()) > MAX_CELLS { Err(CsvError::TooManyCells) } else { Ok(()) }
@@ -50,7 +52,7 @@ mod tests {
     }
 
     #[test]
-    fn files_share_the_limit() {
+    fn row_limit_applies_to_total_of_all_files() {
         let file = "\n".repeat(MAX_ROWS / 2 + 1);
         assert_eq!(check_size([file.as_bytes()]), Ok(()));
         assert_eq!(check_size([file.as_bytes(); 2]), Err(CsvError::TooManyRows));

@@ -62,8 +62,8 @@ struct LineCounter<'a> {
 }
 
 impl LineCounter<'_> {
-    /// Returns the line number of the first byte at or after `offset` that is not a line break. Line breaks are skipped
-    /// because the CSV reader's offset for a row points before any preceding empty lines.
+    /// Returns the line number at `offset`, after skipping any line breaks there. They are skipped because the CSV
+    /// reader reports a row as starting before the empty lines that precede it.
     fn line_of(&mut self, offset: usize) -> u64 {
         while let Some(byte) = self.text.get(self.at) {
             if self.at >= offset && !matches!(byte, b'\r' | b'\n') {
@@ -81,8 +81,8 @@ impl LineCounter<'_> {
     }
 }
 
-/// Returns the line number of the byte at `offset`. If that byte is a line break, returns the line number of the next
-/// text.
+/// Returns the line number of the byte at `offset`. If that byte is a line break, returns the number of the next
+/// non-empty line.
 pub fn line_at(text: &[u8], offset: usize) -> u64 {
     LineCounter { text, at: 0, line: 1 }.line_of(offset)
 }

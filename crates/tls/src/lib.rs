@@ -23,9 +23,9 @@
 //! | a node's client listener | either no certificate, or a valid chain and a name in its cluster |
 //! | a node or tutor serving metrics to other machines | a valid chain and a name in its cluster |
 //!
-//! Host names are not verified. The CA only signs for one cluster, and a node's name identifies it better than its
-//! address. This also keeps tunnels and moved nodes working. Certificates still include host names for third-party
-//! clients.
+//! Host names are not verified. A CA only signs certificates for one cluster, and the name in a node's certificate
+//! identifies the node better than an address does. Ignoring host names also lets clients reach a node through a
+//! tunnel, or after the node has moved. Certificates still include host names for third-party clients.
 //!
 //! Invariants:
 //! * Connections use only TLS 1.3, the ring provider, and ALPN `h2` (`http/1.1` for metrics).

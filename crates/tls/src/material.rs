@@ -159,7 +159,7 @@ impl Material {
         }
     }
 
-    /// Loads and validates a tutor's TLS material. A tutor certificate can serve client programs, but can't be used to
+    /// Loads and validates a tutor's TLS material. A tutor certificate lets its holder serve client programs, but not
     /// act as a node.
     pub fn load_tutor(paths: &Paths) -> Result<Self, MaterialError> {
         let material = Self::read(paths)?;
@@ -193,8 +193,8 @@ impl Material {
 
     /// Returns the fingerprint that clients and joining nodes should use to recognise the cluster.
     ///
-    /// Prefers the oldest CA in the certificate chain that is still trusted and valid, because nodes whose certificates
-    /// haven't been renewed yet also present that CA.
+    /// Prefers the oldest CA in the certificate chain that is still trusted and valid. Some nodes may not have renewed
+    /// their certificates yet, and those nodes also present that CA.
     pub fn authority(&self) -> Option<Fingerprint> {
         let now = now();
         let is_valid = |ca: &CertificateDer<'_>| Validity::of(ca).and_then(|validity| validity.check(now)).is_ok();

@@ -27,8 +27,8 @@ impl Trust {
         read_certificates(path).map(Self::Authorities)
     }
 
-    /// Returns whether both settings refer to the same cluster. They do if they have a CA in common, whether it is
-    /// given as a fingerprint or as a certificate.
+    /// Returns whether `self` and `other` refer to the same cluster, meaning that they have a CA in common. The CA may
+    /// be given as a fingerprint or as a certificate.
     pub fn agrees_with(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Fingerprint(named), Self::Authorities(known))
@@ -83,8 +83,8 @@ impl OwnCertificate {
         Signer::load(certificate, key).map(Self)
     }
 
-    /// Loads the certificate and key, and fails if the certificate is not currently valid. Nodes would also reject it,
-    /// but without giving a reason.
+    /// Loads the certificate and key, and fails if the certificate is not currently valid. Nodes would reject such a
+    /// certificate anyway, but without giving a reason.
     pub fn load_valid(certificate: &Path, key: &Path) -> Result<Self, MaterialError> {
         let own = Self::load(certificate, key)?;
         let refused = |reason| MaterialError::Unacceptable { path: certificate.to_owned(), reason };

@@ -5,8 +5,8 @@ use rustls::CertificateError;
 use crate::certificate::format_timestamp;
 use crate::{Fingerprint, Name};
 
-/// The reason why a peer's certificate was rejected. Each message is worded to follow “its certificate is not accepted:
-/// ”.
+/// The reason why a peer's certificate was rejected. Each message is worded to follow the prefix “its certificate is
+/// not accepted:”.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Untrusted {
     /// The certificate can't be parsed.
@@ -54,7 +54,7 @@ pub enum Untrusted {
         /// The name in the certificate.
         found: Name,
     },
-    /// The certificate belongs to a different node than the one we dialled.
+    /// The certificate doesn't belong to the node that we dialled.
     #[error("it belongs to {}, but node {expected} was called", found.describe())]
     WrongNode {
         /// The name in the certificate.

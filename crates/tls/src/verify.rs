@@ -53,7 +53,8 @@ pub(crate) fn verify_chain(
 
 fn classify_webpki_error(error: &webpki::Error) -> Untrusted {
     match error {
-        // An invalid signature means that a trusted CA has the issuer's name, but didn't sign the certificate.
+        // An invalid signature means that a trusted CA has the same name as the issuer, but didn't sign the
+        // certificate.
         webpki::Error::UnknownIssuer | webpki::Error::InvalidSignatureForPublicKey => Untrusted::UnknownAuthority,
         webpki::Error::CertExpired { .. } => {
             Untrusted::Other("a certificate authority in its chain has expired".into())
@@ -214,7 +215,7 @@ impl ClientVerifier {
 
 impl ClientCertVerifier for ClientVerifier {
     fn root_hint_subjects(&self) -> &[DistinguishedName] {
-        // No hints are needed, because a client has only one certificate to choose from.
+        // Send no hints about accepted CAs, because a client has only one certificate to choose from.
         &[]
     }
 

@@ -86,7 +86,8 @@ fn node_connector(material: &Material, target: u64) -> Connector {
     Connector::tls(move || material.client_config(target))
 }
 
-/// Performs one handshake. Returns the client's result, and the server's result with the client's name, if any.
+/// Performs one handshake. Returns the client's result and the server's result. The server's result holds the client's
+/// name, if any.
 async fn handshake(
     server_config: Arc<ServerConfig>,
     connector: Connector,
@@ -151,7 +152,7 @@ async fn rejects_node_signed_by_untrusted_ca() {
     )
     .await;
     assert_eq!(results.0, Err(Problem::Untrusted(Untrusted::UnknownAuthority)));
-    // The CA's certificate is public, so an impostor can append it to a chain that the CA didn't sign.
+    // A CA's certificate is public, so an impostor can append it to a chain that this CA didn't sign.
     let issued = cluster.authority().issue_node(2, &[], ValidityPeriod::days(1), false).unwrap();
     let forged = std::fs::read_to_string(&issued.certificate).unwrap() + &std::fs::read_to_string(other.ca()).unwrap();
     std::fs::write(&issued.certificate, forged).unwrap();
@@ -235,7 +236,7 @@ async fn collector_certificate_is_only_for_metrics() {
 }
 
 #[tokio::test]
-async fn node_verifies_number_of_dialled_peer() {
+async fn node_verifies_that_it_reached_the_dialled_peer() {
     let cluster = Cluster::new("C1");
     let (one, two) = (cluster.node(1), cluster.node(2));
     let results = handshake(two.server_config(Accepts::Nodes), node_connector(&one, 2)).await;
@@ -276,7 +277,7 @@ async fn rejects_other_cluster_despite_trusted_ca() {
     assert_eq!(results.1, Err(Problem::Untrusted(Untrusted::WrongCluster { found })));
 }
 
-/// Returns a client connector that trusts `cluster` but presents the certificate of node 2 of `other`.
+/// Returns a client connector that trusts `cluster` but identifies itself as node 2 of the cluster `other`.
 fn foreign_node_connector(other: &Cluster, cluster: &Cluster) -> Connector {
     let identity = OwnCertificate::load(&other.dir.path().join("node-2.pem"), &other.dir.path().join("node-2.key"));
     program_connector(&cluster.trust_by_fingerprint(), Some(&identity.unwrap()))
@@ -295,7 +296,7 @@ async fn existing_clients_connect_after_ca_rotation() {
         let results = handshake(after.server_config(Accepts::Everybody), program_connector(&trust, None)).await;
         assert_eq!(results.0, Ok(()), "{trust:?}");
     }
-    // While the old and new CAs are both trusted, nodes can connect whichever CA signed their certificates.
+    // While the old and new CAs are both trusted, nodes can connect no matter which CA signed their certificates.
     let results = handshake(after.server_config(Accepts::Nodes), node_connector(&before, 2)).await;
     assert_eq!(results, (Ok(()), Ok(Some(cluster.name(1)))));
 }
@@ -330,7 +331,7 @@ fn advertises_oldest_valid_trusted_ca() {
 }
 
 #[tokio::test]
-async fn detects_plaintext_and_tls_mismatch() {
+async fn detects_mismatch_between_plaintext_and_tls() {
     let cluster = Cluster::new("C1");
     let node = cluster.node(1);
     // A plaintext client connects to a TLS listener.
@@ -359,7 +360,7 @@ async fn detects_plaintext_and_tls_mismatch() {
 }
 
 #[test]
-fn load_rejects_invalid_material() {
+fn invalid_material_is_rejected_when_loaded() {
     let (cluster, other) = (Cluster::new("C1"), Cluster::new("C1"));
     let one = cluster.authority().issue_node(1, &[], ValidityPeriod::days(1), false).unwrap();
     let two = cluster.authority().issue_node(2, &[], ValidityPeriod::days(1), false).unwrap();

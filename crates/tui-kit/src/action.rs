@@ -23,7 +23,8 @@ pub struct Action {
     pub help: &'static str,
     /// Whether the action is shown in the key bar.
     pub bar: bool,
-    /// Whether the action also works while a text field has focus. Keys that edit text don't trigger it there.
+    /// Whether the action also works while a text field has focus. In a text field, keys that edit text never trigger
+    /// the action.
     pub in_text: bool,
 }
 

@@ -29,7 +29,7 @@ impl<C: Clone + PartialEq> ConfirmedChange<C> {
         self.unconfirmed = Some((cx.confirm(question), change));
     }
 
-    /// Sends the pending change if `request` identifies its confirmation dialog.
+    /// Sends the pending change if `request` is the id of that change's confirmation dialog.
     pub fn confirmed<P: Program>(&mut self, request: RequestId, cx: &mut Cx<'_, P>)
     where
         C: SendChange<P>,

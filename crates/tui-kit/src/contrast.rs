@@ -83,7 +83,7 @@ mod tests {
         let (black, white) = (Rgb(0, 0, 0), Rgb(255, 255, 255));
         assert!((black.contrast(white) - 21.0).abs() < 0.001);
         assert!((white.contrast(white) - 1.0).abs() < 0.001);
-        // The lightest grey that passes on white.
+        // This is the lightest grey that has enough contrast against white.
         assert!(
             Rgb(118, 118, 118).contrast(white) >= MIN_CONTRAST && Rgb(119, 119, 119).contrast(white) < MIN_CONTRAST
         );

@@ -15,10 +15,11 @@ use tokio::signal::unix::{SignalKind, signal};
 use crate::program::KitAnswer;
 use crate::remote::Failure;
 
-/// How long to wait for a viewer to fail. A viewer that is still running after this is assumed to have opened the file.
+/// How long to wait to see whether a viewer fails. A viewer that is still running after this time is assumed to have
+/// opened the file.
 const VIEWER_TIMEOUT: Duration = Duration::from_secs(2);
-/// Extensions of files that must not be opened, because some desktops would run the file or its target instead of
-/// displaying it.
+/// Extensions of files that must not be opened. Instead of displaying such a file, some desktops would run it or the
+/// target that it links to.
 const EXECUTABLE_EXTENSIONS: [&str; 7] = ["desktop", "fileloc", "inetloc", "jar", "jnlp", "terminal", "webloc"];
 
 /// Returns the directory for the temporary files that the external editor works on.
@@ -28,7 +29,8 @@ pub fn edit_dir(dirs: &Dirs) -> PathBuf {
 
 /// Returns a startup notice about files left over from interrupted editor sessions, if there are any.
 ///
-/// Leftover files that are empty, or whose text is saved elsewhere according to `is_saved`, are deleted instead.
+/// A leftover file is deleted instead of reported if it is empty, or if `is_saved` says that its text is saved
+/// elsewhere.
 pub(crate) fn check_leftover_edits(dir: &Path, is_saved: impl Fn(&str) -> bool) -> Option<String> {
     if File::open(dir).is_ok_and(|dir| matches!(dir.try_lock(), Err(TryLockError::WouldBlock))) {
         return None;
@@ -69,7 +71,7 @@ fn subject_from_file_name(name: &str) -> Option<String> {
     name.rsplit_once(SUBJECT_SEPARATOR).map(|(subject, _)| subject.replace(SUBJECT_SEPARATOR, "/"))
 }
 
-/// Replaces `/` in the names of editor files. Slugs never contain this character.
+/// The character that replaces `/` in the names of editor files. Slugs never contain it.
 const SUBJECT_SEPARATOR: char = '+';
 
 /// Lets the user edit `text` in `$VISUAL`, `$EDITOR`, `nano` or `vi`, and returns the result.
@@ -141,8 +143,8 @@ async fn edit_file(path: &Path, text: &str) -> Result<String, Failure> {
     Ok(edited)
 }
 
-/// Returns the editor to use if none is configured. Prefers `nano`, which shows how to exit, if it is on the search
-/// path `path`.
+/// Returns the editor to use if none is configured. Prefers `nano`, because it shows the user how to exit. `path` is
+/// the search path in which to look for `nano`.
 fn default_editor(path: &OsStr) -> &'static str {
     if std::env::split_paths(path).any(|dir| dir.join("nano").is_file()) { "nano" } else { "vi" }
 }

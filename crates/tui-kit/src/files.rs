@@ -10,7 +10,7 @@ use crate::remote::Failure;
 pub struct Listing {
     /// The directory's absolute path.
     pub dir: PathBuf,
-    /// The entries, with directories first and then sorted by name.
+    /// The entries, sorted by name, with directories first.
     pub entries: Vec<Entry>,
 }
 

@@ -1,5 +1,5 @@
-//! Disables the actions that need the user's own machine for guests, who run the program over ssh
-//! ([`lectern_cli::guest`]).
+//! Disables some actions for guests, who run the program over ssh ([`lectern_cli::guest`]). These actions need access
+//! to the user's own machine.
 
 use lectern_cli::guest;
 

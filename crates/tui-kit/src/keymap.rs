@@ -47,9 +47,9 @@ type Overrides = BTreeMap<String, BTreeMap<String, Vec<String>>>;
 /// The effective key bindings of all screens.
 #[derive(Debug)]
 pub struct Keymap {
-    /// The action for each screen name and key.
+    /// Maps a screen name and a key to the bound action.
     bound: HashMap<(&'static str, Chord), &'static Action>,
-    /// The keys for each screen name and action name. The first key is the one to display.
+    /// Maps a screen name and an action name to the action's keys. The first key is the one to display.
     keys: HashMap<(&'static str, &'static str), Vec<Chord>>,
 }
 
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn declared_keys_work_on_their_screens_only() {
+    fn keys_are_bound_only_on_screens_that_declare_them() {
         let keymap = Keymap::new(SCOPES, "").unwrap();
         assert_eq!(keymap.action(&SCOPES[0], chord("j")), Some(&DOWN));
         assert_eq!(keymap.action(&SCOPES[1], chord("j")), None);
@@ -164,14 +164,14 @@ mod tests {
     }
 
     #[test]
-    fn overrides_replace_default_keys() {
+    fn default_keys_are_replaced_by_overrides() {
         let keymap = Keymap::new(SCOPES, "[list]\ndown = ['ctrl-n']").unwrap();
         assert_eq!(keymap.action(&SCOPES[0], chord("j")), None);
         assert_eq!(keymap.action(&SCOPES[0], chord("ctrl-n")), Some(&DOWN));
     }
 
     #[test]
-    fn errors_name_the_invalid_binding() {
+    fn invalid_binding_is_named_in_the_error() {
         let conflict = Keymap::new(SCOPES, "[list]\ndown = ['q']").unwrap_err().to_string();
         assert!(conflict.contains("home") && conflict.contains("list.down") && conflict.contains("global.quit"));
         let unknown = Keymap::new(SCOPES, "[list]\ndwon = ['q']").unwrap_err().to_string();

@@ -47,7 +47,8 @@ pub trait Listing<P: Program>: Sized + 'static {
         String::new()
     }
 
-    /// Returns the id of the list's course, if known. Changes in other courses then don't trigger a reload.
+    /// Returns the id of the list's course, if known. If an id is returned, changes in other courses don't trigger a
+    /// reload.
     fn course_id<'a>(&'a self, _model: &'a P::Model) -> Option<&'a str> {
         None
     }
@@ -85,7 +86,8 @@ pub trait Listing<P: Program>: Sized + 'static {
     /// Called when the screen opens, to request any data needed besides the list.
     fn opened(&mut self, _cx: &mut Cx<'_, P>) {}
 
-    /// Called when the screen above this one closes, to pick up any result that it left in the model.
+    /// Called when the screen above this one closes. Use this to pick up any result that the closed screen left in the
+    /// model.
     fn resumed(&mut self, _model: &mut P::Model) {}
 
     /// Called when the user accepts the confirmation dialog identified by `request`.
@@ -101,14 +103,14 @@ pub trait Listing<P: Program>: Sized + 'static {
         None
     }
 
-    /// Returns whether this screen should close along with the screen above it. This lets a choice made there go
-    /// directly to the screen below.
+    /// Returns whether this screen should also close when the screen above it closes. A choice that the user made on
+    /// the upper screen then goes directly to the screen below this one.
     fn should_close(&self, _model: &P::Model) -> bool {
         false
     }
 
-    /// Returns a preview of the selected row, `width` columns wide, to show beside the list on wide screens. With
-    /// `None`, the list takes the full width.
+    /// Returns a preview of the selected row, `width` columns wide, to show beside the list on wide screens. If this
+    /// returns `None`, the list uses the full width.
     fn preview(&self, _row: &Self::Row, _model: &P::Model, _width: u16, _ctx: &RenderContext) -> Option<Preview> {
         None
     }

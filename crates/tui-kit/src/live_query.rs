@@ -40,8 +40,8 @@ impl<T> LiveQuery<T> {
         self.remote.finish(request, result)
     }
 
-    /// Returns whether the value needs reloading because it changed during the last request, and clears that flag.
-    /// Always returns false while a request is in flight.
+    /// Returns whether the value changed during the last request and so needs reloading. Clears the `needs_reload`
+    /// flag. Always returns false while a request is in flight.
     pub fn is_stale(&mut self) -> bool {
         !self.remote.is_loading() && std::mem::take(&mut self.needs_reload)
     }

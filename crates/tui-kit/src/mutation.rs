@@ -48,7 +48,7 @@ impl<T: PartialEq + Clone> Mutation<T> {
         self.failure = None;
     }
 
-    /// Handles a response. Returns the result if it belongs to the pending request and the write succeeded.
+    /// Handles a response. Returns the result if the response belongs to the pending request and the write succeeded.
     pub fn finish<R>(&mut self, request: RequestId, result: Result<R, Failure>) -> Option<R> {
         if self.awaited != Some(request) {
             return None;

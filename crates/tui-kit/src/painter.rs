@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn writes_only_changed_cells() {
+    fn only_changed_cells_are_written() {
         let written = CapturedOutput::default();
         let mut painter = Painter::new(written.clone());
         draw(&mut painter, "hello", Some(Position::new(5, 0)));
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn updates_cursor_when_cells_are_unchanged() {
+    fn cursor_is_updated_even_when_cells_are_unchanged() {
         let written = CapturedOutput::default();
         let mut painter = Painter::new(written.clone());
         draw(&mut painter, "hello", Some(Position::new(5, 0)));

@@ -32,7 +32,7 @@ pub fn draw_load_state<T>(remote: &Remote<T>, what: &str, area: Rect, canvas: &m
     }
 }
 
-/// Draws a load error, with a hint about the key that retries.
+/// Draws a load error, with a hint that says which key to press to retry.
 pub fn draw_failure(failure: &Failure, what: &str, area: Rect, canvas: &mut Canvas<'_>) {
     let theme = canvas.ctx.theme;
     let why = text::clean_body(&failure_message(failure));

@@ -34,7 +34,8 @@ pub trait Program: Debug + Sized + 'static {
     const NAME: &'static str;
     /// The scopes of all the program's screens. Their key bindings are validated at startup.
     const SCOPES: &'static [Scope];
-    /// Whether the kit reports connection problems. A program that shows the status of every node reports them itself.
+    /// Whether the kit reports connection problems. A program that shows the status of every node reports such problems
+    /// itself.
     const REPORTS_CONNECTION: bool = true;
     /// The actions that are disabled for guests (users connected over ssh), each with the reason to show.
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
@@ -46,8 +47,8 @@ pub trait Program: Debug + Sized + 'static {
     /// it before quitting.
     fn is_change(effect: &Self::Effect) -> bool;
 
-    /// Handles a message that no screen is waiting for, because the effect was started for the model or its screen has
-    /// closed.
+    /// Handles a message that no screen is waiting for. Either the effect was started for the model, or the screen that
+    /// requested it has closed.
     fn received(request: RequestId, message: Self::Message, cx: &mut Cx<'_, Self>);
 
     /// Returns any unsaved text held by the model. Called before the program quits.
@@ -82,8 +83,8 @@ pub trait Program: Debug + Sized + 'static {
 /// A notification that something changed on the server. Screens respond by reloading the affected data.
 pub type Change = WatchItem;
 
-/// Returns true if `change` is an event of one of `kinds` in the course `course_id`. If either side names no course,
-/// any course matches.
+/// Returns true if `change` is an event in the course `course_id` and its kind is in `kinds`. The course is not
+/// compared if `course_id` is `None` or the event has no course.
 pub fn concerns(change: &Change, course_id: Option<&str>, kinds: &[v1::EventKind]) -> bool {
     match change {
         // Events were missed, so anything may have changed.
@@ -144,7 +145,7 @@ pub struct Reply<P: Program> {
     to: Option<ScreenId>,
     request: RequestId,
     feed: Feed<P>,
-    /// Set when the screen that requested a write closes.
+    /// Set to true when the screen that requested the write is closed.
     screen_closed: Arc<AtomicBool>,
 }
 
@@ -173,8 +174,8 @@ impl<P: Program> Reply<P> {
         Self { screen_closed, ..self }
     }
 
-    /// Runs a write. If its screen has closed, the user can't resend it, so transient failures are retried until the
-    /// cluster accepts or refuses it.
+    /// Runs a write. If the requesting screen has closed, the user can't resend the write. In that case, retries after
+    /// transient failures until the cluster accepts or refuses the write.
     pub async fn retry_if_closed<T, A>(&self, mut attempt: impl FnMut() -> A) -> Result<T, Failure>
     where
         A: Future<Output = Result<T, Failure>>,
@@ -194,8 +195,8 @@ impl<P: Program> Reply<P> {
         self.feed.send(Incoming::Message { to: self.to, request: self.request, message }).await;
     }
 
-    /// Sends a message, or drops it if the queue is full. Use this for messages that the next one supersedes, such as
-    /// progress updates.
+    /// Sends a message, or drops it if the queue is full. Use this when a later message makes this one obsolete, as
+    /// with progress updates.
     pub fn send_lossy(&self, message: P::Message) {
         self.feed.try_send(Incoming::Message { to: self.to, request: self.request, message });
     }

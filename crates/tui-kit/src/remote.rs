@@ -14,7 +14,7 @@ pub struct RequestId(pub u64);
 pub struct Failure {
     /// The error message.
     pub message: String,
-    /// Advice on how to fix the error. Empty if the message already includes it.
+    /// Advice on how to fix the error. Empty if `message` already includes the advice.
     pub advice: String,
     /// The machine-readable reason, such as `PAST_LOCK_DATE`.
     pub reason: String,
@@ -28,7 +28,7 @@ impl Failure {
         Self { message: message.into(), advice: String::new(), reason: "LOCAL".into(), transient: false }
     }
 
-    /// Returns whether the cluster refused for this reason.
+    /// Returns whether the cluster refused the request with the given `reason`.
     pub fn has_reason(&self, reason: &str) -> bool {
         self.reason == reason
     }
@@ -102,7 +102,7 @@ impl<T> Remote<T> {
         self.pending = Some(request);
     }
 
-    /// Stores the response to `request`. Returns false and changes nothing if it isn't the pending request.
+    /// Stores the response to `request`. Returns false and changes nothing if `request` isn't the pending request.
     pub fn finish(&mut self, request: RequestId, result: Result<T, Failure>) -> bool {
         if self.pending != Some(request) {
             return false;

@@ -33,7 +33,7 @@ pub struct Glyphs {
     pub full: &'static str,
     /// An empty cell of a bar.
     pub empty: &'static str,
-    /// Heights of a sparkline, lowest first.
+    /// The bars of a sparkline, from lowest to highest.
     pub levels: [&'static str; 8],
     /// Marks an ascending sort order.
     pub ascending: &'static str,
@@ -61,7 +61,7 @@ impl Glyphs {
         descending: "▼",
         dash: "–",
     };
-    /// For `--plain` and terminals without Unicode. A screen reader either reads these sensibly or skips them.
+    /// For `--plain` and terminals without Unicode. A screen reader either reads these symbols sensibly or skips them.
     pub const ASCII: Self = Self {
         ellipsis: "...",
         pointer: ">",

@@ -177,8 +177,8 @@ impl<P: Program> EventLoop<P> {
                     self.dirty = true;
                 }
             }
-            // The editor receives this signal too, and the user meant it for the editor. Consume it here, or it would
-            // stay pending and end the program once the editor exits.
+            // The user meant this signal for the external editor, which also receives it. Consume the signal here.
+            // Otherwise it would stay pending and end the program once the editor exits.
             LoopEvent::Signal(Signal::INT) if self.input.is_none() => {}
             LoopEvent::Signal(signal) => return self.shut_down(signal).await.map(Some),
             LoopEvent::Received(None | Some(Err(_))) => return self.shut_down(Signal::HUP).await.map(Some),
@@ -304,7 +304,7 @@ async fn save_all<P: Program>(
 ) {
     let mut input = Input::Terminating;
     loop {
-        // An update can issue more effects, such as a save that was queued behind another one.
+        // An update can issue more effects, such as a save that was waiting for an earlier save to finish.
         for work in app.update(input, clock.now_ms()) {
             tasks.start(work);
         }
@@ -312,7 +312,7 @@ async fn save_all<P: Program>(
             return;
         }
         input = tokio::select! {
-            // Handle a save's response before its `Done` input, because the response may start the next save.
+            // Handle a save's response before that save's `Done` input, because the response may start the next save.
             biased;
             Some(next) = incoming.recv() => {
                 editing &= !matches!(next, Incoming::Kit { answer: KitAnswer::Interrupted(_), .. });

@@ -121,8 +121,8 @@ pub trait Screen<P: Program> {
         self.on_quit(cx);
     }
 
-    /// Called just before the screen closes. It won't receive any more responses, so it should move any work that
-    /// depends on them to the model.
+    /// Called just before the screen closes. The screen won't receive any more responses, so it should hand any work
+    /// that needs a response over to the model.
     fn closing(&mut self, _cx: &mut Cx<'_, P>) {}
 
     /// Returns the text that would be lost if the screen closed now, if any.
@@ -150,12 +150,14 @@ pub enum Tone {
     Bad,
 }
 
-/// Text that the cluster doesn't have yet. Each variant holds a description for the user, such as `the new assignment`.
+/// Text that has not reached the cluster yet. Each variant holds a description for the user, such as
+/// `the new assignment`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unsaved {
     /// The text has not been saved or sent.
     Typed(String),
-    /// The text is saved only on this machine. On quitting, the user is warned that the cluster doesn't have it.
+    /// The text is saved only on this machine. On quitting, the user is warned that the text has not reached the
+    /// cluster.
     SavedLocally(String),
     /// The text is being sent. It is lost only if the cluster refuses it.
     InFlight(String),
@@ -286,7 +288,7 @@ impl<P: Program> Cx<'_, P> {
         self.issue(self.screen, Work::Kit(work))
     }
 
-    /// Opens a screen directly above this one, and below any screens that already cover this one.
+    /// Opens a screen directly above this one. If other screens already cover this one, they stay on top.
     pub fn push(&mut self, screen: impl Screen<P> + 'static) {
         self.navigate(Navigation::Push(Box::new(screen)));
     }

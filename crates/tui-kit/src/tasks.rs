@@ -1,4 +1,4 @@
-//! Runs effects as background tasks. Closing a screen cancels its reads, but its changes keep running.
+//! Runs effects as background tasks. Closing a screen cancels its reads, but its writes keep running.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -26,7 +26,7 @@ pub(crate) struct Tasks<P: Program> {
     edit_dir: PathBuf,
     running: JoinSet<RequestId>,
     reads: HashMap<ScreenId, Vec<AbortHandle>>,
-    /// A flag for each screen that has sent a change. The flag is set when the screen closes.
+    /// One flag for each screen that has sent a change. A screen's flag is set when that screen closes.
     closed_flags: HashMap<ScreenId, Arc<AtomicBool>>,
 }
 
@@ -77,7 +77,8 @@ impl<P: Program> Tasks<P> {
                     let listed = tokio::task::spawn_blocking(move || files::list(&dir)).await;
                     KitAnswer::Listed(listed.unwrap_or_else(|error| Err(Failure::local(error.to_string()))))
                 }
-                // The runtime has already sent the copy to the terminal, and `watch_cluster` spawns its own task.
+                // The runtime has already sent the copied text to the terminal, and `watch_cluster` spawns its own
+                // task.
                 KitWork::Copy(_) | KitWork::WatchCluster => return request,
             };
             feed.send(Incoming::Kit { to, request, answer }).await;
@@ -104,7 +105,7 @@ impl<P: Program> Tasks<P> {
         reads.push(handle);
     }
 
-    /// Aborts the reads of the closed screens. Their changes keep running.
+    /// Aborts the reads of the closed screens. Their writes keep running.
     pub(crate) fn cancel(&mut self, closed: Vec<ScreenId>) {
         for screen in closed {
             if let Some(flag) = self.closed_flags.remove(&screen) {

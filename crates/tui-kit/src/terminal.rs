@@ -15,7 +15,7 @@ use crossterm::terminal::{EnterAlternateScreen, LeaveAlternateScreen, disable_ra
 use crate::painter::Painter;
 use crate::terminal_input::COLOUR_QUERY;
 
-/// True while the terminal is in full-screen mode. The panic hook uses this to decide whether to restore it.
+/// True while the terminal is in full-screen mode. The panic hook uses this to decide whether to restore the terminal.
 static ENTERED: AtomicBool = AtomicBool::new(false);
 
 /// A guard that keeps the terminal in full-screen mode, and restores it when dropped.

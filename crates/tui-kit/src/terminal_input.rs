@@ -152,7 +152,7 @@ fn parse_report(chars: &str) -> Option<Received> {
 mod tests {
     use super::*;
 
-    /// Converts raw terminal bytes into the key events that they are decoded as.
+    /// Decodes raw terminal bytes into key events.
     fn typed(text: &str) -> Vec<Event> {
         let mut modifiers = KeyModifiers::NONE;
         let mut keys = Vec::new();

@@ -42,7 +42,7 @@ pub fn fit(text: &str, max_width: usize, ellipsis: &str) -> String {
     if text.width() <= max_width { text.to_owned() } else { cut(text, max_width, ellipsis) }
 }
 
-/// Truncates `text` and appends `ellipsis`, unless the remaining text already ends with one.
+/// Truncates `text` and appends `ellipsis`, unless the truncated text already ends with an ellipsis.
 fn cut(text: &str, max_width: usize, ellipsis: &str) -> String {
     let Some(remaining) = max_width.checked_sub(ellipsis.width()) else {
         return fitting_prefix(text, max_width).to_owned();
@@ -92,7 +92,7 @@ pub fn fit_line<'t>(line: Line<'t>, max_width: usize, ellipsis: &str) -> Line<'t
     let mut spans: Vec<Span<'t>> = Vec::new();
     for span in line.spans {
         let span_width = span.content.width();
-        // Keep spans whole until one reaches the limit. That span gets the ellipsis.
+        // Keep spans whole until a span reaches the width limit. That span gets the ellipsis.
         if span_width < remaining {
             remaining -= span_width;
             spans.push(span);
@@ -163,7 +163,7 @@ fn break_long(line: &mut String, max_width: usize, lines: &mut Vec<String>) {
     let mut start = 0;
     loop {
         let rest = &line[start..];
-        // A character that is wider than the room gets a line of its own.
+        // A character that is wider than `max_width` gets a line of its own.
         let first = rest.graphemes(true).next().map_or(0, str::len);
         let cut = fitting_prefix(rest, max_width).len().max(first);
         if cut == rest.len() {
@@ -175,8 +175,8 @@ fn break_long(line: &mut String, max_width: usize, lines: &mut Vec<String>) {
     line.drain(..start);
 }
 
-/// Formats a Unix time in milliseconds, such as `Tue 1 Dec 23:59`. Shows the year instead of the weekday if it isn't
-/// the current year.
+/// Formats a Unix time in milliseconds, such as `Tue 1 Dec 23:59`. For a date outside the current year, shows the year
+/// instead of the weekday.
 pub fn time(ms: i64, now_ms: i64, zone: &TimeZone) -> String {
     let (Ok(time), Ok(now)) = (Timestamp::from_millisecond(ms), Timestamp::from_millisecond(now_ms)) else {
         return "–".into();
@@ -192,7 +192,7 @@ pub fn zone_name(ms: i64, zone: &TimeZone) -> String {
         .map_or_else(|_| String::new(), |at| at.to_zoned_datetime(zone.clone()).strftime("%Z").to_string())
 }
 
-/// Returns when the relative time shown for `ms` next changes. All times are Unix milliseconds.
+/// Returns the next time at which the relative time text for `ms` changes. All times are Unix milliseconds.
 ///
 /// The text changes every second if `ms` is within an hour of now, every minute if it is within a day, and every hour
 /// otherwise.
@@ -301,13 +301,13 @@ mod tests {
         }
 
         #[test]
-        fn truncated_text_fits_width(text in "\\PC{0,40}", max_width in 0_usize..20) {
+        fn truncated_text_is_never_too_wide(text in "\\PC{0,40}", max_width in 0_usize..20) {
             proptest::prop_assert!(fit(&text, max_width, "…").width() <= max_width);
         }
     }
 
     #[test]
-    fn formats_times_and_counts() {
+    fn times_and_counts_are_formatted() {
         let now = 1_764_633_540_000; // 2025-12-01T23:59Z
         assert_eq!(time(now, now, &TimeZone::UTC), "Mon 1 Dec 23:59");
         assert_eq!(time(now + 31 * 86_400_000, now, &TimeZone::UTC), "1 Jan 2026 23:59");
@@ -315,7 +315,7 @@ mod tests {
         assert_eq!(count(2_u32, "answer"), "2 answers");
     }
 
-    /// Measuring the rest of the word for each line would take 25 billion steps here.
+    /// Guards against quadratic time: measuring the rest of the word again for each line would take 25 billion steps.
     #[test]
     fn wraps_very_long_word() {
         let lines = wrap(&"x".repeat(1_000_001), 20);

@@ -1,8 +1,8 @@
-//! Colour themes, which assign a style to each meaning.
+//! Colour themes. A theme assigns a style to each purpose, such as headings or warnings.
 //!
-//! On a dark background, most styles use the terminal's 16 ANSI colours, to respect the user's colour scheme. Where
-//! those vary too much between schemes, the themes use the fixed 256-colour palette. Text and hints either have a
-//! contrast ratio of at least 4.5 or use the terminal's default text colour.
+//! On a dark background, most styles use the terminal's 16 ANSI colours, to respect the user's colour scheme. Where an
+//! ANSI colour varies too much between schemes, the themes use the fixed 256-colour palette instead. Text and hints
+//! either have a contrast ratio of at least 4.5 or use the terminal's default text colour.
 //!
 //! Colour never carries meaning alone: anything coloured also has a word or a symbol, or is bold or reversed.
 
@@ -25,7 +25,7 @@ pub struct Theme {
     pub selected: Style,
     /// The selected row in an unfocused pane.
     pub selected_unfocused: Style,
-    /// Pane borders. These don't need the contrast that text does.
+    /// Pane borders, which need less contrast than text.
     pub border: Style,
     /// The border of the focused pane.
     pub focus: Style,
@@ -127,7 +127,7 @@ impl Theme {
         Self {
             text: plain,
             dim: plain,
-            // Titles are also drawn on borders, and must not inherit their dimming.
+            // Titles are also drawn on borders, and must not inherit a border's dimming.
             title: bold.remove_modifier(Modifier::DIM),
             accent: bold.fg(palette.accent),
             selected: UNIFORM.add_modifier(Modifier::REVERSED),

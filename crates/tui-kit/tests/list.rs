@@ -153,7 +153,7 @@ fn row_of(people: &Harness<People>, text: &str) -> u16 {
 }
 
 #[test]
-fn changes_during_load_cause_one_reload() {
+fn reloads_once_if_data_changes_while_loading() {
     let mut people = harness(Roster::default());
     people.assert_shows("Loading the people");
     for index in 1..=50 {
@@ -189,7 +189,7 @@ fn failed_reload_keeps_old_rows() {
 }
 
 #[test]
-fn row_filter_applies_after_reload() {
+fn row_filter_is_applied_after_reload() {
     let mut people = loaded_harness(Roster::filtered(|name| name.len() == 3), &["ada", "cleo"]);
     people.assert_hides("cleo");
     people.keys("ctrl-r");
@@ -223,7 +223,7 @@ fn active_filter_receives_keys_and_pastes() {
 }
 
 #[test]
-fn first_click_selects_and_second_opens() {
+fn first_click_selects_row_and_second_opens_it() {
     let mut people = loaded_harness(Roster::default(), &["ada", "cleo"]);
     people.advance_time(10_000);
     let row = row_of(&people, "cleo");

@@ -263,7 +263,7 @@ fn stale_response_is_ignored() {
 }
 
 #[test]
-fn typed_and_pasted_text_triggers_no_actions() {
+fn typed_or_pasted_text_does_not_trigger_actions() {
     let mut app = harness();
     app.keys("enter");
     app.type_text("quit?");
@@ -313,7 +313,7 @@ fn finish_send(app: &mut Harness<Notes>, result: Result<(), Failure>) {
 }
 
 #[test]
-fn failed_send_during_quit_asks_before_discarding() {
+fn asks_before_discarding_text_if_send_fails_while_quitting() {
     let mut app = harness();
     app.keys("w ctrl-s q");
     app.assert_shows("Leaving once 1 change");
@@ -336,7 +336,7 @@ fn leaving_screen_while_sending_needs_confirmation() {
 }
 
 #[test]
-fn closing_covered_screen_keeps_top_screen() {
+fn top_screen_stays_open_when_screen_below_closes() {
     let mut app = harness();
     app.keys("w ctrl-s C");
     app.assert_shows("letter / cluster");
@@ -347,7 +347,7 @@ fn closing_covered_screen_keeps_top_screen() {
 }
 
 #[test]
-fn dialog_waits_until_screen_is_on_top() {
+fn dialog_is_hidden_until_its_screen_is_on_top() {
     let mut app = harness();
     app.keys("w ctrl-s C");
     let save = app.take(|effect| matches!(effect, Effect::Save(_))).unwrap();
@@ -373,7 +373,7 @@ fn mouse_movement_is_ignored() {
 }
 
 #[test]
-fn write_response_arrives_after_screen_closes() {
+fn response_to_write_is_handled_after_screen_closes() {
     let mut app = harness();
     app.keys("enter x ctrl-s esc esc y");
     let save = app.take(|effect| matches!(effect, Effect::Save(_))).unwrap();
@@ -414,7 +414,7 @@ fn disabled_action_shows_reason() {
 }
 
 #[test]
-fn narrow_bar_drops_disabled_actions_first() {
+fn disabled_actions_are_dropped_first_from_narrow_bar() {
     let mut app = harness();
     app.size = (58, 12);
     app.assert_shows("d delete  enter open  esc back  ? help  : commands");
@@ -462,7 +462,7 @@ fn warns_if_terminal_is_too_small() {
     app.assert_hides("too small");
 }
 
-/// Also checks that a termination signal leaves no write pending if there is nothing to save.
+/// Also checks that a termination signal doesn't start a save when there is nothing to save.
 #[test]
 fn esc_does_not_close_root_screen() {
     let mut app = harness();

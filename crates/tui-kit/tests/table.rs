@@ -103,7 +103,7 @@ fn renders_sorted_table_in_plain_mode() {
 }
 
 #[test]
-fn filter_shows_match_count() {
+fn filter_shows_number_of_matches() {
     let mut table = table(class());
     type_filter(&mut table, "SNAP");
     let screen = render_table(&table, 40, 12, false);
@@ -112,7 +112,7 @@ fn filter_shows_match_count() {
 }
 
 #[test]
-fn filter_matches_displayed_times() {
+fn filter_searches_times_as_displayed() {
     let due = Column::new("due", Width::Fill(1), |due: &i64, ctx: &RenderContext| Line::raw(ctx.relative_time(*due)));
     let mut table = Table::new(vec![due], i64::to_string, "");
     table.set_rows(vec![200_000_000, 500_000_000, 900_000_000]);
@@ -141,7 +141,7 @@ fn filter_does_not_match_across_cells() {
 }
 
 #[test]
-fn empty_and_no_match_messages_differ() {
+fn shows_different_messages_for_no_rows_and_no_matches() {
     assert_snapshot!("table_40x12_empty", render_table(&table(Vec::new()), 40, 12, false));
     let mut table = table(class());
     type_filter(&mut table, "zebra");
@@ -173,7 +173,7 @@ fn strips_control_characters_from_cells() {
 }
 
 #[test]
-fn wheel_scrolls_and_outside_clicks_are_ignored() {
+fn scrolls_with_wheel_and_ignores_clicks_outside_table() {
     let mut table = table(class());
     render_table(&table, 40, 12, false);
     table.mouse(mouse(MouseEventKind::ScrollDown, 5, 5));

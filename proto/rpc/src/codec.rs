@@ -1,5 +1,5 @@
-//! A codec for messages that are already encoded. It lets code that handles every method be compiled once, instead of
-//! once for each of about 200 request and response pairs.
+//! A codec for messages that are already encoded. With it, code that handles every method is compiled only once, rather
+//! than for each of about 200 request and response pairs.
 
 use bytes::{Buf as _, BufMut as _, Bytes};
 use tonic::Status;

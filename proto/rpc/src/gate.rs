@@ -4,9 +4,9 @@
 //! secret ── BLAKE3 ──► pass key ── keyed BLAKE3 ──► pass
 //! ```
 //!
-//! The secret lets a gate sign in the owners of public keys. The cluster stores only the pass key. A pass is a token
-//! that identifies one connection and its client address. It grants no rights: a session created with a pass has fewer
-//! rights than a normal one.
+//! With the secret, a gate can sign users in by their public keys. The cluster stores only the pass key. A pass is a
+//! token that identifies one connection and its client address. It grants no rights: a session created with a pass has
+//! fewer rights than a normal one.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn pass_key_cannot_replace_secret() {
+    fn pass_key_cannot_be_used_as_secret() {
         let text = key(7).to_text();
         assert_eq!(PassKey::from_text(&text), Some(key(7)));
         assert_eq!(PassKey::from_secret(&text), None);

@@ -1,5 +1,5 @@
-//! Implements [`Call`] for the request of every unary method, from the options in the contract. Clients use it to send
-//! a request, and followers to forward one.
+//! Implements [`Call`] for the request type of every unary method, based on the method options in the `.proto` files.
+//! Clients use the trait to send requests, and followers use it to forward them.
 
 use lectern_proto::v1;
 

@@ -71,8 +71,8 @@ impl Prover {
         format!("{now_ms}.{}", self.mac(path, request, subject, now_ms).to_hex())
     }
 
-    /// Returns true if the proof is valid for this key, subject and request, and is fresh by at least one of the given
-    /// clock readings.
+    /// Returns true if the proof is valid for this key, subject and request, and its timestamp is within a minute of at
+    /// least one of the given clock readings.
     #[must_use]
     pub fn check<Q: Call>(&self, request: &Q, subject: &str, proof: &str, clocks_ms: &[i64]) -> bool {
         self.verified_timestamp_ms(request, subject, proof).is_some_and(|at_ms| is_fresh(at_ms, clocks_ms))

@@ -9,8 +9,9 @@ use tonic::Status;
 use tonic::codec::{BufferSettings, Codec, DecodeBuf, Decoder};
 use tonic_prost::{ProstDecoder, ProstEncoder};
 
-/// The initial buffer size for each request and response, in bytes. Few messages are larger, and the buffer grows for
-/// those. Allocators cache many blocks just under 1 KiB, but few of tonic's default 8 KiB.
+/// The initial buffer size for each request and response, in bytes. The buffer grows for the few messages that are
+/// larger. This size is just under 1 KiB because allocators cache many such blocks, but few blocks of tonic's default
+/// size, 8 KiB.
 const BUFFER_BYTES: usize = 896;
 /// A stream's buffered responses are flushed once they reach this many bytes.
 const FLUSH_THRESHOLD_BYTES: usize = 32 << 10;

@@ -1,5 +1,5 @@
-//! lectern-check: a checker uses this wrapper to start a student's program that can't read the tests or write the
-//! result.
+//! lectern-check: a wrapper that checkers use to start a student's program. It stops that program from reading the
+//! tests or writing the result.
 //!
 //! The student's program can read system folders and the submission, and can write to `/tmp`. The kernel enforces this
 //! with Landlock, for the program and all its child processes.

@@ -128,7 +128,7 @@ impl Lab {
         let result: Value = serde_json::from_str(last).map_err(|_| "the last line of its output has no scores")?;
         let scores =
             result.get("scores").and_then(Value::as_object).ok_or("the last line of its output has no `scores`")?;
-        // The first of two problems with one name counts.
+        // If two problems have the same name, use the first.
         let problems: HashMap<&str, i64> =
             self.problems.iter().rev().map(|(name, points)| (&**name, *points)).collect();
         let tests = scores.iter().map(|(name, score)| {

@@ -18,7 +18,8 @@ use crate::process::shell;
 use crate::safe_folder::Folder;
 use crate::{LimitReached, Limits, MAX_TEST_OUTPUT, Outcome, Report, Status, Test, parse_points, truncate_middle};
 
-/// The files that can define the tests, in a bundle or a whole repository. They are hidden from students' programs.
+/// The files that can define the tests, in a bundle or a whole repository. These files are hidden from students'
+/// programs.
 const CONFIG_FILES: [&str; 4] =
     ["autograding.json", "classroom.yml", ".github/classroom/autograding.json", ".github/workflows/classroom.yml"];
 /// The folder in which the commands run.
@@ -354,7 +355,7 @@ jobs:
     }
 
     #[test]
-    fn errors_name_the_unsupported_setting() {
+    fn error_mentions_the_unsupported_setting() {
         let step = |step: &str| parse_workflow(&format!("jobs: {{a: {{steps: [{step}]}}}}"));
         assert!(step("{run: make install}").unwrap_err().contains("make install"));
         let io = "uses: x/autograding-io-grader@v1, with: {test-name: a, command: b, expected-output: c";
@@ -375,7 +376,7 @@ jobs:
     }
 
     #[test]
-    fn split_points_add_up_to_total() {
+    fn shares_of_points_add_up_to_total() {
         let tests = (0..7).map(|at| Test::new(at.to_string(), 0, Status::Passed, "")).collect();
         let tests = split_points(tests, 1_000_000);
         assert_eq!(tests.iter().map(|test| test.score).sum::<i64>(), 1_000_000);

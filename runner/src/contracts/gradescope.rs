@@ -19,7 +19,7 @@ use crate::{LimitReached, Outcome, Report, StateDir, Status, Test, Visibility, p
 pub const PROGRAM: &str = "run_autograder";
 /// The maximum size of `results.json`, in bytes. Also limits the size of `run_autograder`.
 const MAX_RESULT_BYTES: u64 = 16 << 20;
-/// The maximum length of a default format, such as `md`. Each test gets a copy of it.
+/// The maximum length of the name of a default text format, such as `md`. The name is copied into each test.
 const MAX_FORMAT_BYTES: usize = 64;
 /// Test fields that are copied to the report unchanged.
 const EXTRA_FIELDS: [&str; 5] = ["number", "tags", "name_format", "output_format", "extra_data"];
@@ -69,7 +69,7 @@ fn placeholder_metadata() -> Value {
 /// Runs `run_autograder` and parses its result.
 pub fn check(workspace: &Workspace) -> Result<Outcome> {
     let ended = workspace.run(Step {
-        // Without a shell, a missing interpreter would look like a broken sandbox.
+        // Use a shell. Otherwise a missing script interpreter would look like a broken sandbox.
         command: shell(format!("exec /autograder/{PROGRAM}")),
         directory: "/autograder",
         input: Vec::new(),
@@ -81,7 +81,8 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
         Ok(Some(bytes)) => parse(&bytes),
         Ok(None) => reports::find(&files),
         Err(error) => {
-            // Checkers copy the student's output into the result, so count an oversized result against the submission.
+            // Checkers copy the student's output into the result, so treat an oversized result as the submission's
+            // fault.
             if error.kind() == std::io::ErrorKind::FileTooLarge {
                 limit_reached = limit_reached.or(Some(LimitReached::Files));
             }
@@ -129,7 +130,7 @@ fn parse(bytes: &[u8]) -> Parsed<Report> {
     let mut tests = Vec::new();
     let listed: &[Value] = match result.get("tests") {
         None | Some(Value::Null) => &[],
-        // Ignoring it would show a score that may include hidden tests.
+        // Reject a `tests` value that isn't a list. Ignoring it would show a score that may include hidden tests.
         Some(listed) => listed.as_array().ok_or("`tests` is not a list")?,
     };
     for (at, test) in listed.iter().enumerate() {
@@ -230,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn status_without_score_has_no_points() {
+    fn test_without_score_is_worth_no_points() {
         let report =
             parse(br#"{"tests": [{"name": "Style", "status": "failed"}, {"name": "Compiles", "status": "passed"}]}"#);
         let tests = report.unwrap().tests;

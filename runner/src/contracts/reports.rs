@@ -223,9 +223,9 @@ mod tests {
         }
     }
 
-    /// Copying the output for each failure would move 500 GB here.
+    /// Parsing must not copy the test's output for each failure. With this input, that would copy 500 GB.
     #[test]
-    fn many_failures_of_one_test() {
+    fn parses_test_with_many_failures() {
         let failure = format!("<failure message='{}'/>", "x".repeat(19));
         let tests = junit(&format!("<testcase name='a'>{}</testcase>", failure.repeat(230_000))).unwrap();
         assert_eq!((tests.len(), tests[0].score, tests[0].output.len()), (1, 0, 20 * 230_000));

@@ -1,4 +1,4 @@
-//! Limits on the contents of a checker's result. A small file can take a hundred times its size once it is parsed.
+//! Limits on the contents of a checker's result. Once parsed, a small file can take a hundred times its size in memory.
 
 use super::Parsed;
 

@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn processors_and_memory_limit_default_jobs() {
+    fn default_jobs_are_limited_by_processors_and_memory() {
         assert_eq!([default_jobs(8, 64 << 30), default_jobs(8, 4 << 30), default_jobs(8, 1 << 20)], [8, 2, 1]);
     }
 }

@@ -1,5 +1,5 @@
-//! Downloads of the cluster's files. Tests are cached by digest until they are unused for a day. Students' work is never
-//! cached, so that it leaves this machine when its check ends.
+//! Downloads files from the cluster. Test files are cached by digest until they have been unused for a day. Students'
+//! work is never cached, so that it is deleted from this machine when the check ends.
 
 use std::fs::{self, File};
 use std::io;
@@ -10,7 +10,7 @@ use std::time::{Duration, Instant, SystemTime};
 use lectern_cli::{Error, Result};
 use lectern_client::{Client, download, private_file, to_hex, v1};
 
-/// The time that an unused file stays.
+/// How long an unused file stays in the cache.
 const RETENTION: Duration = Duration::from_hours(24);
 
 /// The minimum interval between scans for expired files.

@@ -6,8 +6,8 @@
 //!                        └──► health: three failures of this machine in a row, and it pauses
 //! ```
 //!
-//! A failure counts against this machine only if its self-test fails too. What it has leased when it is
-//! killed, another runner gets when the lease ends, or when this program starts again.
+//! A failure counts against this machine only if the machine's self-test also fails. If the runner is killed, its
+//! leased checks go to another runner once the leases expire or this program restarts.
 
 mod config;
 mod connect;
@@ -36,14 +36,14 @@ use processes::Processes;
 pub use report::to_proto_report;
 use worker::{Verdict, Worker};
 
-/// How long running checks may take to finish on shutdown. Together with the final report to the cluster, this is
-/// shorter than the time that service managers wait before killing a process.
+/// How long running checks may take to finish on shutdown. Both this wait and the final report to the cluster must end
+/// before the service manager's timeout kills the process.
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(45);
 /// The delay before retrying when the cluster is unreachable. Also limits the wait for final reports on shutdown.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
 /// How often a fully busy runner contacts the cluster to show that it is still alive.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(30);
-/// The minimum and maximum of the polling delay that the cluster requests when it has no work.
+/// The bounds on the polling delay. The cluster requests this delay when it has no work.
 const POLL_DELAY_RANGE: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(30));
 
 /// Leases and runs checks until `shutdown` completes.
@@ -130,8 +130,8 @@ fn notify_supervisor(phase: Phase<'_>) {
 struct Service {
     worker: Arc<Worker>,
     processes: Processes,
-    /// The last lease request and its idempotency key, if it got no response. The cluster may have granted leases, so
-    /// the same request must be retried.
+    /// The last lease request and its idempotency key, if the request got no response. The cluster may have granted
+    /// leases, so the same request must be retried.
     unanswered: Option<(String, v1::LeaseChecksRequest)>,
     jobs: usize,
     health: Health,

@@ -58,8 +58,9 @@ pub fn to_proto_report(mut report: Report, protected: bool) -> v1::CheckReport {
     }
 }
 
-/// Moves the overall text, and points that belong to no test, into a test of their own if students may not see them yet.
-/// Servers of every release hide tests, and then show only the sum of the others.
+/// If students may not see the overall result yet, moves it into a separate test. The overall result is the report's
+/// text and any points that belong to no test. This works with servers of every release, since they all omit hidden
+/// tests and sum only the visible ones.
 fn hide_overall_result(report: &mut Report) {
     let of_tests = report.tests.iter().map(|test| test.score).fold(0, i64::saturating_add);
     let score = report.score.saturating_sub(of_tests);
@@ -113,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn hidden_overall_result() {
+    fn hidden_overall_result_is_not_shown_to_student() {
         let visible = Test::new("compiles", 4, Status::Passed, "");
         for (tests, score, shown) in [(vec![], 44, 0), (vec![], 0, 0), (vec![visible], 44, 4)] {
             let report = Report {

@@ -79,7 +79,8 @@ pub struct Worker {
     cache: Mutex<VecDeque<CacheEntry>>,
 }
 
-/// Returns the verdict for an error that this machine may have caused. [`Worker::diagnose`] finds out.
+/// Returns the verdict for an error that this machine may have caused. [`Worker::diagnose`] later decides whether the
+/// machine is at fault.
 fn runner_failure(error: impl std::fmt::Display) -> Verdict {
     Verdict::RunnerFailed(error.to_string())
 }
@@ -116,7 +117,7 @@ impl Worker {
             Err(Verdict::RunnerFailed(error)) => {
                 self.diagnose(format!("the tests can't run on this submission\n{error}")).await
             }
-            // A faulty machine also makes good tests fail to unpack.
+            // The tests may be fine: a faulty machine can also make unpacking them fail.
             Err(Verdict::TestsFailed(error)) => self.diagnose(error).await,
             Ok(verdict) | Err(verdict) => verdict,
         }
@@ -124,8 +125,8 @@ impl Worker {
 
     /// Decides whether the machine caused an error, by running the self-test.
     ///
-    /// The error itself can't tell, because submissions and checkers can provoke almost any error. If the machine is
-    /// faulty, the verdict has the self-test's error, which names nobody's files.
+    /// The error alone doesn't show the cause, because submissions and checkers can provoke almost any error. If the
+    /// machine is faulty, the verdict contains the self-test's error, which doesn't mention any user's files.
     async fn diagnose(&self, error: String) -> Verdict {
         let runner = Arc::clone(&self.runner);
         let tested = tokio::task::spawn_blocking(move || runner.self_test()).await;
@@ -221,7 +222,8 @@ impl Worker {
         Ok(folder)
     }
 
-    /// Downloads files into a folder, under their own names. They pass through `temporary`, or else through the cache.
+    /// Downloads files into a scratch folder, under their own names. Each file is first downloaded to `temporary`, or
+    /// to the cache if `temporary` is `None`.
     async fn download_files(&self, files: &[v1::FileRef], temporary: Option<&Path>) -> Result<ScratchDir, Verdict> {
         let state = self.runner.state();
         let folder = state.create_scratch().map_err(runner_failure)?;
@@ -238,7 +240,7 @@ impl Worker {
             if let Some(parent) = path.parent() {
                 state.create_folder(parent).map_err(runner_failure)?;
             }
-            // The cluster doesn't store permissions, so make files that start with a shebang executable.
+            // The cluster doesn't store permissions, so make a file executable if it starts with a shebang.
             state.write(&path, &content, content.starts_with(b"#!")).map_err(runner_failure)?;
         }
         Ok(folder)

@@ -1,13 +1,15 @@
-//! Tells a checker's missing tools and failed downloads from a student's mistakes.
+//! Distinguishes a checker's problems (missing tools and failed downloads) from a student's mistakes.
 //!
-//! Students control the output and the exit codes of their run, so neither is evidence. These are:
+//! Students control the output and the exit codes of their run, so neither is evidence. The runner gathers its own
+//! evidence instead:
 //!
-//! 1. The programs that the checker's scripts name ([`needs`]) are looked up in a sandbox without a submission.
-//! 2. Each missing program or Python module gets a stand-in, which records that it was started. Dead branches thus don't
-//!    count. A path can't have a stand-in, so it counts only if the trial run misses it, or if it is a script's interpreter.
+//! 1. It looks up the programs used by the checker's scripts ([`needs`]) in a sandbox without a submission.
+//! 2. It replaces each missing program or Python module with a stand-in that records being started. This way, tools in
+//!    branches that never run don't count. A program given by its path can't have a stand-in. It counts only if the
+//!    trial run fails to find it, or if it is a script's interpreter.
 //! 3. A [`trial`] run on empty files finds failed downloads, and missing tools that other programs start.
 //!
-//! A result with full points always stands: whatever is missing did no harm.
+//! A result with full points is always kept, since any missing tool did no harm.
 
 mod needs;
 mod shell;
@@ -24,16 +26,17 @@ use crate::check::{Step, Workspace};
 use crate::{Bundle, Environment, Limits, Outcome, Runner, Status, Work, process};
 pub(crate) use needs::Needs;
 
-/// The maximum duration of a trial run. It has to fit into a lease beside the longest check.
+/// The maximum duration of a trial run. A lease must be long enough for both the trial run and the longest check.
 const TRIAL_TIMEOUT: Duration = Duration::from_mins(1);
 /// The maximum number of programs that are looked up.
 const MAX_PROGRAMS: usize = 500;
 /// The maximum size of the list of failed downloads.
 const MAX_LIST_BYTES: u64 = 1 << 20;
-/// The start of the name of the file in `/tmp` that a stand-in creates.
+/// The name prefix of the marker file that a stand-in creates in `/tmp`.
 const STARTED: &str = ".lectern-missing-";
 
-/// Prints each argument that is missing: a program, or `INTERPRETER MODULE`. `$0` has more folders for `PATH`.
+/// A script that prints those of its arguments that aren't installed. Each argument is a program or
+/// `INTERPRETER MODULE`. `$0` holds extra folders for `PATH`.
 const PROBE: &str = r#"PATH=$PATH:$0
 for name; do
     case $name in
@@ -66,7 +69,7 @@ impl fmt::Display for Problem {
     }
 }
 
-/// Remembers the steps that found nothing in an environment. Problems aren't cached, since an operator may fix them.
+/// Remembers which steps found no problem in an environment. Problems aren't cached, since an operator may fix them.
 #[derive(Debug, Default)]
 pub(crate) struct Verified {
     programs: AtomicBool,
@@ -78,18 +81,18 @@ pub(crate) struct Tools<'a> {
     runner: &'a Runner,
     bundle: &'a Bundle,
     environment: &'a Environment,
-    /// The programs and modules that the checker names and the environment lacks.
+    /// The programs and modules that the checker uses but the environment lacks.
     missing: BTreeSet<String>,
 }
 
 impl<'a> Tools<'a> {
-    /// Looks up the programs that a checker names.
+    /// Looks up the programs that a checker's scripts use.
     pub(crate) fn probe(runner: &'a Runner, bundle: &'a Bundle, environment: &'a Environment) -> Result<Self> {
         let mut tools = Self { runner, bundle, environment, missing: BTreeSet::new() };
         if !environment.verified.programs.load(Ordering::Relaxed) {
             let needs = &bundle.needs;
             let programs = needs.programs.iter().filter(|name| !needs.may_be_submitted(name));
-            // Another `PATH` may lead to another Python.
+            // Skip modules if the checker may change `PATH`, since it could then run a different Python.
             let modules = needs.modules.iter().filter(|_| needs.path.is_empty() && !needs.has_student_commands);
             let modules = modules.map(|(python, module)| format!("{python} {module}"));
             tools.missing = tools.find_missing(programs.cloned().chain(modules).take(MAX_PROGRAMS), &needs.path)?;
@@ -98,7 +101,8 @@ impl<'a> Tools<'a> {
         Ok(tools)
     }
 
-    /// Gives a stage a stand-in for each missing program, and for the interpreter of each missing module.
+    /// Adds stand-ins to the workspace: one for each missing program, and one for the interpreter of each missing
+    /// module.
     pub(crate) fn add_stand_ins(&self, stage: &mut Workspace) -> Result<()> {
         let mut pythons = BTreeSet::new();
         for name in self.missing.iter().filter(|name| !name.contains('/')) {
@@ -114,7 +118,7 @@ impl<'a> Tools<'a> {
         Ok(())
     }
 
-    /// Turns an outcome into a failure of the checker if it lacks points, and a tool or a download failed.
+    /// Turns an outcome without full points into a checker failure if a needed tool was missing or a download failed.
     pub(crate) fn verify(&self, stage: &Workspace, outcome: Outcome, total: i64) -> Result<Outcome> {
         if is_full(&outcome, total) {
             return Ok(outcome);
@@ -139,7 +143,7 @@ impl<'a> Tools<'a> {
         Ok(Outcome::Failed { reason: problem.to_string(), output })
     }
 
-    /// Returns the names that a sandbox without a submission doesn't have.
+    /// Looks up `names` in a sandbox without a submission, and returns the missing ones.
     fn find_missing(&self, names: impl Iterator<Item = String>, path: &[String]) -> Result<BTreeSet<String>> {
         let (empty, limits) = (self.runner.state().create_scratch()?, Limits::default());
         let stage = Workspace::new(self.runner, self.bundle, self.environment, &Work::of(empty.path()), &limits)?;
@@ -153,7 +157,7 @@ impl<'a> Tools<'a> {
         Ok(ended.output.text().lines().map(str::to_owned).collect())
     }
 
-    /// Runs the tests on empty files, unless they have done so without a problem.
+    /// Runs the tests on empty files. Does nothing if an earlier trial run found no problem.
     fn trial(&self, limits: &Limits) -> Result<Option<Problem>> {
         if self.environment.verified.trial.load(Ordering::Relaxed) {
             return Ok(None);
@@ -178,8 +182,9 @@ impl<'a> Tools<'a> {
     }
 }
 
-/// Returns a script that runs another program of this name from `PATH`, which the checker may have extended. Without one,
-/// it records that it was started, and fails as a missing program would. It also records the module of `NAME -m MODULE`.
+/// Returns the stand-in script for a missing program. The script first looks for the real program on `PATH`, which the
+/// checker may have extended, and runs it. If there is none, the script records that it was started, and fails as a
+/// missing program would. When called as `NAME -m MODULE`, it also records the module.
 fn stand_in(name: &str) -> String {
     format!(
         r#"#!/bin/sh

@@ -14,14 +14,14 @@ use crate::safe_folder::Folder;
 
 /// The size of the largest script that is read.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
-/// Words that come before a command's name, with their options and numbers.
+/// Words that can come before a command's name. They may be followed by options and numbers.
 const PREFIXES: [&str; 17] = [
     "if", "then", "elif", "else", "while", "until", "do", "!", "{", "time", "exec", "command", "env", "timeout",
     "nohup", "nice", "stdbuf",
 ];
 /// The paths that no submission can write to.
 const SYSTEM_PATHS: [&str; 5] = ["/usr/", "/bin", "/sbin", "/opt/", "/etc/"];
-/// The ways to write the home folder.
+/// The ways that a script can refer to the home folder.
 const HOME_PATHS: [&str; 3] = ["/root", "$HOME", "~"];
 /// The extensions of the files that students write.
 const SOURCE_EXTENSIONS: [&str; 14] =
@@ -91,16 +91,17 @@ static PYTHON_CALL: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r#"(subprocess\.\w+|Popen|check_output|os\.system|which)\(\s*\[?\s*f?["']([^"'\n]+)"#).expect("valid")
 });
 
-/// What a checker needs of the system, as far as its scripts say.
+/// A checker's system requirements, as found in its scripts.
 #[derive(Debug, Default)]
 pub struct Needs {
     /// The programs, by name or by a path in the system.
     pub programs: BTreeSet<String>,
-    /// The interpreters in the `#!` lines of the scripts that the checker names.
+    /// The interpreters in the `#!` lines of the checker's scripts.
     pub interpreters: BTreeSet<String>,
     /// The packages that run with `python -m`, with their interpreters.
     pub modules: BTreeSet<(String, String)>,
-    /// The names that may be missing: shell functions, and programs that the checker looks for or has a fallback for.
+    /// The commands that are allowed to be missing: shell functions, and programs that the checker tests for or has a
+    /// fallback for.
     pub optional: BTreeSet<String>,
     /// The folders that the checker adds to `PATH`.
     pub path: Vec<String>,
@@ -111,7 +112,7 @@ pub struct Needs {
 }
 
 impl Needs {
-    /// Reads the contract's commands, the bundle's scripts that they name, and its Python files.
+    /// Scans the contract's commands, the bundle scripts that those commands mention, and the bundle's Python files.
     pub fn of(contract: &Contract, bundle: &Path) -> io::Result<Self> {
         let mut files = BTreeMap::new();
         read_scripts(&Folder::open(bundle)?, &mut files)?;
@@ -119,7 +120,7 @@ impl Needs {
         Ok(Self::scan(contract.commands(), &files, is_overlaid))
     }
 
-    /// Returns true if a submission may be meant to define this command.
+    /// Returns true if students might be expected to define this command in their submission.
     pub fn may_be_submitted(&self, name: &str) -> bool {
         self.has_student_commands && !name.contains('/') && !KNOWN_TOOLS.contains(&name)
     }
@@ -139,7 +140,7 @@ impl Needs {
     }
 }
 
-/// Collects a folder's scripts by file name. Other files have an empty text.
+/// Collects the text of a folder's scripts, keyed by file name. Files that aren't scripts get an empty text.
 fn read_scripts(folder: &Folder, files: &mut BTreeMap<String, String>) -> io::Result<()> {
     for entry in folder.entries()? {
         let name = entry.name.to_string_lossy().into_owned();
@@ -173,7 +174,7 @@ struct Scan<'a> {
 }
 
 impl Scan<'_> {
-    /// Queues the shell commands in a file of the bundle, once.
+    /// Queues the shell commands in a bundle file, unless the file was already queued.
     fn queue_file(&mut self, name: &str) {
         let Some(text) = self.files.get(name).filter(|_| self.seen.insert(name.to_owned())) else { return };
         let interpreter = text.lines().next().and_then(|line| line.strip_prefix("#!")).unwrap_or_default();
@@ -189,7 +190,7 @@ impl Scan<'_> {
         } else if name.ends_with("akefile") {
             let recipes = text.lines().filter_map(|line| line.strip_prefix('\t'));
             let recipes: Vec<&str> = recipes.map(|line| line.trim_start_matches(['@', '-', '+'])).collect();
-            // `$(CC)` is a variable of make. The extra `$` keeps it from counting as a program.
+            // `$(CC)` is a make variable. Add an extra `$` so that `CC` isn't taken for a program.
             self.pending.push(recipes.join("\n").replace("$(", "$($"));
         } else if interpreter.contains("sh")
             || !extension.is_empty()
@@ -203,7 +204,7 @@ impl Scan<'_> {
         let commands = shell::commands(script);
         for (index, command) in commands.iter().enumerate() {
             let words: Vec<&str> = command.words.iter().map(String::as_str).collect();
-            // As in `python main.py || python3 main.py`.
+            // A command with a fallback is optional, like `python` in `python main.py || python3 main.py`.
             let fallback = commands.get(index + 1).filter(|_| command.has_fallback && words.len() > 1);
             if fallback.is_some_and(|next| next.words[1..] == command.words[1..] && next.words[0] != words[0]) {
                 self.needs.optional.insert(words[0].into());
@@ -215,7 +216,7 @@ impl Scan<'_> {
         }
     }
 
-    /// Notes the files and the `PATH` that a word mentions.
+    /// Records any file or `PATH` folders that a word mentions.
     fn word(&mut self, word: &str) {
         for folder in word.strip_prefix("PATH=").into_iter().flat_map(|path| path.split(':')) {
             if let Some(rest) = HOME_PATHS.iter().find_map(|home| folder.strip_prefix(home)) {
@@ -337,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn follows_named_scripts() {
+    fn scans_scripts_that_commands_mention() {
         let files = [
             ("run_autograder", "#!/usr/bin/env zsh\n./compile.sh /autograder/submission/main.c; make"),
             ("compile.sh", "clang main.c"),

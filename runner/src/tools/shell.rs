@@ -12,7 +12,8 @@ const MAX_DEPTH: usize = 32;
 /// A simple command.
 #[derive(Debug, Default)]
 pub struct Command {
-    /// The words without quotes and redirections. A substitution leaves a `$`. `f()` becomes `function f`.
+    /// The command's words, without quotes and redirections. A substitution is replaced by `$`, and `f()` by
+    /// `function f`.
     pub words: Vec<String>,
     /// True if `||` follows the command.
     pub has_fallback: bool,
@@ -186,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn deep_nesting_ends() {
+    fn nesting_depth_is_limited() {
         assert_eq!(commands(&"$( ".repeat(100_000)).len(), MAX_DEPTH);
     }
 }

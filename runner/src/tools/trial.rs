@@ -1,4 +1,5 @@
-//! The trial run: the tests run on empty files, so all of its errors are the checker's own.
+//! The trial run, which runs the tests on empty files. No student code is involved, so any error comes from the
+//! checker.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -10,7 +11,7 @@ use super::needs::{Needs, PYTHON_PACKAGES};
 use crate::environment::PATH;
 use crate::{Outcome, truncate_middle};
 
-/// The programs that download. In a trial run, each is wrapped to record its failed downloads.
+/// Programs that can download files. In a trial run, each is wrapped to record its failed downloads.
 pub const DOWNLOADERS: [&str; 14] =
     ["apt", "apt-get", "cargo", "curl", "git", "go", "mvn", "npm", "pip", "pip3", "python", "python3", "wget", "yarn"];
 /// The file in `/tmp` that lists the failed downloads.
@@ -30,7 +31,7 @@ const NETWORK_ERRORS: [&str; 9] = [
 /// The maximum length of a quoted command or message.
 const MAX_QUOTE_BYTES: usize = 200;
 
-/// Matches the messages of dash, bash and make for a missing program. One group has its name.
+/// Matches the errors that dash, bash and make print for a missing program. One capture group holds the program's name.
 static MISSING_PROGRAM: LazyLock<Regex> = LazyLock::new(|| {
     let patterns = [
         r": \d+: (?:exec: )?([\w.+-]+): not found",
@@ -41,9 +42,10 @@ static MISSING_PROGRAM: LazyLock<Regex> = LazyLock::new(|| {
 });
 static MISSING_MODULE: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"No module named '?(\w+)").expect("valid"));
 
-/// Returns a script that runs the real program of its own name, and records the command if a download fails.
+/// Returns a wrapper script that runs the real program with the same name, and records the command if a download fails.
 ///
-/// A command that lacks its manifest isn't recorded: the student supplies that file, and a trial run has none.
+/// A command isn't recorded if its manifest, such as `requirements.txt`, is missing. Students supply that file, so a
+/// trial run doesn't have it.
 pub fn wrapper() -> String {
     format!(
         r#"#!/bin/sh
@@ -88,7 +90,7 @@ exit $code
 }
 
 /// Returns the first problem of a trial run. `failed_downloads` is the text that the wrappers wrote.
-/// `missing` has the programs that the checker names and the environment lacks.
+/// `missing` lists the programs that the checker uses but the environment lacks.
 pub fn problem(
     outcome: &Outcome,
     failed_downloads: &str,
@@ -117,7 +119,8 @@ pub fn problem(
         let mut words = line.split([' ', ':', '\'', '"', '‘', '’']);
         let path =
             words.find(|word| is_not_found && word.starts_with('/') && missing.contains(*word)).map(str::to_owned);
-        // Some programs look up the sandbox's own host name, and go on without it.
+        // Ignore failed lookups of the sandbox's own host name. Some programs try that lookup and continue when it
+        // fails.
         let is_offline = NETWORK_ERRORS.iter().any(|error| line.contains(error)) && !line.contains("sandbox");
         program.or(module).or(path).map(Problem::Missing).or_else(|| is_offline.then(|| download(line)))
     })
@@ -138,7 +141,7 @@ mod tests {
             ("make[1]: g++: No such file or directory", missing("g++")),
             ("ModuleNotFoundError: No module named 'numpy'", missing("numpy")),
             ("npm ERR! code EAI_AGAIN", Some(Problem::Download("npm ERR! code EAI_AGAIN".into()))),
-            // An empty submission causes these.
+            // These errors are caused by the empty submission.
             ("/usr/bin/python3: can't open file 'a.py': No such file or directory", None),
             ("/bin/sh: 1: ./hello: not found", None),
             ("ModuleNotFoundError: No module named 'calculator'", None),

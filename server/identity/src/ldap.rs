@@ -53,8 +53,8 @@ impl Directory {
 
     /// Resolves a username to the name to bind with.
     ///
-    /// Normalize the username first. The directory may accept several spellings of it, and password guesses are counted
-    /// per returned bind name.
+    /// Normalize the username before calling this. The directory may accept several spellings of a username, and
+    /// password guesses are counted per returned bind name.
     pub async fn find(&self, username: &str) -> Result<Candidate<'_>, ProviderError> {
         let deadline = Instant::now() + self.settings.timeout();
         let candidate =

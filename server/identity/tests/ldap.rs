@@ -121,7 +121,7 @@ async fn stopped_or_hung_directory_is_unreachable() {
 }
 
 #[tokio::test]
-async fn requires_certificate_from_configured_ca() {
+async fn certificate_must_come_from_configured_ca() {
     let temp = tempfile::tempdir().unwrap();
     let folders = ["own", "other"].map(|name| temp.path().join(name));
     for folder in &folders {

@@ -169,7 +169,7 @@ fn find_actor(context: &Context, command: &Command, body: &Body, store: &Overlay
         | Body::FoundCluster(_)
         | Body::NoteAccesses(_)
         | Body::NoteMail(_) => Ok(Actor::System),
-        // The leader sends this without a token. If there is a token, it comes from an administrator.
+        // The leader sends this command without a token. If the command has a token, an administrator sent it.
         Body::SetReceiptKey(_) if command.token_id.is_empty() => Ok(Actor::System),
         Body::SetAdminCode(it) => Ok(Actor::Operator(it.operator.clone())),
         Body::CorrectTime(it) => Ok(Actor::Operator(it.operator.clone())),
@@ -185,8 +185,8 @@ fn find_actor(context: &Context, command: &Command, body: &Body, store: &Overlay
 
 /// Runs a command's handler and encodes the response.
 ///
-/// The responses listed here contain long texts, which the idempotency record leaves out. `recorded_texts::restore_outcome`
-/// must list the same commands.
+/// The commands listed here have responses with long texts, which the idempotency record leaves out.
+/// `recorded_texts::restore_outcome` must list the same commands.
 fn handle(tx: &mut Tx<'_, '_>, body: &Body) -> Result<Encoded> {
     Ok(match body {
         Body::DecideExtensionRequest(it) => Encoded::decision(handlers::decide_extension_request(tx, it)?),
@@ -206,7 +206,7 @@ fn handle(tx: &mut Tx<'_, '_>, body: &Body) -> Result<Encoded> {
 
 macro_rules! dispatch {
     ($($variant:ident, $handler:ident;)*) => {
-        /// Runs the handler that has the command's name. Its response is recorded whole.
+        /// Runs the handler named after the command. The idempotency record stores the whole response.
         fn dispatch(tx: &mut Tx<'_, '_>, body: &Body) -> Result<Encoded> {
             match body {
                 $(Body::$variant(request) => Ok(Encoded::whole(&handlers::$handler(tx, request)?)),)*

@@ -1,8 +1,8 @@
 //! The handlers of all commands and queries, in one namespace.
 //!
-//! Generated code finds a handler here by its name. Apply calls `update_announcement` for the command of that name, and
-//! the server calls `list_announcements` for the method `ListAnnouncements`. A new file in `requests/` needs an entry
-//! below. A new function in a listed file does not.
+//! Generated code finds a handler here by its name. For example, `apply` calls `update_announcement` for the command
+//! `UpdateAnnouncement`, and the server calls `list_announcements` for the method `ListAnnouncements`. A new file in
+//! `requests/` needs an entry below. A new function in a listed file does not.
 
 // The globs also bring in helpers, whose names may clash. A clash on a handler's name is still a compile error.
 #![allow(ambiguous_glob_reexports)]
@@ -10,7 +10,7 @@
 #![allow(unused_imports)]
 
 pub(crate) use crate::clock::{advance, raise_feature_level};
-// Other modules have helpers of this name.
+// Import this handler explicitly, because other modules have helpers with the same name.
 pub(crate) use crate::requests::notifications::mark_read;
 #[doc(no_inline)]
 pub use crate::requests::{

@@ -24,8 +24,8 @@ use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode};
 
-/// The maximum number of entries and chunks handled by one `Advance`. This keeps applying it down to milliseconds,
-/// however large the backlog is.
+/// The maximum number of entries and chunks handled by one `Advance`. With this limit, applying an `Advance` only takes
+/// milliseconds, however large the backlog is.
 const WORK_PER_ADVANCE: usize = 2_000;
 /// The maximum number of schedule entries read by one `Advance`.
 pub(crate) const ENTRIES_PER_ADVANCE: usize = 50;

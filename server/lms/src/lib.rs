@@ -1,43 +1,43 @@
-//! The domain of Lectern: commands, apply, queries, permissions, grading arithmetic.
+//! Lectern's domain logic: commands and how they are applied, queries, permissions and grade calculations.
 //!
-//! This crate is the state machine that the log drives. It does no I/O of its own: it reads and writes an ordered table
-//! store through [`Store`], and it is handed everything else. Every node applies the same commands in the same order
-//! and must arrive at the same bytes, so the following hold throughout:
+//! This crate is the state machine that the Raft log drives. It does no I/O of its own. It reads and writes ordered
+//! tables through [`Store`], and the caller passes in all other inputs. Every node applies the same commands in the
+//! same order and must produce identical bytes, so the whole crate follows these rules:
 //!
-//! * No clock: time is [`Context::now_ms`], the leader's stamp, never running backwards.
-//! * No randomness: ids come from the command's seed ([`ids::IdSource`]), secrets are made and hashed in the API layer.
-//! * No hash-map order: whatever is iterated is a `BTreeMap`, a `Vec` or a table.
-//! * No floating point in what is stored.
-//! * A refused command changes nothing but its idempotency record: handlers write to a layer of their own, which is
-//!   dropped when they refuse.
-//! * Permission is decided here, in apply, from the tables as they are at that entry: a role removed a moment ago cannot
-//!   write, whatever the API layer thought.
+//! * No clock: the time is [`Context::now_ms`], which comes from the leader's timestamp and never runs backwards.
+//! * No randomness: ids come from the command's seed ([`ids::IdSource`]). The API layer generates and hashes secrets.
+//! * No hash-map order: code only iterates over a `BTreeMap`, a `Vec` or a table.
+//! * No floating-point numbers in stored data.
+//! * A refused command changes nothing but its idempotency record. Handlers write to a separate overlay, which is
+//!   dropped if they refuse.
+//! * Permissions are checked when a command is applied, using the tables at that log entry. A user who has just lost a
+//!   role can't write, even if the API layer accepted the request.
 //!
 //! # Layers
 //!
-//! Imports only go down:
+//! A layer only imports from the layers below it:
 //!
-//! | layer | what is in it |
+//! | layer | contents |
 //! |---|---|
-//! | `apply.rs`, `handlers.rs`, `jobs.rs`, `clock.rs` | the entry point, and what the schedule runs |
-//! | `requests/` | commands and queries, one file a subject |
-//! | `rules/` | what a change entails: counts, rows of the gradebook, missing work, the audit trail |
-//! | `records/` | what is stored about one subject, and what follows from it by reading alone |
-//! | `access/` | who acts, and what of a course they may see |
+//! | `apply.rs`, `handlers.rs`, `jobs.rs`, `clock.rs` | the entry point and scheduled jobs |
+//! | `requests/` | commands and queries, with one file per subject |
+//! | `rules/` | the side effects of a change: counts, gradebook rows, missing work and the audit trail |
+//! | `records/` | the stored data for each subject, and read-only calculations on that data |
+//! | `access/` | the caller's identity, and the parts of a course that they may see |
 //! | `store/` | tables, keys, ids, refusals, limits |
 //!
 //! # How a command works
 //!
-//! `apply.rs` decodes the command, checks its version, moves time on, finds who is acting (`access/actor.rs`), answers a
-//! repeated idempotency key from its record (`rules/idempotency.rs`), and calls the one handler for the body, in the
-//! module named after the subject (`requests/courses.rs`, `requests/submissions.rs`, …). The handler gets a [`Tx`]: the
-//! tables under a layer of changes, the actor, the time, the id source and the list of events. Queries live beside the
-//! handlers and take a [`View`].
+//! `apply.rs` decodes the command, checks its version, advances the time and identifies the actor (`access/actor.rs`).
+//! If the idempotency key was used before, it returns the recorded outcome (`rules/idempotency.rs`). Otherwise it calls
+//! the command's handler, which is in the module for that subject (`requests/courses.rs`, `requests/submissions.rs`,
+//! …). The handler gets a [`Tx`], which holds the tables with their pending changes, the actor, the time, the id source
+//! and the list of events. Queries are in the same modules as the handlers, and take a [`View`].
 //!
 //! # Tables
 //!
-//! [`Table`] lists them with their keys. Values are protobuf records (`lectern.internal.v1`, `records.proto`) behind a
-//! byte that gives the format.
+//! [`Table`] lists the tables and their keys. Each value is a format byte followed by a protobuf record
+//! (`lectern.internal.v1`, `records.proto`).
 
 // Handlers and queries take all requests by reference, even empty ones.
 #![allow(clippy::trivially_copy_pass_by_ref)]

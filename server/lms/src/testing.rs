@@ -27,7 +27,7 @@ pub struct World {
     pub unconfirmed_at_ms: i64,
     /// The ssh connection that commands arrive on, if any.
     pub gate: Option<GateConnection>,
-    /// The fields that the sender of commands doesn't know.
+    /// The fields that the simulated client doesn't know, as if it were an older release.
     pub unknown_fields: Vec<String>,
     /// The log index of the last applied command.
     pub index: u64,

@@ -1,4 +1,4 @@
-//! Tests that the same commands produce identical state however they are batched. Replicas rely on this.
+//! Tests that the same commands produce identical state, regardless of how they are batched. Replicas rely on this.
 
 use lectern_lms::memory::MemoryStore;
 use lectern_lms::testing::{World, token};

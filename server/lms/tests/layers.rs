@@ -83,7 +83,7 @@ fn layers_do_not_import_higher_layers() {
 }
 
 #[test]
-fn refusals_use_phrase_catalog() {
+fn refusal_messages_are_defined_in_catalog() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let mut files = Vec::new();
     collect_files(&root, &mut files);

@@ -21,10 +21,11 @@ use lectern_proto::{
 use lectern_raft::sim::{ApplyResult, LoggedCommand, Machine, Rng};
 use prost::Message;
 
-/// The number of students initially in the course. `OUTSIDERS` more users start outside it and may be enrolled later.
+/// The number of students initially in the course. Another `OUTSIDERS` users are not enrolled at first, but may be
+/// enrolled later.
 const STUDENTS: u64 = 8;
 const OUTSIDERS: u64 = 16;
-/// Assignments open within this many milliseconds of the start, and are due within as many after opening.
+/// Assignments open at most this many milliseconds after the start, and are due at most this long after opening.
 const TERM_MS: u64 = 60_000;
 /// The Unix time at which the simulation starts.
 const EPOCH_MS: i64 = 1_788_264_000_000;
@@ -241,7 +242,7 @@ fn save_draft(_: u64, rng: &mut Rng) -> (String, Body) {
     (random_student(rng), Body::SaveDraft(request))
 }
 
-/// Usually sets the first grade of a first attempt. The other requests may be refused.
+/// Generates a grading request. Most requests set the first grade for a first attempt. The others may be refused.
 fn grade(_: u64, rng: &mut Rng) -> (String, Body) {
     let request = v1::SetGradeRequest {
         course: course(),
@@ -356,7 +357,7 @@ impl Machine for Lms {
         idempotency_record(&self.tables, &generate_request(request).0, request).is_some()
     }
 
-    /// Checks that the number of rows of each kind matches the number of successful requests that create them.
+    /// Checks that each kind of row exists once for each successful request that creates such a row.
     fn audit(&self, effective: &BTreeMap<u64, u64>) -> Result<(), String> {
         let mut succeeded: BTreeMap<&str, usize> = BTreeMap::new();
         for (request, index) in effective {

@@ -79,7 +79,8 @@ fn to_f64(count: u64) -> f64 {
     count as f64
 }
 
-/// Runs every seed that `next` yields on `threads` threads. Calls `on_success` with the report of each run that passes.
+/// Uses `threads` threads to run every seed that `next` yields. Calls `on_success` with the report of each run that
+/// passes.
 pub fn run_seeds(
     next: impl FnMut() -> Option<u64> + Send,
     threads: usize,

@@ -1,8 +1,10 @@
-//! Decides whether this node's clock may stamp commands, by comparing it with the median of the voters' clocks.
+//! Decides whether this node's clock may timestamp (stamp) commands, by comparing it with the median of the voters'
+//! clocks.
 //!
 //! A node has two clocks. The *stamping clock* advances with the machine's monotonic clock and never jumps by itself.
-//! The *system clock* can be set by an operator or NTP at any time, by any amount. A step of the system clock is
-//! therefore noticed before it affects any stamp, and the peers' clocks decide which of the two is right:
+//! The *system clock* can be set by an operator or NTP at any time, by any amount. A jump of the system clock is
+//! therefore noticed before it affects any timestamp. The peers' clocks then decide which of the node's two clocks is
+//! right:
 //!
 //! | system clock | stamping clock | result |
 //! |---|---|---|
@@ -10,15 +12,15 @@
 //! | near | far | the system clock was corrected, so the stamping clock jumps to it |
 //! | far | either | the node neither leads nor stamps |
 //!
-//! The median of two clocks that disagree is meaningless. The stamping clock wins such a tie because it was right
-//! before, but a node that has just started has never checked its stamping clock. So with three or more voters, a
-//! majority must agree with the stamping clock, or with the system clock that it is about to adopt. With two voters,
-//! there is no way to tell which is wrong.
+//! The median of two clocks that disagree is meaningless. The stamping clock wins such a tie, because it was right
+//! before. However, a node that has just started has never checked its stamping clock. So with three or more voters, a
+//! majority must agree with the stamping clock, or with the system clock if the node is about to adopt that time. With
+//! two voters, there is no way to tell which clock is wrong.
 //!
-//! Non-voters never prevent stamping. Machines that have just joined often have unchecked clocks, and a few wrong ones
-//! would otherwise stop the working nodes. Their clocks only count when there are fewer than three voters, and only
-//! while they are connected. They are then checked before a step of the system clock is adopted, because cluster time
-//! can never run backwards.
+//! Non-voters never prevent stamping. Machines that have just joined often have unchecked clocks, and a few wrong
+//! clocks would otherwise stop the working nodes. A non-voter's clock only counts when there are fewer than three
+//! voters, and only while that node is connected. In that case it is consulted before a jump of the system clock is
+//! adopted, because cluster time can never run backwards.
 //!
 //! # Confirmed time
 //!
@@ -28,8 +30,8 @@
 //! * A majority of the voters' clocks have run without a jump since time was last confirmed.
 //! * A trusted clock agrees, no trusted clock disagrees, and this node is not waiting for any voter's clock.
 //!
-//! Until time is confirmed, the driver accepts commands but they don't advance cluster time. This is why a node may
-//! also lead when no majority of the clocks agrees on any time.
+//! Until time is confirmed, the driver accepts commands, but they don't advance cluster time. It is therefore safe for
+//! a node to lead even when no majority of the clocks agree with each other.
 
 use std::collections::BTreeMap;
 
@@ -74,7 +76,8 @@ pub struct ClockVerdict {
     pub compared: bool,
     /// True if a majority of the voters' clocks agree with this node's clock.
     pub agreed: bool,
-    /// True if this node may lead: either a majority agrees with its clock, or no majority agrees on any time.
+    /// True if this node may lead. Either a majority of the clocks agree with its clock, or no majority agree with each
+    /// other.
     pub good: bool,
     /// True if the stamping clock's time is confirmed, so it may advance cluster time.
     pub confirmed: bool,
@@ -85,7 +88,7 @@ pub struct ClockVerdict {
 pub(crate) enum Correction {
     /// Leave the stamping clock unchanged.
     None,
-    /// Move it a few milliseconds towards the system clock.
+    /// Move the stamping clock a few milliseconds towards the system clock.
     Drift(i64),
     /// Jump by this many milliseconds to the system clock, because the cluster agrees with the system clock.
     Adopt(i64),
@@ -197,7 +200,8 @@ impl Clock {
         continuous > voters.len() / 2 || (vouched && !disputed && !awaited)
     }
 
-    /// Returns true if no majority of the voters' clocks agrees on any time, and no missing reading is still awaited.
+    /// Returns true if no majority of the voters' clocks agree with each other, and this node has stopped waiting for
+    /// missing readings.
     fn is_split(&self, me: NodeId, voters: &[NodeId]) -> bool {
         let clocks: Vec<i64> =
             voters.iter().filter_map(|voter| self.reading(me, *voter)).map(|clock| clock.ahead_ms).collect();
@@ -217,14 +221,15 @@ impl Clock {
         self.now.saturating_sub(at) >= VOTER_TIMEOUT_MS
     }
 
-    /// Returns how far a peer's clock is ahead of the median, if it is too far off for the peer to lead.
+    /// Returns how far a peer's clock is ahead of the median, or `None` unless the offset is too large for the peer to
+    /// lead.
     pub(crate) fn excessive_offset(&self, me: NodeId, peer: NodeId, voters: &[NodeId]) -> Option<i64> {
         let ahead_ms = self.peers.get(&peer)?.ahead_ms.saturating_sub(self.median(voters));
         (!self.near(ahead_ms) && !self.is_split(me, voters)).then_some(ahead_ms)
     }
 
-    /// Returns the median offset of this node's system clock and the clocks of `nodes`, or of all peers if `nodes` is
-    /// empty.
+    /// Returns the median offset among a set of clocks: this node's system clock and the clocks of `nodes`. An empty
+    /// `nodes` means all peers.
     ///
     /// With an even count, picks the middle value closer to the stamping clock, which was right when it was last
     /// checked.
@@ -334,7 +339,7 @@ mod tests {
     }
 
     #[test]
-    fn sole_voter_checks_step_against_non_voters() {
+    fn sole_voter_consults_non_voters_before_adopting_jump() {
         let mut clock = clock(&[0]);
         clock.set_system_offset(HOUR);
         assert!(!clock.verdict(1, &[1]).good);
@@ -344,7 +349,7 @@ mod tests {
     }
 
     #[test]
-    fn unconfirmed_step_is_not_adopted() {
+    fn unconfirmed_clock_jump_is_not_adopted() {
         let mut clock = clock(&[3, -2]);
         clock.set_system_offset(HOUR);
         assert_eq!(check(&clock), (3 - HOUR, false));
@@ -354,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn adopts_step_when_peers_agree() {
+    fn adopts_clock_jump_when_peers_agree() {
         let mut clock = clock(&[-HOUR, -HOUR + 20]);
         assert!(!check(&clock).1, "it was an hour ahead");
         clock.set_system_offset(-HOUR);
@@ -431,7 +436,7 @@ mod tests {
     }
 
     #[test]
-    fn disagreeing_trusted_clock_blocks_confirmation() {
+    fn time_is_unconfirmed_if_trusted_clock_disagrees() {
         use Trust::{Continuous, Synchronised, Unknown};
         let voters = [1, 2, 3];
         for (own, other) in [(Unknown, Unknown), (Synchronised, Synchronised), (Unknown, Synchronised)] {
@@ -442,7 +447,8 @@ mod tests {
         assert!(right.verdict(1, &voters).confirmed, "one wrong clock stops nothing");
     }
 
-    /// After a long shutdown no clock is continuous. Without a time server, the cluster must wait for an operator.
+    /// After a long shutdown, no clock counts as `Continuous`. Without a time server, the cluster must wait for an
+    /// operator.
     #[test]
     fn confirmation_after_downtime_needs_synchronised_clock() {
         use Trust::{Synchronised, Unknown};

@@ -29,8 +29,8 @@ pub(crate) fn decode_message(bytes: &[u8]) -> Option<Message> {
     Some(message)
 }
 
-/// Detects an append whose entries don't directly follow `message.index`. Returns the index that they do follow, or
-/// `None` for any other message.
+/// Detects an append whose entries don't directly follow `message.index`, and returns the index just before its first
+/// entry. Returns `None` for any other message.
 pub(crate) fn mismatched_prev_index(message: &Message) -> Option<u64> {
     let first = message.entries.first()?.index;
     let follows = message.index.checked_add(1) == Some(first);
@@ -40,8 +40,8 @@ pub(crate) fn mismatched_prev_index(message: &Message) -> Option<u64> {
 /// Splits an append into consecutive appends of up to about `max_bytes` of entries each. A larger entry gets its own
 /// message.
 ///
-/// raft-rs 0.7 puts all entries for a peer in one step into a single message of unlimited size, which would delay
-/// heartbeats.
+/// In each step, raft-rs 0.7 puts all entries for a peer into a single message of unlimited size. Such a message would
+/// delay heartbeats.
 pub(crate) fn split_append(mut message: Message, max_bytes: u64) -> Vec<Message> {
     let size = |entry: &Entry| entry.encoded_len() as u64;
     if message.entries.len() < 2 || message.entries.iter().map(size).sum::<u64>() <= max_bytes {

@@ -2,11 +2,12 @@
 
 use crate::term_index::TermIndex;
 
-/// The log retention policy. An entry is dropped once it is older than `age_ms`, or outside the newest `bytes` or
-/// `entries`.
+/// The log retention policy. An entry is dropped once it is older than `age_ms`, or once the newer entries fill the
+/// `bytes` or `entries` limit.
 ///
-/// Compaction only starts when a size limit is exceeded by an eighth, or the age limit by half. Each compaction forces
-/// a flush of the state, and RocksDB soon has to merge small flushed files with a lot of old data.
+/// Compaction only starts when a size limit is exceeded by an eighth, or the age limit by half. Frequent compactions
+/// would be costly: each one forces a flush of the state, and RocksDB soon has to merge the small flushed files with a
+/// lot of old data.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Policy {
     /// How long to keep entries.
@@ -49,7 +50,7 @@ impl Policy {
         }
         let wanted = self.last_expired(term_index, now);
         let through = wanted.min(bound);
-        // If a bound allows only a tiny compaction, it isn't worth syncing the state for.
+        // If a bound allows only a tiny compaction, skip it. It wouldn't justify the cost of syncing the state.
         let (dropped, left) = (through.saturating_sub(before), term_index.last() - before);
         (dropped > 0 && (through == wanted || dropped >= left / 16)).then_some(through)
     }
@@ -144,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_entries_after_snapshot_up_to_cap() {
+    fn keeps_entries_after_snapshot_until_log_exceeds_cap() {
         let policy = Policy { entries: 10, cap_bytes: 5_000, ..LOOSE };
         let bounds = Bounds { safe: 60, snapshot: Some(15) };
         assert_eq!(policy.cut(&term_index(50), bounds, 0), Some(15));

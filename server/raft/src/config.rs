@@ -26,16 +26,16 @@ pub struct Config {
     pub election_ticks_max: u32,
     /// The maximum bytes of entries in one message to a peer. A single larger entry is still sent.
     pub max_message_bytes: u64,
-    /// The maximum number of unacknowledged appends to a peer. At the limit, raft-rs still sends one more for each
-    /// heartbeat response.
+    /// The maximum number of unacknowledged appends to a peer. At the limit, raft-rs still sends one more append for
+    /// each heartbeat response.
     ///
-    /// Multiplied by `max_message_bytes`, this is how much a follower that is catching up can receive ahead of its
-    /// disk. The follower holds a few copies of that data in memory until it is written.
+    /// This limit times `max_message_bytes` bounds the data that a follower can have received but not yet written while
+    /// it catches up. The follower holds a few copies of that data in memory until it is written.
     pub max_in_flight_messages: usize,
     /// The maximum bytes of uncommitted entries on a leader. Above this, proposals are refused as busy.
     ///
-    /// A follower with more unwritten bytes than this only tells the leader that it is alive, and gets no more entries
-    /// until it has written some.
+    /// If a follower has more unwritten bytes than this, it only tells the leader that it is alive. It gets no more
+    /// entries until it has written some.
     pub max_in_flight_bytes: u64,
     /// If true, the leader sends each new commit index to followers immediately. That costs an extra message, response
     /// and follower write for each client write.
@@ -61,7 +61,7 @@ pub struct Config {
     /// A pending read is refused once it has waited this long with no known leader.
     pub leaderless_read_timeout_ms: u64,
     /// How many bytes of durable entries to cache, so that applying and replicating them rarely reads the disk. Entries
-    /// that are not yet durable stay in memory in addition.
+    /// that are not yet durable are also kept in memory, on top of this limit.
     pub cache_bytes: u64,
     /// How long the log keeps entries, approximately.
     pub keep_ms: u64,
@@ -82,8 +82,8 @@ pub struct Config {
     pub max_clock_offset_ms: u64,
     /// A leader whose own disk has delayed all writes for this long transfers leadership to an up-to-date node.
     pub max_disk_delay_ms: u64,
-    /// A leader with a slow or nearly full disk waits this long after its election, or after its last attempt, before
-    /// transferring leadership.
+    /// How long a leader with a slow or nearly full disk waits before transferring leadership. The wait starts at its
+    /// election or at its last transfer attempt.
     pub transfer_cooldown_ms: u64,
     /// If the cluster is still in a joint configuration after this long, the leader proposes to leave it (trap 19 in
     /// `tests/README.md`).
@@ -132,8 +132,8 @@ impl Config {
     }
 
     /// Builds the raft-rs configuration. It enables pre-vote, quorum checks and reads without leases (trap 13 in
-    /// `tests/README.md`). It also overrides the raft-rs defaults that are unlimited or that send only one entry per
-    /// message.
+    /// `tests/README.md`). It also overrides unsuitable raft-rs defaults, such as missing limits and sending only one
+    /// entry per message.
     pub(crate) fn raft(&self, applied: u64) -> raft::Config {
         raft::Config {
             id: self.node,

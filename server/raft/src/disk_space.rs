@@ -2,8 +2,8 @@
 //!
 //! A node stops when its disk is full. Files are replicated to every disk, so accepting them without limit would stop
 //! the whole cluster, and nothing could be read or deleted. Each node therefore keeps a reserve, and reports when its
-//! free space drops below it. Files are then only accepted while the other voters form a majority. Small writes are
-//! unaffected.
+//! free space drops below that reserve. Files are then only accepted while the voters with enough space form a
+//! majority. Small writes are unaffected.
 
 use crate::{Disk, NodeId, Replica, conf_state::voters};
 

@@ -8,8 +8,8 @@ use crate::{Hello, HelloRejection, NodeId, RequestId, disk::Batch};
 #[derive(Clone, Debug)]
 pub enum Effect {
     /// Write `batch` to the log's disk, sync if `must_sync` is set, then report [`crate::Input::Persisted`].
-    /// Consecutive batches may be merged, in order, into one write and one sync. Only the last number then needs to be
-    /// reported.
+    /// Consecutive batches may be merged, in order, into one write and one sync. Only the last batch's sequence number
+    /// then needs to be reported.
     Persist(Persist),
     /// Send a Raft message on the ordered stream to a peer. Messages may be lost. Report `PeerLost` if the stream
     /// breaks.
@@ -46,8 +46,8 @@ pub enum Effect {
         to: NodeId,
         /// The ID of the checkpoint to send.
         id: String,
-        /// An encoded `eraftpb::Message`. It is sent with the checkpoint, and the follower steps it once the checkpoint
-        /// is staged.
+        /// An encoded `eraftpb::Message`, sent with the checkpoint. The follower passes the message to Raft once the
+        /// checkpoint is staged.
         bytes: Vec<u8>,
     },
     /// Install a staged snapshot that Raft has accepted.
@@ -90,8 +90,8 @@ pub enum Effect {
         /// The identity to reply with if the peer is accepted, or the rejection for the peer to display.
         result: Result<Hello, HelloRejection>,
     },
-    /// Close all connections from a peer that was removed from the cluster, or whose disk is not the one it joined
-    /// with. The peer is told the reason when it reconnects. See traps 20 and 6 in `tests/README.md`.
+    /// Close all connections from a peer that was removed from the cluster, or whose disk has been replaced since it
+    /// joined. The peer is told the reason when it reconnects. See traps 20 and 6 in `tests/README.md`.
     Disconnect {
         /// The peer to disconnect.
         peer: NodeId,
@@ -114,7 +114,7 @@ pub enum Effect {
 pub struct Persist {
     /// The write's sequence number, which increases by one with each write.
     pub number: u64,
-    /// Delete entries from this index on, before appending.
+    /// Before appending, delete the entry at this index and all later entries.
     pub truncate_from: Option<u64>,
     /// Entries to append.
     pub entries: Vec<Entry>,
@@ -170,7 +170,7 @@ pub enum Reply {
         /// The reason for the refusal.
         why: Refused,
     },
-    /// The proposal may or may not take effect: leadership was lost while it was in the log.
+    /// The proposal may or may not take effect, because this node lost leadership after appending it to the log.
     OutcomeUnknown {
         /// The proposal's ID.
         id: RequestId,

@@ -56,8 +56,8 @@ pub enum Input {
         /// The change to propose. An empty change exits a joint configuration.
         change: raft::eraftpb::ConfChangeV2,
     },
-    /// The cluster's members, as stored in the state machine. Send it at startup, after installing a snapshot, and
-    /// after each change. A change must be sent before the [`Input::Applied`] that covers it. See
+    /// The cluster's members, as stored in the state machine. Send this input at startup, after installing a snapshot,
+    /// and after each change. Send a changed roster before the [`Input::Applied`] for the entry that changed it. See
     /// [`crate::membership`].
     Roster(Roster),
     /// Requests a read index for a linearizable read.
@@ -134,7 +134,7 @@ pub enum Input {
         /// The new leader, or `None` for the most up-to-date voter.
         to: Option<NodeId>,
     },
-    /// Reports the hash chain of this node or a peer, to detect replicas that have diverged.
+    /// Reports the state hash of this node or a peer, to detect replicas that have diverged.
     StateHash {
         /// The node that computed the hash.
         node: NodeId,
@@ -159,8 +159,8 @@ pub enum Input {
         /// The evidence that the peer's clock is right.
         trust: Trust,
     },
-    /// The difference between this node's system clock and its stamping clock. Send it at least once per tick while it
-    /// is not 0.
+    /// The difference between this node's system clock and its stamping clock. Send this input at least once per tick
+    /// while the difference is not 0.
     SystemClock {
         /// The system clock's time minus the stamping clock's time.
         ahead_ms: i64,

@@ -17,7 +17,7 @@ use crate::{
 
 /// A fetch that has not completed after this long is dropped. Raft requests it again if it still needs the entries.
 const FETCH_TIMEOUT_MS: u64 = 5_000;
-/// The stamping clock drifts towards the system clock by 1 ms for every this many milliseconds that pass.
+/// The stamping clock drifts towards the system clock by 1 ms each time this many milliseconds pass.
 const CLOCK_DRIFT: u64 = 20;
 
 impl<D: Disk> Replica<D> {
@@ -69,8 +69,9 @@ impl<D: Disk> Replica<D> {
     /// Returns true if this node must ignore messages of the given type.
     ///
     /// A node with a wrong clock refuses leadership transfers. A node ignores all messages until every initial voter
-    /// has accepted it (trap 6 in `tests/README.md`). That includes appends: an acknowledgement is a promise, like a
-    /// vote, and a peer that never met this node can't tell whether it has lost its disk since an earlier promise.
+    /// has accepted it (trap 6 in `tests/README.md`). That includes appends, because acknowledging an entry is a
+    /// promise, just like a vote. A peer that has never met this node can't tell whether this node made an earlier
+    /// promise and then lost its disk.
     fn must_ignore(&self, kind: MessageType) -> bool {
         let is_transfer = kind == MessageType::MsgTimeoutNow;
         let votes = matches!(kind, MessageType::MsgRequestVote | MessageType::MsgRequestPreVote) || is_transfer;
@@ -115,8 +116,9 @@ impl<D: Disk> Replica<D> {
 
     /// Stops this node if the member `by` shows that the cluster was recovered without this node.
     ///
-    /// Otherwise the excluded nodes could acknowledge writes that the recovered cluster would never have. If this node
-    /// still has a leader, it keeps running: a majority was alive, so the recovery was the mistake.
+    /// If excluded nodes kept running, they could acknowledge writes that the recovered cluster would never have.
+    /// However, a node that still has a leader keeps running. In that case a majority was alive, so the recovery was a
+    /// mistake.
     fn stop_if_left_behind(&mut self, by: &Hello) {
         let me = &self.config.hello;
         let recovered = by.cluster_id == me.cluster_id && by.epoch > me.epoch;
@@ -130,8 +132,8 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Handles a peer's report that this node was removed, or excluded by a recovery. The node stops, because the
-    /// others will ignore it from now on and it could only disrupt them (trap 20 in `tests/README.md`).
+    /// Handles a peer's report that this node was removed, or excluded by a recovery. The node stops, because the other
+    /// nodes will ignore it from now on and it could only disrupt them (trap 20 in `tests/README.md`).
     pub(crate) fn hello_rejected(&mut self, by: &Hello) {
         self.stop_if_left_behind(by);
         let (me, members) = (&self.config.hello, members(&self.conf_state));
@@ -180,7 +182,7 @@ impl<D: Disk> Replica<D> {
     }
 
     /// Returns true and stops the node if a heartbeat's commit index is past the end of this node's log. raft-rs would
-    /// panic on it, so this gives the operator a clear message instead.
+    /// panic on such a heartbeat, so this gives the operator a clear message instead.
     fn stop_if_tail_lost(&mut self, message: &Message) -> bool {
         let last = self.raw.raft.raft_log.last_index();
         let is_lost = message.get_msg_type() == MessageType::MsgHeartbeat
@@ -362,7 +364,8 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Handles a reading of the system clock. Moves the stamping clock towards it if the cluster's clocks agree.
+    /// Handles a reading of the system clock. Moves the stamping clock towards the system clock if the cluster's clocks
+    /// agree.
     pub(crate) fn system_clock(&mut self, ahead_ms: i64) {
         self.clock.set_system_offset(ahead_ms);
         let max_drift_ms = i64::try_from(self.config.tick_ms / CLOCK_DRIFT).unwrap_or(i64::MAX).max(1);
@@ -380,8 +383,8 @@ impl<D: Disk> Replica<D> {
         self.effects.push(Effect::MoveClock { by_ms });
     }
 
-    /// Proposes to leave a joint configuration that has lasted too long. Normally the leader that entered it also
-    /// leaves it; this is the fallback (trap 19 in `tests/README.md`).
+    /// Proposes to leave a joint configuration that has lasted too long. This is a fallback: normally the leader that
+    /// entered the joint configuration also leaves it (trap 19 in `tests/README.md`).
     fn leave_joint_configuration(&mut self) {
         if self.conf_state.voters_outgoing.is_empty() || !self.role.ready || mutated(Mutation::JointNotLeft) {
             self.joint_since = None;
@@ -398,8 +401,8 @@ impl<D: Disk> Replica<D> {
     }
 }
 
-/// Returns true if a peer may send this type as a standalone message. That excludes local messages, proposals (which
-/// are never forwarded through Raft) and snapshots (which arrive with their data).
+/// Returns true if a peer may send this type as a standalone message. Returns false for local messages, for proposals
+/// (which are never forwarded through Raft) and for snapshots (which arrive with their data).
 fn is_standalone_message(kind: MessageType) -> bool {
     use MessageType as Kind;
     matches!(

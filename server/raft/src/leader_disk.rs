@@ -1,8 +1,8 @@
 //! Detects when the leader's own disk is slower than its followers' disks.
 //!
-//! raft-rs only releases an entry for applying once it is committed *and* durable on this node, and a write is answered
-//! after it is applied. So every write waits for the leader's disk, even if a majority of other nodes stored it long
-//! ago. A follower's slow disk causes no such delay.
+//! raft-rs only releases an entry for applying once it is committed *and* durable on this node. A write is only
+//! answered after it is applied. So every write waits for the leader's disk, even if a majority of other nodes stored
+//! it long ago. A follower's slow disk causes no such delay.
 
 /// Tracks how long the leader's disk has been delaying writes. Reset each time the node becomes leader.
 #[derive(Debug, Default)]
@@ -11,9 +11,10 @@ pub(crate) struct LeaderDisk {
     committed: u64,
     /// True if the commit index had advanced at the last tick.
     commit_advanced: bool,
-    /// How long committed entries have waited for this disk, in total, since a write was last durable in time.
+    /// The total time that committed entries have waited for this disk. Reset when a write becomes durable without
+    /// delay.
     delay_ms: u64,
-    /// The leader does not transfer leadership because of its disk before this time.
+    /// The earliest time at which a problem with the leader's disk may trigger a leadership transfer.
     pub(crate) cooldown_until: Option<u64>,
 }
 

@@ -216,7 +216,7 @@ impl<D: Disk> Log<D> {
         self.cache.front().map_or(self.term_index.last() + 1, |cached| cached.entry.index)
     }
 
-    /// Returns a lower bound on the bytes of entries that aren't durable yet.
+    /// Returns a lower bound on the total size of the entries that aren't durable yet.
     pub(crate) fn bytes_ahead_of_disk(&self) -> u64 {
         self.cached_bytes.saturating_sub(self.cache_limit)
     }
@@ -357,8 +357,8 @@ impl<D: Disk> Log<D> {
         entries
     }
 
-    /// Returns the entries in `[low, high)` that the completed fetch has read. Returns none if the fetch doesn't
-    /// include `low`.
+    /// Returns the entries in `[low, high)` that the completed fetch has read. Returns an empty list if the fetch
+    /// doesn't include `low`.
     pub(crate) fn fetched(&self, low: u64, high: u64) -> Vec<Entry> {
         let read = self.fetched_entries.borrow();
         let from = read.partition_point(|entry| entry.index < low);
@@ -569,7 +569,7 @@ mod tests {
     }
 
     #[test]
-    fn compaction_and_reads_respect_limits() {
+    fn compaction_deletes_entries_and_read_obeys_size_limit() {
         let disk = SimDisk::new();
         let mut log = log(&disk);
         let (_, batch) = log.append(1, &entries(2..=9, 1), None);
@@ -582,7 +582,8 @@ mod tests {
         assert!(disk.get(&entry_key(5)).unwrap().is_none());
     }
 
-    /// raft-rs reads without a size limit only to look for configuration changes, so it only needs the entry types.
+    /// raft-rs only omits the size limit when it searches for configuration changes. That search only needs the entry
+    /// types.
     #[test]
     fn unlimited_read_omits_entry_data() {
         let disk = SimDisk::new();

@@ -4,14 +4,14 @@
 //! each peer is stored. A node that lost its disk has also lost its votes and acknowledgements, and is rejected because
 //! its incarnation has changed (trap 6 in `tests/README.md`).
 //!
-//! That alone isn't enough, since a wiped node could connect to a peer that never saw the original. So an initial voter
-//! only votes and acknowledges entries once all other initial voters have *met* it, i.e. accepted its handshake. All of
-//! them then know its incarnation. A replacement with an empty disk is rejected by at least one of them, and never
-//! takes part.
+//! That check alone isn't enough, since a wiped node could connect to a peer that never saw its original incarnation.
+//! So an initial voter only votes and acknowledges entries once all other initial voters have *met* it, i.e. accepted
+//! its handshake. All of them then know its incarnation. A replacement with an empty disk is rejected by at least one
+//! of them, and never takes part.
 //!
-//! **Joining nodes.** A node that joins later doesn't need to be met, because the [`Roster`] tells all nodes its
-//! incarnation. The joining node itself has no roster yet and accepts any peer. Once it gets the roster, it drops any
-//! peer with the wrong incarnation.
+//! **Joining nodes.** A node that joins later doesn't have to wait for these handshakes, because the [`Roster`] tells
+//! all nodes its incarnation. The joining node itself has no roster yet and accepts any peer. Once it gets the roster,
+//! it drops any peer with the wrong incarnation.
 //!
 //! **Stale disks.** A data directory restored from an old copy keeps its incarnation, but loses recent votes and
 //! acknowledgements. To detect this, nodes report their applied index to each other and store the reports. A peer is
@@ -30,8 +30,8 @@ use crate::{
     mutation::{Mutation, mutated},
 };
 
-/// The minimum interval between writes of a peer's applied index. A restored copy of a disk is assumed to be older than
-/// this.
+/// The minimum interval between disk writes of a peer's applied index. If a peer's disk is restored from a copy, the
+/// copy is assumed to be older than this interval.
 const PERSIST_INTERVAL_MS: u64 = 10_000;
 
 /// The cluster configuration as known to this node.
@@ -67,7 +67,8 @@ pub(crate) struct Peers {
     /// Non-members that claim to be in a newer configuration, with the log index that they reported for it.
     guests: BTreeMap<NodeId, u64>,
     heard: BTreeMap<NodeId, u64>,
-    /// The highest applied index that each peer has reported, and the time when its index was last written to disk.
+    /// For each peer, the highest applied index that it has reported, and the time when this node last wrote that
+    /// peer's index to disk.
     reported_applied: BTreeMap<NodeId, (u64, u64)>,
 }
 
@@ -123,8 +124,8 @@ impl Peers {
         self.check_log_length(greeting).map_err(|reason| HelloRejection { reason, removed: false })?;
         self.check_membership(me, ours, greeting)?;
         let (node, incarnation) = (greeting.hello.node, &greeting.hello.incarnation);
-        // The enrolled peer may replace one that was accepted by mistake, or that had this number before a recovery. If
-        // so, discard the old peer's applied index.
+        // The enrolled peer may replace an earlier peer with the same node number, which was accepted by mistake or
+        // dates from before a recovery. If so, discard the earlier peer's applied index.
         let replaces_impostor = self.is_impostor(node);
         if replaces_impostor {
             self.stored.applied.remove(&node);
@@ -391,7 +392,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_peer_missing_applied_entries() {
+    fn rejects_peer_that_lost_applied_entries() {
         let mut peers = Peers::default();
         let mut batch = Batch::default();
         peers.record_applied(2, 7, 0, &mut batch);
@@ -444,7 +445,7 @@ mod tests {
         assert!(peers.accepts_messages_from(&ours(), 2));
     }
 
-    /// The peer is only accepted until this node has caught up with that configuration.
+    /// The peer is only accepted until this node has caught up with the newer configuration.
     #[test]
     fn accepts_member_of_newer_configuration() {
         let mut peers = Peers::default();

@@ -1,7 +1,7 @@
 //! Tracks this node's uncommitted proposals, identified by log index and term.
 //!
-//! If this node loses leadership, their outcome is unknown: the next leader may commit or replace them (trap 15 in
-//! `tests/README.md`).
+//! If this node loses leadership, the outcome of these proposals is unknown: the next leader may commit or replace them
+//! (trap 15 in `tests/README.md`).
 
 use std::collections::BTreeMap;
 

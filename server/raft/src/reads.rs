@@ -16,8 +16,8 @@ use crate::{
     mutation::{Mutation, mutated},
 };
 
-/// The in-flight round. It owns all request contexts numbered `first` or higher. A response to any of them is valid for
-/// all of its reads, because each request was sent after those reads arrived.
+/// The in-flight round of reads. It owns all request contexts numbered `first` or higher. A response to any of those
+/// requests is valid for all reads in the round, because each request was sent after the reads arrived.
 #[derive(Debug)]
 struct Round {
     first: u64,
@@ -142,11 +142,11 @@ impl Reads {
         replies
     }
 
-    /// Refuses reads that have timed out. A read times out after `timeout_ms` without a leader, or after twice that in
-    /// any case.
+    /// Refuses reads that have timed out. A read times out after `timeout_ms` without a leader. Even with a leader, it
+    /// times out after twice that time.
     ///
     /// This includes reads that already have a read index, since an isolated node may never receive the entries up to
-    /// it.
+    /// that index.
     pub(crate) fn expire(&mut self, leader: NodeId, now: u64) -> Vec<Reply> {
         let leaderless = if leader == 0 { Some(*self.leaderless_since.get_or_insert(now)) } else { None };
         self.leaderless_since = leaderless;
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn batches_new_reads_into_next_round() {
+    fn new_reads_are_batched_into_next_round() {
         let mut reads = reads();
         assert_eq!(reads.push(10, 0), None);
         let first = reads.next_request(true, 0).unwrap();
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn read_times_out_waiting_for_apply() {
+    fn read_expires_if_its_index_is_never_applied() {
         let mut reads = reads();
         reads.push(1, 0);
         let context = reads.next_request(true, 0).unwrap();

@@ -30,8 +30,7 @@ pub(crate) struct Installing {
 }
 
 impl<D: Disk> Replica<D> {
-    /// Processes all pending `Ready`s, then emits the writes, fetches, snapshot requests and compaction that they call
-    /// for.
+    /// Processes all pending `Ready`s. Then emits any resulting writes, fetches, snapshot requests and compaction.
     pub(crate) fn drive(&mut self) {
         loop {
             self.request_read_index();
@@ -70,9 +69,9 @@ impl<D: Disk> Replica<D> {
             messages.into_iter().flat_map(|message| codec::split_append(message, max_bytes)).collect();
         let before = &self.raw.store().hard_state;
         let new_term = ready.hs().is_some_and(|now| (now.term, now.vote) != (before.term, before.vote));
-        // A leader's messages can be sent before its entries are durable, but not before its term is. A sole voter
-        // becomes leader before its term is durable. After a crash, it could lead the same term again with different
-        // entries.
+        // A leader may send messages before its entries are durable, but must wait until its term is durable. A sole
+        // voter becomes leader before its term is durable. After a crash, that node could lead the same term again with
+        // different entries.
         let early = mutated(Mutation::SaidBeforeDurable);
         let deferred = if !early && (new_term || !self.writes.is_durable(self.writes.vote_write())) {
             messages
@@ -92,9 +91,9 @@ impl<D: Disk> Replica<D> {
 
     /// Corrects an append's previous index and term to match its entries. Returns false if the message must be dropped.
     ///
-    /// This works around a bug in raft-rs 0.7, which batches entries into an empty append from the same step without
-    /// checking its index. The follower would assume that the entries follow that index, and acknowledge entries that
-    /// it doesn't have.
+    /// This works around a bug in raft-rs 0.7. It batches entries into an empty append from the same step, without
+    /// checking that append's previous index. The follower would assume that the entries follow that index, and would
+    /// acknowledge entries that it doesn't have.
     fn fix_append_index(&self, message: &mut Message) -> bool {
         let Some(before) = codec::mismatched_prev_index(message) else { return true };
         // Term 0 means that the previous entry is no longer in the log. Dropping the message is safe, since Raft
@@ -118,8 +117,8 @@ impl<D: Disk> Replica<D> {
 
     fn persist(&mut self, ready: &mut Ready, new_term: bool) {
         let mut messages = ready.take_persisted_messages();
-        // Heartbeat responses only depend on the term being durable, so they don't wait for entries. Otherwise, a slow
-        // disk could delay them until the leader steps down.
+        // Heartbeat responses only need the term to be durable, so they don't wait for entries to be written.
+        // Otherwise, a slow disk could delay the responses until the leader steps down.
         let send_now =
             !new_term && self.writes.is_durable(self.writes.vote_write()) && self.writes.is_making_progress();
         let is_behind = self.raw.store().bytes_ahead_of_disk() > self.config.max_in_flight_bytes;
@@ -128,9 +127,9 @@ impl<D: Disk> Replica<D> {
                 |message: &mut Message| message.get_msg_type() == MessageType::MsgHeartbeatResponse;
             let mut responses: Vec<Message> = messages.extract_if(.., is_heartbeat_response).collect();
             if is_behind {
-                // The leader sends more entries for each heartbeat response, however many are in flight. Send an empty
-                // append response instead. That triggers no more entries, but still shows that this node is alive,
-                // which the leader may need for its majority.
+                // Each heartbeat response makes the leader send more entries, even if many are already in flight. Send
+                // an empty append response instead, which triggers no more entries. It still shows that this node is
+                // alive, and the leader may need this node for a majority.
                 for response in &mut responses {
                     response.set_msg_type(MessageType::MsgAppendResponse);
                 }
@@ -243,7 +242,8 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Switches to a new configuration. Nodes that it drops are marked as permanently removed and disconnected.
+    /// Switches to a new configuration. Nodes that are no longer in the configuration are disconnected and marked as
+    /// permanently removed.
     fn set_conf_state(&mut self, conf_state: ConfState) -> ConfState {
         let before = std::mem::replace(&mut self.conf_state, codec::sorted(conf_state));
         let now = members(&self.conf_state);
@@ -317,8 +317,9 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Writes the pending peer records as a separate batch, and holds their replies until it is durable. The write is
-    /// postponed while a snapshot is replacing the log. A peer that is waiting for a reply will retry.
+    /// Writes the pending peer records as a separate batch, and holds the replies to those peers until the batch is
+    /// durable. The write is postponed while a snapshot is replacing the log. A peer that is waiting for a reply will
+    /// retry.
     fn write_peer_records(&mut self) {
         let switching = (self.frozen() || self.installing.is_some()) && !mutated(Mutation::NotesDuringSwitch);
         if self.writes.peer_records.ops.is_empty() || switching {
@@ -491,7 +492,7 @@ mod tests {
         assert!(answers(&mut replica), "all is written");
     }
 
-    /// A commit index beyond the end of the log means that the node lost entries. It must not be restarted.
+    /// A commit index beyond the end of the log means that the node lost entries. Such a node must not be restarted.
     #[test]
     fn node_stops_after_losing_acknowledged_entries() {
         let mut heartbeat = Message { from: 2, to: 1, term: 2, commit: 9, ..Message::default() };
@@ -501,7 +502,7 @@ mod tests {
         assert!(matches!(effects[..], [Effect::Stop(_)]) && replica.has_diverged());
     }
 
-    /// A notice is only recorded again after a minute without repeats.
+    /// A notice is only recorded again if it hasn't occurred for a minute.
     #[test]
     fn repeated_notices_are_deduplicated() {
         let mut replica = node(&[1]);

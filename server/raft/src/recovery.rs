@@ -1,11 +1,12 @@
 //! Recovery from a lost majority. One stopped node becomes a single-node cluster with a new epoch.
 //!
 //! If a majority of voters is permanently lost, nothing can be committed. Only an operator can decide that those nodes
-//! won't come back. Entries that only they held are lost, and the survivors can't tell which entries those were.
+//! won't come back. Any entry that was stored only on those nodes is lost, and the survivors can't tell which entries
+//! are missing.
 //!
 //! To lose as little as possible, recover the survivor with the most up-to-date log: the highest last term, then the
-//! highest index. It has every acknowledged entry that any survivor has. Use `preview_recovery` to compare survivors.
-//! Only *one* node is recovered, and the others rejoin it with empty disks.
+//! highest index. If any survivor has an acknowledged entry, this one has it too. Use `preview_recovery` to compare
+//! survivors. Only *one* node is recovered, and the others rejoin it with empty disks.
 //!
 //! Each step can safely be interrupted and repeated:
 //!
@@ -116,7 +117,7 @@ pub fn preview_recovery<D: Disk>(disk: &D, applied: &Applied) -> Result<Recovery
 /// an interruption returns the original result.
 ///
 /// `epoch` must be higher than the current epoch. Use a value that two operators won't both pick, such as the time in
-/// seconds. If two nodes are recovered by mistake, they will then reject each other.
+/// seconds. Then, if two nodes are recovered by mistake, their epochs differ and they reject each other.
 pub fn recover<D: Disk>(disk: &D, applied: &Applied, epoch: u64) -> Result<Recovery, OpenError> {
     let identity = load_identity(disk)?.ok_or(OpenError::NotBootstrapped)?;
     if let Some(value) = disk.get(format::RECOVERED)? {

@@ -63,8 +63,8 @@ pub struct Replica<D: Disk> {
     pub(crate) installing: Option<Installing>,
     /// The last entry the state machine has applied.
     pub(crate) applied: u64,
-    /// The index of the last entry passed to the state machine. `unapplied` has the index and size of those not applied
-    /// yet.
+    /// The index of the last entry passed to the state machine. `unapplied` holds the index and size of the passed
+    /// entries that aren't applied yet.
     pub(crate) dispatched: u64,
     pub(crate) unapplied: VecDeque<(u64, u64)>,
     pub(crate) unapplied_bytes: u64,
@@ -246,8 +246,8 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Handles any change of role after an input. Also overrides the random election timeout of raft-rs with one
-    /// derived from the seed, node number and `role_changes`, to stay deterministic (trap 28 in `tests/README.md`).
+    /// Handles any change of role after an input. Also replaces the random election timeout of raft-rs with a
+    /// deterministic one, derived from the seed, node number and `role_changes` (trap 28 in `tests/README.md`).
     pub(crate) fn sync_role(&mut self) {
         let current = self.current_role();
         if current != self.role {

@@ -1,4 +1,4 @@
-//! Tracks the snapshots that a leader sends to followers who need entries that have been compacted.
+//! Tracks the snapshots that a leader sends. A follower gets a snapshot when the entries it needs have been compacted.
 //!
 //! A snapshot moves through these stages: wanted → making → made → sending → installing → following. Stages time out,
 //! because raft-rs would otherwise stop replicating to the follower forever if a snapshot's outcome is never reported
@@ -23,8 +23,8 @@ enum Stage {
     Sending { id: String, index: u64, progress_at: u64 },
     /// The follower has received the snapshot and is installing it.
     Installing { index: u64, since: u64 },
-    /// The follower has installed the snapshot. The leader keeps its log, however old, until the follower has caught up
-    /// on later entries.
+    /// The follower has installed the snapshot. The leader keeps the log entries after the snapshot, regardless of
+    /// their age, until the follower has caught up.
     Following { matched: u64, progress_at: u64 },
     /// The last attempt failed. The next one may start at `until`.
     Failed { until: u64 },
@@ -44,7 +44,8 @@ pub(crate) struct Overdue {
 pub(crate) struct SnapshotTimeouts {
     /// The maximum time between two progress reports of a stream. The stream's total duration is unlimited.
     pub(crate) stall: u64,
-    /// The maximum time for each of creating, picking up and installing a checkpoint.
+    /// The maximum time to create a checkpoint. The same limit applies separately to picking it up and to installing
+    /// it.
     pub(crate) stage: u64,
     /// The delay before retrying after the first failure.
     pub(crate) retry: u64,
@@ -62,7 +63,7 @@ pub(crate) struct Snapshots {
     failures: BTreeMap<NodeId, u32>,
     now: u64,
     timeouts: SnapshotTimeouts,
-    /// Checkpoints to discard, because a newer one was needed before they were fully sent.
+    /// Checkpoints to discard, because a newer checkpoint was needed before they had been fully sent.
     superseded: Vec<String>,
 }
 
@@ -120,8 +121,8 @@ impl Snapshots {
         std::mem::take(&mut self.superseded)
     }
 
-    /// Records the result of creating a checkpoint. Returns `Err` if there is no usable checkpoint, with the ID of any
-    /// checkpoint to discard.
+    /// Records the result of creating a checkpoint. Returns `Err` if there is no usable checkpoint. If an unusable
+    /// checkpoint must be discarded, the `Err` holds its ID.
     pub(crate) fn on_created(
         &mut self,
         to: NodeId,
@@ -191,7 +192,8 @@ impl Snapshots {
         }
     }
 
-    /// Records that a follower's log matches up to `matched`. Its snapshot is complete once that reaches `committed`.
+    /// Records that a follower's log matches up to `matched`. The follower's snapshot is complete once `matched`
+    /// reaches `committed`.
     pub(crate) fn on_matched(&mut self, to: NodeId, matched: u64, committed: u64) {
         match self.stages.get(&to) {
             Some(Stage::Installing { index, .. }) if matched >= *index => {}
@@ -294,7 +296,7 @@ mod tests {
         assert_eq!(snapshots.compaction_limit(), None);
     }
 
-    /// The leader stops keeping the log for a follower that makes no more progress.
+    /// The leader also stops keeping the log if the follower stops making progress.
     #[test]
     fn log_is_kept_until_follower_catches_up() {
         let mut snapshots = sending();
@@ -325,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn retry_backoff_doubles_and_resets_on_success() {
+    fn backoff_doubles_on_failure_and_is_reset_on_success() {
         let mut snapshots = Snapshots::default();
         snapshots.configure(SnapshotTimeouts { stall: 50, stage: 100, retry: 10 });
         let mut now = 0;
@@ -350,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn reconnect_shortens_retry_backoff() {
+    fn backoff_is_shortened_when_follower_reconnects() {
         let mut snapshots = making();
         snapshots.failures.insert(3, 4);
         assert_eq!(snapshots.on_created(3, Err("no space".into())), Err(None));

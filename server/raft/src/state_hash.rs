@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn all_nodes_stop_without_majority_hash() {
+    fn all_nodes_stop_when_no_majority_agrees() {
         assert!(matches!(run(&[1, 2, 3], &[(1, 6), (2, 7), (3, 8)]), Verdict::Stop(why) if why.contains("every node")));
         assert!(matches!(run(&[1, 2], &[(1, 6), (2, 7)]), Verdict::Stop(_)));
     }

@@ -31,7 +31,8 @@ pub struct Status {
     pub log_bytes: u64,
     /// The current configuration: voters and learners, including both halves of a joint configuration.
     pub conf_state: ConfState,
-    /// The log index as of which `conf_state` is current. Sent to peers in a [`crate::Greeting`].
+    /// The log index up to which `conf_state` includes all configuration changes. Sent to peers in a
+    /// [`crate::Greeting`].
     pub configured_at: u64,
     /// The initial voters that haven't accepted this node's hello yet. This node only takes part in Raft once the list
     /// is empty.
@@ -85,7 +86,7 @@ pub struct StepStatus {
     pub last_index: u64,
     /// The index of the last entry that is durable on this node.
     pub durable_index: u64,
-    /// The log index as of which this node knows the configuration.
+    /// The log index up to which this node's configuration includes all configuration changes.
     pub configured_at: u64,
     /// True if this node is a member of that configuration.
     pub member: bool,
@@ -112,7 +113,8 @@ pub struct StepStatus {
 pub struct PeerStatus {
     /// The peer's node ID.
     pub node: NodeId,
-    /// Milliseconds since the peer's last message. `None` if it hasn't sent any, or its connection has broken since.
+    /// Milliseconds since the peer's last message. `None` if the peer hasn't sent a message, or if its connection broke
+    /// after the last one.
     pub silent_ms: Option<u64>,
     /// The peer's replication progress. `None` unless this node is the leader.
     pub progress: Option<PeerProgress>,
@@ -207,7 +209,8 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Returns the notices recorded since the notice count was `seen_count`, as far as they are still kept.
+    /// Returns the notices recorded after the first `seen_count` notices, except those that have already been
+    /// discarded.
     pub fn notices_after(&self, seen_count: u64) -> impl Iterator<Item = &str> {
         let new_count = usize::try_from(self.notice_count.saturating_sub(seen_count)).unwrap_or(usize::MAX);
         self.notices.iter().skip(self.notices.len().saturating_sub(new_count)).map(|(text, _)| &**text)

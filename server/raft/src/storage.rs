@@ -40,8 +40,8 @@ impl<D: Disk> Storage for Log<D> {
         if low >= high {
             return Ok(Vec::new());
         }
-        // raft-rs only omits the limit when it scans all committed but unapplied entries for configuration changes.
-        // Those entries may not fit in memory, so return placeholders.
+        // raft-rs only omits the size limit when it looks for configuration changes among the committed but unapplied
+        // entries. Those entries may not fit in memory, so return placeholders.
         let Some(max_bytes) = max_size.into() else {
             return Ok((low..high).map(|index| self.placeholder_entry(index)).collect());
         };

@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn removing_entries_clears_conf_change_marks() {
+    fn conf_change_marks_are_removed_with_their_entries() {
         let mut term_index = TermIndex::new(4, 1);
         for index in 5..=9 {
             term_index.push(index, 1, 1, 0);
@@ -246,7 +246,7 @@ mod tests {
 
     /// The range always includes at least one entry, even if that entry exceeds the limit.
     #[test]
-    fn fit_limits_range_by_size() {
+    fn range_is_shortened_to_fit_size_limit() {
         let term_index = term_index();
         assert_eq!(term_index.fit(5, 9, 1), 6);
         assert_eq!(term_index.fit(5, 9, 110), 7);

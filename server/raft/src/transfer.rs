@@ -61,8 +61,8 @@ impl<D: Disk> Replica<D> {
         self.roster.desired(node) == DesiredState::Stay
     }
 
-    /// Transfers leadership to a responsive voter if this node's clock is wrong. Such a leader must not stamp commands,
-    /// so it refuses proposals in the meantime.
+    /// Transfers leadership to a responsive voter if this node's clock is wrong. A leader with a wrong clock must not
+    /// stamp commands, so it refuses proposals in the meantime.
     pub(crate) fn hand_over_if_clock_is_wrong(&mut self) {
         let verdict = self.clock_verdict();
         if verdict.good || !self.is_leader() {
@@ -89,7 +89,7 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Records whether clients, and nodes that forward client requests, can reach a node.
+    /// Records whether a node is reachable by clients and by the nodes that forward client requests.
     pub(crate) fn client_reachable(&mut self, node: NodeId, client_reachable: bool) {
         if client_reachable {
             self.unreachable_by_clients.remove(&node);
@@ -125,8 +125,8 @@ impl<D: Disk> Replica<D> {
         if self.now < cooldown_until || self.raw.raft.lead_transferee.is_some() {
             return;
         }
-        // A leader that is low on disk space can still accept small writes, so it is better than one that clients can't
-        // reach.
+        // A leader that is low on disk space can still accept small writes, so it is better than a leader that is
+        // unreachable by clients.
         let better_off = |voter: NodeId| {
             !self.unreachable_by_clients.contains(&voter) && (is_unreachable || !self.low_on_disk.contains(&voter))
         };

@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 
 use crate::{Batch, Effect};
 
-/// A disk that completes none of its pending writes for this long is considered failed. A disk that is merely slow
-/// still completes some.
+/// A disk is considered failed if it completes none of its pending writes for this long. A disk that is merely slow
+/// still completes some writes.
 const MAX_SYNC_MS: u64 = 5_000;
 
 /// Effects that are held back until a write is durable.
@@ -22,7 +22,8 @@ struct Held {
 pub(crate) struct Writes {
     issued: u64,
     durable: u64,
-    /// The value of `durable` at the previous tick. `stalled_ms` is how long it hasn't advanced despite pending writes.
+    /// The value of `durable` at the previous tick. `stalled_ms` is how long `durable` has stayed the same while writes
+    /// were pending.
     durable_at_last_tick: u64,
     stalled_ms: u64,
     /// The number of the last write that changed the term or vote.
@@ -60,8 +61,8 @@ impl Writes {
         self.vote_write
     }
 
-    /// Returns true if the last election may still be waiting for disks. A vote needs a sync on this node, followed by
-    /// a sync on each of the other voters.
+    /// Returns true if the last election may still be waiting for disk syncs. A vote needs a sync on this node,
+    /// followed by a sync on each of the other voters.
     pub(crate) fn is_voting(&self, now: u64) -> bool {
         now < self.voting_until && self.is_making_progress()
     }
@@ -140,9 +141,10 @@ mod tests {
         assert!(writes.idle());
     }
 
-    /// After syncing its own vote, a node waits equally long for the other voters, but at most `MAX_SYNC_MS`.
+    /// After syncing its own vote, a node gives the other voters as much time as its own sync took, up to
+    /// `MAX_SYNC_MS`.
     #[test]
-    fn vote_wait_is_capped() {
+    fn wait_for_other_votes_is_capped() {
         let mut writes = Writes::default();
         let mut vote_wait_end = |issued: u64, durable: u64| {
             let write = writes.issue();

@@ -37,7 +37,7 @@ fn test_names_in(text: &str) -> impl Iterator<Item = &str> {
 }
 
 #[test]
-fn readme_lists_existing_tests_for_every_trap() {
+fn every_trap_in_readme_has_existing_tests() {
     let mut existing = BTreeSet::new();
     collect_names(&root(), &mut existing);
     let text = fs::read_to_string(root().join("server/raft/tests/README.md")).unwrap();

@@ -2,7 +2,8 @@
 //!
 //! Prints a table of the scripts that caught each bug and the number of seeds that the simulator needed. With
 //! `UPDATE_DOCS=1`, also writes the table to the `README.md` beside this file.
-// This doesn't use `required-features`, because cargo would then reject any test name pattern that matches this test.
+// This test target doesn't use `required-features`, because cargo would then reject any name pattern that matches the
+// target.
 #[path = "golden/cluster.rs"]
 mod cluster;
 #[path = "../lab/mod.rs"]
@@ -37,7 +38,8 @@ const TABLE_MARKERS: (&str, &str) = ("<!-- mutations: begin -->\n", "<!-- mutati
 
 /// Maps each mutation to the script that must catch it. The simulator must catch any mutation not listed here.
 ///
-/// A failure in some other script doesn't count, because it doesn't show that the script written for this bug works.
+/// A failure in any other script doesn't count, because the goal is to prove that the script written for this bug
+/// catches it.
 const EXPECTED_SCRIPTS: &[(&str, &str)] = &[
     ("members-busy", "membership_joint_leader_dies"),
     ("members-leader", "membership_drain_without_a_spare"),

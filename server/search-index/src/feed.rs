@@ -1,8 +1,8 @@
 //! Keeps the search index up to date. The feed runs on its own thread and indexes one document at a time.
 //!
-//! At startup and after missed events, a full scan compares each document's stamps (content digests) with the index,
-//! and reindexes those that differ. Otherwise, events identify the documents to reindex. Errors are logged and retried,
-//! and a corrupt index is rebuilt.
+//! At startup and after missed events, a full scan compares each document's stamps (content digests) with the stamps in
+//! the index. The scan reindexes the documents whose stamps differ. At all other times, events identify the documents
+//! to reindex. After an error, the feed logs it and retries. A corrupt index is rebuilt.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -64,7 +64,7 @@ pub async fn run_feed(search_index: Arc<SearchIndex>, state: impl State, options
                 error
             }
             Err(error) => {
-                // If opening the index panicked, it would panic again, so rebuild it.
+                // If opening the index panicked, the next attempt would panic too, so rebuild the index.
                 rebuild |= matches!(error, IndexError::Task(_));
                 error
             }
@@ -394,7 +394,7 @@ async fn collect_burst(first: Notification, notifications: &mut impl ChangeStrea
     Some(events)
 }
 
-/// The courses to rescan in full, and the individual documents to reindex with their course ids.
+/// The courses to rescan in full, and the individual documents to reindex. Each document is paired with its course id.
 type Affected = (BTreeSet<String>, BTreeSet<(String, DocumentId)>);
 
 fn affected_by(store: &dyn Store, events: &[Arc<Event>]) -> lectern_lms::Result<Affected> {

@@ -31,7 +31,7 @@ pub use feed::run_feed;
 
 /// The number of candidates to check against the state at a time. Most searches need only one batch.
 const CANDIDATE_BATCH_SIZE: usize = 60;
-/// The minimum time between the integrity checks that failed searches trigger.
+/// A failed search triggers an integrity check. This is the minimum time between two such checks.
 const MIN_CHECK_INTERVAL: Duration = Duration::from_mins(1);
 
 /// The location and size limit of a node's index.
@@ -51,8 +51,8 @@ pub trait State: Send + Sync + 'static {
         query: impl FnOnce(&dyn Store) -> lectern_lms::Result<T> + Send + 'static,
     ) -> impl Future<Output = Result<T, IndexError>> + Send;
 
-    /// Extracts the pages of a [`Text::File`]. Returns `None` if the file is temporarily unreadable, and no pages if it
-    /// is permanently unreadable.
+    /// Extracts the pages of a [`Text::File`]. Returns `None` if the file is temporarily unreadable, or an empty list
+    /// if it is permanently unreadable.
     fn pages(&self, text: Text) -> impl Future<Output = Option<Vec<v1::Page>>> + Send;
 
     /// Returns the free space on the index's disk, in bytes.
@@ -157,7 +157,7 @@ pub struct SearchIndex {
 }
 
 impl SearchIndex {
-    /// Starts a search for content that matches `query` and that the index considers visible within `scope`. Returns
+    /// Starts a search for content that matches `query` and, according to the index, is visible within `scope`. Returns
     /// `None` if the index isn't open.
     pub async fn search(
         self: &Arc<Self>,
@@ -180,7 +180,7 @@ impl SearchIndex {
         Ok(Some(Search { finds: Some(finds.await?), index: self.clone() }))
     }
 
-    /// Returns true once everything that existed when the index was opened has been scanned.
+    /// Returns true once the initial scan has covered all content that existed when the index was opened.
     pub fn is_complete(&self) -> bool {
         self.complete.load(Ordering::Relaxed)
     }

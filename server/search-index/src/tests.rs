@@ -242,9 +242,9 @@ async fn catches_up_on_missed_events() {
     node.await_titles(&finder, "ada", "merge", &["First", "Second", "Third"]).await;
 }
 
-/// Only a change to searchable content makes the index write again.
+/// The index only reopens its writer when searchable content changes.
 #[tokio::test(flavor = "multi_thread")]
-async fn idle_index_releases_writer_lock() {
+async fn writer_lock_is_released_when_index_is_idle() {
     let (node, directory) = (FakeNode::new(), tempfile::tempdir().unwrap());
     node.announce("First", true);
     let (finder, _index_task) = start_index(&node, directory.path());
@@ -291,7 +291,7 @@ async fn rebuilds_damaged_index_on_restart() {
 
 /// The bodies are indexed later, once the size limit is raised.
 #[tokio::test(flavor = "multi_thread")]
-async fn full_index_stores_only_titles() {
+async fn only_titles_are_indexed_when_index_is_full() {
     let (node, directory) = (FakeNode::new(), tempfile::tempdir().unwrap());
     node.announce("Git", true);
     let (finder, index_task) = start_index_with_limit(&node, directory.path(), 0);

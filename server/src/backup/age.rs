@@ -1,5 +1,5 @@
-//! Records the time of a node's last backup. The backup command writes it on completion, and the node reports it as a
-//! metric.
+//! Records the time of a node's last backup. The backup command writes the time when it finishes, and the node reports
+//! the time as a metric.
 
 use std::path::Path;
 use std::{fs, io};

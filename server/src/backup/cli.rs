@@ -103,7 +103,7 @@ enum Action {
         /// An empty or new directory
         #[arg(long, value_name = "DIR")]
         to: PathBuf,
-        /// A file whose first line is the passphrase; created with a random one if it does not exist
+        /// A file whose first line is the passphrase; if missing, it is created with a random passphrase
         #[arg(long, value_name = "FILE")]
         passphrase_file: PathBuf,
         /// Print JSON
@@ -122,7 +122,7 @@ enum Action {
         /// Verify all backups
         #[arg(long)]
         all: bool,
-        /// A directory with space for one decrypted backup, which is deleted afterwards [TMPDIR, else /var/tmp]
+        /// A directory with space for a temporary decrypted copy of one backup [TMPDIR, else /var/tmp]
         #[arg(long, value_name = "DIR")]
         scratch: Option<PathBuf>,
     },

@@ -1,9 +1,9 @@
 //! The protocol between the backup command and a running node. Each request and response is one line of JSON on a Unix
 //! socket.
 //!
-//! The socket is in a subdirectory of the node's data directory that only the owner can enter. Anyone who can connect
-//! could therefore read the state anyway. The node keeps a checkpoint until the connection that requested it closes,
-//! for any reason.
+//! The socket is in a subdirectory of the node's data directory, and only the owner can enter that subdirectory. Anyone
+//! who can connect could therefore read the state anyway. The node keeps a checkpoint only while the connection that
+//! requested it is open.
 
 use std::fs::File;
 use std::io;

@@ -1,7 +1,8 @@
 //! Creates backups.
 //!
-//! The first backup can take hours. To avoid blocking the node, the backup opens all the files it needs and releases
-//! the node before it stores the large ones. The node can then start, stop and delete files as usual.
+//! The first backup can take hours. To avoid blocking the node, the backup first opens all the files it needs. It then
+//! releases the node, and only afterwards stores the large files. Once released, the node can start, stop and delete
+//! files as usual.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -41,8 +42,8 @@ pub(super) struct Created {
 
 /// Backs up the node in `data_dir` to the repository at `root`.
 ///
-/// Skips immutable files that an earlier backup has with the same name, length and modification time, unless `reread`
-/// is set.
+/// Unless `reread` is set, skips an immutable file if an earlier backup has a file with the same name, length and
+/// modification time.
 pub(super) fn create(data_dir: &Path, root: &Path, passphrase: &[u8], reread: bool) -> Result<Created, BackupError> {
     let repository = Repository::open(root, passphrase, Access::Write)?;
     let max_open_files = Descriptors::claim().map_or(0, |descriptors| descriptors.allowed);
@@ -82,8 +83,8 @@ impl StateFile {
 }
 
 impl<'a> PendingBackup<'a> {
-    /// Starts a backup by storing the mutable files. Then releases the node, if `max_open_files` allows opening all
-    /// remaining files.
+    /// Starts a backup by storing the mutable files. If all remaining files can be opened within `max_open_files`,
+    /// opens them and releases the node.
     fn start(
         repository: &'a Repository,
         data_dir: &Path,
@@ -212,8 +213,8 @@ fn known_files(repository: &Repository, source: &Source) -> Result<BTreeMap<Stri
     Ok(BTreeMap::new())
 }
 
-/// Lists the RocksDB files in a directory, except the text logs, the lock file and files with names that RocksDB does
-/// not use.
+/// Lists the RocksDB files in a directory. Skips the text logs, the lock file and any file whose name isn't a RocksDB
+/// file name.
 fn list_state_files(directory: &Path) -> Result<Vec<StateFile>, BackupError> {
     let mut files = Vec::new();
     for entry in fs::read_dir(directory).map_err(io_error("read", directory))? {

@@ -164,7 +164,7 @@ fn backup_ignores_stray_files() {
     assert!(node.newest_is_valid());
 }
 
-/// The restored node keeps the tables, but gets a new cluster id and loses all tokens.
+/// The restored node keeps the tables, but has a new cluster id and no tokens.
 #[test]
 fn restore_creates_new_single_node_cluster() {
     let node = Fixture::new(1);
@@ -200,8 +200,8 @@ fn restore_creates_new_single_node_cluster() {
 fn restores_backup_taken_during_writes() {
     let node = Fixture::new(lectern_lms::levels::FLOOR);
     let state_of = |data: &DataDir| StateDb::open(&data.state(INITIAL_STATE), &caches()).unwrap();
-    // Simulate an entry being applied during a checkpoint. The tables are as of the flush (entry 2), but the recorded
-    // index is as of the later file listing (entry 3).
+    // Simulate an entry being applied during a checkpoint. The tables were flushed at entry 2. The files were listed
+    // later, so the recorded index is entry 3.
     node.write(3, Vec::new());
     state_of(&DataDir::lock(&node.node()).unwrap()).save_highest_applied().unwrap();
     node.write(2, Vec::new());
@@ -255,7 +255,7 @@ fn restore_rejects_newer_backup_with_less_data() {
 }
 
 #[test]
-fn verify_and_restore_check_free_space() {
+fn verify_and_restore_require_enough_free_space() {
     let node = Fixture::new(1);
     let mut huge = Manifest { id: "7ZZZZZZZZZZZZZZZZZZZZZZZZA".into(), ..node.back_up().manifest };
     huge.files[0].bytes = 1 << 60;
@@ -268,7 +268,7 @@ fn verify_and_restore_check_free_space() {
 }
 
 #[test]
-fn backup_checks_repository_free_space() {
+fn backup_requires_enough_free_space_in_repository() {
     let node = Fixture::new(1);
     let (free, _) = disk_space(node.temp.path());
     // A sparse file uses no space here, but its length equals all the free space on the disk.
@@ -279,7 +279,7 @@ fn backup_checks_repository_free_space() {
 }
 
 #[test]
-fn verify_reports_each_backup_separately() {
+fn each_backup_is_verified_separately() {
     let node = Fixture::new(1);
     let first = node.back_up().manifest;
     let second = node.back_up().manifest;

@@ -1,5 +1,5 @@
-//! The repository's keys. A random master key is stored encrypted with the passphrase, and is only used to derive the
-//! other keys.
+//! The repository's keys. A random master key is encrypted with the passphrase and stored. The master key is only used
+//! to derive the other keys.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};

@@ -1,4 +1,4 @@
-//! The manifest, which lists a backup's files and records the node and log entry that the backup was taken from.
+//! The manifest, which lists a backup's files. It also records which node was backed up, and at which log entry.
 
 use lectern_lms::{from_hex, to_hex};
 use serde::{Deserialize, Serialize};
@@ -31,7 +31,8 @@ pub(super) struct Manifest {
     pub(super) feature_level: u32,
     /// The cluster time recorded in the state.
     pub(super) state_time_ms: i64,
-    /// Whether a majority confirmed that the backup contains all changes acknowledged before it.
+    /// Whether a majority confirmed that the backup contains all changes that were acknowledged before the backup
+    /// began.
     pub(super) confirmed: bool,
     pub(super) files: Vec<BackedUpFile>,
     /// Bytes that this backup added to the repository.

@@ -25,8 +25,8 @@
 //! * The manifest is written last and atomically, after all its files are durable, so there are no partial backups.
 //!   Files left by an interrupted backup are reused by the next backup or deleted by `prune`.
 //! * Nothing in the repository is ever overwritten.
-//! * A backup holds the state after exactly one log entry. The manifest names that entry, which is read from the
-//!   checkpoint itself.
+//! * A backup holds the state as of one specific log entry. The manifest names that entry, using the index stored in
+//!   the checkpoint itself.
 //! * Data read from the repository is trusted only after its authentication tag and digest are checked.
 //! * The key, the passphrase and the cluster's secret never appear in a backup, message or log.
 

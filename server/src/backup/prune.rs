@@ -17,16 +17,16 @@ pub(super) struct Pruned {
     pub(super) files: u64,
     /// The total size of the deleted files.
     pub(super) bytes: u64,
-    /// The creation time of the oldest remaining backup, in Unix milliseconds. Data deleted before then is no longer in
-    /// any backup.
+    /// The creation time of the oldest remaining backup, in Unix milliseconds. Data that was deleted from the cluster
+    /// before this time is no longer in any backup.
     pub(super) oldest_ms: Option<i64>,
 }
 
 /// Keeps the newest `keep` backups. Deletes the others and all files that no remaining backup needs. If pruning is
 /// interrupted, the next run deletes the leftover files.
 ///
-/// The newest confirmed backup is always kept. Otherwise, nightly backups of a stopped or disconnected node would
-/// eventually replace it.
+/// The newest confirmed backup is always kept. Otherwise, it would eventually be replaced by the unconfirmed nightly
+/// backups of a stopped or disconnected node.
 pub(super) fn prune(root: &Path, passphrase: &[u8], keep: usize) -> Result<Pruned, BackupError> {
     let repository = Repository::open(root, passphrase, Access::Write)?;
     let mut old = repository.backups()?;

@@ -20,8 +20,8 @@ const LOCK: &str = "lock";
 const OBJECTS: &str = "objects";
 const BACKUPS: &str = "backups";
 const PARTIAL: &str = "partial";
-/// The disk space to leave free, capped at a tenth of the disk. A node may share the disk, and it stops if it cannot
-/// write.
+/// The disk space to leave free, capped at a tenth of the disk. A node may be using the same disk, and a node stops if
+/// it cannot write.
 const MIN_FREE_BYTES: u64 = 1 << 30;
 const FREE_SPACE_ADVICE: &str = "delete old backups with `lectern-server backup prune`, or free some space";
 

@@ -97,7 +97,7 @@ fn open_and_init_reject_invalid_input() {
 }
 
 #[test]
-fn write_lock_is_exclusive_read_lock_shared() {
+fn write_lock_is_exclusive_and_read_lock_is_shared() {
     let (_temp, root) = new_repository();
     let try_open = |access| Repository::open(&root, PASSPHRASE, access).map(|_| ());
     let reading = open(&root, Access::Read);
@@ -110,7 +110,7 @@ fn write_lock_is_exclusive_read_lock_shared() {
 
 /// NFS only grants an exclusive lock on a file that is open for writing.
 #[test]
-fn only_writer_opens_lock_file_writable() {
+fn only_a_writer_opens_the_lock_file_for_writing() {
     let (_temp, root) = new_repository();
     let writable = |access| {
         let flags = rustix::fs::fcntl_getfl(lock(&root, access).unwrap()).unwrap();
@@ -120,7 +120,7 @@ fn only_writer_opens_lock_file_writable() {
 }
 
 #[test]
-fn write_access_deletes_partial_files() {
+fn partial_files_are_deleted_when_opened_for_writing() {
     let (_temp, root) = new_repository();
     fs::write(root.join(PARTIAL).join("half"), "half").unwrap();
     drop(open(&root, Access::Read));

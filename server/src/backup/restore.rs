@@ -1,9 +1,9 @@
 //! Restores a backup as the first node of a new cluster.
 //!
-//! A restore always creates a new cluster, like recovery from a lost majority (`docs/decisions/0011`). The backup is
-//! older than the latest acknowledged changes, so surviving nodes of the old cluster must never talk to the restored
-//! node. It therefore gets a new cluster id, secret and disk incarnation. It starts as the only member, and other nodes
-//! join with empty data directories.
+//! A restore always creates a new cluster, just as recovery from a lost majority does (`docs/decisions/0011`). The
+//! backup is older than the latest acknowledged changes, so surviving nodes of the old cluster must never talk to the
+//! restored node. The restored node therefore gets a new cluster id, secret and disk incarnation. It starts as the only
+//! member, and other nodes join with empty data directories.
 //!
 //! The log is initialized last, and until then the directory is not a valid node. An interrupted restore must be
 //! repeated in an empty directory.
@@ -24,7 +24,7 @@ use crate::node::{Members, features};
 use crate::store::{AppliedMeta, Caches, INITIAL_STATE, NodeDisk, StateDb, StateWrite};
 
 const CACHE_BYTES: usize = 32 << 20;
-/// A placeholder for the first admin's name, which a genesis requires. The restored cluster already has its accounts.
+/// A genesis requires a first admin, so this placeholder name is used. The restored cluster already has its accounts.
 const PLACEHOLDER_ADMIN: &str = "restored";
 
 /// Selects the backup to restore.
@@ -91,7 +91,7 @@ pub(super) fn restore(
 
 /// Fails if restoring this backup may lose data, so that the operator has to accept the loss explicitly.
 ///
-/// Even the newest backup can hold less than an older one, if its node was stopped or disconnected.
+/// Even the newest backup can hold less data than an older one, if it was taken from a stopped or disconnected node.
 fn require_no_data_loss(repository: &Repository, manifest: &Manifest) -> Result<(), BackupError> {
     let loss_error = |why: String| Err(BackupError::PossibleDataLoss { id: manifest.id.clone(), why });
     let extent = |backup: &Manifest| (backup.epoch, backup.index, backup.confirmed);
@@ -141,7 +141,7 @@ fn init_cluster_state(
     // Reset the membership, which drops the old cluster's nodes and join tokens.
     let members = Some(Members::initial(&single_voter).encode());
     state.write(&StateWrite { changes: overlay.into_changes(), meta: meta.clone(), members })?;
-    // A checkpoint taken during writes can record a later applied index than its tables contain. Reset that index, or
+    // In a checkpoint taken during writes, the recorded applied index can be ahead of the tables. Reset that index, or
     // the new log would appear to have lost entries.
     state.save_highest_applied()?;
     state.sync()?;

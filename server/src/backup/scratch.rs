@@ -13,7 +13,7 @@ use crate::fatal;
 
 /// The directory for large temporary files. `/tmp` is often backed by memory, which the node needs.
 const LARGE_TEMP_DIR: &str = "/var/tmp";
-/// How often to try deleting the directory, which may still be written to.
+/// The maximum number of attempts to delete the directory. An attempt can fail while files are still being written.
 const MAX_DELETE_ATTEMPTS: usize = 1_000;
 
 /// Returns `TMPDIR` if it is set, otherwise `/var/tmp` if it exists, otherwise the system's temporary directory.
@@ -23,8 +23,8 @@ pub(super) fn default_parent() -> PathBuf {
     from_env.or_else(large).unwrap_or_else(std::env::temp_dir)
 }
 
-/// Creates a private temporary directory in `parent`. Spawns a thread that deletes it and exits the process on a
-/// termination signal.
+/// Creates a private temporary directory in `parent`. Also spawns a thread that waits for a termination signal, then
+/// deletes the directory and exits the process.
 pub(super) fn create(parent: &Path) -> io::Result<TempDir> {
     let runtime = Builder::new_current_thread().enable_all().build()?;
     let context = runtime.enter();

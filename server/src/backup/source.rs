@@ -19,7 +19,7 @@ const START_TIMEOUT: Duration = Duration::from_mins(5);
 /// The pause between attempts to reach a starting node.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
-/// A node's state, which does not change until this value is dropped.
+/// A node's state. The state stays unchanged for as long as this value exists.
 pub(super) struct Source {
     /// The state's RocksDB directory.
     pub(super) directory: PathBuf,
@@ -49,8 +49,8 @@ impl Source {
         })
     }
 
-    /// Acquires the node's state. If the directory is locked but nothing listens on the socket, calls `wait` and
-    /// retries if it returns true.
+    /// Acquires the node's state. If the directory is locked but nothing listens on the socket, calls `wait`. Retries
+    /// if `wait` returns true.
     fn acquire_with_retry(data_dir: &Path, mut wait: impl FnMut() -> bool) -> Result<Self, BackupError> {
         let directory = control::directory(data_dir);
         loop {

@@ -277,7 +277,7 @@ fn parse_port(text: &str) -> Option<u16> {
     port.parse().ok().filter(|_| is_host)
 }
 
-/// Validates an advertised address. It is required if the node listens on all interfaces.
+/// Validates an advertised address. Such an address is required if the node listens on all interfaces.
 fn check_advertised(key: &str, listen: &SocketAddr, advertise: &str) -> Result<(), ConfigError> {
     if !advertise.is_empty() && !is_address(advertise) {
         return Err(invalid_value(key, format!("`{advertise}` is not HOST:PORT, such as n1.example.org:7600")));
@@ -362,7 +362,7 @@ mod tests {
     }
 
     #[test]
-    fn wildcard_listen_requires_advertised_address() {
+    fn listening_on_all_interfaces_requires_advertised_address() {
         let everywhere = MINIMAL_CONFIG.replace("127.0.0.1", "0.0.0.0");
         let tls = "[tls]\ncert = \"a\"\nkey = \"b\"\nca = \"c\"";
         let problem = Config::parse(&format!("{everywhere}\n{tls}")).unwrap().check().unwrap_err().to_string();

@@ -34,7 +34,7 @@ struct Actors<'a> {
 }
 
 impl Entries<'_> {
-    /// Writes the `entries` list, followed by `more_entries`, which is true if the limit cut the list short.
+    /// Writes the `entries` list. Then writes `more_entries`, which is true if the limit cut the list short.
     pub(super) fn write(
         &self,
         document: &mut Document<'_, impl Write>,
@@ -113,8 +113,8 @@ impl Entries<'_> {
 }
 
 impl Actors<'_> {
-    /// Returns the id of the user who owns the token in the current state. Returns `null` if the token no longer exists
-    /// or the command had no token.
+    /// Looks up the token in the current state, and returns its owner's user id. Returns `null` if the token no longer
+    /// exists or the command had no token.
     fn name(&mut self, token_id: &[u8]) -> Result<Value, CliError> {
         let Some(state) = self.state.filter(|_| !token_id.is_empty()) else { return Ok(Value::Null) };
         if !self.cache.contains_key(token_id) {

@@ -124,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn record_json_redacts_secrets() {
+    fn secrets_are_redacted_in_records() {
         let user = User { username: "ada".into(), state: UserState::Active.into(), ..User::default() };
         let record = UserRecord {
             user: Some(user),
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn command_json_hides_secrets_and_file_content() {
+    fn secrets_and_file_content_are_hidden_in_commands() {
         let messages = Messages::new().unwrap();
         let shown = |body: Body| {
             let command = Command { token_id: vec![7; 32], body: Some(body), ..Command::default() };

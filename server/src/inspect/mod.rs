@@ -3,9 +3,9 @@
 //! The output is streamed, one list row per line, so the command works on a node of any size. It writes nothing to the
 //! data directory. The node cannot be started while the command runs.
 //!
-//! Secrets and their hashes are shown as `(secret)`. This covers protobuf fields marked with `(lectern.v1.secret)`, and
-//! key parts that `lectern_lms::shapes` declares secret. The genesis file contains the cluster secret and is never
-//! read.
+//! Secrets and their hashes are shown as `(secret)`. This applies to protobuf fields marked with `(lectern.v1.secret)`,
+//! and to the parts of table keys that `lectern_lms::shapes` marks as secret. The genesis file contains the cluster
+//! secret and is never read.
 
 mod document;
 mod log;
@@ -70,7 +70,7 @@ pub(crate) struct Inspect {
     /// Show only rows whose key starts with this text, such as an id or a name
     #[arg(long, value_name = "TEXT")]
     key: Option<String>,
-    /// Maximum number of entries, and of rows per table; 0 for all
+    /// Show at most this many log entries, and this many rows per table; 0 for all
     #[arg(long, value_name = "N", default_value_t = 1000)]
     limit: usize,
 }
@@ -172,7 +172,7 @@ fn state_json(state: &StateDb, messages: &Messages) -> Result<Value, CliError> {
     }))
 }
 
-/// Converts the encoded membership record, which the state stores next to `applied`, to JSON.
+/// Converts the encoded membership record to JSON. The state stores this record next to `applied`.
 fn members_json(messages: &Messages, record: &[u8]) -> Result<Value, CliError> {
     let mut shown = message::to_json(&messages.decode("MembersRecord", record)?);
     let roster = Roster::decode(&MembersRecord::decode(record)?.roster)?;

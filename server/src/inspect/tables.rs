@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn key_json_redacts_secret_parts() {
+    fn secret_parts_of_keys_are_redacted() {
         let id = std::str::from_utf8(ID).unwrap();
         assert_eq!(
             key(Table::Submissions, &[ID, ID, &7_u32.to_be_bytes()]),
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn schedule_key_redacts_token_id() {
+    fn token_id_is_redacted_in_schedule_key() {
         let at = 5_u64.to_be_bytes();
         assert_eq!(key(Table::Schedule, &[&at, ID])["subject"], std::str::from_utf8(ID).unwrap());
         assert_eq!(key(Table::Schedule, &[&at, &[b'7'; 32]])["subject"], SECRET);

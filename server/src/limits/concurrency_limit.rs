@@ -18,7 +18,7 @@ pub struct ConcurrencyLimit {
     label: &'static str,
 }
 
-/// Counts a caller as queued until dropped, so the count stays correct even if the wait is cancelled.
+/// Counts a caller as queued until this guard is dropped, so the count stays correct even if the caller stops waiting.
 struct QueueGuard<'a>(&'a AtomicUsize);
 
 impl Drop for QueueGuard<'_> {

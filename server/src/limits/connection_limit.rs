@@ -8,8 +8,8 @@
 //! counts once the peer has authenticated, so this limit keeps unauthenticated clients from taking every slot.
 //!
 //! Invariants:
-//! * A connection with an open call is never evicted. However, it is closed if the client stops reading a response,
-//!   which would otherwise stay in memory forever.
+//! * A connection with an open call is never evicted. However, the connection is closed if the client stops reading a
+//!   response, because the unread response would otherwise stay in memory forever.
 //! * A new connection has a short grace period to start its first call.
 
 use std::cmp::Reverse;
@@ -27,11 +27,13 @@ const GRACE_PERIOD: Duration = Duration::from_millis(100);
 /// automatically.
 const IDLE_TIMEOUT: Duration = Duration::from_mins(5);
 
-/// How long a response frame may stay unread. The connection is closed after one to two times this duration. The
-/// timeout is long because several chunks of a file are queued at once, which takes over a minute at 64 kbit/s.
+/// How long a response frame may stay unread. The connection is closed once a frame has been unread for between one and
+/// two of these timeouts. The timeout is long because several chunks of a file are queued at once, and reading them
+/// takes over a minute at 64 kbit/s.
 const UNREAD_TIMEOUT: Duration = Duration::from_mins(5);
-/// The number of time buckets for counting unread frames by when they were sent. There is one each for the current
-/// period, the previous period, overdue frames, and the next period, which may start during a check for overdue frames.
+/// Unread frames are counted in this many buckets, according to when they were sent. The buckets hold the current
+/// period, the previous period, overdue frames and the next period. The last bucket is needed because the next period
+/// may start during a check for overdue frames.
 const BUCKETS: usize = 4;
 
 /// The maximum number of connections that a listener accepts.
@@ -203,8 +205,8 @@ impl ConnectionLimit {
 }
 
 impl Connections {
-    /// Picks the idle connection to evict for a new one from `network`. Only connections that count toward the exceeded
-    /// limit are considered.
+    /// Picks an idle connection to evict, to make room for a new connection from `network`. Only considers connections
+    /// that count toward the exceeded limit.
     fn pick_victim(&self, full: Full, network: IpAddr, now_ms: u64) -> Option<u64> {
         let candidates = self.by_id.iter().filter(|(_, connection)| match full {
             Full::Total(_) => true,
@@ -345,7 +347,8 @@ mod tests {
         admitted.close_rx.try_recv().is_ok()
     }
 
-    /// New connections are not evicted during their grace period, so a slot only opens up when one is dropped.
+    /// New connections are not evicted during their grace period, so a slot only becomes free when a connection is
+    /// dropped.
     #[test]
     fn dropped_slot_is_reused() {
         let limit = limit(2, 2);
@@ -414,7 +417,7 @@ mod tests {
     }
 
     #[test]
-    fn closes_stalled_but_not_slow_readers() {
+    fn stalled_readers_are_closed_but_slow_readers_are_not() {
         let limit = limit(9, 9);
         let enter = || limit.admit_at(address("10.0.0.1"), 0).unwrap();
         let (mut slow, mut stuck) = (enter(), enter());
@@ -445,7 +448,7 @@ mod tests {
     }
 
     #[test]
-    fn idle_timeout_ignores_open_calls() {
+    fn connection_with_open_call_is_not_closed_as_idle() {
         let limit = limit(9, 9);
         let mut idle = limit.admit_at(address("10.0.0.1"), 0).unwrap();
         let mut watching = limit.admit_at(address("10.0.0.1"), 0).unwrap();

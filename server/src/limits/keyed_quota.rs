@@ -95,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn limits_each_key_separately() {
+    fn each_key_has_its_own_limit() {
         let quota = KeyedQuota::new("tests of yours", 2);
         let held = [quota.take(&"ada").unwrap(), quota.take(&"ada").unwrap()];
         let refused = quota.take(&"ada").map(drop).unwrap_err().to_string();
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn limits_total_across_keys() {
+    fn total_across_all_keys_is_limited() {
         let quota = KeyedQuota::new("tests of yours", 2).with_total_limit(3);
         let mut held = quota.take(&"ada").unwrap();
         held.merge(quota.take(&"ada").unwrap());

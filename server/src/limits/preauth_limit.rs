@@ -14,7 +14,8 @@ use tonic::body::Body;
 /// A caller that has not been authenticated yet.
 pub(crate) trait UnknownCaller: Unpin {
     /// Polls whether the caller is authenticated and may keep sending after `bytes_read` bytes. Once the request
-    /// exceeds the unauthenticated limit, this is called before each frame until it returns an error.
+    /// exceeds the limit for unauthenticated callers, this method is called before each frame. The calls stop after the
+    /// first error.
     fn poll_authenticated(&mut self, bytes_read: usize, context: &mut Context<'_>) -> Poll<Result<(), Status>>;
 }
 

@@ -16,16 +16,16 @@ use super::{PreauthBody, QuotaSlots, UnknownCaller};
 use crate::services::Api;
 use crate::services::metadata::{Caller, token_id};
 
-/// The number of bytes read from an unauthenticated caller. It must fit the largest `NoteAccesses` request, which nodes
-/// send without a token.
+/// The maximum number of bytes to read from an unauthenticated caller. The largest `NoteAccesses` request must fit
+/// within this limit, because nodes send those requests without a token.
 const PREAUTH_BYTES: usize = 128 << 10;
 
-/// Writes up to this size in bytes are exempt from the quota. Even at the node's limit of concurrent calls, they fit in
-/// its memory budget for writes.
+/// Writes of up to this many bytes are exempt from the quota. Such writes fit in the node's memory budget for writes,
+/// even with the maximum number of concurrent calls.
 const SMALL_WRITE_BYTES: usize = 16 << 10;
 
-/// The memory reserved for a large request, from when it is read until it is answered. Stored in each request's
-/// extensions.
+/// The memory reserved for a large request. It stays reserved from the time the request is read until the request is
+/// answered. Stored in each request's extensions.
 #[derive(Clone, Default)]
 pub(crate) struct RequestLoad(Arc<Mutex<Option<QuotaSlots<String>>>>);
 
@@ -46,7 +46,8 @@ struct RequestCaller {
     load: RequestLoad,
 }
 
-/// The state of the token's account lookup, which only starts once the request exceeds `PREAUTH_BYTES`.
+/// The progress of looking up the account that owns the token. The lookup only starts once the request exceeds
+/// `PREAUTH_BYTES`.
 enum Identity {
     NotStarted(Option<HeaderValue>),
     Pending(Pin<Box<dyn Future<Output = Result<String, Status>> + Send>>),
@@ -74,8 +75,8 @@ impl UnknownCaller for RequestCaller {
 }
 
 impl Api {
-    /// Wraps the request's body to enforce the size limits. If the caller presents a delegation token, also adds it to
-    /// the request's extensions.
+    /// Wraps the request's body to enforce the size limits. If the caller presents a delegation token, also adds the
+    /// token to the request's extensions.
     pub(crate) fn limit_request(&self, mut request: Request<Body>) -> Request<Body> {
         let token = request.headers().get(header::AUTHORIZATION).cloned();
         let shown = |token| self.delegation_tokens.parse(token, request.uri().path());
@@ -88,9 +89,10 @@ impl Api {
     }
 
     /// Checks that the caller is signed in, and reserves memory for a write. Without this check, a forged token would
-    /// only be rejected during apply, after every node had stored the request.
+    /// only be rejected when the command is applied, after every node had stored the request.
     ///
-    /// The returned slots must be held until the write completes. Small writes with a recently used token need none.
+    /// The returned slots must be held until the write completes. A small write needs no slots if its token was used
+    /// recently.
     pub(crate) async fn reserve_for_write(
         &self,
         caller: &Caller,
@@ -126,7 +128,7 @@ mod tests {
 
     /// Nodes send `NoteAccesses` requests without a token.
     #[test]
-    fn largest_note_accesses_request_fits_preauth_limit() {
+    fn preauth_limit_is_large_enough_for_noted_accesses() {
         let id = || "0".repeat(26);
         let access = NotedAccess { course_id: id(), assignment_id: id(), student_id: id(), reader_id: id() };
         let longest = NoteAccessesRequest { accesses: vec![access; limits::NOTED_ACCESSES] };

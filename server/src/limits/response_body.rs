@@ -17,11 +17,11 @@ use tonic::body::Body;
 use super::connection_limit::{Delivery, OpenCall};
 use super::{KeyedQuota, QuotaExceeded, QuotaSlots};
 
-/// Frames up to this size in bytes are exempt from the quota. At the node's limit of concurrent calls, they add up to
-/// 64 MiB.
+/// Frames of up to this many bytes are exempt from the quota. With the maximum number of concurrent calls, such frames
+/// add up to 64 MiB.
 const SMALL_FRAME_BYTES: usize = 16 << 10;
 
-/// Slots that are released once the client has read the response. Streaming calls store theirs in the response's
+/// Slots that are released once the client has read the response. A streaming call stores its slots in the response's
 /// extensions.
 #[derive(Clone)]
 pub(crate) struct HeldSlots {
@@ -48,7 +48,7 @@ pub(crate) type ResponseQuota = (KeyedQuota<IpAddr>, IpAddr);
 pub(crate) struct ResponseBody {
     body: Body,
     held: Arc<Held>,
-    /// `None` for streaming calls, whose slots already limit the bytes they can buffer.
+    /// `None` for a streaming call, because its slots already limit how many bytes it can buffer.
     quota: Option<ResponseQuota>,
 }
 
@@ -147,8 +147,8 @@ mod tests {
         }
     }
 
-    /// Returns the only frame of a response that holds `slots`. Drops the body, as HTTP/2 does once it has buffered
-    /// every frame.
+    /// Builds a single-frame response that holds `slots`, and returns the frame. Drops the body, as HTTP/2 does once it
+    /// has buffered every frame.
     async fn response_frame(bytes: usize, slots: &Arc<()>, quota: &ResponseQuota) -> Frame<Bytes> {
         let mut answer =
             ResponseBody::new(Body::new(SingleFrameBody(Some(bytes))), None, Arc::clone(slots), Some(quota.clone()));

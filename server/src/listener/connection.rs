@@ -98,8 +98,8 @@ impl Origin {
         Ok(self.calls()?.as_ref().map(CallTracker::begin))
     }
 
-    /// Returns the call tracker without opening a call, for calls that only count once the caller has authenticated.
-    /// Until then the connection stays idle.
+    /// Returns the call tracker without opening a call. Use this for calls that only count as open once the caller has
+    /// authenticated. Until then, the connection stays idle.
     pub(crate) fn calls(&self) -> Result<Option<CallTracker>, String> {
         match &self.waiting {
             Some(waiting) => waiting.calls().map(Some).map_err(super::full_message),
@@ -164,7 +164,7 @@ impl Connection {
         Self { io, has_yielded: false, stalled: None, origin, lifetime }
     }
 
-    /// Passes on the result of a write, or fails if writing has made no progress for `WRITE_TIMEOUT`.
+    /// Returns the result of a write unchanged, or fails if writing has made no progress for `WRITE_TIMEOUT`.
     fn with_write_timeout<T>(&mut self, written: Poll<io::Result<T>>, cx: &mut Context<'_>) -> Poll<io::Result<T>> {
         if written.is_ready() {
             self.stalled = None;
@@ -219,8 +219,8 @@ impl AsyncWrite for Connection {
         self.with_write_timeout(shut_down, cx)
     }
 
-    /// Disabled so that more responses are batched: h2 flushes after any 256-byte response with vectored writes, but
-    /// only after a 1 KiB response without them.
+    /// Vectored writes are disabled so that more responses are batched. With vectored writes, h2 flushes after any
+    /// response of at least 256 bytes. Without them, the threshold is 1 KiB.
     fn is_write_vectored(&self) -> bool {
         false
     }
@@ -277,7 +277,7 @@ mod tests {
     }
 
     #[test]
-    fn large_write_flushes_immediately() {
+    fn large_write_is_flushed_immediately() {
         let (ours, _theirs) = tokio::io::duplex(IMMEDIATE_FLUSH_BYTES);
         let mut connection = Connection::new(ours, Origin::default(), Lifetime::Ended);
         let mut cx = Context::from_waker(Waker::noop());

@@ -50,8 +50,8 @@ const IDLE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 /// The first byte of a TLS connection.
 const TLS_HANDSHAKE: u8 = 0x16;
-/// The reply to a TLS client if this node has no certificates. Both a TLS library and a human can tell that the reply
-/// is not TLS.
+/// The reply to a TLS client if this node has no certificates. Both a TLS library and a human can tell from this reply
+/// that the node doesn't use TLS.
 const NO_TLS_RESPONSE: &[u8] = b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nThis node has no TLS.\n";
 
 /// Identifies one of a node's listeners.
@@ -82,8 +82,8 @@ impl Listener {
         }
     }
 
-    /// Returns the maximum number of connections that have not made a call yet. On the peer listener these are
-    /// unauthenticated, so they may only use half of the slots.
+    /// Returns the maximum number of connections that have not made a call yet. On the peer listener, such connections
+    /// are unauthenticated, so they may only use half of the slots.
     fn max_newcomers(self, capacity: ConnectionCapacity) -> usize {
         match self {
             Self::Clients | Self::Metrics => capacity.total,
@@ -185,7 +185,7 @@ impl Acceptor {
     }
 
     /// Allocates a connection slot. If none is free, keeps the connection open briefly so that the client can receive
-    /// an error. Returns `None` if too many connections are already in that state.
+    /// an error. Returns `None` if too many connections are already being kept open without a slot.
     fn allocate_slot(&self, from: SocketAddr) -> Option<(Lifetime, Origin)> {
         let origin = Origin { address: Some(from), ..Origin::default() };
         match self.limit.admit(from.ip()) {

@@ -15,7 +15,7 @@ use crate::limits::Full;
 
 /// The minimum interval between log lines for the same address and reason.
 const LOG_INTERVAL: Duration = Duration::from_secs(10);
-/// The maximum number of address and reason pairs to track. Refusals for further pairs are counted but not logged.
+/// The maximum number of (address, reason) pairs to track. Refusals for further pairs are counted but not logged.
 const MAX_TRACKED: usize = 256;
 
 /// The values of the `reason` metric label for refused connections.
@@ -154,7 +154,8 @@ impl Refusals {
         }
     }
 
-    /// Counts an idle connection that was evicted for a new one from `from`. Logging is rate-limited.
+    /// Counts an idle connection that was evicted to make room for a new connection. `from` is the new connection's
+    /// address. Logging is rate-limited.
     pub(super) fn record_eviction(&self, from: SocketAddr) {
         let listener = self.which.label();
         metrics::counter!("lectern_closed_connections_total", "listener" => listener, "reason" => "room").increment(1);
@@ -163,7 +164,7 @@ impl Refusals {
         }
     }
 
-    /// Counts connections that were closed for being idle or not reading responses.
+    /// Counts connections that were closed because they were idle, or because their clients stopped reading responses.
     pub(super) fn record_closed(&self, reason: &'static str, closed: usize) {
         if closed > 0 {
             let listener = self.which.label();
@@ -208,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn rate_limits_repeated_refusal_logs() {
+    fn logging_of_repeated_refusals_is_rate_limited() {
         let refusals = Refusals::new(Listener::Peers);
         let start = Instant::now();
         assert_eq!(refusals.should_log(address(1), "expired", start), Some(0));

@@ -11,7 +11,7 @@ use lettre::message::{Mailbox, MessageBuilder};
 
 use super::MailSettings;
 
-/// The maximum number of characters of a title or name in an email.
+/// The maximum length of a title or name in an email, in characters.
 const MAX_LINE_CHARS: usize = 100;
 
 /// Builds a notification email. Fails if the account's address is invalid.
@@ -90,7 +90,7 @@ fn kind(kind: MailKind) -> &'static str {
 }
 
 /// Formats the email's time, such as `Fri 25 Dec 2026, 23:59 (Europe/Berlin)`. Uses the recipient's time zone, falling
-/// back to the course's and then to UTC.
+/// back to the course's time zone and then to UTC.
 fn format_time(email: &Email) -> String {
     let names = [&email.user.time_zone, &email.course.time_zone];
     let zone = names.into_iter().filter(|name| !name.is_empty()).find_map(|name| TimeZone::get(name).ok());

@@ -28,7 +28,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const REMINDER_INTERVAL: Duration = Duration::from_mins(10);
 /// The maximum backoff after a mail server failure. The backoff starts at [`POLL_INTERVAL`] and doubles each time.
 const MAX_BACKOFF: Duration = Duration::from_mins(10);
-/// The delay before the first retry of an email that the server rejected temporarily. It quadruples with each attempt.
+/// The delay before the first retry of an email that the server rejected temporarily. The delay quadruples with each
+/// attempt.
 const FIRST_RETRY_DELAY: Duration = Duration::from_mins(1);
 const MAX_RETRY_DELAY: Duration = Duration::from_hours(6);
 /// After this many attempts, which span about 18 hours, the address is treated as refused.
@@ -87,7 +88,7 @@ struct Mailer {
     settings: MailSettings,
     /// The attempt count and next retry time of each temporarily rejected email, keyed by user id and mail id.
     retries: BTreeMap<(String, String), (u32, Instant)>,
-    /// Tasks whose remaining emails are all waiting for a retry, with the time of the earliest retry.
+    /// Maps a task to the time of its earliest retry, if all of the task's remaining emails are waiting for a retry.
     deferred_tasks: BTreeMap<MailTask, Instant>,
     /// When to next check for upcoming due dates.
     next_reminder_check: Instant,

@@ -134,8 +134,8 @@ impl Applier {
         faults::point(Failpoint::StateWritten);
         self.shared.board.stats().record_applied(commands as u64);
         self.publish(effects, feature_level);
-        // Save the applied index after replying. It only serves to detect a truncated log, so callers need not wait for
-        // it.
+        // Save the applied index after replying. The saved index is only used to detect a truncated log, so callers
+        // need not wait for this write.
         if let Err(problem) = state.save_highest_applied() {
             fatal::stop(&problem.to_string());
         }
@@ -202,7 +202,7 @@ impl Applier {
     }
 
     /// Publishes a membership change to watchers, the peer hub and the replica. The replica must get the new roster
-    /// before it learns that the entry is applied.
+    /// before it learns that the change has been applied.
     fn publish_members(&self) {
         let shared = &self.shared;
         shared.members.send_replace(Arc::new(self.members.clone()));
@@ -281,7 +281,7 @@ fn open_state(path: &std::path::Path, caches: &Caches) -> Result<(Arc<StateDb>, 
 
 /// Decodes `entry` as a change to the cluster itself. Returns `None` for ordinary commands.
 fn cluster_entry(index: u64, entry: &[u8]) -> Option<ClusterEntry> {
-    // Undecodable bytes are not a valid command either, and will be skipped.
+    // If the bytes can't be decoded here, they aren't a valid command either, so the entry will be skipped.
     let entry = ClusterEntry::decode(entry).ok().filter(|entry| entry.change.is_some())?;
     if entry.version != CLUSTER_ENTRY_VERSION {
         fatal::stop(&format!(

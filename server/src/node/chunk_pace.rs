@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use crate::throttle::Throttle;
 
-/// For this long after any other command is proposed, chunks are slowed down.
+/// Chunks are slowed down for this long after a non-chunk command is proposed.
 const RECENT_MS: u64 = 250;
 /// The maximum pause between chunks. If a chunk took longer than this, the cause was not CPU load.
 const MAX_PAUSE: Duration = Duration::from_millis(100);
@@ -43,7 +43,7 @@ impl ChunkPace {
         self.last_command_at_ms.store(now_ms.max(1), Ordering::Relaxed);
     }
 
-    /// Records how long a chunk took from proposal to apply.
+    /// Records the time between proposing a chunk and applying it.
     pub(super) fn took(&self, took: Duration) {
         self.last_chunk_us.store(u64::try_from(took.as_micros()).unwrap_or(u64::MAX), Ordering::Relaxed);
     }

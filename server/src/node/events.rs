@@ -53,8 +53,8 @@ impl Events {
         self.applied.send_replace(applied);
     }
 
-    /// Makes all subscribers resync after the state was replaced by one at index `applied`. The events of the skipped
-    /// entries are unknown.
+    /// Makes all subscribers resync. Called after the state has been replaced with a newer state at index `applied`.
+    /// The events of the skipped entries are unknown.
     pub(crate) fn resync(&self, applied: u64) {
         {
             let mut ring = self.lock();
@@ -86,7 +86,7 @@ pub struct Subscription {
 }
 
 impl Subscription {
-    /// Subscribes to events after log index `after_index`. If it is 0, only future events are delivered.
+    /// Subscribes to events after log index `after_index`. If `after_index` is 0, only future events are delivered.
     pub(crate) fn new(events: Arc<Events>, after_index: u64) -> Self {
         let applied = events.applied();
         let next_number = (after_index == 0).then(|| {
@@ -113,7 +113,8 @@ impl Subscription {
     fn try_next(&mut self) -> Option<Feed> {
         let applied = *self.applied.borrow();
         let ring = self.events.lock();
-        // Events enter the ring before `applied` is updated. A resync skips them, so its index must include them.
+        // Events enter the ring before `applied` is updated. A resync skips all events in the ring, so the index that
+        // it reports must cover the newest event.
         let applied = ring.events.back().map_or(applied, |newest| applied.max(newest.index));
         let end = ring.first_number + ring.events.len() as u64;
         let next = match self.next_number {
@@ -197,7 +198,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn index_zero_skips_past_events() {
+    async fn subscribing_at_index_zero_delivers_only_future_events() {
         let events = Arc::new(Events::new(10, 100));
         events.publish(vec![event(11)], 11);
         let mut subscription = Subscription::new(events.clone(), 0);

@@ -1,4 +1,4 @@
-//! Reads log entries from disk for followers that have fallen behind the replica's in-memory entries. Runs on its own
+//! Reads log entries from disk when a follower needs entries that the replica no longer has in memory. Runs on its own
 //! thread, because the Raft thread must not block on disk I/O.
 
 use std::sync::Arc;

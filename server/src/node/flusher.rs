@@ -1,5 +1,6 @@
-//! Syncs the state database to disk, both periodically and before log compaction deletes the entries needed to rebuild
-//! it (trap 24). Runs on its own thread, so that log writes never wait for the state database.
+//! Syncs the state database to disk. This happens periodically, and also before each log compaction, since compaction
+//! deletes the entries needed to rebuild the state (trap 24). Runs on its own thread, so that log writes never wait for
+//! the state database.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};
@@ -16,7 +17,8 @@ const FLUSH_INTERVAL: Duration = Duration::from_mins(5);
 
 /// A reason to sync the state now.
 pub(super) enum Flush {
-    /// The membership changed. Recovering a cluster from one stopped node reads the members from that node's tables.
+    /// The membership changed. A sync is needed because recovery from a stopped node reads the members from that node's
+    /// tables.
     Members,
     /// Log entries up to and including `through` are about to be deleted.
     Compact { through: u64, batch: Batch },
@@ -28,8 +30,8 @@ pub(super) struct Flusher {
 }
 
 impl Flusher {
-    /// Serves flushes until the Raft thread exits. The replica requests one compaction at a time and installs no
-    /// snapshot during it, so the synced state is always the current one.
+    /// Serves flushes until the Raft thread exits. The replica requests one compaction at a time, and never installs a
+    /// snapshot during a compaction. The state being synced is therefore always the current state.
     pub(super) fn run(self, incoming: &Receiver<Flush>) {
         loop {
             let request = match incoming.recv_timeout(FLUSH_INTERVAL) {

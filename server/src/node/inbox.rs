@@ -37,7 +37,7 @@ struct Queue {
 pub(crate) struct Batching {
     /// Proposals stay in the inbox until batching ends.
     pub(crate) proposals: bool,
-    /// Reads are drained along with the next other input. They would have to wait for earlier reads anyway.
+    /// Reads stay in the inbox until another kind of input arrives. They would have to wait for earlier reads anyway.
     pub(crate) reads: bool,
 }
 
@@ -47,7 +47,7 @@ pub(crate) struct Question {
     pub(crate) answer: oneshot::Sender<Result<Answer, Refused>>,
 }
 
-/// A queued input. A peer message also holds inbox capacity until the replica has stepped it.
+/// A queued input. A peer message also takes up inbox capacity until the replica has processed the message.
 pub(crate) struct QueuedInput {
     input: Input,
     permit: Option<OwnedSemaphorePermit>,
@@ -76,7 +76,8 @@ impl Inbox {
         let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
         queue.inputs.push_back(QueuedInput { input, permit: None });
         drop(queue);
-        // Check after queueing, so that a caller that starts waiting later finds the input already queued.
+        // Call `is_awaited` only after queueing the input. A caller that starts waiting after this check then finds the
+        // input already queued.
         if is_awaited() {
             self.wake.notify_one();
         }
@@ -100,7 +101,8 @@ impl Inbox {
     fn enqueue(&self, queued: QueuedInput) {
         let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
         if matches!(queued.input, Input::Transfer { .. }) {
-            // Move queued proposals ahead of the leadership transfer, since they would be refused after it.
+            // Move queued proposals ahead of the leadership transfer, since they would be refused once the transfer
+            // starts.
             let Queue { inputs, proposals, .. } = &mut *queue;
             inputs.append(proposals);
         }

@@ -1,12 +1,12 @@
 //! Tracks when the cluster last had a working leader, so that outages can be measured.
 //!
-//! A new leader *opens* its term with a command that records how long the cluster had no leader. It accepts no other
-//! command before that. The outage lasts until the opening command is applied. If the leader dies earlier, the next
-//! leader must still report the whole gap.
+//! A new leader *opens* its term with a command that records how long the cluster had no leader. The leader accepts no
+//! other command until the term is open. The outage lasts until the opening command is applied. If the leader dies
+//! before then, the next leader must still report the whole outage.
 //!
 //! A long gap in this process's activity is called a *sleep*: the process was stopped or its machine was suspended. The
-//! leader may have been suspended too, so a sleep closes the term for this process. If this node leads afterwards, it
-//! must first reopen that term or open a newer one.
+//! leader may have been suspended too, so after a sleep this process treats the term as closed. If this node leads
+//! afterwards, it must first reopen that term or open a newer one.
 
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -21,8 +21,8 @@ const SLEEP_THRESHOLD_MS: i64 = 3_000;
 pub(super) struct LeaderContact {
     /// The newest term in which this node has applied a command. Reset to 0 after a sleep.
     open_term: watch::Sender<u64>,
-    /// When a leader with an open term was last seen, in Unix milliseconds on the stamping clock. 0 if this process has
-    /// seen none.
+    /// When a leader with an open term was last seen, in Unix milliseconds on the clock that stamps commands. 0 if this
+    /// process hasn't seen such a leader.
     seen_at_ms: AtomicI64,
     sleep: Mutex<Sleep>,
 }
@@ -45,8 +45,8 @@ impl LeaderContact {
         Self { open_term: watch::Sender::new(0), seen_at_ms: AtomicI64::new(0), sleep: Mutex::default() }
     }
 
-    /// Records that this process is running, and closes the term if it has slept. Call this often, and before any
-    /// action that depends on the time.
+    /// Records that this process is running, and closes the term if the process has slept. Call this often, and before
+    /// any action that depends on the time.
     ///
     /// The term is also closed when the clock becomes confirmed again. The next command then reports the unconfirmed
     /// period as an outage.
@@ -56,7 +56,8 @@ impl LeaderContact {
         let slept = before_ms > 0 && now_ms.saturating_sub(before_ms) >= SLEEP_THRESHOLD_MS;
         let was_unconfirmed = std::mem::replace(&mut sleep.is_time_unconfirmed, !is_time_confirmed);
         if !is_time_confirmed {
-            // Cluster time stands still while the clock is unconfirmed, so no new command could pass `ended_at_ms`.
+            // Cluster time stands still while the clock is unconfirmed, so no new command could be stamped later than
+            // `ended_at_ms`.
             sleep.ended_at_ms = 0;
         } else if slept || was_unconfirmed {
             sleep.ended_at_ms = now_ms;
@@ -66,8 +67,8 @@ impl LeaderContact {
         sleep.ended_at_ms = sleep.ended_at_ms.min(now_ms);
     }
 
-    /// Records that a command from `term` was applied, with cluster time now at `state_ms`. The first command of a term
-    /// opens it. After a sleep, only a command proposed since the sleep reopens the term.
+    /// Records that a command from `term` was applied. `state_ms` is the resulting cluster time. A term is opened by
+    /// its first command. After a sleep, only a command proposed since the sleep reopens the term.
     pub(super) fn command_applied(&self, term: u64, state_ms: i64) {
         let sleep = self.sleep();
         if term <= sleep.closed_term && state_ms < sleep.ended_at_ms {
@@ -87,8 +88,8 @@ impl LeaderContact {
         }
     }
 
-    /// Returns when a working leader was last seen, for a new leader to report. The cluster time `state_ms` is a lower
-    /// bound, because a working leader stamped it.
+    /// Returns the time at which a working leader was last seen. A new leader reports this as the start of the outage.
+    /// The result is never earlier than the cluster time `state_ms`, because a working leader stamped that time.
     pub(super) fn leaderless_since_ms(&self, state_ms: i64) -> i64 {
         self.seen_at_ms.load(Ordering::Acquire).max(state_ms)
     }
@@ -143,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn sleep_closes_term_until_newer_command() {
+    fn term_is_closed_after_sleep_until_a_new_command_is_applied() {
         const MORNING_MS: i64 = 28_800_000;
         let contact = LeaderContact::new();
         contact.command_applied(4, 900);
@@ -201,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn older_command_keeps_term_open() {
+    fn command_from_older_term_does_not_close_current_term() {
         let contact = LeaderContact::new();
         contact.command_applied(6, 0);
         contact.command_applied(5, 0);

@@ -1,5 +1,5 @@
 //! The leader's periodic tasks: bootstrapping the cluster, advancing cluster time, raising the feature level, rotating
-//! the receipt key, and handing over leadership when clients can't reach it.
+//! the receipt key, and handing over leadership when clients can't reach the leader.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -21,8 +21,8 @@ use crate::services::secrets::{self, NoRandomness};
 /// How often the leader checks for due work. This is also the maximum delay of a scheduled release.
 const INTERVAL: Duration = Duration::from_millis(100);
 
-/// The leader advances cluster time at least this often. This bounds the error in the start time of an outage on an
-/// idle cluster.
+/// The leader advances cluster time at least this often. On an idle cluster, this limits how inaccurate the recorded
+/// start of an outage can be.
 const HEARTBEAT_MS: i64 = 60_000;
 
 /// How often a node checks whether its client address is reachable.
@@ -30,8 +30,8 @@ const REACHABILITY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Runs the leader's tasks forever. Does nothing unless this node is the leader and is ready.
 ///
-/// A new term, or a term closed because all nodes slept, is opened immediately, since no other command can be proposed
-/// until then.
+/// A new term is opened immediately, since no other command can be proposed until the term is open. A term that was
+/// closed because all nodes slept is also reopened immediately.
 pub(super) async fn run(node: Node, genesis: Option<Genesis>) {
     let mut ticks = tokio::time::interval(INTERVAL);
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -53,9 +53,9 @@ pub(super) async fn run(node: Node, genesis: Option<Genesis>) {
     }
 }
 
-/// Periodically tells the replica whether clients can reach this node. An unreachable leader may still be connected to
-/// its peers, so it would keep leading without receiving any writes. [`lectern_raft`] then hands leadership to another
-/// node.
+/// Periodically tells the replica whether clients can reach this node. If clients can't reach the leader,
+/// [`lectern_raft`] hands leadership to another node. Otherwise, a leader that is still connected to its peers would
+/// keep leading without receiving any writes.
 pub(super) async fn report_reachability(node: Node) {
     let mut ticks = tokio::time::interval(REACHABILITY_INTERVAL);
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -66,7 +66,7 @@ pub(super) async fn report_reachability(node: Node) {
     }
 }
 
-/// Opens a term by recording the time without a leader, or by bootstrapping the cluster if it is new.
+/// Opens a term by recording how long the cluster had no leader. If the cluster is new, bootstraps it instead.
 async fn begin_term(node: &Node, genesis: Option<&Genesis>) -> Result<(), NodeError> {
     let cluster = read_cluster_record(node).await?;
     // A node without a genesis has joined with a token, so its cluster is already bootstrapped.
@@ -125,8 +125,8 @@ async fn run_due_tasks(node: &Node, genesis: Option<&Genesis>) -> Result<(), Nod
     }
 }
 
-/// Returns the reason to rotate the receipt signing key, if any. A restored cluster can't sign with the old key. After
-/// a node is removed, anyone with its disk could forge receipts.
+/// Returns the reason to rotate the receipt signing key, if any. There are two reasons: a restored cluster can't sign
+/// with the old key, and anyone with a removed node's disk could use the old key to forge receipts.
 fn key_rotation_reason(
     keys: &ClusterKeys,
     level: u32,

@@ -168,7 +168,7 @@ impl Members {
             if record.stage == Stage::Removed {
                 return Err(roster_refusal(&RosterError::Removed(node)));
             }
-            // The node is retrying after a lost response, so accept its token even if it is now used up.
+            // The node is retrying after a lost response, so accept its token even if the token is now used up.
             if decode_card(record).join_token_id == token_id {
                 return Ok(());
             }
@@ -176,9 +176,9 @@ impl Members {
         self.usable_token(token_id, now_ms).map(|_| ())
     }
 
-    /// Checks that this disk incarnation may receive the cluster secret. It must be allowed to enrol, and its token
-    /// must not have been revoked since. Only the service checks this: applying a repeated enrolment just returns the
-    /// same node ID.
+    /// Checks that this disk incarnation may receive the cluster secret. The incarnation must be allowed to enrol, and
+    /// its token must not have been revoked after it enrolled. Only the service makes this check, because applying a
+    /// repeated enrolment just returns the same node ID.
     pub(crate) fn may_join(&self, incarnation: &str, token_id: &[u8], now_ms: i64) -> Result<(), Refusal> {
         self.may_enrol(incarnation, token_id, now_ms)?;
         if self.tokens.iter().any(|token| token.token_id == token_id) {
@@ -452,7 +452,7 @@ mod tests {
     }
 
     #[test]
-    fn token_limit_evicts_only_spent_tokens() {
+    fn only_spent_tokens_are_evicted_at_limit() {
         let mut members = three_voters();
         for id in 0..64 {
             members.apply(at(5, 0), token(id, 1));
@@ -477,7 +477,7 @@ mod tests {
     }
 
     #[test]
-    fn history_records_changes_up_to_limit() {
+    fn changes_are_kept_in_history_up_to_limit() {
         let mut members = three_voters();
         members.apply(at(5, 9), by_ada(Kind::Drain(3)));
         members.apply_conf_change(at(8, 10), &conf(&[1, 2, 3], &[4]), &conf(&[1, 2, 4], &[3]));

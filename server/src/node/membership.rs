@@ -14,7 +14,7 @@ use prost::Message as _;
 use super::{CLUSTER_ENTRY_VERSION, Member, Members, Node, NodeError};
 use crate::cluster_identity::ClusterKeys;
 
-/// How long to wait for the replica's answer. It answers within one step, so only a stalled node times out.
+/// How long to wait for the replica's answer. The replica answers within one step, so only a stalled node times out.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long to retry while a new leader doesn't yet know which nodes are healthy.
 const PROVISIONAL_TIMEOUT: Duration = Duration::from_secs(5);
@@ -68,8 +68,8 @@ impl Node {
         Ok(outcome)
     }
 
-    /// Transfers leadership to `to`, and returns true if it is now the leader. The caller must have checked the target
-    /// first.
+    /// Transfers leadership to the node `to`, and returns true if that node is now the leader. The caller must have
+    /// checked the target first.
     pub(crate) async fn transfer_leadership(&self, to: NodeId) -> bool {
         let mut changed = self.status_changed();
         let leads = || self.leader().is_some_and(|leader| leader.node_id == to);

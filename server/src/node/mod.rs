@@ -12,19 +12,21 @@
 //!                  └──────────┴─────────────────┴──────────────────┴───────────────────┘
 //! ```
 //!
-//! * The *raft thread* alone touches the replica. It never waits for a disk's sync, for apply or for the network. Where many
-//!   proposals are on their way, the next ones gather in the inbox.
-//! * The *log writer* merges all Persists that wait into one batch and one sync: group commit without a fixed delay.
-//! * The *apply thread* alone writes the state: one batch for many entries. It answers the proposals of this node and
+//! * Only the *Raft thread* accesses the replica. It never waits for a disk sync, the apply thread or the network.
+//!   While many proposals are in flight, new ones collect in the inbox.
+//! * The *log writer* merges all pending `Persist` effects into one batch and one sync. This is group commit without a
+//!   fixed delay.
+//! * Only the *apply thread* writes the state, using one batch for many entries. It answers this node's proposals and
 //!   publishes events.
-//! * The *snapshot worker* makes checkpoints; streams send and stage them.
-//! * The *fetcher* reads old entries for followers that fell behind; the *flusher* syncs the state before old entries go.
+//! * The *snapshot worker* creates checkpoints. Peer streams send them, and stage them on the receiving node.
+//! * The *fetcher* reads old entries for followers that fell behind. The *flusher* syncs the state before old entries
+//!   are deleted.
 //! * The *purger* removes deleted data from all files.
 //!
 //! Invariants:
-//! * A reply to a proposal comes from apply, after its batch is written: never from the log.
-//! * A read runs on a snapshot taken after the replica said that its read point is applied (trap 14).
-//! * A failed write or sync ends the process (trap 7); so does a panic in any thread.
+//! * The apply thread answers a proposal after writing its batch. Appending a proposal to the log never answers it.
+//! * A read runs on a snapshot that is taken after the replica has confirmed that the read point is applied (trap 14).
+//! * A failed write or sync, or a panic in any thread, ends the process (trap 7).
 
 mod apply_thread;
 mod chunk_pace;
@@ -90,8 +92,8 @@ pub(crate) use stats::TransferGuard;
 const CLUSTER_ENTRY_VERSION: u32 = 1;
 /// The maximum size of a command. A larger one would delay every command queued behind it.
 pub const MAX_COMMAND_BYTES: usize = 8 << 20;
-/// The maximum total size of file chunks that are proposed but not yet applied. This bounds how much file data a small
-/// command can be queued behind.
+/// The maximum total size of file chunks that are proposed but not yet applied. This limits the amount of file data
+/// that can be queued ahead of a small command.
 const CHUNK_BYTES_IN_FLIGHT: usize = 512 << 10;
 /// The maximum total size of in-flight commands other than file chunks. Beyond this, the node reports that it is busy.
 const COMMAND_BYTES_IN_FLIGHT: usize = 64 << 20;
@@ -99,7 +101,7 @@ const COMMAND_BYTES_IN_FLIGHT: usize = 64 << 20;
 const MAX_WAITING_CALLS: usize = 4_096;
 /// How long to wait for a proposal to be applied before reporting its outcome as unknown.
 const PROPOSAL_DEADLINE: Duration = Duration::from_secs(10);
-/// How long a proposal waits for the leader to apply the opening command of its term, before being rejected.
+/// How long a proposal waits for the leader to apply the term's opening command. After that, the proposal is rejected.
 const OPENING_DEADLINE: Duration = Duration::from_secs(2);
 /// How long a read waits for its read point before failing.
 const READ_DEADLINE: Duration = Duration::from_secs(3);
@@ -124,7 +126,7 @@ pub(crate) struct Shared {
     pub(crate) state: StateHandle,
     /// The latest timestamp of any applied command.
     applied_now_ms: AtomicI64,
-    /// When `applied_now_ms` last changed, by the monotonic clock.
+    /// The monotonic time at which `applied_now_ms` last changed.
     applied_now_since_ms: AtomicU64,
     leader_contact: LeaderContact,
     /// The cluster's members, as of the last applied entry.
@@ -191,8 +193,8 @@ impl Shared {
         !self.tls.as_ref().is_some_and(Tls::has_expired) && self.board.is_reachable()
     }
 
-    /// Returns true if this node's clock may advance cluster time. If cluster time is too far ahead, it stays frozen
-    /// until the clock catches up or an operator corrects the time.
+    /// Returns true if this node's clock may advance cluster time. If cluster time is too far ahead of the clock,
+    /// cluster time stays frozen until the clock catches up or an operator corrects the time.
     fn is_time_confirmed(&self) -> bool {
         let ahead_ms = self.applied_now_ms.load(Ordering::Acquire).saturating_sub(self.clock.now_ms());
         self.board.is_time_confirmed() && !self.clock.needs_check() && ahead_ms.max(0).unsigned_abs() <= SMALL_STEP_MS
@@ -216,11 +218,11 @@ impl Shared {
         self.stamp().0
     }
 
-    /// Returns a new command's timestamp and its unconfirmed clock reading. The reading is 0 if this node's clock is
-    /// confirmed. The clock is always trusted for a cluster's first command.
+    /// Returns two times for a new command: its timestamp, and this node's clock reading if the clock is unconfirmed
+    /// (otherwise 0). The clock is always trusted for a cluster's first command.
     fn stamp(&self) -> (i64, i64) {
-        // Read the clock before checking that it is confirmed. A large jump marks the clock as unconfirmed before
-        // moving it.
+        // Read the clock before checking that it is confirmed. In a large jump, the clock is first marked as
+        // unconfirmed and then moved.
         let clock_ms = self.clock.now_ms();
         let applied_ms = self.applied_now_ms.load(Ordering::Acquire);
         if applied_ms == 0 || self.is_time_confirmed() { (applied_ms.max(clock_ms), 0) } else { (applied_ms, clock_ms) }
@@ -356,8 +358,8 @@ impl Node {
         self.shared.command_budget.clone().try_acquire_many_owned(size).map_err(|_| NodeError::Busy)
     }
 
-    /// Waits to reserve in-flight bytes for a file chunk. They are released when the proposal ends, even if the caller
-    /// has stopped waiting.
+    /// Waits until it can reserve in-flight bytes for a file chunk. The bytes are released when the proposal ends, even
+    /// if the caller has stopped waiting.
     async fn reserve_chunk(&self, size: usize) -> Result<OwnedSemaphorePermit, NodeError> {
         let permits = u32::try_from(size.min(CHUNK_BYTES_IN_FLIGHT)).expect("the limit fits in 32 bits");
         let shared = &self.shared;
@@ -373,8 +375,8 @@ impl Node {
     }
 
     /// Performs a linearizable read on any node. `f` receives the cluster time and a snapshot that includes every write
-    /// acknowledged before this call. It runs on a thread that is allowed to block. The read starts immediately,
-    /// without the returned future being polled.
+    /// acknowledged before this call. `f` runs on a thread that is allowed to block. The read starts immediately, even
+    /// if the returned future isn't polled.
     pub fn read<T: Send + 'static>(
         &self,
         f: impl FnOnce(&dyn Store, i64) -> T + Send + 'static,
@@ -396,8 +398,8 @@ impl Node {
         async move { self.wait_for_read(registered?, answered).await }
     }
 
-    /// Waits for the result of a linearizable read. The second timeout only starts if the first expires, since most
-    /// reads finish long before that.
+    /// Waits for the result of a linearizable read. The `QUERY_DEADLINE` timer only starts once `READ_DEADLINE` has
+    /// passed, since most reads finish much sooner.
     async fn wait_for_read<T>(
         &self,
         id: RequestId,
@@ -479,7 +481,7 @@ impl Node {
         *self.shared.purge_notice.lock().unwrap_or_else(PoisonError::into_inner) = notice;
     }
 
-    /// Sets the search index that purges include. Later calls are ignored.
+    /// Sets the search index, so that it is purged along with the other data. Later calls are ignored.
     pub(crate) fn set_finder(&self, finder: Option<Arc<SearchIndex>>) {
         self.shared.finder.get_or_init(|| finder);
     }
@@ -557,8 +559,9 @@ impl Node {
         self.shared.clock.system_ms().saturating_add(self.shared.board.clock().offset_ms)
     }
 
-    /// Returns the times that a fresh authentication proof may carry: the cluster's median clock, and this node's own
-    /// clock, since an operator may be working on this machine.
+    /// Returns the two clock readings against which an authentication proof's timestamp is checked: the cluster's
+    /// median clock and this node's own clock. The latter is included because an operator may be working on this
+    /// machine.
     pub(crate) fn proof_clocks_ms(&self) -> [i64; 2] {
         [self.cluster_clock_ms(), self.clock_ms()]
     }

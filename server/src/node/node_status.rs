@@ -153,7 +153,8 @@ impl StatusBoard {
         &self.own
     }
 
-    /// Subscribes to status changes. Fires several times per write, but not when only time passes.
+    /// Subscribes to status changes. The receiver is notified several times per write, but not merely because time has
+    /// passed.
     pub(crate) fn changed(&self) -> watch::Receiver<()> {
         self.changed.subscribe()
     }
@@ -192,7 +193,7 @@ impl StatusBoard {
         self.lock().predecessors = cluster_ids;
     }
 
-    /// Replaces the set of peers with the roster's. Details from a peer's own handshake take precedence.
+    /// Replaces the known peers with the peers in the roster. Details from a peer's own handshake take precedence.
     pub(crate) fn set_peers(&self, members: BTreeMap<NodeId, Member>) {
         {
             let mut state = self.lock();
@@ -355,9 +356,9 @@ impl StatusBoard {
 
     /// Returns an upper bound on how stale this node's state is, in milliseconds.
     ///
-    /// If this node has applied everything that the leader has, the bound is the time since the leader's last message.
-    /// Otherwise it is `last_command_ms`, the age of the last applied command. Returns `None` if there is no leader, or
-    /// if this node is behind and its clock is wrong.
+    /// If this node has applied as many entries as the leader, the bound is the time since the leader's last message.
+    /// Otherwise the bound is `last_command_ms`, the age of the last applied command. Returns `None` if there is no
+    /// leader, or if this node is behind and its clock is wrong.
     pub(crate) fn state_age_ms(&self, last_command_ms: u64) -> Option<u64> {
         let state = self.lock();
         let replica = &state.replica;
@@ -450,7 +451,7 @@ mod tests {
 
     /// Recent contact with the leader doesn't make the state fresh while entries are missing.
     #[test]
-    fn lagging_state_reports_last_command_age() {
+    fn age_of_lagging_state_is_age_of_last_command() {
         const DAY_MS: u64 = 86_400_000;
         let board = StatusBoard::new("c".into(), 1, Member::default());
         assert_eq!(board.state_age_ms(0), None, "there is no leader");

@@ -1,4 +1,4 @@
-//! The purge thread: removes deleted data from all of this node's files when the state asks for it.
+//! The purge thread. When the state requests a purge, this thread removes deleted data from all of this node's files.
 //!
 //! A purge is recorded as done only after its last step. A node that restarts midway begins again.
 
@@ -19,7 +19,7 @@ use crate::wall_clock;
 
 /// The time between two checks for a new purge.
 const POLL: Duration = Duration::from_millis(500);
-/// The pause after a failure. A new request ends it.
+/// The delay before retrying a failed purge. A new purge request ends the delay early.
 const RETRY: Duration = Duration::from_mins(10);
 /// The longest time that a leader keeps entries for a connected follower. After that the follower gets a snapshot.
 const FOLLOWER_TIMEOUT: Duration = Duration::from_secs(30);
@@ -29,7 +29,7 @@ pub(super) struct Purger {
     pub(super) hub: Arc<Hub>,
     pub(super) data: Arc<DataDir>,
     pub(super) log: LogDb,
-    /// Limits the copying of chunks.
+    /// Limits the rate at which chunks are copied.
     pub(super) throttle: Throttle,
 }
 
@@ -44,7 +44,7 @@ impl Purger {
         while !shared.is_stopped() {
             std::thread::sleep(POLL);
             let state = shared.state.current();
-            // Apply stops the node if the state can't be read.
+            // If the state can't be read, the apply thread stops the node.
             let Ok(index) = disk_purge::requested_index(&state.read()) else { continue };
             if index <= done.purged_index || retry.is_some_and(|(failed, at)| failed == index && Instant::now() < at) {
                 continue;
@@ -86,7 +86,8 @@ impl Purger {
         pace(0)
     }
 
-    /// Asks the replica to drop the entries up to `index`. A leader first lets its connected followers receive them.
+    /// Asks the replica to drop the log entries up to `index`. A leader first waits for its connected followers to
+    /// receive those entries.
     fn truncate_log(&self, index: u64, pace: Pace<'_>) -> Result<(), PurgeError> {
         let deadline = Instant::now() + FOLLOWER_TIMEOUT;
         wait_until(pace, || {
@@ -100,13 +101,14 @@ impl Purger {
     fn purge_search_index(&self, pace: Pace<'_>) -> Result<(), PurgeError> {
         let finder = &self.node.shared.finder;
         wait_until(pace, || Ok(finder.get().is_some()))?;
-        // A node without search may still have an index from earlier.
+        // Even if search is disabled on this node, an old search index may still exist.
         let Some(Some(finder)) = finder.get() else { return Ok(self.data.delete_index()?) };
         let ticket = finder.request_purge();
         wait_until(pace, || Ok(finder.is_purged(ticket)))
     }
 
-    /// Waits until the copies that exist now are deleted. They may have links to the old files, and later copies can't.
+    /// Waits until all existing temporary copies of the data are deleted. These copies may link to the old files,
+    /// whereas copies made later can't.
     fn wait_for_copies(&self, state: &StateDb, pace: Pace<'_>) -> Result<(), PurgeError> {
         // RocksDB writes a checkpoint to NAME.tmp, and then renames it.
         let names = |path: PathBuf| [path.clone(), path.with_extension("")];
@@ -114,7 +116,7 @@ impl Purger {
         let received = self.data.staging("");
         wait_until(pace, || {
             self.hub.drop_partial_snapshot()?;
-            // In the order in which a received snapshot is renamed.
+            // Check the directories in the order in which a received snapshot moves through them.
             Ok(!copies.iter().any(|path| path.exists()) && is_empty(&received) && self.data.states()? == [state.path()])
         })
     }
@@ -126,7 +128,7 @@ impl Purger {
         }
     }
 
-    /// Reads the record of the last purge. Without it the node purges again, which is harmless.
+    /// Reads the record of the last purge. If the record is missing, the node purges again, which is harmless.
     fn load(&self) -> Option<PurgeStatus> {
         let text = fs::read_to_string(self.data.last_purge()).ok()?;
         let (index, time) = text.trim().split_once(' ')?;

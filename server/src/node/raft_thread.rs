@@ -23,9 +23,9 @@ use crate::{fatal, faults};
 
 /// How often the membership status is refreshed. It is also refreshed after each membership change.
 const MEMBERSHIP_REFRESH_INTERVAL: Duration = Duration::from_secs(1);
-/// Once this many proposals are uncommitted, new proposals are held until those commit and are then sent as one batch.
-/// A step, message or sync costs about the same for one proposal as for many. Below this threshold, proposals aren't
-/// delayed.
+/// Once this many proposals are uncommitted, new proposals are held back. When the earlier ones have committed, the new
+/// ones are sent as one batch. A step, message or sync costs about the same for one proposal as for many. Below this
+/// threshold, proposals aren't delayed.
 const BATCHING_THRESHOLD: usize = 16;
 
 pub(super) struct RaftThread {
@@ -113,8 +113,8 @@ impl RaftThread {
         });
     }
 
-    /// Reads the system clock for the replica. Runs before each tick, so that a clock jump is detected before it has
-    /// any effect.
+    /// Reads the system clock for the replica. Runs before each tick, so that a clock jump is detected before the jump
+    /// has any effect.
     fn read_clock(&self) -> Input {
         let clock = &self.shared.clock;
         clock.observe_cluster_time(self.shared.applied_now_ms.load(Ordering::Acquire), false);

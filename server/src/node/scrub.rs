@@ -17,7 +17,7 @@ use crate::{fatal, wall_clock};
 const PIECE_BYTES: usize = 256 << 10;
 /// The scrub takes a new database copy after reading this many bytes, because an old copy keeps obsolete files on disk.
 const COPY_BYTES: usize = 1 << 30;
-/// The prefix of a copy's name; what a crash leaves of it is swept with the checkpoints.
+/// The name prefix of a database copy. Copies left behind by a crash are deleted along with the checkpoints.
 const COPY_DIR_NAME: &str = "scrub";
 /// How often to check whether a scrub is due or the node is stopping.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -104,7 +104,7 @@ impl Scrubber {
                 }
             }
         }
-        // Each copy has a new name, so that a purge can wait for the end of one.
+        // Each copy has a unique name, so that a purge can wait until a specific copy is deleted.
         let at = || self.data.snapshot(&format!("{COPY_DIR_NAME}-{}", ulid::Ulid::generate()));
         let log = || self.log.scrub_copy(&at());
         // Get the current state for each copy, so that a replaced state isn't kept open.

@@ -41,7 +41,7 @@ pub(super) struct SnapshotWorker {
     pub(super) data: Arc<DataDir>,
     pub(super) caches: Caches,
     pub(super) runtime: Handle,
-    /// The worker's own queue, on which transfers report that they have ended.
+    /// The sender for the worker's own queue. Transfers use it to report that they have ended.
     pub(super) self_tx: Sender<SnapshotWork>,
     /// The IDs of checkpoints that are created but not yet sent, by recipient.
     pub(super) unsent: BTreeMap<NodeId, String>,

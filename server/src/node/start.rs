@@ -195,8 +195,8 @@ fn open(config: &Config) -> Result<Opened, StartError> {
     Ok(Opened { data: Arc::new(data), caches, log, identity, cluster_identity, state: Arc::new(state), meta, members })
 }
 
-/// Opens the state directory that the log refers to, and deletes all others. A new state is initialized with the
-/// cluster's bootstrap configuration.
+/// Opens the state directory that the log refers to, and deletes all other state directories. A new state is
+/// initialized with the cluster's bootstrap configuration.
 pub(crate) fn open_state(
     data: &DataDir,
     log: &LogDb,

@@ -59,7 +59,7 @@ impl Stats {
         self.writes.fetch_add(commands, Ordering::Relaxed);
     }
 
-    /// Records how long a write accepted by this node took to commit and apply.
+    /// Records the time taken to commit and apply a write that this node accepted.
     pub(crate) fn record_commit(&self, took: Duration) {
         lock(&self.commits).add(Instant::now(), took);
     }
@@ -174,7 +174,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 struct Transfer {
     node_id: u64,
     sending: bool,
-    /// The full size of the snapshot, which is sent if the receiver has none of it.
+    /// The full size of the snapshot. This much is sent if the receiver has none of the data yet.
     full_bytes: u64,
     since: Instant,
     started_at_ms: i64,

@@ -29,12 +29,12 @@ const CLOCK_PROBE_INTERVAL: Duration = Duration::from_millis(500);
 const MAX_PROBE_ROUND_TRIP_MS: u64 = 1_000;
 const MIN_BACKOFF: Duration = Duration::from_millis(20);
 const MAX_BACKOFF: Duration = Duration::from_millis(500);
-/// The delay after a rejected handshake, which usually needs an operator to fix. A node that is waiting to be admitted
-/// retries sooner.
+/// The delay before retrying a rejected handshake. An operator usually has to fix the cause. A node that is waiting to
+/// be admitted retries sooner.
 const REJECTED_BACKOFF: Duration = Duration::from_secs(2);
 
-/// If a peer reports for this long that another process has this node's ID, this process is a duplicate and stops. A
-/// restarted node only looks like a duplicate briefly.
+/// How long a peer may keep reporting that another process has this node's ID. After that, this process counts as a
+/// duplicate and stops. A restarted node only looks like a duplicate briefly.
 const DUPLICATE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The reason that a connection attempt or an open stream ended.
@@ -197,7 +197,8 @@ async fn perform_handshake(
     let Some(peer_reply::Kind::Welcome(welcome)) = next_reply(replies).await? else {
         return Err(DialError::Unreachable("it answered with something other than a welcome".into()));
     };
-    // A recovered node doesn't dial the nodes that it dropped, so they learn of the recovery here.
+    // A recovered node doesn't dial the nodes that it dropped. Those nodes learn of the recovery here, when they dial
+    // it.
     if welcome.removed || hello.epoch > hub.own.epoch {
         hub.shared.inbox.push(Input::HelloRejected { by: hello::identity(&hello) });
     }

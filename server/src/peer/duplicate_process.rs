@@ -4,8 +4,8 @@
 //! process of that node is rejected, since each would acknowledge entries that the other lacks. Once the first process
 //! is gone, the next is accepted as a restart.
 //!
-//! A process's log never shrinks while it runs, so a log position reported on one stream is valid for all of its
-//! streams.
+//! A process's log never shrinks while the process runs. So a log position reported on one stream is valid for all of
+//! that process's streams.
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};

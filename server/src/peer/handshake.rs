@@ -12,7 +12,7 @@
 //! fresh nonce, which prevents replay. The labels "calls" and "answers" prevent one side's proof from being reflected
 //! as the other's. The hash covers the introductions' raw bytes, because a newer release may add fields.
 //!
-//! Both sides then derive a *session* key. It authenticates the snapshots that the caller sends on separate calls.
+//! Both sides then derive a *session* key. This key authenticates snapshots, which the caller sends in separate calls.
 
 use std::sync::{Mutex, PoisonError};
 
@@ -119,7 +119,7 @@ pub(super) fn introduction(hello: &Hello) -> Result<Introduction, String> {
     Ok(Introduction { hello: hello.encode_to_vec(), nonce })
 }
 
-/// Decodes the hello in an introduction. Don't trust it until the sender's proof is verified.
+/// Decodes the hello in an introduction. Don't trust the hello until the sender's proof is verified.
 pub(super) fn decode_hello(introduction: &Introduction) -> Result<Hello, String> {
     Hello::decode(&introduction.hello[..]).map_err(|error| format!("its introduction cannot be read: {error}"))
 }

@@ -38,7 +38,7 @@ struct Link {
 }
 
 impl Link {
-    /// Sets the peer's address. The dialer reconnects if it changed.
+    /// Sets the peer's address. The dialer reconnects if the address changed.
     fn set_address(&self, address: &str) {
         self.address.send_if_modified(|known| {
             let moved = *known != address;
@@ -103,13 +103,13 @@ impl Hub {
     }
 
     /// Updates the links to match `members`. Also keeps the links to peers that dialed this node but aren't listed yet.
-    /// A joining node with an empty roster dials the members that it was given when it joined.
+    /// If a joining node's roster is still empty, the node dials the members listed in its join response.
     pub(crate) fn update_members(self: &Arc<Self>, members: &Members) {
         let present = self.resolve_peers(members);
         self.shared.board.set_peers(present.iter().map(|(node, (_, member))| (*node, member.clone())).collect());
         let wanted: BTreeMap<NodeId, String> = present
             .into_iter()
-            // Don't dial a node that isn't in the Raft configuration yet. It dials this node instead.
+            // Don't dial a peer that isn't in the Raft configuration yet. That peer dials this node instead.
             .filter(|(_, (stage, member))| *stage != Stage::Enrolled && !member.peer_address.is_empty())
             .map(|(node, (_, member))| (node, member.peer_address))
             .collect();
@@ -132,9 +132,9 @@ impl Hub {
         }
     }
 
-    /// Dials an accepted peer at the address in its hello, unless the configuration overrides it. This node may have
-    /// been offline when the peer joined or moved. Without a link, the peer would never get replies if it became
-    /// leader.
+    /// Dials an accepted peer at the address in its hello, unless the configuration overrides that address. This node
+    /// may have been offline when the peer joined or moved. Without this link, the peer would get no replies from this
+    /// node if the peer became leader.
     pub(super) fn dial_back(self: &Arc<Self>, hello: &wire::Hello) {
         let peer = hello.node_id;
         let address = self.addresses.configured.get(&peer).unwrap_or(&hello.peer_address);
@@ -180,7 +180,7 @@ impl Hub {
     }
 
     /// Queues a Raft message, or drops it if the queue is full. The replica learns of the loss from the peer, after the
-    /// queue has drained. If it were told immediately, it would resend everything that is still queued.
+    /// queue has drained. If the replica were told immediately, it would resend everything that is still queued.
     pub(crate) fn send(&self, to: NodeId, bytes: Vec<u8>, urgent: bool) {
         let queued = self.links().get(&to).and_then(|link| link.queue.send(Kind::Raft(bytes), urgent));
         if queued == Some(false) {
@@ -226,7 +226,7 @@ impl Hub {
         }
     }
 
-    /// Deletes an unfinished snapshot, unless it is being received.
+    /// Deletes a partially received snapshot, unless its transfer is still in progress.
     pub(crate) fn drop_partial_snapshot(&self) -> std::io::Result<()> {
         let Ok(_turn) = self.staging.try_lock() else { return Ok(()) };
         self.data.delete_partial()
@@ -319,8 +319,8 @@ impl Hub {
         Ok(hello::introduce(&self.own, self.peer_sessions.boot(), board.own(), log_status, to))
     }
 
-    /// Closes the streams of a peer that was removed, or that isn't the node that joined with its ID. The next
-    /// connection to or from that peer needs a new handshake.
+    /// Closes the streams of a peer that was removed, or that is using the ID of a different node. The next connection
+    /// to or from that peer needs a new handshake.
     pub(crate) fn disconnect(&self, peer: NodeId) {
         hang_up(&self.links(), peer);
         self.new_inbound(peer);

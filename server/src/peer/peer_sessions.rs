@@ -49,11 +49,11 @@ impl PeerSessions {
         Ok(PeerSession { registry: Arc::clone(self), peer, boot: hello.boot.clone(), side, session })
     }
 
-    /// Calls the callback with the peer's durable index, raised to the highest applied index that its process has
-    /// reported.
+    /// Calls the callback with the peer's durable index from `hello`, or with the highest applied index that the peer's
+    /// process has reported, whichever is greater.
     ///
-    /// An applied report can overtake an older hello, which would make the peer look as if it had lost data. The lock
-    /// is held during the callback, so no new report can come in between.
+    /// A report of an applied index can overtake an older hello, which would make the peer look as if it had lost data.
+    /// The lock is held during the callback, so no new report can be recorded until the callback returns.
     pub(super) fn with_durable_index(&self, hello: &Hello, with_durable_index: impl FnOnce(u64)) {
         let duplicates = self.duplicates();
         with_durable_index(hello.durable_index.max(duplicates.applied(hello.node_id, &hello.boot)));
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn applied_report_overrides_stale_hello() {
+    fn durable_index_is_raised_to_reported_applied_index() {
         let (key, peer_sessions) = (PeerKey::new([7; 32]), PeerSessions::new());
         let session = key.session(&Introduction::default(), &Introduction::default());
         let durable_index = |hello: &Hello| {

@@ -24,9 +24,9 @@ use crate::{fatal, faults};
 
 /// The number of frames to buffer while waiting for the disk.
 const FRAMES_AHEAD: usize = 8;
-/// The number of chunks to request and sync at a time. A crash loses at most this many.
+/// The number of chunks to request and sync at a time. A crash loses at most this many chunks.
 const CHUNK_BATCH_SIZE: usize = 64;
-/// How long to wait for the staging lock. A broken earlier stream releases it within this time.
+/// How long to wait for the staging lock. If an earlier stream broke, that stream releases the lock within this time.
 const STAGING_LOCK_TIMEOUT: Duration = Duration::from_secs(5);
 /// How often to tell the sender that this node is making progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
@@ -69,7 +69,7 @@ pub(super) async fn receive(hub: Arc<Hub>, mut frames: Streaming<SnapshotFrame>,
         Ok(start) => start,
         Err(refusal) => {
             caller.log_refusal(&refusal);
-            // If the sender's message stream has just failed, it reconnects and resumes the same snapshot.
+            // If the sender's message stream has just failed, the sender will reconnect and resume the same snapshot.
             let _gone = replies.send(Err(Status::unauthenticated(refusal.reason()))).await;
             return;
         }
@@ -120,7 +120,7 @@ async fn stage_snapshot(
     let lock = tokio::time::timeout(STAGING_LOCK_TIMEOUT, hub.staging.lock()).await;
     let _guard = lock.map_err(|_| ReceiveError::Broken("another snapshot is being received".into()))?;
     if hub.data.staging(&id).exists() || hub.data.state(&id).exists() {
-        // The snapshot is already staged and the replica knows. Only the sender missed the reply.
+        // The snapshot is already staged and the replica has been notified. The sender just missed the reply.
         return Ok(());
     }
     tracing::info!(from = hello.node_id, id, row_bytes, chunk_bytes, "receiving a snapshot");
@@ -240,8 +240,8 @@ impl Receiver {
         rows.saturating_add(self.chunk_bytes.saturating_sub(current.size_bytes()))
     }
 
-    /// Checks that `bytes` more fit on the disk. A snapshot that filled the disk would leave no space for the log,
-    /// which stops the node.
+    /// Checks that the disk has room for `bytes` more bytes. If a snapshot filled the disk, the node couldn't write its
+    /// log and would stop.
     fn require_free_space(&self, bytes: u64) -> Result<(), ReceiveError> {
         let (free, total) = disk_space(self.hub.data.root());
         // Skip the check if the file system doesn't report its size.

@@ -143,7 +143,7 @@ mod tests {
 
     /// An empty queue still accepts one frame that exceeds the limit.
     #[tokio::test]
-    async fn bulk_queue_limits_bytes() {
+    async fn bulk_queue_is_limited_in_bytes() {
         let (queues, mut outgoing) = queues();
         assert!(queues.send(raft(1, MAX_BULK_BYTES + 1), false));
         assert!(!queues.send(raft(2, 1), false));
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn dropped_frame_blocks_bulk_queue_until_empty() {
+    async fn bulk_queue_is_blocked_after_drop_until_empty() {
         let (queues, mut outgoing) = queues();
         assert!(queues.send(raft(1, MAX_BULK_BYTES - 1), false) && queues.send(raft(2, 1), false));
         assert!(!queues.send(raft(3, 1), false), "there is no room");
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn bulk_queue_fits_max_in_flight_messages() {
+    fn bulk_queue_has_room_for_all_in_flight_messages() {
         let hello =
             lectern_raft::Hello { cluster_id: "c".into(), epoch: 1, node: 1, incarnation: "a disk's name".into() };
         let config = lectern_raft::Config::new(hello);

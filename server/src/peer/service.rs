@@ -29,7 +29,7 @@ pub(super) const HANDSHAKE_DEADLINE: Duration = Duration::from_secs(5);
 /// because on loopback all nodes share an address.
 const CONNECTION_LIMITS: ConnectionCapacity =
     ConnectionCapacity { total: PEER_CONNECTIONS, per_address: PEER_CONNECTIONS };
-/// The maximum number of concurrent calls per connection. A node only makes one.
+/// The maximum number of concurrent calls per connection. A node only makes one call per connection.
 const STREAMS_PER_CONNECTION: u32 = 4;
 /// The maximum size of a request's headers.
 const MAX_HEADER_BYTES: u32 = 16 << 10;
@@ -205,7 +205,7 @@ impl InboundStream {
                 Welcome { refused: refusal.reason().into(), ..Welcome::default() }
             }
             HandshakeError::Refused(from, HelloRejection { reason, removed }) => {
-                // Only log new reasons, since a node waiting to be admitted retries twice a second.
+                // Only log the reason if it has changed, since a node waiting to be admitted retries twice a second.
                 if self.hub.is_new_rejection(from, &reason) {
                     tracing::warn!(from, address, reason, "refused a peer");
                 }

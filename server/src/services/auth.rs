@@ -1,7 +1,8 @@
 //! The auth service: sign-in, account activation, passwords and tokens.
 //!
-//! Secrets never reach the log. It only gets argon2id hashes of passwords, and BLAKE3 hashes of tokens and codes. Calls
-//! that handle secrets run on the leader, so that one node counts all guesses and proposes the hashes that it computes.
+//! Secrets never reach the log, which only stores argon2id hashes of passwords, and BLAKE3 hashes of tokens and codes.
+//! Calls that handle secrets run on the leader, so that a single node counts all guesses, computes the hashes and
+//! proposes them.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::PoisonError;
@@ -67,7 +68,7 @@ impl Api {
         self.issue_sign_in_token(caller, identity, label).await
     }
 
-    /// Returns the error for a wrong username or password. With single sign-on, it explains how to use the
+    /// Returns the error for a wrong username or password. With single sign-on, the message explains how to use the
     /// institution's account instead.
     pub(super) fn bad_credentials(&self) -> Status {
         let advice = if self.directory.is_some() {
@@ -200,15 +201,16 @@ impl Api {
         Ok(v1::CreateTokenResponse { token: secret.text, info: Some(info) })
     }
 
-    /// Proposes a command that creates or checks a secret. It has no idempotency key, so its response is never stored.
+    /// Proposes a command that creates or checks a secret. The command has no idempotency key, so its response is never
+    /// stored.
     pub(super) async fn propose_secret<R: Message + Default>(&self, caller: &Caller, body: Body) -> Result<R, Status> {
         self.propose(caller, String::new(), Vec::new(), body).await
     }
 
-    /// Counts a guess against an untrusted username. Fails if the caller is being throttled.
+    /// Counts a guess for `username`, which is untrusted input. Fails if the caller is being throttled.
     fn begin_guess(&self, caller: &Caller, username: &str) -> Result<Guess<'_>, Status> {
-        // Strip whitespace. Throttle keys with a space are reserved for code guesses, so a crafted username could
-        // otherwise throttle a classmate's codes.
+        // Strip whitespace. Throttle keys that contain a space are reserved for code guesses. Otherwise, a crafted
+        // username could get a classmate's code guesses throttled.
         self.count_guess(caller, username.split_whitespace().collect())
     }
 
@@ -243,8 +245,8 @@ pub(super) struct Guess<'a> {
 }
 
 impl Guess<'_> {
-    /// Reports the verification result to the throttle, and returns it unchanged. A correct guess resets the account's
-    /// count, a wrong guess stays counted, and an error refunds the guess.
+    /// Reports the verification result to the throttle, and returns the result unchanged. A correct guess resets the
+    /// account's count, a wrong guess stays counted, and an error refunds the guess.
     pub(super) fn finish<T>(self, result: Result<Option<T>, Status>) -> Result<Option<T>, Status> {
         let mut login_throttle = self.api.login_throttle.lock().unwrap_or_else(PoisonError::into_inner);
         match &result {

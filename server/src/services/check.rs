@@ -1,4 +1,4 @@
-//! Validates requests before they enter the log, where the state machine can't do it.
+//! Validates requests before they enter the log. These are the checks that the state machine can't perform.
 //!
 //! The state machine must not read the time zone database, which may differ between nodes. It must also treat a command
 //! identically in every release.
@@ -57,12 +57,12 @@ pub fn create_thread(request: &v1::CreateThreadRequest) -> Result<(), Status> {
 
 /// Rejects a CSV file with a password column, for `ImportUsers` and `ImportRoster`.
 ///
-/// Imported files enter the log verbatim, even if the import is then refused. So this also checks invalid files, such
-/// as those with other separators.
+/// Imported files enter the log verbatim, even if the import is then refused. So this function also checks invalid
+/// files, such as files that aren't separated by commas.
 pub fn no_passwords(users_csv: &[u8]) -> Result<(), Status> {
     let lines = users_csv.split(|byte| matches!(byte, b'\n' | b'\r'));
-    // Keep only ASCII letters and digits. This also handles UTF-16 from spreadsheets, which just adds zero bytes
-    // between them.
+    // Keep only ASCII letters and digits. This also handles spreadsheets saved as UTF-16, which just has zero bytes
+    // between these characters.
     let normalize = |line: &[u8]| -> Vec<u8> {
         line.iter().filter(|byte| byte.is_ascii_alphanumeric()).map(u8::to_ascii_lowercase).collect()
     };

@@ -1,4 +1,4 @@
-//! The check service. Users configure checkers and read results, and runners lease checks and report on them.
+//! The check service. Users configure checkers and read the results. Runners lease checks and report the outcomes.
 
 use lectern_lms::checks;
 use lectern_proto::internal::v1::command::Body;

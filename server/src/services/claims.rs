@@ -1,5 +1,5 @@
-//! Signs in users who were authenticated by an identity provider. The log gets their claims, but none of the provider's
-//! secrets.
+//! Signs in users who were authenticated by an identity provider. The users' claims are written to the log, but the
+//! provider's secrets are not.
 
 use lectern_identity::{Claims, ProviderError, UnknownPeople};
 use lectern_proto::internal::v1::{SignInWithClaims, command::Body};

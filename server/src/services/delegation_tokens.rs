@@ -2,7 +2,7 @@
 //!
 //! A delegation token is valid for an hour. It lets the tutor read the data that one [`Delegation`] needs, with the
 //! user's permissions, and it allows no writes. So an attacker who takes over the tutor's machine doesn't gain the
-//! rights of every instructor who had questions drafted.
+//! rights of every instructor who has asked the tutor to draft questions.
 //!
 //! Delegation tokens aren't stored. They are signed with a key that only the cluster's nodes have. A delegation token
 //! stops working when the user's own token does.

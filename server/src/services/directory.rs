@@ -1,7 +1,8 @@
 //! Sign-in through the institution's LDAP directory.
 //!
-//! Like all checks of secrets, this runs on the leader. The directory verifies the password, and the log gets the
-//! user's claims. Passwords stored in the cluster are tried first, so users who have one never wait for the directory.
+//! Like all checks of secrets, this sign-in runs on the leader. The directory verifies the password, and the user's
+//! claims are written to the log. Passwords stored in the cluster are tried first, so users with a stored password
+//! never wait for the directory.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::{Mutex, PoisonError};
@@ -98,7 +99,7 @@ fn classify_problem(problem: &ProviderError) -> Result<Option<Claims>, Status> {
 }
 
 impl Api {
-    /// Signs a user in through the directory, after the password didn't match one stored in the cluster.
+    /// Signs a user in through the directory. Called when the password doesn't match a password stored in the cluster.
     pub(super) async fn sign_in_by_directory(
         &self,
         directory: &ThrottledDirectory,
@@ -113,7 +114,7 @@ impl Api {
             && self.has_password(username).await
         {
             // The directory failed, but this was still a wrong guess of the password stored in the cluster. Don't
-            // refund it.
+            // refund the guess.
             return Err(status.clone());
         }
         let claims = guess.finish(result)?.ok_or_else(|| self.bad_credentials())?;

@@ -1,10 +1,10 @@
 //! Limits how many wrong passwords are sent to the institution's directory.
 //!
 //! A directory locks an account after too many wrong passwords, no matter who typed them. To stay below that threshold,
-//! guesses are counted per directory name, across all addresses.
+//! guesses are counted per LDAP bind name, across all addresses.
 //!
-//! A single address gets one guess less than the limit. So if someone guesses a classmate's password, the classmate can
-//! still sign in from elsewhere. The caller provides the current time.
+//! A single address may use all but one of the allowed guesses. So if someone keeps trying passwords for a classmate's
+//! account, the classmate can still sign in from elsewhere. The caller provides the current time.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -59,7 +59,7 @@ impl DirectoryGuesses {
         self.by_name.remove(&name.to_lowercase());
     }
 
-    /// Removes the address's latest guess from the count, because the directory never checked it.
+    /// Removes the address's latest guess from the count, because the directory never checked that guess.
     pub fn refund(&mut self, name: &str, address: IpAddr) {
         let Some(guesses) = self.by_name.get_mut(&name.to_lowercase()) else { return };
         if let Some(index) = guesses.iter().rposition(|(_, from)| *from == network(address)) {

@@ -60,7 +60,8 @@ pub mod reasons {
     pub const NO_SEARCH_INDEX: &str = "NO_SEARCH_INDEX";
 }
 
-/// The `ErrorInfo` metadata key for the advice that ends a message. It lets clients show the advice separately.
+/// The `ErrorInfo` metadata key that holds the advice from the end of a message, so that clients can show the advice
+/// separately.
 const ADVICE_KEY: &str = "advice";
 /// The maximum total size of the row descriptions in a status.
 const MAX_ROW_DETAIL_BYTES: usize = 4 * 1024;
@@ -287,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn truncates_bad_rows_to_fit_header() {
+    fn list_of_bad_rows_is_truncated_to_fit_header() {
         let row =
             |line| internal::RowProblem { line, subject: "ada".into(), message: "no such section".into(), words: None };
         let refusal = internal::Refusal {

@@ -49,7 +49,7 @@ service! {
             let asked =
                 self.query(&caller, move |view| Ok((view.actor.user_id().to_owned(), files::open_file(view, &wanted)?)));
             let (user_id, file) = asked.await?;
-            // Take the per-account quota first, so that one account can't fill the download queue.
+            // Acquire a slot in the per-account quota first, so that one account can't fill the download queue.
             let share = self.downloads_per_account.take(&user_id)?;
             let first = first_chunk(&file, offset)?;
             let (api, turn) = (self.clone(), DeferredPermit::default());

@@ -37,7 +37,7 @@ const MAX_CHANNELS: usize = 16;
 const MAX_RESPONSE_BYTES: usize = 32 << 20;
 /// The maximum total size of forwarded calls that are waiting for a response, in KiB.
 const MAX_IN_FLIGHT_KIB: usize = 256 << 10;
-/// The KiB that each call counts toward `MAX_IN_FLIGHT_KIB`, in addition to its request size.
+/// The overhead in KiB that is added to each call's request size when it is counted toward `MAX_IN_FLIGHT_KIB`.
 const CALL_OVERHEAD_KIB: usize = 16;
 /// The metadata keys that are copied to the forwarded call.
 const FORWARDED_KEYS: [&str; 6] = [
@@ -45,7 +45,7 @@ const FORWARDED_KEYS: [&str; 6] = [
     metadata::IDEMPOTENCY_KEY,
     "traceparent",
     lectern_rpc::gate::PASS,
-    // The operator entries are set by this node, or by an operator who has the operator key.
+    // The operator metadata is set by this node, or by an operator who has the operator key.
     lectern_rpc::proof::OPERATOR,
     lectern_rpc::proof::OPERATOR_PROOF,
 ];
@@ -92,7 +92,8 @@ impl Forwarder {
 
     /// Sends a request in a separate task, so that it isn't cancelled if the client disconnects.
     ///
-    /// A leader that sees many cancelled calls after a stall would close the connection, failing all other calls on it.
+    /// If the leader saw many cancelled calls after a stall, it would close the connection. All other calls on that
+    /// connection would then fail.
     async fn send_detached(
         &self,
         leader: &Contact,
@@ -145,7 +146,7 @@ fn forwarded_metadata(from: &MetadataMap, client: Option<SignedAddress>) -> Meta
             forwarded.insert(name, value.clone());
         }
     }
-    // The leader sees this node's user agent, so the client's contract must be explicit.
+    // The leader sees this node's user agent instead of the client's, so send the client's contract version explicitly.
     if let Some(known) = metadata::contract_header(from).and_then(metadata::value) {
         forwarded.insert(lectern_proto::contract::HEADER, known);
     }

@@ -6,7 +6,7 @@ use tonic::Status;
 use super::single_sign_on::SingleSignOn;
 use super::{Api, directory, errors};
 
-/// Stands for the issuer of the configured OpenID Connect provider.
+/// The alias for the issuer of the configured OpenID Connect provider.
 const OIDC: &str = "oidc";
 
 /// The providers in this node's settings.
@@ -23,14 +23,16 @@ impl Api {
 }
 
 impl ProviderNames<'_> {
-    /// Replaces `oidc` with the issuer. Other names stay, because links to a former provider can still exist.
+    /// Replaces `oidc` with the issuer. Other names are left unchanged, because accounts may still be linked to a
+    /// former provider.
     pub(super) fn expand(&self, name: &mut String) {
         if let Some(issuer) = self.issuer.filter(|_| name.as_str() == OIDC) {
             issuer.clone_into(name);
         }
     }
 
-    /// Resolves `name` to a configured provider, or refuses it. An empty name selects the only provider.
+    /// Resolves `name` to a configured provider, and fails if there is no match. If only one provider is configured, an
+    /// empty name selects it.
     pub(super) fn require(&self, name: &mut String) -> Result<(), Status> {
         self.expand(name);
         let known: Vec<&str> =
@@ -56,7 +58,7 @@ mod tests {
     const ISSUER: &str = "https://login.example.edu";
 
     #[test]
-    fn require_accepts_only_configured_providers() {
+    fn only_configured_providers_are_accepted() {
         for (has_directory, issuer, typed, expected) in [
             (true, None, "", Some("ldap")),
             (true, None, "oidc", None),

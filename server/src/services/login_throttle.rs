@@ -1,14 +1,15 @@
 //! Throttles guesses of passwords and codes.
 //!
-//! Guesses are counted per account and address, so an attacker only slows down that pair. A whole class may share one
-//! address, so many wrong guesses from an address never block users who haven't guessed wrong themselves. Instead, the
-//! address gets one free guess per account rather than five.
+//! Guesses are counted per pair of account and address, so an attacker only slows down sign-ins to that account from
+//! that address. A whole class may share one address, so many wrong guesses from an address never block users who
+//! haven't guessed wrong themselves. Instead, such an address gets one free guess per account rather than five.
 //!
 //! When a signed-in user guesses a code, the guess is counted per account only. This affects no other users, and
 //! changing addresses doesn't help.
 //!
-//! An attempt is counted before the password is checked, so parallel attempts gain nothing. It is refunded if the
-//! password was correct. Attempts during a wait are refused and not counted. The caller provides the current time.
+//! An attempt is counted before the password is checked, so parallel attempts gain nothing. The attempt is refunded if
+//! the password was correct. Attempts made while the user has to wait are refused and not counted. The caller provides
+//! the current time.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -17,19 +18,19 @@ use std::time::Duration;
 
 use crate::limits::network;
 
-/// The number of wrong guesses per account and address before waits begin.
+/// The number of wrong guesses allowed per account and address before the user has to wait between guesses.
 const FREE_GUESSES: u32 = 5;
 /// The number of free guesses per account once the address has used up `ADDRESS_ALLOWANCE`.
 const FREE_GUESSES_WHEN_SPENT: u32 = 1;
 /// The maximum wait between guesses for one account and address.
 const MAX_WAIT_MS: i64 = 15 * 60 * 1000;
-/// The first wait. It doubles with each further wrong guess.
+/// The wait after the free guesses are used up. It doubles with each further wrong guess.
 const FIRST_WAIT_MS: i64 = 1000;
 /// An account's wrong guesses are forgotten after this long without a new guess.
 const FORGET_AFTER_MS: i64 = 60 * 60 * 1000;
 /// The number of wrong guesses that an address may make across all accounts before it gets fewer free guesses.
 const ADDRESS_ALLOWANCE: i64 = 100;
-/// The maximum number of guesses counted against an address, so that it recovers within minutes.
+/// The maximum number of guesses counted against an address, so that its allowance refills within minutes.
 const MAX_SPENT: i64 = 2 * ADDRESS_ALLOWANCE;
 /// An address regains one guess of its allowance per interval.
 const ADDRESS_REFILL_MS: i64 = 2000;
@@ -42,7 +43,7 @@ struct Guesses {
     last_ms: i64,
 }
 
-/// An address's used allowance, stored as the time when it will be fully refilled.
+/// How much of an address's allowance is used up, stored as the time when the allowance will be full again.
 #[derive(Clone, Copy, Debug)]
 struct SpentAllowance {
     refilled_at_ms: i64,
@@ -94,7 +95,7 @@ impl LoginThrottle {
     pub fn refund(&mut self, account: &str, address: IpAddr) {
         if let Some(guesses) = self.by_account.get_mut(&key(account, address)) {
             guesses.count = guesses.count.saturating_sub(1);
-            // The previous wait had already ended when this attempt began, so don't restart it.
+            // The previous wait had already ended when this attempt began, so don't restart that wait.
             guesses.last_ms -= wait_after(guesses.count, FREE_GUESSES_WHEN_SPENT);
         }
         self.refund_address(address);
@@ -184,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn code_guesses_count_across_addresses() {
+    fn code_guesses_are_counted_across_addresses() {
         let mut login_throttle = LoginThrottle::default();
         let elsewhere = |host| IpAddr::V4(Ipv4Addr::new(192, 0, 2, host));
         for host in 0..5 {
@@ -220,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn forget_resets_only_given_account() {
+    fn only_given_account_is_reset_by_forget() {
         let mut login_throttle = LoginThrottle::default();
         fail(&mut login_throttle, 5, 0);
         fail_at(&mut login_throttle, "bob", 5, 0);
@@ -271,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn ipv6_guesses_count_per_network() {
+    fn ipv6_guesses_are_counted_per_network() {
         let mut login_throttle = LoginThrottle::default();
         for host in 0..5_u16 {
             login_throttle.begin("ada", Ipv6Addr::new(0x2001, 0xdb8, 0, 1, 0, 0, 0, host).into(), 0).unwrap();
@@ -280,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn flooding_table_does_not_reset_count() {
+    fn count_is_not_reset_by_flooding_the_table() {
         let mut login_throttle = LoginThrottle::default();
         fail(&mut login_throttle, 5, 0);
         login_throttle.begin("ada", HOME, 1_000).unwrap();

@@ -23,8 +23,8 @@ use super::methods::{CountedBody, Method};
 use crate::limits::{HeldSlots, KeyedQuota, OpenCall, QuotaSlots, RequestLoad, ResponseBody, network};
 use crate::listener::Origin;
 
-/// The maximum KiB of responses that clients haven't read yet, not counting small ones. This fits eight maximum-size
-/// responses.
+/// The maximum total size of unread responses in KiB, not counting small responses. This is enough for eight responses
+/// of the maximum size.
 const MAX_UNREAD_RESPONSE_KIB: usize = 256 << 10;
 
 /// The slots that a call holds: one in its address's limit, and one in the node's limit.

@@ -60,8 +60,8 @@ impl Api {
         .await
     }
 
-    /// Refuses the call unless all nodes support membership changes. An older node would stop at an entry that it
-    /// doesn't understand.
+    /// Refuses the call unless all nodes support membership changes. An older node would stop on reaching a log entry
+    /// that it doesn't understand.
     fn require_membership_support(&self) -> Result<(), Status> {
         if self.node.supports_membership_changes() {
             return Ok(());
@@ -71,8 +71,8 @@ impl Api {
         Err(errors::status(Code::FailedPrecondition, reasons::MEMBERSHIP, message))
     }
 
-    /// Asks the leader's replica whether a membership request is allowed. Returns its explanation, or an error if it
-    /// refuses.
+    /// Asks the leader's replica whether a membership request is allowed. Returns the replica's explanation, or an
+    /// error if the replica refuses.
     async fn check_request(&self, request: Ask) -> Result<String, Status> {
         let answer = self.node.ask(request).await.map_err(|error| errors::from_node(&error))?;
         if answer.granted { Ok(answer.text) } else { Err(refused(answer.text)) }
@@ -218,8 +218,8 @@ impl Api {
         Ok(token)
     }
 
-    /// Refuses the join if another reachable node uses one of the addresses, since the two nodes would be confused. The
-    /// `joining` node may take over an unreachable node's addresses.
+    /// Refuses the join if another reachable node uses one of the addresses, since the two nodes would be mistaken for
+    /// each other. The `joining` node may take over an unreachable node's addresses.
     fn require_unused_addresses(&self, joining: Option<NodeId>, client: &str, peer: &str) -> Result<(), Status> {
         let taken = self.node.status().nodes.into_iter().find(|other| {
             let is_same = other.client_address == client || other.peer_address == peer;
@@ -247,7 +247,7 @@ impl Api {
     }
 }
 
-/// A change to a node that an operator has requested.
+/// An operator's request to change a node.
 #[derive(Clone, Copy, Debug)]
 enum NodeChange {
     Drain(NodeId),

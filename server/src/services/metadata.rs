@@ -41,21 +41,21 @@ pub struct Caller {
     /// The BLAKE3 hash of the token's secret, or empty if there is no token. For a delegation token, this is the ID of
     /// the user's own token.
     pub token_id: Vec<u8>,
-    /// The delegation token, if the caller sent one instead of a regular token. Only reads accept it, and they verify
-    /// it.
+    /// The delegation token, if the caller sent one instead of a regular token. Only read calls accept a delegation
+    /// token, and they verify it first.
     pub delegation_token: Option<Box<DelegationToken>>,
     /// The idempotency key, or empty if none was sent.
     pub idempotency_key: String,
     /// True if another node forwarded this call.
     pub forwarded: bool,
-    /// The client's address. This is the connection's remote address, unless a forwarding node sent a signed one.
+    /// The client's address. This is the connection's remote address, unless a forwarding node sent a signed address.
     pub address: Option<IpAddr>,
     /// The ssh connection that the call came through, once its gate pass is verified. Only set for calls that carry a
     /// secret or a code.
     pub gate: Option<GateConnection>,
     /// True if the client accepts a stale read.
     pub stale: bool,
-    /// The fields of the request that the client doesn't know. Only set for writes.
+    /// The request fields that the client's version of the contract doesn't have. Only set for writes.
     pub unknown_fields: Vec<String>,
 }
 
@@ -144,7 +144,7 @@ pub fn is_signed_by_node<Q: Call>(request: &Request<Q>, key: &ForwardingKey, clo
     }
 }
 
-/// Returns the client's contract header, or the one that its user agent implies.
+/// Returns the client's contract header. If there is none, derives the header from the client's user agent.
 pub fn contract_header(metadata: &MetadataMap) -> Option<&str> {
     match metadata.get(contract::HEADER) {
         Some(value) => Some(value.to_str().unwrap_or_default()),
@@ -152,7 +152,7 @@ pub fn contract_header(metadata: &MetadataMap) -> Option<&str> {
     }
 }
 
-/// Returns the fields of a request that its sender doesn't know.
+/// Returns the request fields that the sender's version of the contract doesn't have.
 pub fn unknown_fields<Q: Call>(request: &Request<Q>) -> Result<Vec<String>, Status> {
     contract::unknown_fields(Q::PATH, contract_header(request.metadata())).ok_or_else(|| {
         errors::invalid(

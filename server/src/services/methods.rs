@@ -79,11 +79,11 @@ impl Method {
     }
 }
 
-/// A response body that counts its call exactly once. It uses the status code in the trailers, or `CANCELLED` if the
-/// client disconnects first.
+/// A response body that counts its call exactly once. The call is counted under the status code in the trailers, or
+/// under `CANCELLED` if the client disconnects first.
 pub(super) struct CountedBody<B> {
     body: B,
-    /// The method to count the call for. `None` once the call has been counted.
+    /// The method whose counter will be incremented. `None` once the call has been counted.
     method: Option<&'static Method>,
 }
 
@@ -193,7 +193,7 @@ mod tests {
         }
     }
 
-    /// A stream that fails after its headers.
+    /// A stream that fails after its headers have been sent.
     struct Failing(Option<Status>);
 
     impl Body for Failing {

@@ -99,7 +99,8 @@ use token_last_used::TokensLastUsed;
 /// The maximum number of chunks proposed concurrently (2 MiB), so that small commands don't queue behind files.
 const MAX_CONCURRENT_CHUNKS: usize = 8;
 const MAX_CHUNKS_QUEUED: usize = 256;
-/// The maximum KiB of in-flight writes per account. This fits two of the largest writes, or about 30 chunks.
+/// The maximum KiB of in-flight writes per account. This is enough for two writes of the maximum size, or about 30
+/// chunks.
 const MAX_WRITE_KIB_PER_ACCOUNT: usize = 8 << 10;
 /// The maximum KiB of large requests being read or handled for one account.
 const MAX_REQUEST_KIB_PER_ACCOUNT: usize = MAX_WRITE_KIB_PER_ACCOUNT;
@@ -120,8 +121,8 @@ const MAX_GUESSES_PER_ADDRESS: usize = passwords::MAX_QUEUED / 2;
 const MAX_WATCHERS: usize = 4_096;
 const MAX_WATCHERS_PER_ACCOUNT: usize = 32;
 
-/// The maximum number of cluster status watchers. They don't have to sign in, so a separate limit keeps them from
-/// crowding out signed-in watchers.
+/// The maximum number of watchers of the cluster status. These watchers don't have to sign in, so a separate limit
+/// keeps them from crowding out signed-in watchers.
 const MAX_STATUS_WATCHERS: usize = 64;
 
 /// Implements all public gRPC services. Clones share the same state.
@@ -219,7 +220,7 @@ impl Api {
         })))
     }
 
-    /// Returns a receiver that becomes true when the node shuts down. Streams use it to end.
+    /// Returns a receiver that becomes true when the node shuts down. Streams watch it to know when to end.
     fn stopping(&self) -> Receiver<bool> {
         self.stopping.clone()
     }

@@ -1,11 +1,11 @@
 //! Authenticates operators, who are identified by their TLS certificate rather than an account.
 //!
-//! A cluster without a quorum can't look up accounts, and that is when operators are needed most. So their rights
-//! depend only on the CA that signed their certificate.
+//! A cluster without a quorum can't look up accounts, and that is when operators are needed most. So an operator's
+//! rights depend only on the CA that signed the operator's certificate.
 //!
-//! Without TLS, nodes only listen on loopback, and anyone who can read a node's files is an operator. They sign their
-//! name with the key stored there ([`lectern_rpc::proof`]). A node that forwards an operator's call signs the
-//! operator's name in the same way.
+//! Without TLS, nodes only listen on loopback, and anyone who can read a node's files is an operator. Operators sign
+//! their name with the key stored in those files ([`lectern_rpc::proof`]). A node that forwards an operator's call
+//! signs the operator's name in the same way.
 
 use lectern_raft::NodeId;
 use lectern_rpc::Call;
@@ -149,7 +149,8 @@ mod tests {
         assert!(Operator::require(&invalid_name, &prover, false, no_node_left, &[NOW]).is_err());
     }
 
-    /// The operator either presents the certificate directly, or a current node that saw it forwards the call.
+    /// Either the operator presents the certificate directly, or a current node checks the certificate and forwards the
+    /// call.
     #[test]
     fn operator_needs_certificate_with_tls() {
         let prover = Prover::new([7; 32]);

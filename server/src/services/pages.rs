@@ -1,4 +1,4 @@
-//! Extracts the text of files page by page, and keeps it in a bounded cache.
+//! Extracts the text of files page by page, and keeps the text in a bounded cache.
 //!
 //! The cache is keyed by file id. If two people upload identical files, both are parsed, so that response times don't
 //! reveal which files other people have.
@@ -215,7 +215,7 @@ async fn read_text<F: Future<Output = FetchResult>>(
     reading.await.map_err(|error| errors::internal(&error.to_string()))
 }
 
-/// Splits a notebook or a text into pages. If `strict` is set, refuses bytes that are not text.
+/// Splits a notebook or a text file into pages. If `strict` is set, rejects binary data.
 fn paginate(bytes: &[u8], is_notebook: bool, strict: bool) -> Extraction {
     let pages = |text: &str| Arc::new(lectern_extract::paginate_text(text).into_iter().map(to_proto).collect());
     let is_too_long = |length: usize| length as u64 > MAX_TEXT_FILE_BYTES;
@@ -303,7 +303,8 @@ mod tests {
         }
     }
 
-    /// Returns a fake chunk fetcher that uses each digest as the chunk's content. It counts its calls in `fetched`.
+    /// Returns a fake chunk fetcher that uses each digest as the chunk's content. The fetcher counts its calls in
+    /// `fetched`.
     fn fetch(fetched: Arc<AtomicUsize>) -> impl Fn(Vec<u8>) -> Ready<FetchResult> + Send + Sync + 'static {
         move |digest| {
             fetched.fetch_add(1, Ordering::Relaxed);
@@ -324,7 +325,7 @@ mod tests {
         assert_eq!(fetched.load(Ordering::Relaxed), 3);
     }
 
-    /// If they shared a cache entry, response times would reveal which files other people have.
+    /// If identical files shared a cache entry, response times would reveal which files other people have.
     #[tokio::test]
     async fn identical_files_are_cached_separately() {
         let directory = tempfile::tempdir().unwrap();
@@ -448,7 +449,7 @@ mod tests {
     }
 
     #[test]
-    fn notebook_limit_counts_text_without_pictures() {
+    fn pictures_do_not_count_toward_notebook_size_limit() {
         let large = "A".repeat(9 << 20);
         let read = |cells: String| paginate(format!(r#"{{"cells":[{cells}]}}"#).as_bytes(), true, true);
         let pages = read(format!(r#"{{"outputs":[{{"data":{{"image/png":"{large}"}}}}]}}"#)).unwrap();

@@ -148,7 +148,8 @@ impl Passwords {
 
     async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Status> {
         let permit = self.limit.enter().await?;
-        // The task holds the permit, so that cancelling the call doesn't release it while hashing is still running.
+        // The task holds the permit, so that cancelling the call doesn't release the permit while hashing is still
+        // running.
         let done = tokio::task::spawn_blocking(move || {
             let _permit = permit;
             work()
@@ -215,7 +216,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn verify_normalizes_unicode_accents() {
+    async fn unicode_accents_are_normalized_before_verification() {
         let passwords = Passwords::new().unwrap();
         let hash = passwords.hash("caf\u{e9} au lait".into()).await.unwrap();
         assert!(hash.starts_with("$argon2id$v=19$m=19456,t=2,p=1$"), "{hash}");

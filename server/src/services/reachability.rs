@@ -1,10 +1,10 @@
-//! Checks that this node can reach the other nodes at their client addresses, which are used to forward calls to the
-//! leader.
+//! Checks that this node can reach the other nodes at their client addresses. Calls are forwarded to the leader at its
+//! client address.
 //!
-//! Raft traffic uses a separate listener. If a firewall or a wrong `client_advertise` blocks a leader's client address,
-//! the leader would stay in office while every forwarded call fails. Each node therefore probes the others periodically
-//! and reports the results. An unreachable leader then hands over leadership, and knows which successors are
-//! unreachable too.
+//! Raft traffic uses a separate listener. If a firewall or a wrong `client_advertise` blocked a leader's client
+//! address, that node would remain leader while every forwarded call failed. Each node therefore probes the others
+//! periodically and reports the results. An unreachable leader then hands over leadership. The reports also tell it
+//! which possible successors are unreachable.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -13,7 +13,8 @@ use super::Api;
 
 /// The interval between probes.
 const INTERVAL: Duration = Duration::from_secs(3);
-/// The number of consecutive failed probes before a node is reported as unreachable. This allows for a quick restart.
+/// The number of consecutive failed probes before a node is reported as unreachable. This keeps a node that restarts
+/// quickly from being reported.
 const FAILURE_THRESHOLD: u32 = 3;
 
 /// Probes the other nodes until this node stops.

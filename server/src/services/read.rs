@@ -71,8 +71,8 @@ impl Api {
         read_unauthenticated(&self.node, query).await
     }
 
-    /// Runs `query` on local state, as the token's owner. Use it only for data that a linearizable read has already
-    /// confirmed is on this node.
+    /// Runs `query` on local state, as the token's owner. Use this only if a linearizable read has already confirmed
+    /// that the data is on this node.
     pub(crate) async fn query_local<T: Send + 'static>(
         &self,
         token_id: &[u8],
@@ -101,7 +101,8 @@ pub(super) async fn read_unauthenticated<T: Send + 'static>(
     into_grpc_result(node, node.read(if_bootstrapped).await)?.ok_or_else(|| errors::from_node(&NodeError::NoLeader))
 }
 
-/// A query result, plus a record of whose work the query read. Boxed because it is moved several times.
+/// A query result, plus a record of which students' work the query read. Boxed because the value is moved several
+/// times.
 type RecordedRead<T> = Box<(T, BTreeSet<WorkRead>)>;
 
 /// Wraps `query` so that it runs as the token's owner. If the caller presented a delegation token, the query is limited

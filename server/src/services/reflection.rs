@@ -1,6 +1,6 @@
 //! The standard gRPC reflection services, for clients that don't have the `.proto` files.
 //!
-//! They are rarely used and their symbol tables take two megabytes, so they are built on the first request.
+//! These services are rarely used and their symbol tables take two megabytes, so they are built on the first request.
 
 use std::sync::{Arc, LazyLock};
 use std::task::{Context, Poll};

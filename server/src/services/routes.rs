@@ -21,7 +21,7 @@ type ResponseFuture = BoxFuture<Response<Body>, Infallible>;
 #[derive(Default)]
 pub(super) struct Services(HashMap<&'static str, Box<dyn Handler>>);
 
-/// An object-safe interface to a generated tonic service. Generated services are always ready, so it has no
+/// An object-safe interface to a generated tonic service. Generated services are always ready, so this trait has no
 /// `poll_ready`.
 trait Handler: Send + Sync {
     fn handle(&self, request: Request<Body>) -> ResponseFuture;

@@ -21,7 +21,7 @@ const DEFAULT_HITS: usize = 20;
 const MAX_HITS: usize = 60;
 /// The maximum length of a search query.
 const MAX_QUERY_BYTES: usize = 1_000;
-/// How often the indexer retries a file while text extraction is busy. The delay grows with each retry.
+/// How many times the indexer retries a file while text extraction is busy. The delay grows with each retry.
 const MAX_RETRIES: u32 = 20;
 const RETRY_DELAY: std::time::Duration = std::time::Duration::from_millis(250);
 
@@ -43,8 +43,8 @@ service! {
             let finder = self.finder.clone().ok_or_else(no_index)?;
             let scope = self.query(&caller, move |view| search::scope(view, &course)).await?;
             let (api, permit) = (self.clone(), self.searches.enter().await?);
-            // The task holds the permit, so that cancelling the call doesn't release it while the search is still
-            // reading from a slow disk.
+            // The task holds the permit, so that cancelling the call doesn't release the permit while the search is
+            // still reading from a slow disk.
             let searching = tokio::spawn(async move {
                 let _permit = permit;
                 api.find(&caller, &finder, scope, kinds, query, limit).await
@@ -56,7 +56,8 @@ service! {
 }
 
 impl Api {
-    /// Searches `scope` for `query`, and returns the best hits of the given kinds that the caller may see.
+    /// Searches `scope` for `query`, and returns the best hits of the given kinds. Only includes hits that the caller
+    /// may see.
     async fn find(
         &self,
         caller: &Caller,
@@ -138,8 +139,8 @@ impl State for LocalState {
     }
 
     fn free_bytes(&self) -> u64 {
-        // Disk space is sampled every few seconds. Assume there is enough before the first sample, or if the OS doesn't
-        // report it.
+        // Disk space is sampled every few seconds. Assume that there is enough space until the first sample is taken,
+        // or if the OS doesn't report disk space.
         let node = self.0.node.status().self_.filter(|node| node.disk_total_bytes > 0);
         node.map_or(u64::MAX, |node| node.disk_free_bytes)
     }

@@ -74,7 +74,8 @@ pub fn new_salt() -> Result<Vec<u8>, NoRandomness> {
     Ok(bytes.to_vec())
 }
 
-/// Generates a ULID with the timestamp `now_ms`. It seeds the ids that are created when a command is applied.
+/// Generates a ULID with the timestamp `now_ms`. The ULID is the seed for the ids that are created when a command is
+/// applied.
 pub fn new_id_seed(now_ms: i64) -> Result<String, NoRandomness> {
     let mut bytes = [0; 16];
     getrandom::fill(&mut bytes)?;

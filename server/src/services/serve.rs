@@ -57,8 +57,8 @@ const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(30);
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The maximum number of concurrent calls on one connection.
 const STREAMS_PER_CONNECTION: u32 = 1_024;
-/// The maximum time until a call's response starts. Operations with their own timeout use a shorter one, except for
-/// extracting a large PDF.
+/// The maximum time until a call's response starts. Operations that have their own timeout end sooner, except for the
+/// extraction of a large PDF.
 const CALL_DEADLINE: Duration = Duration::from_secs(90);
 /// The maximum size of a request's headers.
 const MAX_HEADER_BYTES: u32 = 16 << 10;

@@ -1,6 +1,7 @@
 //! The gRPC service for signing in with the institution's OpenID Connect provider.
 //!
-//! The client holds the pending sign-in between the begin and finish calls, so a sign-in survives a change of leader.
+//! The client stores the pending sign-in between the call that begins it and the call that finishes it, so a sign-in
+//! survives a change of leader.
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -38,8 +39,8 @@ service! {
     }
 }
 
-/// The OpenID Connect provider and the limits on calls to it. The limits are separate, so that a slow provider doesn't
-/// delay password sign-ins.
+/// The OpenID Connect provider and the limits on calls to it. The provider has its own limits, so that a slow provider
+/// doesn't delay password sign-ins.
 pub struct SingleSignOn {
     provider: OpenIdProvider,
     key: SealingKey,
@@ -59,7 +60,7 @@ impl SingleSignOn {
         }
     }
 
-    /// Returns the provider's name in links.
+    /// Returns the issuer, which identifies the provider in account links.
     pub(super) fn issuer(&self) -> &str {
         &self.provider.settings().issuer
     }
@@ -118,7 +119,7 @@ impl Api {
         match finished.map_err(|error| to_status(&error))? {
             FinishOutcome::Waiting { slow_down } => Ok(v1::FinishSingleSignOnResponse { signed_in: None, slow_down }),
             FinishOutcome::SignedIn(claims) => {
-                // A subject is unique only with its issuer.
+                // A subject is only unique within one issuer, so pass the issuer too.
                 let settings = provider.settings();
                 let signed_in =
                     self.sign_in_with_claims(caller, &settings.issuer, claims, settings.unknown_people, label).await?;

@@ -99,9 +99,10 @@ impl Api {
         self.propose_secret(caller, Body::EndGateConnection(connection)).await
     }
 
-    /// Verifies the call's gate pass, if it has one, and copies its connection and address to `caller`.
+    /// Verifies the call's gate pass, if there is one, and copies the pass's connection and address to `caller`.
     ///
-    /// An invalid pass fails the call. Ignoring it would let the call sign in without the gate's restrictions.
+    /// An invalid pass fails the call. If the pass were ignored, the caller could sign in without the gate's
+    /// restrictions.
     pub(super) async fn apply_gate_pass(&self, caller: &mut Caller, metadata: &MetadataMap) -> Result<(), Status> {
         let Some(pass_text) = metadata.get(gate::PASS) else { return Ok(()) };
         let pass_text = pass_text.to_str().unwrap_or_default().to_owned();
@@ -136,8 +137,8 @@ fn connection_of(pass: Pass) -> GateConnection {
 
 /// Maps the client address reported by a gate to one of 256 unused networks, for throttling guesses.
 ///
-/// A compromised gate can report any address. The mapping stops it from getting unlimited guesses, and from throttling
-/// users who connect directly.
+/// A compromised gate can report any address. The mapping stops such a gate from making unlimited guesses, and from
+/// causing directly connected users to be throttled.
 fn throttle_address(reported: IpAddr) -> IpAddr {
     let bucket = blake3::hash(network(reported).to_string().as_bytes()).as_bytes()[0];
     Ipv6Addr::new(0x100, 0, 1, bucket.into(), 0, 0, 0, 0).into()
@@ -151,7 +152,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn gate_addresses_map_to_256_networks() {
+    fn gate_addresses_are_mapped_to_256_networks() {
         let reported = (0..5_000).map(|number| IpAddr::V4(Ipv4Addr::from_bits(0x0a00_0000 + number)));
         let networks: BTreeSet<IpAddr> = reported.map(|address| network(throttle_address(address))).collect();
         assert_eq!(networks.len(), 256);

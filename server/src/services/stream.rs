@@ -53,8 +53,8 @@ impl<T> StreamSender<T> {
     }
 }
 
-/// A concurrency permit that is acquired after the stream has started. When a whole class downloads a file, the wait
-/// can exceed the call deadline. Pass a clone to `spawn` as one of the stream's `permits`.
+/// A concurrency permit that is acquired after the stream has started. When a whole class downloads a file, waiting for
+/// a permit can take longer than the call deadline. Pass a clone to `spawn` as one of the stream's `permits`.
 #[derive(Clone, Default)]
 pub struct DeferredPermit(Arc<OnceLock<OwnedSemaphorePermit>>);
 

@@ -1,5 +1,5 @@
-//! Records when each token was last used. The leader writes this in the background, at most once an hour per token, so
-//! that reads don't each cause a log write.
+//! Records when each token was last used. The leader writes this time in the background, at most once an hour per
+//! token, so that not every read causes a log write.
 
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
@@ -17,7 +17,7 @@ const MAX_TOKENS: usize = 100_000;
 /// The maximum number of concurrent updates. A skipped update is retried the next time the token is used.
 const MAX_IN_FLIGHT: usize = 8;
 
-/// Tracks when this node last checked each token's last-used time, to limit how often it is updated.
+/// Tracks when this node last checked each token's last-used time, to limit how often that time is updated.
 #[derive(Default)]
 pub struct TokensLastUsed {
     checked_at: Mutex<HashMap<Vec<u8>, i64>>,
@@ -31,8 +31,8 @@ impl TokensLastUsed {
         checked_at.get(token_id).is_some_and(|at| at + HOUR_MS > now_ms)
     }
 
-    /// Starts an update if the token is due for one and not too many are running. If this returns true, the caller must
-    /// call [`Self::finish_update`] afterwards.
+    /// Starts an update if the token is due for one and the limit on concurrent updates hasn't been reached. If this
+    /// returns true, the caller must call [`Self::finish_update`] afterwards.
     fn try_start_update(&self, token_id: &[u8], now_ms: i64) -> bool {
         use std::sync::atomic::Ordering::Relaxed;
         let mut checked_at = self.checked_at.lock().unwrap_or_else(PoisonError::into_inner);

@@ -2,7 +2,7 @@
 //! filtered by permission when they are sent.
 //!
 //! A slow watcher only delays its own task. If it falls behind the node's ring buffer, it gets a `RESYNC` event and
-//! must reload its data. The token is checked for every batch and heartbeat, so revoking it ends the stream.
+//! must reload its data. The token is checked for every batch and heartbeat, so revoking the token ends the stream.
 //!
 //! A heartbeat guarantees that no events were missed, so the node first confirms that it can reach a majority. One
 //! check covers all heartbeats that are due. A partitioned node ends its streams, so that watchers reconnect to another
@@ -29,7 +29,7 @@ use crate::node::{Feed, Subscription};
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
 /// How long a successful quorum check stays valid for all watchers on this node.
 const QUORUM_CHECK_TTL: Duration = Duration::from_secs(5);
-/// The maximum number of events whose permissions are checked on one snapshot.
+/// The maximum number of events whose permissions are checked using a single snapshot.
 const BATCH_SIZE: usize = 256;
 /// The maximum number of courses in a watch request.
 const MAX_COURSES: usize = 500;
@@ -183,8 +183,8 @@ impl Watcher {
 /// Returns the log index that a watch starts after, and the kind of its first event.
 ///
 /// The client must resync if it may be showing data that was lost when the cluster was recovered without a majority.
-/// That is the case if it comes from another epoch, or if its index is above `applied`. The preceding linearizable read
-/// would have waited for that index if it still existed.
+/// That is the case if the request's epoch differs from `epoch`, or if the request's index is above `applied`. If that
+/// index still existed, the preceding linearizable read would have waited until it was applied.
 fn start_position(request: &WatchRequest, epoch: u64, applied: u64) -> (u64, EventKind) {
     match request.after_index {
         0 => (applied, EventKind::Heartbeat),

@@ -144,8 +144,8 @@ impl Api {
     }
 }
 
-/// Hashes the method and request with BLAKE3, so that reusing an idempotency key for a different request can be
-/// refused.
+/// Hashes the method and request with BLAKE3. The hash is used to refuse a different request that reuses an idempotency
+/// key.
 fn request_hash<Q: Call>(request: &Q) -> Vec<u8> {
     let mut hasher = blake3::Hasher::new();
     hasher.update(Q::PATH.as_bytes());

@@ -1,10 +1,10 @@
 //! Garbage collection for the RocksDB blob files that store chunks.
 //!
-//! RocksDB deletes a blob file once all of its blobs have been deleted. It can also copy the live blobs out of the
+//! RocksDB deletes a blob file once all of its blobs have been deleted. RocksDB can also copy the live blobs out of the
 //! oldest files. By default, every compaction would do that for a quarter of all files, even if nothing was deleted.
-//! With 100 GB of chunks, it would copy 25 GB for every 64 MB written. The copies need extra disk space on all nodes at
-//! once, delay other compactions, and eventually stall writes. We therefore only copy when a large fraction of the data
-//! has been deleted, and only a few files at a time.
+//! With 100 GB of chunks, compactions would copy 25 GB for every 64 MB written. The copies need extra disk space on all
+//! nodes at once, delay other compactions, and eventually stall writes. We therefore only copy when a large fraction of
+//! the data has been deleted, and only a few files at a time.
 //!
 //! Chunks from different courses share blob files, so deleting a course rarely empties a file. When disk space is low,
 //! we copy enough live blobs to free some space.
@@ -17,7 +17,8 @@ use super::StateDb;
 use super::caches::BLOB_FILE_BYTES;
 use super::state_db::CHUNKS;
 
-/// The number of blob files that one compaction garbage collects. Rounding can make it up to twice as many.
+/// The number of blob files that are garbage-collected in one compaction. Because of rounding, the actual number can be
+/// up to twice as high.
 const GC_FILES_PER_COMPACTION: u64 = 4;
 /// Garbage collection starts when the garbage exceeds the total blob size divided by this number.
 const GARBAGE_DIVISOR: u64 = 4;
@@ -27,8 +28,9 @@ const LOW_DISK_GARBAGE_DIVISOR: u64 = 16;
 impl StateDb {
     /// Adjusts garbage collection for upcoming compactions. Call this periodically.
     ///
-    /// `free_if_low` is the number of free bytes if disk space is low, and `None` otherwise. On a low disk, this
-    /// compacts immediately. RocksDB would otherwise wait for new writes, but uploads are refused in that state.
+    /// `free_if_low` is the number of free bytes if disk space is low, and `None` otherwise. If space is low, this
+    /// method compacts immediately. RocksDB would otherwise wait for new writes, but uploads are refused while space is
+    /// low.
     pub(crate) fn tune_blob_gc(&self, free_if_low: Option<u64>) {
         // Use at most half of the free space for copies, because the log needs space too.
         let (divisor, max_files) = free_if_low.map_or((GARBAGE_DIVISOR, GC_FILES_PER_COMPACTION), |free| {
@@ -129,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn low_disk_reclaims_deleted_chunks_immediately() {
+    fn deleted_chunks_are_reclaimed_at_once_when_space_is_low() {
         let temp = tempfile::tempdir().unwrap();
         let state = eight_files(temp.path());
         write(&state, (0..8).chain(100..108), false);
@@ -140,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn low_disk_reclaims_already_flushed_deletions() {
+    fn flushed_deletions_are_reclaimed_when_space_is_low() {
         let temp = tempfile::tempdir().unwrap();
         let state = eight_files(temp.path());
         write(&state, (0..8).chain(100..108), false);
@@ -150,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn low_disk_rewrites_half_deleted_files() {
+    fn half_deleted_files_are_rewritten_when_space_is_low() {
         let temp = tempfile::tempdir().unwrap();
         let state = eight_files(temp.path());
         write(&state, 0..8, false);

@@ -15,23 +15,23 @@ use crate::descriptors::READ_ONLY_DATABASE_FILES;
 /// The target size of a blob file.
 pub(super) const BLOB_FILE_BYTES: u64 = 64 << 20;
 
-/// The number of level 0 files that triggers a compaction. Each compaction rewrites all of the next level, which is ten
-/// times the size of four such files, so fewer compactions save writes. However, a lookup of a missing key has to check
+/// The number of level 0 files that triggers a compaction. Each compaction rewrites all of the next level, which is as
+/// large as 40 level 0 files. A higher number therefore saves writes. However, a lookup of a missing key has to check
 /// every level 0 file.
 const L0_COMPACTION_TRIGGER: i32 = 8;
 /// Values of at least this many bytes are stored in blob files, if the column family uses them.
 const MIN_BLOB_BYTES: u64 = 4096;
-/// Background writes are synced in pieces of this size. It is small because a log sync has to wait for writes in
-/// progress.
+/// Background writes are synced in pieces of this size. The pieces are small because a log sync has to wait for writes
+/// in progress.
 const BYTES_PER_SYNC: u64 = 256 << 10;
-/// The block cache has 8 shards instead of RocksDB's 64. A block stays cached only if it fits its shard, and files of
-/// earlier releases have their whole index in one block.
+/// The block cache has 8 shards instead of RocksDB's 64, so that each shard is larger. A block stays cached only if it
+/// fits in its shard, and files written by earlier releases store their whole index in one block.
 const CACHE_SHARD_BITS: i32 = 3;
 
 /// A block cache shared by the log and all state databases.
 ///
-/// Write buffers are charged to the cache, so its size limits both. It also holds table indexes and filters. Blobs are
-/// left to the OS page cache, because a chunk is only read once per download.
+/// Write buffers count toward the cache's size, so one limit covers both blocks and write buffers. The cache also holds
+/// table indexes and filters. Blobs are left to the OS page cache, because a chunk is only read once per download.
 #[derive(Clone)]
 pub struct Caches {
     blocks: Cache,
@@ -92,8 +92,9 @@ impl Caches {
         self.shared_options(Options::clone(&self.statistics))
     }
 
-    /// Options of the state's database. Each change of its files writes a new manifest, because a manifest lists the first
-    /// and last key of every file that it has seen, and keys hold names. The binding can't ask for one later.
+    /// Returns the options for the state database. They make RocksDB start a new manifest whenever the set of files
+    /// changes. A manifest keeps the first and last key of every file that it has ever listed, and keys contain names.
+    /// The Rust binding can't request a new manifest later.
     pub(super) fn state_options(&self) -> Options {
         let manifests = "max_manifest_file_size=1;max_manifest_space_amp_pct=0;manifest_preallocation_size=65536";
         let options = Options::clone(&self.statistics).get_options_from_string(manifests);
@@ -151,8 +152,8 @@ impl Caches {
         options
     }
 
-    /// Returns the options for a column family that every command writes to, and where lookups often miss, as with
-    /// idempotency keys. Adds a memtable bloom filter, whose memory is allocated up front.
+    /// Returns the options for a column family that every command writes to and in which lookups often miss, such as
+    /// lookups of idempotency keys. Adds a memtable bloom filter, whose memory is allocated up front.
     pub(super) fn lookup_options(&self) -> Options {
         let mut options = self.table_options();
         options.set_memtable_prefix_bloom_ratio(0.02);
@@ -179,7 +180,7 @@ impl Caches {
         blocks.set_block_cache(&self.blocks);
         blocks.set_cache_index_and_filter_blocks(true);
         blocks.set_pin_l0_filter_and_index_blocks_in_cache(true);
-        // A cache miss then reads one partition of 4 KiB, and not the index of a whole file.
+        // With a partitioned index, a cache miss reads one 4 KiB partition instead of a file's whole index.
         blocks.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
         blocks.set_pin_top_level_index_and_filter(true);
         blocks
@@ -212,12 +213,13 @@ mod tests {
     const ROWS: u64 = 3_000;
     const READS: u64 = 200;
 
-    /// Long keys make the index larger than a shard of the cache with few rows.
+    /// Returns a long key, so that even a few rows make the index larger than a cache shard.
     fn key(row: u64) -> Vec<u8> {
         [&[b'k'; 300][..], &row.to_be_bytes()].concat()
     }
 
-    /// Writes the even keys into one file. Returns the state, reopened with a cache that is too small for its index.
+    /// Writes the even-numbered keys into one file. Returns the state, reopened with a cache that is too small for the
+    /// file's index.
     fn large_state(dir: &Path, table_options: Option<&str>) -> (StateDb, Caches) {
         let state = StateDb::open(dir, &Caches::new(64 * MIB, 64 * MIB)).unwrap();
         let tables = state.column("tables");
@@ -233,7 +235,8 @@ mod tests {
         (StateDb::open(dir, &caches).unwrap(), caches)
     }
 
-    /// Reads keys that exist, or others. Returns how much a counter grows per read.
+    /// Reads existing keys if `exist` is true, and missing keys otherwise. Returns how much the counter `ticker` grows
+    /// per read.
     fn per_read((state, caches): &(StateDb, Caches), exist: bool, ticker: Ticker) -> u64 {
         let before = caches.statistics.get_ticker_count(ticker);
         for read in 0..READS {
@@ -243,9 +246,10 @@ mod tests {
         (caches.statistics.get_ticker_count(ticker) - before) / READS
     }
 
-    /// The first state has the file format of release 0.2.0. It still opens, and each read loads its whole index.
+    /// The `old` state has the file format of release 0.2.0. That state can still be opened, but each read loads the
+    /// whole index.
     #[test]
-    fn reads_load_one_index_partition() {
+    fn only_one_index_partition_is_loaded_per_read() {
         let temp = tempfile::tempdir().unwrap();
         let old = large_state(&temp.path().join("old"), Some("{index_type=kBinarySearch;partition_filters=false}"));
         let new = large_state(&temp.path().join("new"), None);
@@ -254,9 +258,9 @@ mod tests {
         assert!(old > 500_000 && new < 10_000, "{old} and {new}");
     }
 
-    /// Each write looks up keys that don't exist yet.
+    /// This matters because each write looks up keys that don't exist yet.
     #[test]
-    fn absent_keys_stop_at_cached_filters() {
+    fn missing_keys_are_ruled_out_by_cached_filters() {
         let temp = tempfile::tempdir().unwrap();
         let state = large_state(temp.path(), None);
         per_read(&state, false, Ticker::BlockCacheMiss);
@@ -294,8 +298,8 @@ mod tests {
                 let key = [earlier.to_be_bytes(), 7_u64.to_be_bytes()].concat();
                 assert!(state.newest().get(Table::Users, &key).unwrap().is_some());
             }
-            // Wait for flushes, since data stays in memory until they finish. Allow slack, since memtables allocate in
-            // blocks.
+            // Wait for flushes, since data stays in memory until they finish. Allow some extra memory, since memtables
+            // allocate it in blocks.
             let deadline = Instant::now() + Duration::from_mins(1);
             while caches.write_buffers.get_usage() > 2 * 8 * MIB {
                 assert!(Instant::now() < deadline, "write buffers take {}", caches.write_buffers.get_usage());

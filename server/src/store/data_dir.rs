@@ -71,7 +71,8 @@ fn make_private(root: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Returns the user id that owns the node in `root`, if files created by this process would get a different owner.
+/// Returns the id of the user who owns the node in `root`, if files created by this process would get a different
+/// owner.
 fn other_user(root: &Path) -> Option<u32> {
     let owner = fs::metadata(root.join(LOCK)).ok()?.uid();
     // Check the owner of a new file instead of our own user id, because some file systems assign all files to one user.
@@ -215,12 +216,13 @@ impl DataDir {
         self.root.join("last-purge")
     }
 
-    /// Lists the temporary copies of data: checkpoints, received snapshots, and documents that are being read.
+    /// Lists the temporary copies of data: checkpoints, received snapshots, and documents whose text is being
+    /// extracted.
     pub(crate) fn temporary_copies(&self) -> Result<Vec<PathBuf>, DataDirError> {
         let mut copies = Vec::new();
         for folder in [STAGING, "snapshots", BACKUP, SCRATCH].map(|name| self.root.join(name)) {
             if folder.exists() {
-                // The socket for backups is neither a file nor a directory.
+                // Skip the backup socket, which is neither a file nor a directory.
                 copies.extend(entries(&folder)?.into_iter().filter(|path| path.is_dir() || path.is_file()));
             }
         }
@@ -294,7 +296,8 @@ impl DataDir {
         Ok(usable(&partial).then_some(partial))
     }
 
-    /// Durably moves a received snapshot to the state directory of the same name. The log doesn't refer to it yet.
+    /// Durably moves a received snapshot to the state directory of the same name. The log doesn't refer to that
+    /// directory yet.
     pub fn promote_staged(&self, id: &str) -> io::Result<PathBuf> {
         let state = self.state(id);
         let parent = self.root.join("state");
@@ -384,7 +387,8 @@ mod tests {
         let temp = tempfile::tempdir().unwrap();
         drop(DataDir::lock(temp.path()).unwrap());
         let lock = temp.path().join(LOCK);
-        // Only root can change a file's owner. Other users link to a path that root owns instead.
+        // Only root can change a file's owner. When not running as root, create a symlink to a path that root owns
+        // instead.
         if chown(&lock, Some(12_345), None).is_err() {
             fs::remove_file(&lock).unwrap();
             symlink("/", &lock).unwrap();

@@ -64,8 +64,8 @@ impl LogDb {
     /// Compacts the log to reclaim the space of deleted entries when only `free` bytes are left. RocksDB wouldn't do
     /// this until much more has been written.
     ///
-    /// Compaction copies the remaining small entries, so it is skipped if they could take more than half of the free
-    /// space.
+    /// Compaction copies the remaining small entries, so it is skipped if the copies could use more than half of the
+    /// free space.
     pub(crate) fn reclaim(&self, free: u64) {
         let sst_bytes = self.db.property_int_value("rocksdb.total-sst-files-size").ok().flatten().unwrap_or(u64::MAX);
         if sst_bytes > free / 2 || !self.has_deleted.swap(false, Ordering::Relaxed) {

@@ -6,8 +6,8 @@ use lectern_raft::{Identity, OpenError};
 
 use super::{Caches, DataDir, DataDirError, INITIAL_STATE, LogDb, StoreProblem, disk_space};
 
-/// The free space that is always enough to open both databases. On startup, the log flushes its write-ahead log, and
-/// the state flushes the replayed entries.
+/// The amount of free space that is always enough to open both databases. On startup, the log database flushes its
+/// write-ahead log, and the state database flushes the replayed entries.
 const STARTUP_FREE_BYTES: u64 = 128 << 20;
 
 /// An error using a node's storage. The message explains the problem and how to fix it.
@@ -52,7 +52,7 @@ fn free_disk_space(data: &DataDir, caches: &Caches, is_low: impl Fn() -> bool) -
     if !is_low() {
         return Ok(());
     }
-    // Ignore errors here. The caller opens the log next, and reports them then.
+    // Ignore errors here. The caller opens the log next, and will report any error.
     let Ok(log) = LogDb::open_read_only(&data.log(), caches) else { return Ok(()) };
     let Ok(state) = lectern_raft::state_directory(&log) else { return Ok(()) };
     data.sweep_all(state.as_deref().unwrap_or(INITIAL_STATE))?;
@@ -73,7 +73,7 @@ mod tests {
     use crate::init::{self, Genesis};
 
     #[test]
-    fn low_disk_startup_deletes_only_disposable_files() {
+    fn only_disposable_files_are_deleted_when_space_is_low() {
         let temp = tempfile::tempdir().unwrap();
         let member = init::parse_member(init::DEFAULT_MEMBER).unwrap();
         init::bootstrap_node(&Genesis::new(vec![member], "root").unwrap().0, 1, temp.path()).unwrap();

@@ -1,8 +1,8 @@
 //! Rewrites RocksDB's files so that they hold no deleted data.
 //!
-//! A deletion only writes a tombstone. The old value stays in table and blob files. Its key can also be in the manifest
-//! and the info log. RocksDB's C API drops the errors of manual compactions, so each step checks that its old files are
-//! gone.
+//! A deletion only writes a tombstone. The old value stays in table and blob files, and the key can also remain in the
+//! manifest and the info log. RocksDB's C API doesn't report errors from manual compactions, so each step of a purge
+//! checks that the old files are gone.
 
 use std::fs::{self, File};
 use std::io;
@@ -19,23 +19,23 @@ use super::{DataDirError, LogDb, StateDb, StoreProblem, disk_space};
 
 /// The time between two checks of a condition.
 const POLL: Duration = Duration::from_millis(50);
-/// The longest time that readers may keep a replaced file from being deleted.
+/// How long to wait for readers to release a replaced file, so that it can be deleted.
 const REMOVAL_TIMEOUT: Duration = Duration::from_mins(2);
 /// The free space that a purge needs to copy a file.
 const MIN_FREE_BYTES: u64 = 4 * BLOB_FILE_BYTES;
-/// Rewritten chunks are flushed after this many bytes. Write buffers then never fill up and stall apply.
+/// Rewritten chunks are flushed after this many bytes, so that write buffers never fill up and stall the apply thread.
 const FLUSH_BYTES: usize = 8 << 20;
 
-/// A purge did not finish.
+/// The reason why a purge did not finish.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PurgeError {
-    /// The node stops, or a snapshot has replaced its state.
+    /// The node is stopping, or a snapshot has replaced its state.
     #[error("the purge was interrupted")]
     Interrupted,
-    /// There is no room for copies.
+    /// There isn't enough disk space to copy files.
     #[error("a purge needs {} MiB of free disk space", MIN_FREE_BYTES >> 20)]
     DiskFull,
-    /// A compaction failed, or a reader keeps the file open.
+    /// An old file still exists, because a compaction failed or a reader is keeping the file open.
     #[error("{} was not removed", .0.display())]
     NotRemoved(PathBuf),
     /// RocksDB failed.
@@ -55,7 +55,8 @@ pub(crate) enum PurgeError {
     Io(#[from] io::Error),
 }
 
-/// Called between steps with the number of bytes copied. It may sleep, and returns an error to stop the purge.
+/// A callback that runs between the steps of a purge and receives the number of bytes copied. It may sleep, or return
+/// an error to stop the purge.
 pub(crate) type Pace<'a> = &'a dyn Fn(usize) -> Result<(), PurgeError>;
 
 /// Waits until a condition holds.
@@ -71,7 +72,7 @@ pub(crate) fn wait_until(
 }
 
 impl StateDb {
-    /// Removes everything that was deleted before this call from the state's files. Reads and writes continue meanwhile.
+    /// Purges the state's files of all data that was deleted before this call. Reads and writes continue meanwhile.
     pub(crate) fn purge(&self, pace: Pace<'_>) -> Result<(), PurgeError> {
         if disk_space(self.path()).0 < MIN_FREE_BYTES {
             return Err(PurgeError::DiskFull);
@@ -80,12 +81,14 @@ impl StateDb {
             self.compact(column, pace)?;
         }
         self.purge_blob_files(pace)?;
-        // The current manifest ends with the last compaction's change, and still lists its inputs. A flush replaces it.
+        // The current manifest ends with the last compaction, and still lists that compaction's input files. A flush
+        // replaces the manifest.
         let manifests = files(self.path(), |name| name.starts_with("MANIFEST-"))?;
         self.save_highest_applied()?;
         self.sync()?;
         wait_for_removal(&manifests, pace)?;
-        // The info log has the keys at which compactions began and ended. RocksDB keeps the current one open.
+        // The info logs contain the keys at which compactions began and ended. Delete the old logs, but only truncate
+        // the current one, since RocksDB keeps it open.
         for path in files(self.path(), |name| name.starts_with("LOG.old"))? {
             fs::remove_file(path)?;
         }
@@ -94,10 +97,10 @@ impl StateDb {
 
     /// Rewrites all table files of a column family.
     ///
-    /// It compacts the key range of one file at a time. All databases share one compaction thread, and writes would stall
-    /// if it were busy for long.
+    /// Compacts the key range of one file at a time. All databases share one compaction thread, and writes would stall
+    /// if that thread were busy for long.
     fn compact(&self, column: &str, pace: Pace<'_>) -> Result<(), PurgeError> {
-        // A compaction keeps the values that an open snapshot can see.
+        // Wait for older snapshots to close, because a compaction keeps the values that an open snapshot can see.
         let sequence = self.db.latest_sequence_number();
         self.sync()?;
         wait_until(pace, || {
@@ -111,7 +114,7 @@ impl StateDb {
         let in_bottom = live.iter().filter(|file| Some(file.level) == bottom);
         let mut ends: Vec<&[u8]> = in_bottom.filter_map(|file| file.end_key.as_deref()).collect();
         ends.sort_unstable();
-        // The last range has no end.
+        // Leave the last range open-ended.
         ends.pop();
         let mut from: Option<Vec<u8>> = None;
         for to in ends.into_iter().map(Some).chain([None]) {
@@ -123,14 +126,14 @@ impl StateDb {
         wait_for_removal(&old, pace)
     }
 
-    /// Empties the blob files that hold a deleted chunk, by writing their other chunks again.
+    /// Empties each blob file that holds a deleted chunk, by rewriting its remaining chunks to a new file.
     ///
     /// RocksDB's own garbage collection can only pick files by age, and would copy every file.
     fn purge_blob_files(&self, pace: Pace<'_>) -> Result<(), PurgeError> {
         let (mut emptied, mut copied, mut unflushed) = (Vec::new(), 0, 0);
         for path in files(self.path(), is_blob_file)? {
             pace(0)?;
-            // A key is the table's number and the chunk's digest.
+            // A key consists of the table's number followed by the chunk's digest.
             let keys = blob_keys(&path)?;
             let listed = keys.iter().map(|key| self.lists_chunk(&key[1..])).collect::<Result<Vec<_>, _>>()?;
             if !listed.contains(&false) {
@@ -155,7 +158,8 @@ impl StateDb {
         if emptied.is_empty() { Ok(()) } else { self.drop_emptied(&emptied, pace) }
     }
 
-    /// RocksDB deletes a blob file once a compaction has dropped the last reference to it.
+    /// Deletes the emptied blob files by compacting. RocksDB deletes a blob file once a compaction has dropped the last
+    /// reference to it.
     fn drop_emptied(&self, paths: &[PathBuf], pace: Pace<'_>) -> Result<(), PurgeError> {
         self.compact(CHUNKS, pace)?;
         wait_for_removal(paths, pace)
@@ -163,10 +167,10 @@ impl StateDb {
 }
 
 impl LogDb {
-    /// Removes all entries that the log has now, or has had, from its files.
+    /// Purges the log's files of all current and previously deleted entries.
     ///
-    /// `truncate` must make the replica drop the entries up to an index. Blob files are only deleted as a whole, so this is
-    /// the last index in any file.
+    /// `truncate` must make the replica drop the entries up to the given index. That index is the last one in any file,
+    /// because a blob file can only be deleted as a whole.
     pub(crate) fn purge(
         &self,
         pace: Pace<'_>,

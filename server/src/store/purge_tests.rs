@@ -24,7 +24,7 @@ fn write(state: &StateDb, table: Table, key: &[u8], value: Option<Vec<u8>>) {
     state.write(&StateWrite { changes, meta: AppliedMeta::default(), members: None }).unwrap();
 }
 
-/// Returns the names of the files with the first bytes of a value, plain or in hexadecimal.
+/// Returns the names of the files that contain the first 16 bytes of `value`, either raw or in hexadecimal.
 fn files_with(dir: &Path, value: &[u8]) -> Vec<String> {
     let needles = [value[..16].to_vec(), to_hex(&value[..16]).to_uppercase().into_bytes()];
     let has = |path: &PathBuf| {
@@ -35,8 +35,8 @@ fn files_with(dir: &Path, value: &[u8]) -> Vec<String> {
     paths.map(|path| path.file_name().unwrap().to_string_lossy().into_owned()).collect()
 }
 
-/// The deleted key is the last of its file, so the manifest lists it. The purge starts a key range after it, which the
-/// info log records.
+/// The deleted key is the last key in its file, so the manifest lists it. The key also appears in the info log, because
+/// the purge compacts a range that starts after it.
 #[test]
 fn purge_removes_keys_and_values() {
     let temp = tempfile::tempdir().unwrap();
@@ -58,7 +58,7 @@ fn purge_removes_keys_and_values() {
 }
 
 #[test]
-fn purge_copies_only_affected_blob_files() {
+fn only_affected_blob_files_are_copied_by_purge() {
     let temp = tempfile::tempdir().unwrap();
     let state = open(temp.path());
     // Three blob files with two chunks each. Chunk 6 is small enough for a table file.
@@ -90,7 +90,7 @@ fn purge_copies_only_affected_blob_files() {
     }
 }
 
-/// A compaction would keep the old value for the reader.
+/// If the purge didn't wait, its compaction would keep the old value for the reader.
 #[test]
 fn purge_waits_for_older_readers() {
     let temp = tempfile::tempdir().unwrap();

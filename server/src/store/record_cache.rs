@@ -10,8 +10,8 @@
 //!   then publishes the index as applied.
 //! * A reader loads the applied index, takes a snapshot, and then reads the slot.
 //!
-//! Slots are marked before the write. If the slot's index is at most the reader's applied index, the snapshot therefore
-//! has no newer version of the record. Any value cached since the slot was marked then matches the snapshot.
+//! Slots are marked before the write. So if the slot's index is at most the reader's applied index, the snapshot has no
+//! newer version of the record. In that case, any value that was cached after the slot was marked matches the snapshot.
 
 use std::collections::HashMap;
 use std::hash::BuildHasher;
@@ -48,8 +48,8 @@ pub(super) struct RecordCache {
     slots: Vec<AtomicU64>,
 }
 
-/// A cache shard with two generations. When the young one fills up, the old one is evicted. Reading an old entry moves
-/// it to the young generation.
+/// A cache shard with two generations. When the young generation fills up, the old generation is evicted. Reading an
+/// old entry moves it to the young generation.
 #[derive(Default)]
 struct Shard {
     young: Generation,
@@ -130,7 +130,8 @@ impl RecordCache {
     /// Marks the slots of the changed records with `index`. Must be called before the batch is written to RocksDB.
     pub(super) fn before_write(&self, changes: &[Change], index: u64) {
         let last_rows = || changes.iter().filter_map(|change| self.last_row_id(change.table, &change.key));
-        // Drop stale last rows now. Once their slots are marked, they can't be told apart from valid ones.
+        // Remove outdated cached last rows now. Once their slots are marked, they can't be told apart from valid
+        // entries.
         for id in last_rows() {
             let mut shard = self.shard(&id);
             if shard.entry(&id).is_some_and(|entry| entry.index < self.last_change(&id)) {
@@ -155,7 +156,8 @@ impl RecordCache {
         }
     }
 
-    /// Updates a group's cached last row after a write to `key`. Evicts it unless the write sets the last row.
+    /// Updates a group's cached last row after a write to `key`. If the write doesn't set the group's last row, evicts
+    /// the cached row instead.
     fn update_last_row(&self, id: &EntryId<'_>, key: &[u8], value: Option<&[u8]>, index: u64) {
         let mut shard = self.shard(id);
         let Some(Content::Rows(rows)) = shard.entry(id).map(|entry| &entry.content) else { return };
@@ -202,7 +204,7 @@ impl RecordCache {
     }
 
     /// Returns the cache id for the first or last `limit` rows of a group. All ids of a group share a slot, so changing
-    /// any of its rows invalidates them.
+    /// any row invalidates all of the group's cache entries.
     fn group<'a>(&self, table: Table, group: &'a [u8], order: Order, limit: u8) -> EntryId<'a> {
         let id = self.record_id(table, group);
         EntryId { hash: self.hasher.hash_one((id.slot, order == Order::Descending, limit)), ..id }
@@ -236,7 +238,8 @@ pub(super) struct Range<'a> {
 /// Identifies a cache entry.
 struct EntryId<'a> {
     table: Table,
-    /// A record's key, or a group's key prefix. They can't collide, because no record key has the length of a prefix.
+    /// A record's key, or a group's key prefix. The two can't collide, because no record key has the same length as a
+    /// prefix.
     key: &'a [u8],
     /// The hash of the table and key. For a group, it also covers the order and limit.
     hash: u64,
@@ -297,7 +300,8 @@ impl Shard {
 
     /// Returns the entry and moves it to the young generation, so that it stays cached longer.
     fn get_and_promote(&mut self, id: &EntryId<'_>) -> Option<&Entry> {
-        // Most hits are in the young generation, and also searching the old one would double the lookup time.
+        // Check the young generation first. Most hits are there, and searching both generations would double the lookup
+        // time.
         if !self.young.entries.contains_key(&id.hash)
             && let Some(entry) = self.old.remove(id.hash)
         {
@@ -338,7 +342,7 @@ impl Shard {
         self.young.entries.insert(hash, entry);
     }
 
-    /// Evicts the old generation and starts a new one if the young generation is full.
+    /// If the young generation is full, evicts the old generation and starts a new young one.
     fn rotate_if_full(&mut self) {
         if self.young.bytes >= Self::GENERATION_BYTES {
             std::mem::swap(&mut self.young, &mut self.old);

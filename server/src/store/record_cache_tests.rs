@@ -36,7 +36,7 @@ fn last_row(store: &dyn Store, group: &[u8]) -> Option<Vec<u8>> {
 }
 
 #[test]
-fn writes_update_only_cached_records() {
+fn written_record_is_cached_only_if_already_cached() {
     let record_cache = RecordCache::new();
     record_cache.insert_value(Table::Users, b"a", None, 4);
     record_cache.insert_value(Table::Users, b"b", Some(b"2"), 4);
@@ -52,7 +52,7 @@ fn writes_update_only_cached_records() {
     assert_eq!(record_cache.value(Table::UsersByName, b"a", 5), None, "a key means something else in each table");
 }
 
-/// A reader with a snapshot from before a write must not see the new value, or cache the old one.
+/// A reader whose snapshot predates a write must neither see the new value nor cache the old one.
 #[test]
 fn stale_reader_bypasses_cache() {
     let record_cache = RecordCache::new();
@@ -93,7 +93,7 @@ fn large_last_row_is_not_cached() {
 }
 
 #[test]
-fn eviction_bounds_memory_and_keeps_hot_entries() {
+fn eviction_keeps_memory_bounded_and_hot_entries_cached() {
     let record_cache = RecordCache::new();
     record_cache.insert_value(Table::Users, b"often", Some(b"1"), 5);
     for number in 0..100_000_u32 {
@@ -113,7 +113,7 @@ fn eviction_bounds_memory_and_keeps_hot_entries() {
 }
 
 #[test]
-fn cached_last_row_tracks_puts_and_deletes() {
+fn cached_last_row_is_correct_after_puts_and_deletes() {
     let temp = tempfile::tempdir().unwrap();
     let state = open(temp.path());
     let (mine, other) = (group(1, 1), group(1, 2));

@@ -1,7 +1,7 @@
 //! Verifies checksums in RocksDB's write-ahead logs, manifests and blob files.
 //!
-//! RocksDB only reads write-ahead logs and manifests at startup, so it doesn't notice damage while running. It does
-//! detect damaged blob files, but doesn't report which file is affected.
+//! RocksDB only reads write-ahead logs and manifests at startup, so it doesn't notice damage to them while running. It
+//! does detect damaged blob files, but doesn't report which file is affected.
 
 use std::fs::File;
 use std::io::{self, BufReader, Read};
@@ -72,8 +72,8 @@ pub(super) fn has_extension(name: &str, extension: &str) -> bool {
     name.rsplit_once('.').is_some_and(|(_, found)| found == extension)
 }
 
-/// Verifies every record in a write-ahead log or manifest, ignoring any that RocksDB appends during the check. Reports
-/// the number of bytes read to `on_read`.
+/// Verifies every record in a write-ahead log or manifest, except for records that RocksDB appends during the check.
+/// Reports the number of bytes read to `on_read`.
 pub(super) fn check_log(path: &Path, mut on_read: impl FnMut(usize)) -> io::Result<Option<Damage>> {
     let Some((file, length)) = open(path)? else { return Ok(None) };
     let mut file = BufReader::with_capacity(LOG_BLOCK, file).take(length);
@@ -108,8 +108,8 @@ pub(super) fn damaged_record(block: &[u8]) -> Option<usize> {
         let end = offset + if recycled { RECYCLED_LOG_HEADER } else { LOG_HEADER } + length;
         match block.get(offset + 6..end) {
             Some(record) if masked(crc32c::crc32c(record)) == read_u32(header) => offset = end,
-            // The file ends mid-record, so the rest hasn't been written yet. A record that would overrun the block is
-            // damaged instead.
+            // The file ends mid-record, so the rest hasn't been written yet. However, a record that would extend past
+            // the end of the block counts as damaged.
             None if end <= LOG_BLOCK && block.len() < LOG_BLOCK => return None,
             Some(_) | None => return Some(offset),
         }
@@ -150,7 +150,8 @@ pub(super) fn check_blob_file(path: &Path, mut on_read: impl FnMut(usize)) -> io
     Ok(None)
 }
 
-/// Returns the keys in a blob file without reading its values. A file that is gone or still being written has none.
+/// Returns the keys in a blob file without reading the values. Returns no keys if the file has been deleted or is still
+/// being written.
 pub(super) fn blob_keys(path: &Path) -> io::Result<Vec<Vec<u8>>> {
     let Some((file, length)) = open(path)? else { return Ok(Vec::new()) };
     let Some(end) = length.checked_sub(BLOB_FILE_FOOTER).filter(|end| *end >= BLOB_FILE_HEADER) else {

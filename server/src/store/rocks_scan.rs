@@ -3,7 +3,7 @@
 use lectern_lms::{Order, Rows};
 use rocksdb::{DB, DBRawIteratorWithThreadMode};
 
-/// Reads at most `limit` rows from a cursor with bounds, and cuts the table's byte from each key.
+/// Reads at most `limit` rows from a bounded cursor, and strips the one-byte table prefix from each key.
 pub(super) fn rows(
     mut cursor: DBRawIteratorWithThreadMode<'_, DB>,
     order: Order,

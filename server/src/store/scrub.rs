@@ -1,9 +1,10 @@
 //! Scrubbing: reads all data on disk to detect corruption. It works in small steps, so that it can be throttled.
 //!
 //! Tables are read through RocksDB with checksum verification, from a separate checkpoint. The checkpoint uses hard
-//! links, so it has the same bytes on disk. It also bypasses the node's caches, which may hold good copies of blocks
-//! that have since been corrupted. Each chunk is hashed and compared with its key, which is its digest. Write-ahead
-//! logs and manifests are checked record by record, since RocksDB only reads them at startup.
+//! links, so it shares the database's bytes on disk. Reading the checkpoint also bypasses the node's caches, which may
+//! hold good copies of blocks that have since been corrupted. Each chunk is hashed, and the hash is compared with the
+//! digest in the chunk's key. Write-ahead logs and manifests are checked record by record, since RocksDB only reads
+//! them at startup.
 
 use std::io;
 use std::path::{Path, PathBuf};

@@ -127,7 +127,7 @@ fn copy_database(dir: &Path, to: &Path) -> PathBuf {
 }
 
 #[test]
-fn table_bit_flips_are_detected_or_harmless() {
+fn flipped_bits_in_table_are_detected_or_harmless() {
     const STEPS: u64 = 97;
     let temp = tempfile::tempdir().unwrap();
     let dir = state_dir(temp.path());
@@ -144,7 +144,8 @@ fn table_bit_flips_are_detected_or_harmless() {
             assert_reads_are_correct(&copy, at);
         }
     }
-    // The bloom filter is about 1% of this table. RocksDB ignores a damaged filter, so flips there go unnoticed.
+    // The bloom filter is about 1% of this table. RocksDB ignores a damaged filter, so flipped bits in the filter go
+    // unnoticed.
     assert!(harmless <= 2, "{harmless} flipped bits of {STEPS} are not found");
     scrub_state(&copy_database(&dir, &temp.path().join("good"))).unwrap();
 }

@@ -1,4 +1,4 @@
-//! The order in which a snapshot sends the state's rows, and their checksum.
+//! Defines the order in which a snapshot sends the state's rows, and the checksum of those rows.
 
 use lectern_proto::internal::v1::{SnapshotHave, SnapshotTable};
 

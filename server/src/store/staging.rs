@@ -148,7 +148,7 @@ impl Staging {
         self.write(batch)
     }
 
-    /// Reads the rows back, and verifies their count and digest against the sender's.
+    /// Reads the staged rows back, and verifies that their count and digest match the sender's values.
     pub fn check_rows(&self, rows: u64, digest: &[u8]) -> Result<(), StagingProblem> {
         let RowsSummary { rows: staged_rows, digest: staged_digest, .. } = self.summarize()?;
         if staged_rows == rows && staged_digest[..] == *digest {

@@ -5,8 +5,8 @@
 //!
 //! State writes skip RocksDB's write-ahead log. The Raft log serves that purpose: it keeps every entry until the
 //! entry's changes are flushed. All column families are flushed atomically, so a crash leaves an older but consistent
-//! state. Only the highest applied index goes through the write-ahead log. It is used to detect a Raft log that has
-//! lost its tail.
+//! state. Only the highest applied index goes through the write-ahead log. That index is used to detect a Raft log that
+//! has lost its tail.
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -34,8 +34,8 @@ const APPLIED: &[u8] = b"applied";
 const CONF_STATE: &[u8] = b"conf_state";
 const CHAIN: &[u8] = b"chain";
 const MEMBERS: &[u8] = b"members";
-/// Key of the highest applied index, which survives a crash. It is in the default column family, which snapshots leave
-/// out.
+/// The key that stores the highest applied index. This value survives a crash. It is in the default column family,
+/// which isn't included in snapshots.
 const HIGHEST_APPLIED: &[u8] = b"reached";
 /// Marker key, present once the chunk index lists every chunk.
 const INDEXED: &[u8] = b"chunks_indexed";
@@ -57,7 +57,7 @@ pub struct AppliedMeta {
 pub struct StateWrite {
     /// The rows to set or delete.
     pub changes: Vec<Change>,
-    /// The last applied entry once this batch is written.
+    /// The entry that will be the last applied one after this batch is written.
     pub meta: AppliedMeta,
     /// The encoded member list, if this batch changes it. The store does not interpret it.
     pub members: Option<Vec<u8>>,
@@ -75,7 +75,7 @@ pub struct StateDb {
     pub(super) blob_gc_cutoff: AtomicU64,
     /// The number of reads that hit corruption since the last clean scrub.
     damaged_reads: AtomicU64,
-    /// Held while chunks are written, so that a purge never writes back a chunk that apply has just deleted.
+    /// Held while chunks are written, so that a purge never writes back a chunk that the apply thread has just deleted.
     chunk_writes: Mutex<()>,
 }
 
@@ -97,8 +97,8 @@ impl StateDb {
         Ok(state)
     }
 
-    /// Opens a checkpoint, or the state of a stopped node, without changing any file. Column families that an older
-    /// state lacks are skipped.
+    /// Opens a checkpoint, or the state of a stopped node, without changing any file. If the state is from an older
+    /// release, its missing column families are skipped.
     pub fn open_read_only(path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
         let failed = |source| {
             let path = path.display().to_string();
@@ -208,7 +208,8 @@ impl StateDb {
         self.db.write_without_wal(batch).map_err(self.wrap_error("cannot write the state"))
     }
 
-    /// Writes a chunk again unless it is deleted, so that it leaves its blob file. Returns its length.
+    /// Rewrites a chunk to move it out of its current blob file, and returns the chunk's length. Does nothing if the
+    /// chunk has been deleted.
     pub(super) fn rewrite_chunk(&self, digest: &[u8]) -> Result<usize, StoreProblem> {
         let Some(chunk) = self.read_chunk(digest)? else { return Ok(0) };
         let mut batch = WriteBatch::default();
@@ -220,14 +221,15 @@ impl StateDb {
         Ok(chunk.len())
     }
 
-    /// Records the applied index in RocksDB's write-ahead log, so it survives a crash that loses the unflushed state.
+    /// Records the applied index in RocksDB's write-ahead log, so that the index survives a crash that loses the
+    /// unflushed state.
     pub fn save_highest_applied(&self) -> Result<(), StoreProblem> {
         let index = self.applied.load(Ordering::SeqCst);
         self.db.put(HIGHEST_APPLIED, index.to_be_bytes()).map_err(self.wrap_error("cannot write the state"))
     }
 
-    /// Returns the highest index applied on this node, even if a crash has since lost that entry's changes. If the Raft
-    /// log ends before this index, it has lost its tail.
+    /// Returns the highest index applied on this node, even if a crash has since lost that entry's changes. A Raft log
+    /// that ends before this index has lost its tail.
     pub fn highest_applied(&self) -> Result<u64, StoreProblem> {
         let reached = self.db.get(HIGHEST_APPLIED).map_err(self.wrap_error("cannot read the state"))?;
         let index = reached.map(|index| index.try_into().map(u64::from_be_bytes)).transpose();
@@ -263,8 +265,7 @@ impl StateDb {
         StateRead { state: self, applied: self.applied.load(Ordering::SeqCst), snapshot: None }
     }
 
-    /// Returns true if a background error has stopped writes and no flush or compaction is running that could unblock
-    /// them.
+    /// Returns true if a background error has stopped writes, and no running flush or compaction could unblock them.
     ///
     /// RocksDB recovers by itself after a flush fails on a full disk, unless a write was already waiting for that
     /// flush.
@@ -311,7 +312,7 @@ impl StateDb {
         }
     }
 
-    /// Counts a RocksDB error as a damaged read if it reports corruption, so that a scrub looks for more damage.
+    /// Counts a RocksDB error as a damaged read if the error reports corruption, so that a scrub looks for more damage.
     fn note_failure(&self, problem: &str) {
         if problem.contains("Corruption") {
             self.note_damage();
@@ -402,7 +403,7 @@ impl Store for StateRead<'_> {
         if from >= to {
             return Ok(Rows::new());
         }
-        // Without bounds, an empty range would walk over all deleted keys behind it.
+        // Without bounds, scanning an empty range would walk over all the deleted keys that follow the range.
         let mut options = self.options();
         options.set_iterate_lower_bound(from);
         options.set_iterate_upper_bound(to);
@@ -522,7 +523,7 @@ mod tests {
     }
 
     #[test]
-    fn empty_range_skips_no_deleted_keys() {
+    fn scan_of_empty_range_does_not_visit_deleted_keys() {
         use rocksdb::perf::{PerfContext, PerfMetric, PerfStatsLevel, set_perf_stats};
 
         let temp = tempfile::tempdir().unwrap();
@@ -578,7 +579,7 @@ mod tests {
 
     #[cfg(target_os = "linux")]
     #[test]
-    fn read_only_state_limits_open_files() {
+    fn read_only_state_keeps_few_files_open() {
         let temp = tempfile::tempdir().unwrap();
         let state = StateDb::open(temp.path(), &caches()).unwrap();
         state.db.set_options_cf(state.column(CHUNKS), &[("disable_auto_compactions", "true")]).unwrap();

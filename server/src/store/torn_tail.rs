@@ -12,12 +12,12 @@ use std::path::{Path, PathBuf};
 
 use super::record_files::{LOG_BLOCK, damaged_record, files, has_extension};
 
-/// Disks write whole sectors, so only whole sectors of zeros count as unwritten. Fewer zeros may just be the end of a
-/// record that is corrupt elsewhere.
+/// Disks write whole sectors, so only whole sectors of zeros count as unwritten. A shorter run of zeros may just be the
+/// end of a record that is corrupt elsewhere.
 const SECTOR: usize = 512;
 
-/// Looks for a torn write in the newest write-ahead log that contains data. Returns the file and the offset to truncate
-/// it at, or `None` if there are no zeros to remove.
+/// Looks for a torn write in the newest non-empty write-ahead log. Returns the file and the offset at which to truncate
+/// it, or `None` if there are no zeros to remove.
 pub(super) fn find(dir: &Path) -> io::Result<Option<(PathBuf, u64)>> {
     let mut block = Vec::with_capacity(LOG_BLOCK);
     for log in files(dir, |name| has_extension(name, "log"))?.into_iter().rev() {
@@ -29,7 +29,7 @@ pub(super) fn find(dir: &Path) -> io::Result<Option<(PathBuf, u64)>> {
             file.by_ref().take(LOG_BLOCK as u64).read_to_end(&mut block)?;
             let Some(last) = block.iter().rposition(|byte| *byte != 0) else { continue };
             // An intact record may end in zeros, so keep the whole block unless it has a damaged record. The all-zero
-            // blocks after it contain no records.
+            // blocks after this block contain no records.
             let written =
                 if damaged_record(&block).is_some() { (last + 1).next_multiple_of(SECTOR) } else { LOG_BLOCK };
             let end = at + written as u64;
@@ -39,8 +39,8 @@ pub(super) fn find(dir: &Path) -> io::Result<Option<(PathBuf, u64)>> {
     Ok(None)
 }
 
-/// Truncates the zeros that a torn write left in the log. Returns no error: opening the database afterwards reports any
-/// problem.
+/// Truncates the zeros that a torn write left in the log. Doesn't return errors, because any problem is reported when
+/// the database is opened afterwards.
 pub(super) fn truncate(dir: &Path) {
     let Ok(Some((log, end))) = find(dir) else { return };
     let path = log.display();
@@ -63,7 +63,8 @@ mod tests {
     use super::*;
     use crate::store::{Caches, LogDb};
 
-    /// Offsets from which the tests lose data: inside a block, at a block boundary, and near the end of [`LONG`] bytes.
+    /// The offsets at which the lost data begins in the tests: inside a block, at a block boundary, and near the end of
+    /// [`LONG`] bytes.
     const LOST_FROM: [u64; 6] = [512, 4_096, 32_768, 61_440, 98_304, 99_840];
     const LONG: usize = 100_000;
 
@@ -87,7 +88,7 @@ mod tests {
         File::options().write(true).open(file).unwrap().set_len(size).unwrap();
     }
 
-    /// Zeroes the file from offset `from` on, keeping its size.
+    /// Overwrites the file with zeros from the offset `from` to the end, without changing its size.
     fn zero_from(file: &Path, from: u64) {
         let whole = size(file);
         resize(file, from);
@@ -128,7 +129,7 @@ mod tests {
 
     /// The record's own data has zeros just before the block boundary, and the rest of the record is lost.
     #[test]
-    fn repairs_record_torn_at_block_boundary() {
+    fn record_torn_at_block_boundary_is_repaired() {
         let temp = tempfile::tempdir().unwrap();
         let mut last = vec![7; LONG];
         last[LOG_BLOCK - 2_000..LOG_BLOCK].fill(0);
@@ -137,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn repair_skips_newer_all_zero_log() {
+    fn newer_log_with_only_zeros_is_skipped() {
         let temp = tempfile::tempdir().unwrap();
         zero_from(&write(temp.path(), &vec![7; LONG]), LOST_FROM[1]);
         let newer = temp.path().join("000999.log");

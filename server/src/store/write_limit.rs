@@ -7,7 +7,7 @@ use rocksdb::Options;
 
 /// How often the rate limiter is refilled. Each refill allows about 256 KiB.
 const REFILL_MICROSECONDS: i64 = 5_000;
-/// The rate limiter serves compactions before flushes one time in this many. This is RocksDB's default.
+/// Once in this many times, the rate limiter serves compactions before flushes. This is RocksDB's default.
 const FAIRNESS: i32 = 10;
 
 /// The write rate limit, which applies to each database separately.
@@ -23,7 +23,7 @@ impl WriteLimit {
         Self { bytes_per_second, strict_bytes_per_sync: can_sync_ranges(data_dir) }
     }
 
-    /// Returns the options with this limit. They must not have a cache or a logger yet.
+    /// Adds this limit to `options` and returns them. The options must not have a cache or a logger yet.
     pub(super) fn add_to(self, mut options: Options) -> Options {
         // The `rocksdb` crate has no setter for this option.
         let strict = format!("strict_bytes_per_sync={}", self.strict_bytes_per_sync);

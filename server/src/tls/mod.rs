@@ -110,8 +110,8 @@ impl Tls {
     }
 }
 
-/// Returns a connector for calling `node`. With `tls` it accepts only that node's certificate; without, it connects in
-/// plain text.
+/// Returns a connector for calling `node`. With `tls`, the connector accepts only that node's certificate. Without
+/// `tls`, it connects in plain text.
 pub(crate) fn connector(tls: Option<&Tls>, node: u64) -> Connector {
     match tls {
         None => Connector::plaintext(),

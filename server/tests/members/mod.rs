@@ -48,7 +48,8 @@ fn grown_cluster_keeps_members_after_restart() {
         lab.start(machine);
     }
     lab.await_members(&[1, 2, 3], &[]);
-    // Node 2 received the earlier history only through a snapshot. As leader, it must still be able to serve it.
+    // Node 2 received the earlier history only through a snapshot. As leader, it must still be able to serve that
+    // history.
     let transfer = TransferLeaderRequest { node_id: 2, only_ask: false };
     eventually("node 2 to lead", || {
         let _leads_already = lab.operator_call(1, transfer);
@@ -127,7 +128,7 @@ fn rejects_outdated_or_misconfigured_joiner() {
 }
 
 #[test]
-fn join_retry_gets_same_node_id() {
+fn retried_join_returns_same_node_id() {
     let mut lab = Lab::new(2, 1);
     lab.start(1);
     let token = lab.token(1);
@@ -172,7 +173,7 @@ fn rejects_member_with_wiped_disk() {
     assert_eq!(lab.node(3).status().self_.unwrap().applied_index, 0);
 }
 
-/// Node 4 joins and becomes leader while node 3 is down, so node 3 has never heard of it.
+/// Node 4 joins and becomes leader while node 3 is down, so node 3 has never heard of its new leader.
 #[test]
 fn node_catches_up_from_unknown_leader() {
     let mut lab = Lab::new(5, 3);
@@ -230,7 +231,7 @@ fn operator_can_transfer_drain_restore_and_remove() {
     let leader = lab.leader();
     let other = if leader == 1 { 2 } else { 1 };
     let transfer = |to: usize, only_ask| TransferLeaderRequest { node_id: to as u64, only_ask };
-    // A voter is healthy once it has caught up with what was committed a second ago.
+    // A voter is healthy once it has all the entries that were committed a second ago.
     let dry_run_text =
         eventually("another healthy voter", || lab.operator_call(other, transfer(other, true)).ok()).text;
     assert_eq!(dry_run_text, format!("node {leader} hands leadership to node {other}"));

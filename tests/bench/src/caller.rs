@@ -66,7 +66,7 @@ impl Student {
         self.channel.clone()
     }
 
-    /// Builds a request authenticated as this student. Writes pass an idempotency key in `key`.
+    /// Builds a request authenticated as this student. For a write, pass an idempotency key in `key`.
     pub fn request<T>(&self, message: T, key: Option<&str>) -> Result<Request<T>, Status> {
         let mut request = Request::new(message);
         request.metadata_mut().insert("authorization", self.authorization.clone());
@@ -96,8 +96,8 @@ impl Student {
 impl Caller {
     /// Makes one attempt. If there is no response within `timeout`, the outcome is unknown.
     ///
-    /// Retrying a write with the same key is safe: Lectern applies it only once, and etcd stores the same value under
-    /// the same key.
+    /// Retrying a write with the same key is safe: Lectern applies the write only once, and etcd stores the same value
+    /// under the same key.
     pub async fn call(&mut self, workload: Workload, key: &str, timeout: Duration) -> Result<(), CallFailure> {
         let timed_out = |_| Err(CallFailure::Unknown(format!("no answer within {} ms", timeout.as_millis())));
         tokio::time::timeout(timeout, self.attempt(workload, key)).await.unwrap_or_else(timed_out)

@@ -16,7 +16,7 @@ const SYNCED_BYTES: usize = 4 * 1024;
 /// The unit of CPU time in /proc. It is the same on all current Linux architectures.
 const TICKS_PER_SECOND: f64 = 100.0;
 const SYNCS: usize = 200;
-/// The delay between syncs, long enough that they don't load the disk.
+/// The delay between syncs. It is long enough that the syncs put no real load on the disk.
 const SYNC_INTERVAL: Duration = Duration::from_millis(20);
 /// The disk counts as idle once no sync has been slow for this long.
 const IDLE_PERIOD: Duration = Duration::from_secs(3);
@@ -63,8 +63,8 @@ pub fn await_idle_disk(dir: &Path) -> io::Result<()> {
     fs::remove_file(dir.join("syncs"))
 }
 
-/// Repeatedly syncs a small block in the background while a benchmark runs. The latencies are a lower bound for any
-/// system on the same disk.
+/// Repeatedly syncs a small block in the background while a benchmark runs. The measured latencies are a lower bound
+/// for any system that uses the same disk.
 pub struct DiskWatch {
     stop: Arc<AtomicBool>,
     thread: JoinHandle<io::Result<Stats>>,

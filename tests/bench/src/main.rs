@@ -98,7 +98,7 @@ fn measure(args: &Args) -> BenchResult<ExitCode> {
     }
 }
 
-/// Runs the comparison with etcd. Returns false if etcd is missing, so that only Lectern was measured.
+/// Runs the comparison with etcd. Returns false if etcd is missing, in which case only Lectern is measured.
 fn compare(runtime: &Runtime, args: &Args) -> BenchResult<bool> {
     if args.serve_empty {
         runtime.block_on(empty::serve())?;

@@ -13,8 +13,8 @@ use crate::system::{NODES, StopSignal, System};
 
 /// The number of writers. Each has its own connection to every node.
 const WRITERS: usize = 8;
-/// After this timeout, a write is retried on the next node. It is short so that waiting clients don't inflate the
-/// measured pause.
+/// After this timeout, a write is retried on the next node. The timeout is short so that waiting clients don't inflate
+/// the measured pause.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(250);
 const FAILURE_BACKOFF: Duration = Duration::from_millis(5);
 /// How long the writers run before the leader is stopped.

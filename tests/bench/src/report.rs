@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn absolute_target_needs_no_etcd_result() {
+    fn absolute_target_does_not_need_etcd_result() {
         assert_eq!(Comparison::new("pause_term", Some(80.0), None).met(), Some(true));
         assert_eq!(Comparison::new("write_1", Some(80.0), None).met(), None);
     }
@@ -265,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn turns_report_median_and_range() {
+    fn comparison_of_turns_has_median_and_range() {
         let turns = [(90.0, 100.0), (110.0, 100.0), (100.0, 80.0)].map(|(ours, other)| (Some(ours), Some(other)));
         let compared = Comparison::from_turns("write_1", &turns);
         assert_eq!((compared.ratio(), compared.met()), (Some(1.0), Some(true)));
@@ -283,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn table_marks_unmet_targets_and_missing_values() {
+    fn unmet_targets_and_missing_values_are_marked() {
         let table = table(&[
             Comparison::new("write_1", Some(900.0), Some(1_000.0)),
             Comparison::new("write_512", Some(9_000.0), None),
@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn load_line_lists_error_messages() {
+    fn error_messages_are_listed_below_load_line() {
         let mut stats = Stats::default();
         stats.record_latency(Duration::from_millis(2));
         stats.record_failure(crate::stats::CallFailure::Unknown("no answer".into()));

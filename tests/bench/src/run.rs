@@ -1,5 +1,5 @@
-//! Runs the main benchmark. Each load runs on Lectern and etcd alternately, followed by the failover and upload
-//! measurements.
+//! Runs the main benchmark. Each load runs on Lectern and etcd alternately. Failover and uploads are measured after the
+//! loads.
 
 use std::path::Path;
 use std::time::Duration;
@@ -116,7 +116,7 @@ fn measure_uploads(
     let (mut latencies, mut rates) = (Vec::new(), Vec::new());
     for turn in 0..run_size.turns {
         let measured = upload::measure(lectern, runtime, scratch, run_size.turn_duration * 2, turn)?;
-        // Measure the disk's write rate next to each upload, because the rate can change during a run.
+        // Measure the disk's write rate again for each upload, because the rate can change during a run.
         let rate = machine::sequential_rate(scratch)?;
         print_line(&load_line("upload_quiet", "lectern", &measured.baseline));
         print_line(&load_line("upload_meanwhile", "lectern", &measured.loaded));

@@ -1,7 +1,7 @@
 //! Fills a stopped cluster with years' worth of data within minutes.
 //!
-//! Commands are applied directly to one node's state, with the code and tables that a node uses. This skips the Raft
-//! log, the network and password hashing. The state is then copied to every node. The result is the same as if the
+//! Commands are applied directly to one node's state, using the same code and tables as a running node. This skips the
+//! Raft log, the network and password hashing. The state is then copied to every node. The result is the same as if the
 //! commands had been sent through the API, and permissions are checked as usual.
 
 use std::fs;
@@ -48,8 +48,8 @@ pub fn actor(token: &Secret) -> BenchResult<Actor> {
 }
 
 impl Seeder {
-    /// Stops all nodes and opens the state with the lowest applied index. Every node's log has all entries up to that
-    /// index.
+    /// Stops all nodes and opens the state of the node with the lowest applied index. Every node's log has all entries
+    /// up to that index.
     pub fn open(cluster: &mut Cluster) -> BenchResult<Self> {
         cluster.await_caught_up();
         for node in 1..=NODES {
@@ -69,7 +69,7 @@ impl Seeder {
             }
         }
         let (node, applied) = furthest_behind.ok_or("there are no nodes")?;
-        // Seed in node 1's directory. `close` overwrites the states of the other nodes.
+        // Write the seeded data in node 1's directory. `close` overwrites the states of the other nodes.
         let from = state_dir(cluster, node)?;
         let into = state_dir(cluster, 1)?;
         if node != 1 {

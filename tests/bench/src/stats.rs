@@ -62,7 +62,8 @@ impl Stats {
         *self.failures.entry(message).or_default() += 1;
     }
 
-    /// Adds the latencies and failures from `other`. Doesn't add its elapsed time, since clients run concurrently.
+    /// Adds the latencies and failures from `other`. The elapsed time of `other` isn't added, since clients run
+    /// concurrently.
     pub fn merge(&mut self, other: &Self) {
         self.histogram.add(&other.histogram).expect("all histograms have the same bounds");
         self.unknown += other.unknown;
@@ -127,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn aggregates_across_clients_and_turns() {
+    fn stats_are_combined_across_clients_and_turns() {
         let (mut all, mut other) = (Stats::default(), Stats::default());
         (1..=50).for_each(|ms| all.record_latency(Duration::from_millis(ms)));
         (51..=100).for_each(|ms| other.record_latency(Duration::from_millis(ms)));

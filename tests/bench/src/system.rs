@@ -10,8 +10,8 @@ use crate::caller::Caller;
 
 /// The number of nodes in each system.
 pub const NODES: u32 = 3;
-/// The number of connections that the clients of a load share. This is a multiple of `NODES`, so that the connections
-/// spread evenly.
+/// The number of connections shared by the clients of one load. This is a multiple of `NODES`, so that the connections
+/// are spread evenly over the nodes.
 pub const CONNECTIONS: usize = 9;
 /// How long to wait for a node to start or for an election to finish.
 pub const READY_TIMEOUT: Duration = Duration::from_mins(1);

@@ -12,7 +12,7 @@ use crate::stats::Stats;
 use crate::system::{System as _, callers};
 use crate::{load, machine};
 
-/// The number of concurrent writers, and the minimum interval between the writes of each.
+/// The number of concurrent writers. The next constant is the minimum interval between one writer's writes.
 const WRITERS: usize = 4;
 const WRITE_INTERVAL: Duration = Duration::from_millis(40);
 
@@ -24,7 +24,7 @@ pub struct Upload {
     pub loaded: Stats,
     /// The upload rate, timed from starting the student program until the submission is acknowledged.
     pub bytes_per_second: f64,
-    /// The bytes that all nodes together wrote to disk per byte of the file. Includes the small writes.
+    /// The bytes written to disk per byte of the uploaded file, summed over all nodes. Includes the small writes.
     pub write_amplification: f64,
 }
 

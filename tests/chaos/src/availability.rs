@@ -9,7 +9,7 @@ use crate::round::lock;
 
 /// The shortest gap between acknowledgements that counts as a pause.
 const MIN_PAUSE: Nanos = 50_000_000;
-/// How long the cluster may take to recover after a fault that cost it its majority.
+/// How long the cluster may take to recover after a fault has left it without a majority.
 const RECOVERY_TIME: Nanos = 3_000_000_000;
 
 /// A period in which no write was acknowledged.

@@ -26,7 +26,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 /// The interval and timeout of HTTP/2 pings, which detect nodes that are paused or partitioned.
 const KEEPALIVE: Duration = Duration::from_secs(1);
 const MAX_ANSWER_BYTES: usize = 32 * 1024 * 1024;
-/// The reasons for an `UNAVAILABLE` status that guarantee the request had no effect.
+/// If an `UNAVAILABLE` status has one of these reasons, the request is guaranteed to have had no effect.
 const NO_EFFECT_REASONS: [&str; 4] = ["NO_LEADER", "NO_QUORUM", "CLOCK_OFFSET", "STOPPING"];
 
 /// Connections to all nodes.

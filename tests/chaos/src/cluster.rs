@@ -20,8 +20,8 @@ const OPERATOR: &str = "chaos";
 const SLACK_BYTES: u64 = 64 * 1024;
 /// The number of log lines shown when a node exits unexpectedly.
 const TAIL_LINES: usize = 12;
-/// Configuration shared by all nodes. It uses little memory, and keeps the log so short that a node needs a snapshot
-/// after an outage. A node that is merely down stays a voter, while a node being removed quickly hands its vote to a
+/// Configuration shared by all nodes. It keeps memory use low, and keeps the log so short that a node needs a snapshot
+/// after an outage. A node that is merely down stays a voter. A node that is being removed quickly hands its vote to a
 /// spare.
 const SHARED_CONFIG: &str = "[limits]\ncache_mib = 32\nwrite_buffer_mib = 16\nlog_keep_entries = 500\n\
                       [membership]\nsettle_ms = 1000\nready_ms = 1000\nreplace_ms = 86400000\nretry_ms = 500\n";
@@ -173,7 +173,7 @@ impl Cluster {
         Client::connect(options).map_err(|error| error.to_string())
     }
 
-    /// Prepares the free slot for a new member. Returns the command line that joins it to the cluster.
+    /// Prepares the free slot for a new member. Returns the command line that makes the new member join the cluster.
     pub fn prepare_join(&mut self, token: &str) -> Result<Vec<String>, String> {
         let member_id = self.addresses.member_id(self.addresses.nodes + 1);
         if member_id > MAX_MEMBER_ID {
@@ -400,7 +400,7 @@ impl Cluster {
         self.home(slot).join("die-at")
     }
 
-    /// Returns each slot whose log contains a panic, with the first such line.
+    /// Returns each slot whose log contains a panic, along with the first line that reports a panic.
     pub fn panics(&self) -> Vec<(u32, String)> {
         let line = |slot| {
             let log = fs::read(self.log_path(slot)).ok()?;

@@ -10,8 +10,8 @@ ip netns add probe
 ip link add here type veth peer name there netns probe
 ip link add hub type bridge";
 
-/// Returns the `unshare` command line that creates the namespaces. For users other than root, it also creates a user
-/// namespace in which they are root, if the system allows that.
+/// Returns the `unshare` command line that creates the namespaces. If the current user isn't root, the command also
+/// creates a user namespace in which that user is root, provided that the system allows it.
 pub fn unshare() -> Vec<&'static str> {
     let mut command = vec!["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
     if !rustix::process::geteuid().is_root() {

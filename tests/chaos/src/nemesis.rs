@@ -23,8 +23,8 @@ use crate::workload::World;
 
 /// How long to wait for a node to exit or to start.
 const NODE_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long to wait after freeing a full disk. A node that is going to exit does so within this time, on its next
-/// write.
+/// How long to wait after freeing a full disk. If the node is going to exit, it does so on its next write, which
+/// happens within this time.
 const FREE_DISK_WAIT: Duration = Duration::from_secs(2);
 /// How long to keep writing to a full disk while waiting for the node to exit.
 const FILL_TIMEOUT: Duration = Duration::from_secs(10);
@@ -270,8 +270,8 @@ impl<S: Service> Nemesis<S> {
         new_active_fault(format!("words {who} come {min:?} to {max:?} late"), affected, Undo::ClearDelay)
     }
 
-    /// Fills a node's disk, then writes until the node notices. This takes a while, because the database preallocates
-    /// space.
+    /// Fills a node's disk, then writes until the node notices that the disk is full. This takes a while, because the
+    /// database preallocates space.
     async fn fill_disk(&self, node: u32) -> Result<ActiveFault, String> {
         lock(&self.cluster).fill_disk(node)?;
         let begun = Instant::now();
@@ -364,8 +364,8 @@ impl<S: Service> Nemesis<S> {
         }
     }
 
-    /// Frees a node's disk and restarts the node. A node that is still running is restarted too, because it might yet
-    /// fail on an earlier write error.
+    /// Frees a node's disk and restarts the node. The node is restarted even if it is still running, because an earlier
+    /// write error could still make it fail.
     async fn free_disk(&mut self, node: u32) -> Result<(), String> {
         lock(&self.cluster).free_disk(node)?;
         tokio::time::sleep(FREE_DISK_WAIT).await;

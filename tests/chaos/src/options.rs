@@ -21,7 +21,7 @@ pub struct Options {
     /// How long to inject faults
     #[arg(long, value_name = "N", default_value_t = 60, value_parser = clap::value_parser!(u64).range(5..=86_400))]
     pub seconds: u64,
-    /// Seed for the fault plan, to repeat an earlier one; random by default
+    /// Seed for the fault plan, to repeat an earlier plan; random by default
     #[arg(long, value_name = "S")]
     pub seed: Option<u64>,
     /// Number of nodes
@@ -39,7 +39,7 @@ pub struct Options {
     /// Inject only these node faults, such as `kill_leader,delay`
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     pub faults: Vec<Kind>,
-    /// Folder for the cluster, whose logs are kept. Defaults to a temporary folder that is only kept after a violation
+    /// Folder for the cluster and its logs, which are kept. The default temporary folder is only kept after a violation
     #[arg(long, value_name = "DIR")]
     pub dir: Option<PathBuf>,
     /// Don't use private network namespaces and mounts, as on a system that doesn't allow them

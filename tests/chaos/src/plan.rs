@@ -175,7 +175,7 @@ impl Plan {
         Self { dice: Dice::new(seed, 0), kinds, deck: Vec::new(), has_long_faults: length >= Duration::from_mins(5) }
     }
 
-    /// Draws the next kind from a shuffled deck, so that every kind occurs once before any repeats.
+    /// Draws the next fault kind from a shuffled deck, so that every kind occurs once before any kind is repeated.
     fn draw(&mut self) -> Kind {
         if self.deck.is_empty() {
             self.deck.clone_from(&self.kinds);
@@ -222,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn every_kind_occurs_before_any_repeats() {
+    fn every_kind_occurs_before_any_is_repeated() {
         let drawn: Vec<Kind> =
             Plan::new(3, HOUR, &[]).take(40).flat_map(|episode| episode.faults).map(|fault| fault.kind).collect();
         for deck in drawn.chunks_exact(Kind::ALL.len()) {
@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn kind_names_are_unique_and_parse() {
+    fn kind_names_are_unique_and_can_be_parsed() {
         assert_eq!(Kind::ALL.iter().map(|kind| kind.name()).collect::<BTreeSet<_>>().len(), Kind::ALL.len());
         assert!(Kind::ALL.iter().all(|kind| kind.name().parse() == Ok(*kind)));
         assert!("earthquake".parse::<Kind>().unwrap_err().contains("kill_leader"));

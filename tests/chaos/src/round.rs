@@ -1,5 +1,5 @@
-//! A round is a set of short-lived keys and their histories. Clients only use a key for a few seconds, which keeps its
-//! history short enough to search. Every key is read once more at the end of the run.
+//! A round is a set of short-lived keys and their histories. Clients only use a key for a few seconds, so the key's
+//! history stays short enough to search. Every key is read once more at the end of the run.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -15,7 +15,7 @@ use crate::service::Query;
 /// The number of plain registers per round. Each register is a user's name.
 pub const REGISTERS: u32 = 4;
 
-/// The maximum number of idempotency keys per list. This keeps the list within one page, as it is often read in full.
+/// The maximum number of idempotency keys per list. The list is often read in full, so it has to fit in one page.
 const MAX_KEYS_PER_LIST: usize = 200;
 
 /// A register of model `M`, with its recorded history.
@@ -93,7 +93,8 @@ impl Attempts {
             let calls = lock(&tracked.history);
             results.findings.extend(key::check_key(&format!("{}, key {}", self.name, tracked.key), &calls));
             results.count(calls.calls.len());
-            // Drop unanswered appends that lost their key to another request. They can't explain a value in the list.
+            // Drop each unanswered append whose key was used first by another request. Such an append can't explain a
+            // value in the list.
             history.adds.retain(|add| add.end.is_some() || !calls.is_preempted(add.value));
             for call in &calls.calls {
                 history.calls_by_value.entry(call.value).or_insert_with(|| calls.rows());

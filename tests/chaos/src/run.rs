@@ -30,7 +30,8 @@ use crate::workload::{Client, World};
 const TIMEOUT: Duration = Duration::from_secs(30);
 /// The minimum duration of a round, unless it reaches `MAX_ROUND_OPERATIONS` first.
 const MIN_ROUND_DURATION: Duration = Duration::from_secs(15);
-/// Long runs use longer rounds to stay within this many. Each round creates an assignment, and a course allows 1,000.
+/// The maximum number of rounds. Long runs use longer rounds to stay within it. Each round creates an assignment, and a
+/// course allows 1,000 assignments.
 const MAX_ROUNDS: u32 = 800;
 /// A round ends early after this many register operations.
 const MAX_ROUND_OPERATIONS: usize = 12_000;

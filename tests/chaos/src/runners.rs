@@ -52,8 +52,8 @@ impl Runners {
         Ok((!output.status.success()).then(|| missing.to_owned()))
     }
 
-    /// Writes the runners' configuration and token. It lists every possible node address, because a replacement node
-    /// gets a different address.
+    /// Writes the runners' configuration and token. The configuration lists every possible node address, because a
+    /// replacement node gets a different address.
     pub fn configure(&self, addresses: &Addresses, ca: Option<&Path>, token: &str) -> Result<(), String> {
         let nodes: Vec<String> = (1..=addresses.slot_count()).map(|place| addresses.client(place)).collect();
         let ca = ca.map(|ca| format!("ca = {:?}\n", ca.display().to_string())).unwrap_or_default();

@@ -22,7 +22,8 @@ const MAX_SETUP_TRIES: u32 = 5;
 /// The assignment for large writes that fill up disks. These writes aren't part of any checked history.
 const BALLAST: &str = "ballast";
 const BALLAST_BYTES: usize = 512 * 1024;
-/// Larger than a student's number of attempts in a round, so that the list is read atomically in one page.
+/// The page size for listing attempts. It exceeds a student's number of attempts in a round, so the list is read
+/// atomically in one page.
 const PAGE_SIZE: u32 = 500;
 
 /// The test course on a real cluster, with credentials for its administrator and students.
@@ -127,8 +128,8 @@ impl School {
 
 /// Issues a one-time code for an account.
 ///
-/// Calls that create or accept a secret have no idempotency key. If the response is lost, this issues a new code, which
-/// replaces the lost one.
+/// Calls that create or accept a secret have no idempotency key. If the response is lost, this function issues a new
+/// code, which replaces the lost code.
 async fn issue_code(admin: &Client, username: &str) -> Result<String, String> {
     let mut last_error = String::new();
     for _ in 0..MAX_SETUP_TRIES {
@@ -144,8 +145,8 @@ async fn issue_code(admin: &Client, username: &str) -> Result<String, String> {
 
 /// Activates an account with its one-time code, and returns a token.
 ///
-/// If the response is lost, this tries to sign in with the new password. Activation uses up the code and sets the
-/// password atomically, so signing in works exactly if activation succeeded.
+/// If the response is lost, this function tries to sign in with the new password. Activation uses up the code and sets
+/// the password atomically, so signing in works if and only if activation succeeded.
 async fn activate(client: &Client, username: &str, code: &str) -> Result<String, String> {
     let password = ulid::Ulid::generate().to_string();
     let device_label = "chaos".to_owned();
@@ -236,7 +237,7 @@ fn map<T, U>(answer: Answer<T>, then: impl FnOnce(T) -> Result<U, Refusal>) -> A
     }
 }
 
-/// Builds a refusal that reports a response which violates the API contract.
+/// Builds a `Refusal` for a response that violates the API contract.
 fn invalid_response(message: &str) -> Refusal {
     Refusal { reason: "ODD_ANSWER".into(), message: message.into() }
 }

@@ -162,8 +162,8 @@ pub trait Service: Send + Sync + 'static {
     /// Returns the number of students. Students are numbered from 0.
     fn students(&self) -> u32;
 
-    /// Creates a round's objects: `registers` users and one assignment, with the value 0 as their names and title.
-    /// Returns the assignment's revision.
+    /// Creates a round's objects: `registers` users and one assignment. The users' names and the assignment's title
+    /// start with the value 0. Returns the assignment's revision.
     fn open_round(&self, round: u32, registers: u32) -> impl Future<Output = Result<u64, String>> + Send;
 
     /// Sends a write to one node with the idempotency key `key`. Doesn't retry.

@@ -16,8 +16,8 @@ use crate::service::{Answer, Change, Query, ReadResult, Refusal, Service, WriteR
 
 /// The maximum number of tries for one write, across all nodes.
 const MAX_TRIES: u64 = 6;
-/// Half of the replayed idempotency keys come from this many most recent keys. The rest come from all keys, so some are
-/// replayed minutes later.
+/// The number of idempotency keys that count as recent. Half of the replays use a recent key. The others choose from
+/// all keys, so some keys are replayed minutes later.
 const RECENT_KEYS: usize = 50;
 /// Refusal reasons that are expected outcomes rather than violations.
 const STALE_REVISION: &str = "STALE_REVISION";
@@ -257,8 +257,8 @@ impl<S: Service> Client<S> {
         }
     }
 
-    /// Sends a write to random nodes with the same idempotency key, until one answers or a random retry limit is
-    /// reached.
+    /// Sends a write to random nodes, always with the same idempotency key. Stops when a node answers, or after a
+    /// randomly chosen number of tries.
     async fn change(&mut self, change: Change) -> (Outcome, CallInfo) {
         let key = ulid::Ulid::generate().to_string();
         let mut info = CallInfo { client: self.number, node: 0, call: self.world.clock.now(), end: 0 };
@@ -282,7 +282,7 @@ impl<S: Service> Client<S> {
     }
 
     /// Records a write in a register's history. `to_ret` converts the response or the refusal reason to the model's
-    /// return value. It returns `None` for an unexpected refusal.
+    /// return value, or to `None` if the refusal is unexpected.
     fn record_write<M: crate::check::Model>(
         &self,
         cell: &TrackedRegister<M>,
@@ -382,8 +382,8 @@ impl<S: Service> Client<S> {
             keys.len().checked_sub(1 + back).and_then(|at| keys.get(at)).cloned()
         };
         let Some(keyed) = old else { return };
-        // Skip keys without a known successful request. Replaying one could still add an attempt to a round that has
-        // ended.
+        // Skip keys without a known successful request. Replaying such a key could still add an attempt to a round that
+        // has ended.
         let Some(winner) = lock(&keyed.history).winner() else { return };
         let value = if self.dice.chance(70) { winner } else { self.next_value() };
         let dice = self.fork_dice();

@@ -99,8 +99,8 @@ fn refused(reason: &str) -> Refusal {
 }
 
 impl State {
-    /// Picks the network outcome of a write. About 1 in 40 keys never get a response, although their first call is
-    /// applied.
+    /// Picks the network outcome of a write. For about 1 in 40 keys, the first call is applied but no call ever gets a
+    /// response.
     fn pick_delivery(&mut self, key: &str) -> Delivery {
         if key.bytes().map(u64::from).sum::<u64>().is_multiple_of(40) {
             return if self.keys.contains_key(key) { Delivery::CallLost } else { Delivery::AnswerLost };

@@ -11,7 +11,8 @@ use proptest::prelude::*;
 /// The time between the linearization points of consecutive operations.
 const STEP: Nanos = 10;
 
-/// The random parameters of one operation. Its call starts `before` its linearization point and returns `after` it.
+/// The random parameters of one operation. `before` is the time from the call's start to its linearization point, and
+/// `after` is the time from that point to the response.
 #[derive(Clone, Debug)]
 struct OpSpec {
     kind: u8,

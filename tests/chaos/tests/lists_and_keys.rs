@@ -87,7 +87,7 @@ fn key_violation(calls: Vec<KeyCall>) -> String {
 }
 
 #[test]
-fn accepts_key_applied_once() {
+fn accepts_repeated_request_that_took_effect_once() {
     assert_eq!(
         key_violation(vec![call(1, 0, None), call(1, 5, Some((9, done(1, 4)))), call(1, 50, Some((60, done(1, 4))))]),
         ""
@@ -107,7 +107,7 @@ fn rejects_inconsistent_responses_for_key() {
 }
 
 #[test]
-fn rejects_false_key_reused_refusal() {
+fn detects_refusal_that_wrongly_claims_key_reuse() {
     let found = key_violation(vec![call(1, 0, Some((9, KeyAnswer::Taken)))]);
     assert!(found.contains("before anybody else"), "{found}");
     let found = key_violation(vec![call(1, 0, Some((9, KeyAnswer::Taken))), call(2, 20, Some((30, done(2, 1))))]);
@@ -119,7 +119,7 @@ fn rejects_false_key_reused_refusal() {
 }
 
 #[test]
-fn key_history_identifies_losing_request() {
+fn request_is_preempted_if_its_key_was_taken() {
     let history = KeyHistory { calls: vec![call(1, 0, None), call(2, 2, Some((9, KeyAnswer::Taken)))] };
     assert!(history.is_preempted(2) && !history.is_preempted(1));
     assert_eq!((history.winner(), history.first_call(1)), (None, Some(0)));

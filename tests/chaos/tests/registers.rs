@@ -29,7 +29,7 @@ fn verdict(history: &[RegisterEntry]) -> Verdict {
 }
 
 #[test]
-fn overlapping_writes_allow_either_order() {
+fn overlapping_writes_may_take_effect_in_either_order() {
     for last in [1, 2] {
         assert_eq!(verdict(&[write(0, 10, 1), write(5, 15, 2), read(20, 25, last)]), Verdict::Linearizable);
     }
@@ -74,7 +74,7 @@ fn readers_must_agree_on_write_order() {
 }
 
 #[test]
-fn unanswered_write_applies_later_or_never() {
+fn unanswered_write_may_take_effect_later_or_never() {
     assert_eq!(verdict(&[unanswered(0, 1), read(10, 20, 0), read(30, 40, 0)]), Verdict::Linearizable);
     assert_eq!(verdict(&[unanswered(0, 1), read(10, 20, 0), read(30, 40, 1)]), Verdict::Linearizable);
     assert_eq!(verdict(&[unanswered(0, 1), read(10, 20, 1), read(30, 40, 0)]), Verdict::Violation);

@@ -70,7 +70,7 @@ exec BWRAP "${@:1:$#-1}" sh -c 'echo value 999999 > submission/submission.txt; .
 "#;
 
 #[test]
-fn detects_runner_checking_wrong_submission() {
+fn detects_runner_that_checks_the_wrong_submission() {
     // Sandboxed programs run as other users and need access to this directory.
     let dir = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().expect("a folder");
     let (bwrap, real) = (dir.path().join("bwrap"), std::env::var("LECTERN_BWRAP").unwrap_or_else(|_| "bwrap".into()));

@@ -48,8 +48,8 @@ fn school() -> World {
     world
 }
 
-/// Applies an arbitrary command as the administrator, the instructor or a student. Applying it twice to the same state
-/// must give identical results, and must not cause a store error.
+/// Applies an arbitrary command as the administrator, the instructor or a student. Applying the command to two
+/// identical states must give identical results, and must not cause a store error.
 pub(crate) fn apply(bytes: &[u8]) {
     let Some((user_index, bytes)) = bytes.split_first() else { return };
     let Ok(mut command) = Command::decode(bytes) else { return };
@@ -125,8 +125,8 @@ pub(crate) fn grades(bytes: &[u8]) {
     }
 }
 
-/// Asserts that a grade import matches its preview, and that repeating it would change nothing. Returns true if the
-/// import was accepted.
+/// Asserts that a grade import matches its preview, and that repeating the import would change nothing. Returns true if
+/// the import was accepted.
 fn assert_grades_match_preview(assignment: &str, csv: &[u8]) -> bool {
     let mut school = school();
     let mut import = |preview| {

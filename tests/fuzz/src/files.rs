@@ -57,8 +57,8 @@ pub(crate) fn table(bytes: &[u8]) {
     }
 }
 
-/// Imports questions in QTI 1.2 format. If the input isn't a zip file, wrapping it in a QTI package must give the same
-/// questions.
+/// Imports questions in QTI 1.2 format. If the input isn't a zip file, it is also imported wrapped in a QTI package.
+/// Both imports must give the same questions.
 pub(crate) fn qti(bytes: &[u8]) {
     let direct = read_question_bytes(bytes, Some(Format::Qti)).ok();
     if let Some(imported) = &direct {
@@ -130,7 +130,8 @@ pub(crate) fn receipt(bytes: &[u8]) {
     }
 }
 
-/// Parses a notebook, and checks that each line of its text maps to a line in a cell and back.
+/// Parses a notebook and converts it to text. Checks that each line of the text maps to a line in a cell, and back
+/// again.
 pub(crate) fn notebook(bytes: &[u8]) {
     let Ok(read) = Notebook::read(bytes) else { return };
     let lines = read.text().lines().count();
@@ -177,7 +178,8 @@ fn open(archive: &[u8]) -> lectern_archive::Result<Archive<Cursor<&[u8]>>> {
     Archive::open(Cursor::new(archive), |_, _| {})
 }
 
-/// If the archive opens, asserts that all its files can be extracted and that rewriting it gives the same course.
+/// If the archive opens, asserts that all its files can be extracted. Also asserts that the course is unchanged after
+/// it is written to a new archive.
 fn assert_course_round_trip(archive: &[u8]) {
     let Ok(mut archive) = open(archive) else { return };
     let course = archive.course().clone();
@@ -192,8 +194,8 @@ fn assert_course_round_trip(archive: &[u8]) {
     assert_eq!(again.course(), &course);
 }
 
-/// Lists a submitted archive. Gzipping a tar file must not change the listing, and file names must not add control
-/// characters to it.
+/// Lists the files in a submitted archive. Gzipping a tar file must not change the listing. File names must not put
+/// control characters into the listing.
 pub(crate) fn listing(bytes: &[u8]) {
     let mut packed = GzEncoder::new(Vec::new(), Compression::fast());
     packed.write_all(bytes).expect("memory takes everything");

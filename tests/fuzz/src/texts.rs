@@ -60,7 +60,8 @@ pub(crate) fn code(bytes: &[u8]) {
     }
 }
 
-/// Splits a correct answer into words and numbers, checks their ranges, and fingerprints the answer.
+/// Treats the input as a question's correct answer. Splits it into words and numbers, checks their ranges, and
+/// fingerprints it.
 pub(crate) fn answer(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
     assert_valid_ranges(text, words(text).into_iter().map(|word| word.start..word.end));
@@ -93,8 +94,8 @@ pub(crate) fn markdown(bytes: &[u8]) {
     }
 }
 
-/// Checks that a model's streamed response parses the same wherever it is split. The input's first byte is the split
-/// offset.
+/// Checks that a model's streamed response parses to the same result, no matter where the response is split. The
+/// input's first byte is the split offset.
 pub(crate) fn model_stream(bytes: &[u8]) {
     let Some((cut, body)) = bytes.split_first() else { return };
     let read = |pieces: &[&[u8]]| {
@@ -129,7 +130,7 @@ pub(crate) fn decoded(bytes: &[u8]) {
     assert_eq!(again.text, read.text.strip_prefix('\u{feff}').unwrap_or(&read.text));
 }
 
-/// Splits a text into pages. No page may be empty or too long, and together they must equal the sanitised text.
+/// Splits a text into pages. No page may be empty or too long, and the joined pages must equal the sanitised text.
 pub(crate) fn pages(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
     let pages = paginate_text(text);

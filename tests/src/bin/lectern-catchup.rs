@@ -1,8 +1,8 @@
-//! Measures how a snapshot transfer affects a cluster of three nodes that holds gigabytes of submitted files. One node
-//! is stopped until the log no longer has the entries it needs, and then restarted.
+//! Measures how a snapshot transfer affects a three-node cluster that holds gigabytes of submitted files. One node is
+//! stopped, and is restarted once the log no longer has the entries that the node needs.
 //!
-//! There are two scenarios: first the node has none of the files, then it has all but the newest. In each, the latency
-//! of small writes during the catch-up is compared with a baseline taken just before.
+//! There are two scenarios. In the first, the node has none of the files. In the second, it has all but the newest
+//! files. Each scenario compares the latency of small writes during the catch-up with a baseline taken just before.
 
 use std::error::Error;
 use std::fs;
@@ -24,18 +24,18 @@ type Outcome<T> = Result<T, Box<dyn Error + Send + Sync>>;
 const MIB: u64 = 1 << 20;
 /// The size of each submitted file.
 const FILE_MIB: u64 = 64;
-/// Keeps each student below the quota of 1 GiB.
+/// The number of files per student. It keeps each student below the quota of 1 GiB.
 const FILES_PER_STUDENT: u64 = 12;
 /// The number of students who save drafts during the measurement.
 const WRITERS: usize = 4;
 /// The interval between one student's draft saves.
 const WRITE_INTERVAL: Duration = Duration::from_millis(40);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// This is long because uploading and transferring gigabytes is slow.
+/// This timeout is long because uploading and transferring gigabytes is slow.
 const TIMEOUT: Duration = Duration::from_hours(1);
 /// The node that is stopped and has to catch up.
 const LAGGING_NODE: u32 = 3;
-/// The JSON keys of the two scenarios, named after the files that the node has when it restarts.
+/// The JSON keys of the two scenarios. Each key says which files the node has when it restarts.
 const SCENARIOS: [&str; 2] = ["it_has_nothing", "it_has_all_but_the_newest"];
 
 /// Measure how a node catches up from a snapshot. Data is written to the temporary directory (TMPDIR).
@@ -47,7 +47,7 @@ struct Args {
     /// MiB of files to submit during the node's second outage.
     #[arg(long, default_value_t = 128)]
     part_mib: u64,
-    /// Seconds to measure the baseline latency for.
+    /// How long to measure the baseline latency, in seconds.
     #[arg(long, default_value_t = 30)]
     quiet_seconds: u64,
     /// A line to add to the `[limits]` section of the nodes' configuration. Can be repeated.
@@ -215,7 +215,7 @@ impl Benchmark {
         (1..=3).filter_map(|node| Some(self.status(node)?.elections_total)).sum()
     }
 
-    /// Has the writers save drafts until `meanwhile` returns. Returns the sorted latencies.
+    /// Keeps the writers saving drafts until `meanwhile` returns. Returns the sorted latencies.
     fn write_during(&self, meanwhile: impl FnOnce()) -> Latencies {
         let stop = Arc::new(AtomicBool::new(false));
         let latencies = Arc::new(Mutex::new(Latencies::default()));

@@ -87,7 +87,7 @@ async fn drill(args: Args) -> Outcome<bool> {
     Ok(report(&tally, &stored, killed, args.json))
 }
 
-/// Kills and restarts the leader while the writers run. Returns its node number.
+/// Kills and restarts the leader while the writers run. Returns the killed node's number.
 async fn kill_and_restart(args: &Args, admin: &Client) -> Outcome<u64> {
     tokio::time::sleep(PHASE_DURATION).await;
     let leader = admin.status().await?.leader_id;
@@ -113,8 +113,8 @@ fn connect(args: &Args) -> Outcome<Client> {
     Ok(Client::connect(options)?)
 }
 
-/// Returns a client that is signed in as the administrator. Uses the password saved in the cluster's directory. If
-/// there is none, activates the account with the bootstrap code and saves a new password.
+/// Returns a client that is signed in as the administrator, using the password saved in the cluster's directory. If no
+/// password is saved, activates the account with the bootstrap code and saves a new password.
 async fn sign_in_admin(args: &Args) -> Outcome<Client> {
     let client = connect(args)?;
     let password_path = args.dir.join("accounts/admin/password");

@@ -1,14 +1,14 @@
 //! Measures how much one degraded ("limping") node slows down writes in a cluster of three. The node is paused, has a
-//! slow disk (as follower or leader), can't send, or can't receive. Alternatively, counts the elections in a healthy
-//! cluster under full load. Starts its own cluster.
+//! slow disk (as follower or leader), can't send, or can't receive. With `--full-load`, the program instead counts the
+//! elections in a healthy cluster under full load. The program starts its own cluster.
 //!
 //! ```text
 //! lectern-limp                      each kind of limp for 20 seconds, each between two quiet times
 //! lectern-limp --full-load 300      five minutes of as much work as the machine does
 //! ```
 //!
-//! The last line of the output is a JSON object. Exits with 1 if the p99 write latency exceeds `--within` times the
-//! baseline, or if there are more than `--elections` elections under full load.
+//! The last line of the output is a JSON object. Exits with 1 if the p99 write latency is more than the baseline
+//! multiplied by `--within`. Also exits with 1 if the number of elections under full load exceeds `--elections`.
 
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -25,7 +25,7 @@ use serde_json::{Map, Value, json};
 const FAULTY_NODE: u32 = 3;
 /// The delay added to each sync on a slow disk, as a range in milliseconds.
 const SLOW_DISK: &str = "50-200";
-/// A new leader doesn't hand over leadership for this long, even if its disk is slow.
+/// A new leader keeps its leadership for at least this long before it hands over, even if its disk is slow.
 const MIN_LEADER_TENURE: Duration = Duration::from_secs(10);
 
 /// Measure how much a degraded node slows down a cluster.
@@ -73,8 +73,8 @@ const FAULTS: [Fault; 5] = [
     Fault { name: "deaf", on_leader: false, begin: Field::deafen, end: Field::heal },
 ];
 
-/// A cluster of three nodes with proxies on all of the faulty node's peer connections, plus the state that the writers
-/// share.
+/// A three-node cluster and the state that the writers share. All peer connections of the faulty node go through
+/// proxies.
 struct Field {
     class: Class,
     /// The proxies for connections from the faulty node to its peers.
@@ -177,8 +177,8 @@ impl Field {
         }
     }
 
-    /// Measures each fault against a baseline taken before and after it. Returns the results, and whether all are
-    /// within the limit.
+    /// Compares the latency during each fault with a baseline taken before and after the fault. Returns the results,
+    /// and whether all of them are within the limit.
     fn measure_faults(&mut self, time: Duration, within: f64) -> (Value, bool) {
         self.measure(Duration::from_secs(2));
         let (mut limps, mut good) = (Map::new(), true);
@@ -246,7 +246,7 @@ impl Field {
         }
     }
 
-    /// Makes the faulty node the leader, and waits until it has led for long enough to be allowed to hand over.
+    /// Makes the faulty node the leader, and waits until it has led long enough to be allowed to hand over leadership.
     fn make_faulty_node_leader(&mut self) {
         while self.class.cluster.await_leader() != FAULTY_NODE {
             self.class.cluster.run_as_operator(&["transfer-leader", &FAULTY_NODE.to_string(), "--yes"]);

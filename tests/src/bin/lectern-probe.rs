@@ -21,7 +21,7 @@ type Outcome<T> = Result<T, Box<dyn Error>>;
 
 /// The number of key presses used to calculate the median latency.
 const PRESSES: usize = 50;
-/// How long an idle program is observed. Also limits the wait for its output to settle.
+/// How long an idle program is observed. This is also the timeout for the program's output to settle.
 const IDLE_DURATION: Duration = Duration::from_secs(5);
 /// A program has settled once it writes nothing for this long.
 const SETTLE_DURATION: Duration = Duration::from_millis(400);
@@ -141,7 +141,7 @@ fn measure(program: &str, args: &Args) -> Outcome<Cost> {
         .env("LECTERN_STATE_DIR", &args.state)
         .env("LECTERN_ENDPOINTS", &args.endpoints)
         .size(120, 40);
-    // Start the program once to warm the page cache, as it would be in normal use.
+    // Start the program once to warm the page cache, because the cache is warm in normal use.
     drop(start_and_settle(&launch));
     let started = Instant::now();
     let mut terminal = launch.start();

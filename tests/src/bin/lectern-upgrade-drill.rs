@@ -34,7 +34,8 @@ struct Args {
 #[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
 fn main() -> ExitCode {
     let args = Args::parse();
-    // Servers built from this source tree support `levels::NEWEST`, so the default levels are based on it.
+    // Servers built from this source tree support `levels::NEWEST`, so the default levels are derived from that
+    // constant.
     let old_level = args.old_level.or(args.old.is_none().then_some(levels::NEWEST - 1));
     let new_level = args.new_level.or(args.new.is_none().then_some(levels::NEWEST));
     let old = Release { program: args.old, max_level: old_level };

@@ -9,8 +9,8 @@ impl Cluster {
     /// Runs `action`, then kills the leader with SIGKILL as soon as `is_under_way` returns true. Returns the action's
     /// result and the killed node's number.
     ///
-    /// On a busy machine, the operation may finish before the first check. `is_under_way` must return true in that case
-    /// too.
+    /// On a busy machine, the operation may finish before `is_under_way` is first called. `is_under_way` must return
+    /// true in that case too.
     pub fn kill_leader_during<T>(
         &mut self,
         action: impl FnOnce() -> T,

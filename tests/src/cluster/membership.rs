@@ -99,7 +99,7 @@ impl Cluster {
 
     /// Creates a token that lets one node join.
     pub fn join_token(&self) -> String {
-        // Retry, because just after startup the nodes don't yet know that they all support join tokens.
+        // Retry, because just after startup the nodes don't yet know that every node supports join tokens.
         let created = wait::until("a token", TIMEOUT, || {
             let result = self.run_as_operator(&["members", "token", "create", "--label", "a test"]);
             (result.code == 0).then(|| result.json())
@@ -120,7 +120,7 @@ impl Cluster {
         (node, join)
     }
 
-    /// Joins a new node to the cluster and starts it. Returns its node number.
+    /// Makes a new node join the cluster, and starts that node. Returns its node number.
     pub fn join_node(&mut self) -> u32 {
         let (node, mut join) = self.prepare_join();
         let joined =
@@ -138,7 +138,7 @@ impl Cluster {
         node
     }
 
-    /// Joins and starts a new node, then waits until it is a member. Returns its node number.
+    /// Makes a new node join the cluster, starts it, and waits until it is a member. Returns its node number.
     pub fn add_node(&mut self) -> u32 {
         let node = self.join_node();
         self.await_member(node);

@@ -1,4 +1,4 @@
-//! Runs shell-style command lines in a user's working directory. Scenario tests use these helpers to read like a
+//! Runs shell-style command lines in a user's working directory. With these helpers, a scenario test reads like a
 //! terminal session.
 
 use std::fs;
@@ -38,7 +38,7 @@ impl Person {
     }
 
     /// Runs the program to completion with `--json`, in the user's working directory. `line` holds the arguments as
-    /// typed in a shell, so quote any that contain spaces.
+    /// typed in a shell, so quote arguments that contain spaces.
     pub fn run_line(&self, line: &str) -> RunResult {
         RunResult::retry_unknown_outcome(|| {
             RunResult::new(

@@ -1,8 +1,9 @@
-//! Deleted text must leave every file of every node and runner.
+//! Tests that deleted text is removed from every file on every node and runner.
 //!
-//! RocksDB and the search index compress their files, and a search can miss compressed text. So each text here is random,
-//! which compression leaves as it is, and any 12 bytes of it count as a hit. Two controls show that the search works: it
-//! must find each text before the deletion, and a classmate's texts in the rewritten files afterwards.
+//! RocksDB and the search index compress their files, and a search through the files can miss compressed text. So each
+//! text here is random, because compression leaves random text unchanged. Any 12 bytes of a text count as a match. Two
+//! control checks show that the file search works. Before the deletion, it must find each text. After the deletion, it
+//! must still find a classmate's texts in the rewritten files.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -19,16 +20,16 @@ echo "{\"tests\": [{\"name\": \"a\", \"score\": 1, \"max_score\": 1, \"output\":
   > results/results.json
 "#;
 
-/// Returns a random word of 36 characters for a name.
+/// Returns a random-looking word of 36 characters, derived from `name`.
 fn word(name: &str) -> String {
     format!("w{}", &blake3::hash(name.as_bytes()).to_hex()[..35])
 }
 
-/// Returns the files under a folder that have a part of the word.
+/// Returns the files under `folder` that contain a part of `word`.
 fn files_with(folder: &Path, word: &str) -> Vec<PathBuf> {
     let parts: Vec<Finder<'_>> = word.as_bytes().chunks(12).map(Finder::new).collect();
     let mut found = Vec::new();
-    // A running node deletes files at any time.
+    // Ignore errors, because a running node may delete files at any time.
     for path in fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()) {
         if path.is_dir() {
             found.extend(files_with(&path, word));
@@ -39,7 +40,7 @@ fn files_with(folder: &Path, word: &str) -> Vec<PathBuf> {
     found
 }
 
-/// Returns the folders of a node, such as `log`, that have a part of the word.
+/// Returns the folders in a node's data directory, such as `log`, that contain a part of `word`.
 fn folders_with(class: &Class, node: u32, word: &str) -> BTreeSet<String> {
     let root = class.cluster.data_dir(node);
     let top = |path: PathBuf| path.strip_prefix(&root).ok()?.iter().next()?.to_str().map(str::to_owned);
@@ -56,9 +57,10 @@ fn assert_gone(folder: &Path, words: &[String]) {
 /// A student whose username, name and texts are random words.
 struct Student {
     username: String,
-    /// The words that the search index stores. It keeps titles only as terms, in the same segments.
+    /// The words that the search index stores. The index keeps titles only as search terms, in the same segments as
+    /// these words.
     searchable: Vec<String>,
-    /// All words.
+    /// All of the student's random words.
     words: Vec<String>,
 }
 
@@ -69,7 +71,7 @@ impl Student {
                 .map(|part| word(&format!("{seed} {part}")));
         let person: Person = class.cluster.account(&class.admin, &username, &name).with_program("lectern-student");
         class.instructor.run(&["roster", "add", "cs101", &username]).ok();
-        // A small file is stored in a table file, a large one in a blob file.
+        // A small file is stored in a RocksDB table file, and a large file is stored in a blob file.
         class.file(&format!("{seed}/small"), &small);
         let filler: String = (0..200).map(|line| word(&format!("{seed} {line}")) + "\n").collect();
         class.file(&format!("{seed}/large"), format!("{large}\n{filler}"));
@@ -87,7 +89,8 @@ impl Student {
         Self { username, searchable, words }
     }
 
-    /// Waits until the search finds every word in the node's state, and those of threads in its index.
+    /// Waits until every word is found in the node's `state` folder and in the `also_in` folders. The searchable words
+    /// must also be found in the node's search index.
     fn await_on_disk(&self, class: &Class, node: u32, also_in: &[&str]) {
         for word in &self.words {
             let index = self.searchable.contains(word).then_some("search");
@@ -129,7 +132,7 @@ fn purge_removes_deleted_text_from_all_files() {
         erased.await_on_disk(&class, node, &["log"]);
     }
 
-    // Node 3 misses the erasure and the purge. It also has the rest of a snapshot that it never installed.
+    // Node 3 is down during the erasure and the purge. It also has leftovers of a snapshot that it never installed.
     class.cluster.terminate(3);
     let partial = class.cluster.data_dir(3).join("staging/partial");
     fs::create_dir_all(&partial).expect("writable");
@@ -153,7 +156,7 @@ fn purge_removes_deleted_text_from_all_files() {
     class.instructor.run(&args).ok();
     assert_eq!(files_with(&download, &word("classmate large")).len(), 1, "the rewritten file is intact");
 
-    // Deleting the course takes the classmate's work, but not their account.
+    // Deleting the course also deletes the classmate's work, but not their account.
     class.instructor.run(&["course", "complete", "cs101"]).ok();
     class.admin.run(&["course", "delete", "cs101", "--with-work", "--yes"]).ok();
     assert_eq!(class.cluster.run_as_operator(&["purge"]).json()["done"], true);

@@ -65,7 +65,7 @@ impl<'a> Repository<'a> {
 
 /// Also checks that a clone contains the starter files, and that a push saves a receipt.
 #[test]
-fn repeated_push_submits_commit_once() {
+fn pushing_a_commit_twice_submits_it_once() {
     let class = super::class(1);
     let starter = class.file("starter.py", "def days(minutes): ...\n");
     class.instructor.run(&["assignment", "update", "cs101/hw1", "--attach", &starter]).ok();

@@ -59,10 +59,10 @@ pub const OUTAGES_SCOPE: Scope = Scope { name: "outages", title: "Outages", grou
 pub const MORE_TIME: Action = Action::new("more", &["+", "l", "right"], "more time", "Give an hour more.").in_bar();
 /// Shortens the extension for an outage by one hour.
 pub const LESS_TIME: Action = Action::new("less", &["-", "h", "left"], "less time", "Give an hour less.");
-/// Widens the range of dates to extend after an outage by half a day.
+/// Adds half a day to the range of dates that are extended after an outage.
 pub const MORE_DATES: Action =
     Action::new("further", &[">"], "later dates, too", "Include dates up to half a day later.").in_bar();
-/// Narrows the range of dates to extend after an outage by half a day.
+/// Removes half a day from the range of dates that are extended after an outage.
 pub const FEWER_DATES: Action = Action::new("nearer", &["<"], "fewer dates", "Exclude the last half day of dates.");
 /// Extends the listed dates to make up for an outage.
 pub const EXTEND: Action = Action::new("extend", &["ctrl-s"], "extend …", "Extend the dates that are shown.").in_bar();

@@ -24,7 +24,7 @@ pub const STATISTICS: Action = Action::new(
     "Show mean, median, quartiles and a histogram of the selected column.",
 )
 .in_bar();
-/// Gives the selected student other dates or more attempts, or excuses them from the assignment.
+/// Gives the selected student different dates or more attempts, or excuses the student from the assignment.
 pub const OVERRIDE: Action = Action::new(
     "override",
     &["o"],

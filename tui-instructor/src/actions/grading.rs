@@ -56,8 +56,8 @@ pub const RUBRIC_SCOPE: Scope = Scope { name: "rubric", title: "Rubric", groups:
 
 /// Saves the grade and moves to the next student.
 pub const NEXT: Action = Action::new("next", &["n", "enter"], "next", "Save and go to the next student.").in_bar();
-/// Saves the grade and moves to the next student, even while typing feedback. The key is alt-n because Esc followed by
-/// n can arrive from the terminal as that single key.
+/// Saves the grade and moves to the next student, even while typing feedback. The key is alt-n, because a terminal can
+/// report Esc followed by n as alt-n.
 pub const NEXT_FROM_TEXT: Action = Action::new(
     "next-from-text",
     &["alt-n"],
@@ -101,7 +101,7 @@ pub const COMMENT: Action =
 /// Starts selecting a line of the submission to comment on.
 pub const SELECT_LINE: Action =
     Action::new("lines", &["i"], "lines", "Select a line to comment on with m; Esc ends it.");
-/// Opens the saved comments, to insert one or save the current one.
+/// Opens the list of saved comments, where the grader can insert a comment or save the one being written.
 pub const SAVED_COMMENTS: Action =
     Action::new("library", &["alt-c"], "kept comments", "Insert a saved comment, or save the one you are writing.")
         .in_text();
@@ -112,7 +112,7 @@ pub const SHARE: Action =
 const COMMENTS: Group = Group { name: "comments", title: "Saved comments", actions: &[ADD, SHARE, DELETE] };
 /// Key bindings for the list of saved comments.
 pub const COMMENTS_SCOPE: Scope = Scope { name: "comments", title: "Saved comments", groups: &[&COMMENTS, &LIST] };
-/// Toggles grading a single criterion for each student in turn.
+/// Toggles the mode in which the grader scores one criterion for each student in turn.
 pub const GRADE_BY_CRITERION: Action = Action::new(
     "across",
     &["b"],
@@ -128,9 +128,9 @@ pub const WAIVE: Action =
 /// Opens the feedback in an external editor.
 pub const EDIT_FEEDBACK: Action =
     Action::new("editor", &["e"], "editor", "Write the feedback in your own editor ($VISUAL, $EDITOR).");
-/// Gives full points. With a rubric, it applies to the selected criterion.
+/// Gives full points. With a rubric, only the selected criterion gets full points.
 pub const FULL_POINTS: Action = Action::new("full", &["="], "full points", "Give all points.");
-/// Gives full points. With a rubric, it applies to every criterion that has no score yet.
+/// Gives full points. With a rubric, every criterion that has no score yet gets full points.
 pub const FULL_POINTS_FOR_REST: Action = Action::new(
     "full-rest",
     &["A"],

@@ -31,7 +31,7 @@ pub const TEAM_SETS_SCOPE: Scope =
 /// Assigns students who have no team to random teams.
 pub const ASSIGN_RANDOM_TEAMS: Action =
     Action::new("draw", &["d"], "draw", "Put students without a team into random teams.").in_bar();
-/// Moves a member of the selected team to another team, or removes them from it.
+/// Moves a member of the selected team to another team, or leaves the member without a team.
 pub const MOVE_MEMBER: Action =
     Action::new("move", &["m"], "move", "Move one member of the selected team into another team, or out of all.")
         .in_bar();
@@ -77,19 +77,19 @@ pub const SUSPEND_ACCOUNT: Action =
 /// Permanently deletes the selected account. Its grades and work are kept under a pseudonym.
 pub const ERASE: Action =
     Action::new("erase", &["X"], "delete for good …", "Delete the account. Grades and work stay, under a pseudonym.");
-/// Opens the links to identity providers.
+/// Opens the list of links between accounts and identity providers.
 pub const LINKS: Action = Action::new("links", &["L"], "links", "Show the links to your institution's sign-in.");
 const ACCOUNTS_GROUP: Group =
     Group { name: "accounts", title: "Accounts", actions: &[ADD, EDIT, CODE, SUSPEND_ACCOUNT, IMPORT, ERASE, LINKS] };
 /// Key bindings for the list of accounts.
 pub const ACCOUNTS_SCOPE: Scope = Scope { name: "accounts", title: "Accounts", groups: &[&ACCOUNTS_GROUP, &LIST] };
 
-/// Links an account.
+/// Links an account to a person at an identity provider.
 pub const LINK: Action =
     Action::new("link", &["a"], "link", "Link an account to a person at your institution.").in_bar();
 /// Removes the selected link.
 pub const UNLINK: Action =
     Action::new("unlink", &["x"], "unlink", "Remove the link and end the account's sign-ins.").in_bar();
 const LINKS_GROUP: Group = Group { name: "links", title: "Links", actions: &[LINK, UNLINK] };
-/// The links between accounts and identity providers.
+/// Key bindings for the list of links between accounts and identity providers.
 pub const LINKS_SCOPE: Scope = Scope { name: "links", title: "Links", groups: &[&LINKS_GROUP, &LIST] };

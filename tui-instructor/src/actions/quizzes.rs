@@ -49,7 +49,7 @@ const BANK_ITEMS: Group = Group {
 /// Key bindings for the question bank.
 pub const BANK_SCOPE: Scope = Scope { name: "bank", title: "Question bank", groups: &[&BANK_ITEMS, &LIST] };
 
-/// Switches the quiz results between questions and attempts.
+/// Switches the quiz results between the list of questions and the list of attempts.
 pub const SWITCH_RESULTS: Action = Action::new("switch", &["tab"], "attempts", "Show questions, or attempts.").in_bar();
 /// Changes how the selected question is scored in all attempts.
 pub const REGRADE_ITEM: Action =

@@ -39,7 +39,7 @@ pub enum AccountCommand {
         #[arg(long)]
         preview: bool,
     },
-    /// Create a one-time code for each of these accounts, to activate it or to set a new password.
+    /// Create a one-time code for each account, to activate the account or set a new password.
     Code {
         /// Usernames or ids.
         #[arg(required = true)]
@@ -65,7 +65,7 @@ pub enum AccountCommand {
         /// The reason, for the audit trail.
         #[arg(long, required_unless_present = "preview")]
         reason: Option<String>,
-        /// Also delete the person's submissions, threads, messages and answers. Grades and the work of teams are kept.
+        /// Also delete the person's submissions, threads, messages and answers. Grades and team submissions are kept.
         #[arg(long)]
         with_work: bool,
         /// Only show what `--with-work` would delete.
@@ -77,18 +77,19 @@ pub enum AccountCommand {
     },
     /// List the links between accounts and your institution's sign-in.
     Links,
-    /// Link an account to a person at your institution, or relink a whole provider.
+    /// Link an account to a person at your institution, or relink all accounts of a provider.
     ///
-    /// The person's next sign-in completes the link. It ends the account's password and its earlier sign-ins, tokens and ssh keys.
+    /// The person's next sign-in completes the link. That revokes the account's password, earlier sign-ins, tokens and
+    /// ssh keys.
     Link(LinkArgs),
     /// Unlink an account, or all accounts of a provider.
     ///
-    /// This ends their sign-ins, tokens and ssh keys. After you unlink one account, only `account link` gives it to the same
-    /// person again.
+    /// This revokes their sign-ins, tokens and ssh keys. If you unlink a single account, only `account link` can link
+    /// it to the same person again.
     Unlink(UnlinkArgs),
-    /// End an account's sign-ins, tokens, ssh keys and one-time code.
+    /// Revoke an account's sign-ins, tokens, ssh keys and one-time code.
     ///
-    /// The owner can sign in again. The sign-in that runs this command stays.
+    /// The owner can sign in again. Your current sign-in stays valid.
     SignOut {
         /// Username or id.
         #[arg(required_unless_present = "old_links")]
@@ -99,11 +100,11 @@ pub enum AccountCommand {
         /// Don't ask for confirmation.
         #[arg(long)]
         yes: bool,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// List the accounts whose addresses the mail server refuses.
+    /// List the accounts whose email address the mail server refuses.
     Refused,
     /// Reactivate a suspended account.
     Reactivate {
@@ -130,7 +131,7 @@ pub struct LinkArgs {
     /// `ldap` or `oidc`. Needed only if the server has both.
     #[arg(long)]
     pub provider: Option<String>,
-    /// Relink all linked accounts, after the provider's subjects or its issuer changed.
+    /// Relink all linked accounts, after the provider changed its user ids (subjects) or its issuer.
     #[arg(long, conflicts_with_all = ["user", "username", "subject"])]
     pub all: bool,
     /// With --all: move the links from this provider, such as the former issuer.
@@ -139,7 +140,7 @@ pub struct LinkArgs {
     /// Don't ask for confirmation.
     #[arg(long)]
     pub yes: bool,
-    /// Why.
+    /// The reason, for the audit trail.
     #[command(flatten)]
     pub reason: ReasonArg,
 }
@@ -150,7 +151,7 @@ pub struct UnlinkArgs {
     /// Username or id of the account.
     #[arg(required_unless_present = "all")]
     pub user: Option<String>,
-    /// `ldap`, `oidc` or an issuer. Without it, the account loses all its links.
+    /// `ldap`, `oidc` or an issuer; by default all of the account's links are removed.
     #[arg(long)]
     pub provider: Option<String>,
     /// Unlink all accounts of the provider.
@@ -159,7 +160,7 @@ pub struct UnlinkArgs {
     /// Don't ask for confirmation.
     #[arg(long)]
     pub yes: bool,
-    /// Why.
+    /// The reason, for the audit trail.
     #[command(flatten)]
     pub reason: ReasonArg,
 }

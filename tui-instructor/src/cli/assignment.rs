@@ -39,8 +39,8 @@ impl From<WorkType> for v1::SubmissionType {
     }
 }
 
-/// The most help that the tutor gives on a graded assignment while the student can still submit. The tutor starts with
-/// a hint, and each recorded attempt unlocks one more level.
+/// The highest level of help that the tutor gives on a graded assignment while the student can still submit. The tutor
+/// starts with a hint, and each recorded attempt unlocks one more level.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CeilingArg {
     /// The tutor's own setting.
@@ -151,7 +151,7 @@ pub enum AssignmentCommand {
         /// A folder of starter code. Its files go to the top of each student's folder.
         #[arg(long, value_name = "DIR")]
         starter: Option<PathBuf>,
-        /// An attached file, or a folder with its name; may be given several times.
+        /// A file or folder to attach; may be given several times. A folder keeps its name.
         #[arg(long = "attach")]
         attachments: Vec<PathBuf>,
     },
@@ -162,7 +162,7 @@ pub enum AssignmentCommand {
         /// The settings to change.
         #[command(flatten)]
         settings: SettingsArgs,
-        /// A folder of starter code. Its files go to the top of each student's folder, and replace all attached files.
+        /// A folder of starter code. Its files replace all attachments, and go to the top of each student's folder.
         #[arg(long, value_name = "DIR")]
         starter: Option<PathBuf>,
         /// A file or folder to attach; may be given several times. Replaces the current attachments.

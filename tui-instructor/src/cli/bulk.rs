@@ -16,7 +16,7 @@ pub enum BulkCommand {
     /// Lectern reads gradebooks from Lectern, Canvas, Moodle, Gradescope and nbgrader, and any file with a student
     /// column and a score column. Cells with mistakes are listed, and the others are imported.
     Import {
-        /// A course, if the file has a column for each assignment, or one assignment.
+        /// An assignment, or a course if the file has a column for each assignment.
         scope: ScopeArg,
         /// The file; `-` for standard input.
         file: PathBuf,
@@ -98,7 +98,7 @@ pub struct RuleKind {
     /// Scale all scores so that the mean becomes this.
     #[arg(long, value_parser = format::parse_points)]
     pub mean: Option<i64>,
-    /// Raise lower scores to this.
+    /// Raise all scores below this value to this value.
     #[arg(long, value_parser = format::parse_points)]
     pub at_least: Option<i64>,
     /// Give this score to students who submitted nothing by their due date and have no grade.

@@ -20,7 +20,7 @@ the solution's maximum, else the assignment's points when the tests were set.";
 /// How test scores are used.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScoresArg {
-    /// The score's share of the total becomes the grade.
+    /// The test score, as a share of the total, becomes the grade.
     Grade,
     /// Students see the results, but grades don't change.
     Shown,
@@ -62,7 +62,7 @@ pub struct TestsArgs {
     /// A folder with your solution. The tests are set only if the solution gets full points and two runs agree.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub solution: Option<PathBuf>,
-    /// A folder with the starter code. The tests are set only if this code gets a result below full points.
+    /// A folder with the starter code. The tests are set only if this code gets a score, and it is below full points.
     #[arg(long, value_name = "DIR", requires = "solution")]
     pub starter: Option<PathBuf>,
 }
@@ -70,10 +70,10 @@ pub struct TestsArgs {
 /// Checker settings. Omitted options keep their current value.
 #[derive(Args, Debug, Default)]
 pub struct CheckerArgs {
-    /// How scores are used. New tests default to the grade, or to the rubric with --criterion.
+    /// How scores are used. For new tests, the default is `grade`, or `criteria` if --criterion is given.
     #[arg(long)]
     pub scores: Option<ScoresArg>,
-    /// The score that earns all of the assignment's points. Existing results keep their total until a rerun.
+    /// The test score that earns full points. Existing results keep the old total until a rerun.
     #[arg(long, value_name = "SCORE", value_parser = parse_total)]
     pub total: Option<i64>,
     /// The tests that score a rubric criterion, by name, number or tag; may be given several times.

@@ -177,8 +177,8 @@ pub struct UpdateCourseArgs {
     /// The storage quota for all files of the course, in bytes.
     #[arg(long)]
     pub course_quota_bytes: Option<u64>,
-    /// The revision that your change is based on, from `course show --json`. If somebody else has changed the course
-    /// since, your change is refused.
+    /// The revision that your change is based on, from `course show --json`. Your change is refused if somebody else
+    /// has changed the course since that revision.
     #[arg(long)]
     pub base: Option<u64>,
 }
@@ -186,7 +186,7 @@ pub struct UpdateCourseArgs {
 /// The arguments of `course retention`.
 #[derive(Args, Debug)]
 pub struct RetentionArgs {
-    /// The course, such as `cs101`; omit it for the rule for all courses.
+    /// The course, such as `cs101`; omit it to show or change the rule for all courses.
     pub course: Option<CourseArg>,
     /// Delete the work this many months after the course is completed.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
@@ -213,10 +213,10 @@ pub struct ExportCourseArgs {
     /// The output file; by default named after the course, such as `cs101.zip`, in this folder.
     #[arg(long, short)]
     pub output: Option<PathBuf>,
-    /// Also export who is enrolled. An import ignores it.
+    /// Also export the roster. `course import` ignores the roster.
     #[arg(long)]
     pub people: bool,
-    /// Also export people, their work with its files, and grades. An import ignores them.
+    /// Also export the roster, submissions with their files, and grades. `course import` ignores these.
     #[arg(long)]
     pub work: bool,
     /// Whether to replace an existing file.

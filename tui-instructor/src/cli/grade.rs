@@ -37,8 +37,8 @@ pub enum GradeCommand {
         /// Whether to waive the late deduction; by default unchanged.
         #[arg(long)]
         waive_late: Option<bool>,
-        /// For teams: whether the grade applies only to this student and is kept when the team is graded again; by
-        /// default unchanged.
+        /// For teams: whether the grade applies only to this student; by default unchanged. Such a grade is kept when
+        /// the team is graded again.
         #[arg(long)]
         only: Option<bool>,
         /// The grade revision that your change is based on; by default the latest.
@@ -50,7 +50,7 @@ pub enum GradeCommand {
     },
     /// Score the criteria of the rubric, or the written answers of a quiz.
     ///
-    /// The student gets a grade when all of them have a score.
+    /// The student gets a grade once every criterion or answer has a score.
     Mark(MarkArgs),
     /// Set a student's final grade instead of the calculated one.
     ///

@@ -8,7 +8,7 @@ use super::ReasonArg;
 /// The `grader` subcommands. They only divide the work: any staff member may still grade any student.
 #[derive(Subcommand, Debug)]
 pub enum GraderCommand {
-    /// List graders with their progress, their mean grade, and the work that they have open.
+    /// List graders with their progress, their mean grade, and the work that they are viewing.
     List {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
@@ -27,7 +27,7 @@ pub enum GraderCommand {
         /// Only this student; may be given several times.
         #[arg(long = "student")]
         students: Vec<String>,
-        /// Assign all students again. Without graders, unassign all students.
+        /// Reassign all students. If you name no graders, unassign all students.
         #[arg(long)]
         anew: bool,
         /// The reason, for the audit trail.

@@ -6,10 +6,10 @@ use lectern_cli::format;
 
 use super::ReasonArg;
 
-/// Assignment group settings. Omitted options keep their current value, or their default in a new group.
+/// Assignment group settings. An omitted option keeps its current value, or gets its default in a new group.
 #[derive(Args, Debug, Default)]
 pub struct GroupArgs {
-    /// The display name; for a new group by default the short name.
+    /// The display name. A new group defaults to its short name.
     #[arg(long)]
     pub name: Option<String>,
     /// The weight in percent, such as 40; 0 for none.

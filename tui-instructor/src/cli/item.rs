@@ -70,7 +70,7 @@ pub struct FilterArgs {
     /// Only questions that students can practise.
     #[arg(long)]
     pub practice: bool,
-    /// List the model's drafts that wait for approval instead.
+    /// List only the model's drafts, which are waiting for approval.
     #[arg(long, conflicts_with = "archived")]
     pub drafted: bool,
 }
@@ -146,7 +146,7 @@ pub enum ItemCommand {
     },
     /// Edit a question in your editor ($VISUAL, $EDITOR), or replace it from a file.
     ///
-    /// Attempts keep the version that they began with.
+    /// Existing attempts keep their version of the question.
     Edit {
         /// The question, such as `cs101/12`.
         item: NumberedArg,
@@ -156,7 +156,7 @@ pub enum ItemCommand {
     },
     /// Archive a question.
     ///
-    /// Quizzes no longer draw it, and you can't add it to one.
+    /// Quizzes no longer draw the question, and you can't add it to a quiz.
     Archive {
         /// The question, such as `cs101/12`.
         item: NumberedArg,
@@ -188,7 +188,7 @@ pub enum ItemCommand {
     },
     /// Let students practise questions.
     ///
-    /// Questions that an open quiz can still ask are held back until it closes.
+    /// A question that an open quiz can still ask is held back until that quiz closes.
     Release(ReleaseArgs),
     /// Stop students from practising questions.
     Withdraw(ReleaseArgs),

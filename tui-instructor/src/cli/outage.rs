@@ -13,11 +13,11 @@ pub struct TimeArgs {
     /// When the outage began, as `outage list` shows it; by default the latest outage.
     #[arg(long, value_name = "TIME")]
     pub began: Option<String>,
-    /// How much more time to give, such as 2h; by default the outage's length in whole hours. For dates during the
-    /// outage, the time is added to the outage's end.
+    /// How much more time to give, such as 2h; by default the outage's length in whole hours. A date that fell during
+    /// the outage moves to the outage's end plus this time.
     #[arg(long, value_parser = duration)]
     pub extra: Option<Duration>,
-    /// Also move dates up to this long after the outage.
+    /// Also move dates that fall within this time after the outage.
     #[arg(long, value_parser = duration, default_value = "24h")]
     pub reach: Duration,
 }

@@ -33,8 +33,8 @@ pub struct OverrideArgs {
     /// Extra attempts.
     #[arg(long)]
     pub extra_attempts: Option<u32>,
-    /// Extra time in a quiz, such as 15m; 0s for none. It replaces this extension's extra time, and adds to the time
-    /// from `roster extra-time`.
+    /// Extra time in a quiz, such as 15m; 0s for none. Replaces the extension's current extra time. Time from
+    /// `roster extra-time` is added on top.
     #[arg(long, value_parser = lectern_cli::args::duration)]
     pub extra_time: Option<std::time::Duration>,
     /// Time to add to this extension's extra time, such as 10m.

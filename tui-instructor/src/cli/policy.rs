@@ -6,7 +6,7 @@ use lectern_cli::format;
 
 use super::ReasonArg;
 
-/// The interval by which late deductions accrue.
+/// The unit of time in which late deductions are counted.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IntervalArg {
     /// By the hour.
@@ -18,11 +18,11 @@ pub enum IntervalArg {
 /// Grading policy settings. Omitted options keep their current value.
 #[derive(Args, Debug, Default)]
 pub struct PolicyArgs {
-    /// Letter grades with their minimum percentages, from high down to 0, such as "A=90 B=80 C=70 F=0"; `none` for
-    /// none.
+    /// Letter grades with their minimum percentages, from the highest down to 0, such as "A=90 B=80 C=70 F=0"; `none`
+    /// for no letter grades.
     #[arg(long)]
     pub scheme: Option<String>,
-    /// The deduction for each hour or day late, rounded up, in percent of the points; 0 for none.
+    /// The deduction per hour or day late, in percent of the points; 0 for none. Lateness is rounded up.
     #[arg(long, value_parser = format::parse_percent)]
     pub late_percent: Option<i64>,
     /// Whether to deduct by the hour or by the day.
@@ -34,7 +34,7 @@ pub struct PolicyArgs {
     /// The score for missing work, in percent of the points; `none` for no score.
     #[arg(long)]
     pub missing: Option<String>,
-    /// How many late days each student has in the course before anything is deducted.
+    /// How many late days each student can use in the course before deductions start.
     #[arg(long)]
     pub late_days: Option<u32>,
 }

@@ -60,7 +60,7 @@ pub enum RosterCommand {
         /// The course, such as `cs101`.
         #[arg(required_unless_present = "all")]
         course: Option<CourseArg>,
-        /// Import into every course that the file names, such as a registrar's export of a department (administrators).
+        /// Import into every course that the file names, such as all courses of a department (administrators).
         #[arg(long, conflicts_with = "course")]
         all: bool,
         /// The term that the files are for. A course code such as `CS 101` then means the course in that term.
@@ -81,7 +81,7 @@ pub enum RosterCommand {
         /// Import nothing if a row has a mistake.
         #[arg(long)]
         all_or_nothing: bool,
-        /// Remove students who are not in the file from the course.
+        /// Remove students from the course if they are not in the file.
         #[arg(long)]
         remove_missing: bool,
         /// Only show what would happen.

@@ -23,7 +23,8 @@ pub enum SimilarCommand {
         #[arg(long, default_value_t = 50)]
         limit: usize,
     },
-    /// Open a case about a pair: a thread for staff who see both students. Until then the server stores nothing of a comparison.
+    /// Open a case about a pair: a thread for staff who can see both students. Until then, the server stores nothing
+    /// about the comparison.
     Case {
         /// The file that JPlag wrote, such as similar.jplag.
         result: PathBuf,

@@ -8,7 +8,7 @@ use super::{NbgraderArg, ReasonArg};
 /// The `submission` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum SubmissionCommand {
-    /// List each student's attempt that counts, or all attempts of one student.
+    /// List the attempt that counts for each student, or all attempts of one student.
     List {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
@@ -30,10 +30,11 @@ pub enum SubmissionCommand {
     },
     /// Choose which attempt counts for a student and their team.
     ///
-    /// After closing or posting, students can't do this themselves. A checker's grade follows the attempt. If a person
-    /// graded another attempt, that grade stays and the work returns to the grading queue.
+    /// Students can't choose once the assignment closes or the grade is posted. A grade from automatic tests switches
+    /// to the chosen attempt. If a person graded another attempt, that grade stays and the work returns to the grading
+    /// queue.
     Choose {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// Username or id.
         #[arg(value_parser = clap::builder::NonEmptyStringValueParser::new())]

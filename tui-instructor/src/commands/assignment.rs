@@ -49,7 +49,7 @@ async fn create(
     Ok(())
 }
 
-/// Uploads the starter code and the attachments. Returns the upload's id, or `None` if there are neither.
+/// Uploads the starter code and the attachments. Returns the upload's id, or `None` if there is nothing to upload.
 async fn upload_attachments(
     course: &str,
     starter: Option<&Path>,
@@ -184,7 +184,7 @@ mod tests {
 
     use super::*;
 
-    /// A date without a time opens at the start of that day, but is due at its end.
+    /// An opening date without a time means the start of that day. A due date without a time means the end of that day.
     #[test]
     fn dates_without_time_cover_whole_day() {
         let (unlock, due) = (Some("2026-10-01".to_owned()), Some("2026-10-08".to_owned()));

@@ -70,7 +70,7 @@ async fn set(
         let files: Vec<_> = std::iter::once(bundle.file()?).chain(public.as_ref().map(Bundle::public_file)).collect();
         settings.upload_id = transfer::upload_named(&target.course, &files, session).await?;
         settings.has_setup = bundle.has_setup;
-        // An approval only covers the files that were reviewed, so new files need a new one.
+        // Approval of the setup script only covers the files that were reviewed, so new files need a new approval.
         settings.setup_approved = args.allow_setup && bundle.has_setup;
     }
     let request = request(target, Some(settings), before.version, reason);
@@ -97,7 +97,8 @@ async fn set(
     show(target, session).await
 }
 
-/// Warns if the tests' folder is attached under its name. Students would edit `starter/main.py`, and the tests run `main.py`.
+/// Warns if the tests' folder is attached to the assignment as a subfolder. Students would then edit `starter/main.py`,
+/// while the tests run `main.py`.
 async fn warn_about_attached_folder(place: &AssignmentRef, bundle: &Path, session: &Session) -> Result<()> {
     let Some(name) = bundle.file_name().filter(|_| bundle.is_dir()) else { return Ok(()) };
     let prefix = format!("{}/", name.to_string_lossy());
@@ -112,7 +113,7 @@ async fn warn_about_attached_folder(place: &AssignmentRef, bundle: &Path, sessio
     Ok(())
 }
 
-/// If a solution was given, runs the tests and public tests locally against it and the starter code.
+/// If a solution was given, runs the tests and the public tests locally against the solution and the starter code.
 ///
 /// Returns the solution's maximum score, unless the tests have no points.
 async fn verify(tests: &TestsArgs, limits: Option<v1::CheckLimits>, allow_setup: bool) -> Result<Option<i64>> {
@@ -270,7 +271,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     lines
 }
 
-/// Describes the total, and says if the tests report another maximum.
+/// Describes the score that earns full points, and adds a line if the tests report a different maximum.
 fn describe_total(checker: &v1::Checker) -> Vec<String> {
     let source = match checker.total_source() {
         TotalSource::Unspecified => return Vec::new(),
@@ -391,7 +392,7 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
     let found = get(target, session).await?;
     let version = found.checker.as_ref().map(|checker| checker.version);
     let started = match found.rerun.filter(|rerun| !rerun.applied) {
-        // Resume the rerun of an interrupted command, as long as the tests haven't changed.
+        // If an interrupted command started a rerun, resume that rerun, unless the tests have changed.
         Some(started) if Some(started.version) == version => started,
         older => {
             if let Some(older) = older {

@@ -29,8 +29,8 @@ async fn decide(course: &CourseArg, request_id: String, accept: bool, reason: St
     })
 }
 
-/// Returns the message for accepted late work, noting if another attempt still counts. `owner_suffix` is either empty
-/// or names the student, as in ` of Ada`.
+/// Returns the message shown when late work is accepted. The message says if another attempt still counts.
+/// `owner_suffix` is either empty or names the student, as in ` of Ada`.
 pub fn accepted_message(attempt: u32, owner_suffix: &str, counted: Option<v1::Counted>) -> String {
     match counted.map(|counted| counted.attempt).filter(|counts| *counts != attempt) {
         Some(counts) => {
@@ -47,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn message_notes_when_earlier_attempt_still_counts() {
+    fn message_says_when_earlier_attempt_still_counts() {
         let message = |attempt| accepted_message(2, " of Ada", Some(v1::Counted { attempt, ..v1::Counted::default() }));
         assert_eq!(message(1), "Accepted. Attempt 1 of Ada still counts. `submission choose` makes attempt 2 count.");
         assert_eq!(message(2), "Accepted as attempt 2 of Ada.");

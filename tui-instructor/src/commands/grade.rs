@@ -67,7 +67,8 @@ pub fn graded_attempt(named: Option<u32>, latest: u32, user: &str) -> Result<u32
     }
 }
 
-/// Returns the new feedback, or the current feedback if none was given, so that changing a score doesn't erase it.
+/// Returns the new feedback. If none was given, returns the current feedback, so that changing a score doesn't erase
+/// the feedback.
 fn feedback_text(feedback: Option<String>, file: Option<PathBuf>, current: Option<&v1::Grade>) -> Result<String> {
     match (feedback, file) {
         (Some(feedback), _) => input::text_or_stdin(&feedback),

@@ -16,9 +16,9 @@ use super::{gradebook, overrides, registrar};
 pub struct GradeImport {
     /// The score changes to send to the server, or `None` if the file has no scores.
     pub what: Option<What>,
-    /// Students that the file excuses, and who aren't excused yet.
+    /// Students who are marked as excused in the file, but aren't excused in the course yet.
     pub excuses: Vec<Excuse>,
-    /// How many of the file's excused entries are already in effect.
+    /// How many of the excuses in the file are already in effect.
     pub already_excused: u32,
     /// Warnings about the file, including skipped cells.
     pub notes: Vec<Note>,

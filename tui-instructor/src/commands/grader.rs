@@ -43,7 +43,7 @@ async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     session.show(to_json(&progress, &holds), || describe(&progress, &holds))
 }
 
-/// Returns the grader's hold on the work that they currently have open, if any.
+/// Returns the grader's hold, if any. A hold marks the work that a grader currently has open.
 fn current_hold<'h>(holds: &'h [v1::GradingHold], grader: &v1::GraderProgress) -> Option<&'h v1::GradingHold> {
     let id = |person: Option<&v1::PersonRef>| person.map(|person| person.user_id.clone());
     holds.iter().find(|hold| id(hold.grader.as_ref()) == id(grader.grader.as_ref()))

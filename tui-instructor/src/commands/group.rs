@@ -188,7 +188,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn notes_scaling_unless_weights_total_100() {
+    fn explains_scaling_unless_weights_add_up_to_100() {
         let group = |slug: &str, weight| v1::AssignmentGroup {
             slug: slug.into(),
             settings: Some(v1::AssignmentGroupSettings { weight, ..Default::default() }),

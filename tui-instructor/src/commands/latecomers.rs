@@ -34,7 +34,8 @@ pub async fn missed_work_note(course: &str, newcomers: &[String], session: &Sess
     past_due.sort_unstable();
     let past_due: Vec<&str> = past_due.into_iter().map(|(_, slug)| slug).collect();
     let names = newcomers.iter().take(MAX_NAMES_SHOWN).map(String::as_str).collect::<Vec<_>>().join(" ");
-    // With too many names, suggest the command without any. It then excuses everyone who joined late.
+    // If there are too many names, suggest the command without names. In that form, it excuses everyone who joined
+    // late.
     let user_args = if newcomers.len() > MAX_NAMES_SHOWN { String::new() } else { format!(" {names}") };
     let message = format!(
         "new students missed work that is over: {}. To excuse them, use `roster excuse {course}{user_args}`",

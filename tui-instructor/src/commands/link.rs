@@ -1,4 +1,4 @@
-//! `account links`, `account link`, `account unlink` and `account sign-out`.
+//! Runs `account links`, `account link`, `account unlink` and `account sign-out`.
 
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Error, Result, Session, input, json, pages, text};
@@ -25,7 +25,7 @@ pub async fn list(session: &Session) -> Result<()> {
     })
 }
 
-/// Links one account, or relinks a provider.
+/// Links one account, or relinks all accounts of a provider.
 pub async fn link(args: LinkArgs, session: &Session) -> Result<()> {
     let (provider, reason) = (args.provider.unwrap_or_default(), args.reason.reason);
     let Some(user) = args.user else {
@@ -106,7 +106,7 @@ async fn unlink_provider(request: v1::UnlinkProviderRequest, yes: bool, session:
     })
 }
 
-/// Signs out `user`, or without one all accounts with an old link.
+/// Signs out `user`. If `user` is `None`, signs out all accounts whose link is in the `old` state.
 pub async fn sign_out(user: Option<String>, reason: String, yes: bool, session: &Session) -> Result<()> {
     let old_links = user.is_none();
     let question =
@@ -165,7 +165,7 @@ pub fn describe(link: &v1::AccountLink) -> String {
     format!("Link to {}: {}", person_at_provider(link), state(link))
 }
 
-/// Returns the confirmation of a new link.
+/// Returns the message that confirms a new link.
 pub fn linked_message(link: &v1::AccountLink) -> String {
     format!("Linked {} to {}. Their next sign-in completes the link.", account(link), person_at_provider(link))
 }
@@ -175,7 +175,8 @@ pub fn account(link: &v1::AccountLink) -> &str {
     link.person.as_ref().map_or("", |person| &person.username)
 }
 
-/// Returns the linked person's username at the provider, or else their subject.
+/// Returns the linked person's username at the provider. If there is none, returns the provider's id for the person
+/// (the subject).
 pub fn name_at_provider(link: &v1::AccountLink) -> String {
     let known = [&link.username, &link.subject].into_iter().find(|name| !name.is_empty());
     known.map_or_else(|| "its owner".into(), |name| text::clean(name))

@@ -20,8 +20,8 @@ pub async fn run(command: OutageCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Returns the default extension for an outage, in seconds: its duration rounded up to whole hours, from one hour to 28
-/// days.
+/// Returns the default extension for an outage, in seconds. This is the outage's duration rounded up to whole hours,
+/// but at least one hour and at most 28 days.
 pub fn default_extension_seconds(outage: &v1::Outage) -> u32 {
     let seconds = outage.ended_at_ms.abs_diff(outage.started_at_ms).div_ceil(1000);
     u32::try_from(seconds).unwrap_or(u32::MAX).div_ceil(HOUR).max(1).saturating_mul(HOUR).min(28 * 24 * HOUR)

@@ -88,12 +88,13 @@ fn apply_args(args: &OverrideArgs, before: v1::OverrideSettings, zone: &TimeZone
     })
 }
 
-/// Converts a duration to seconds. It saturates, so the cluster refuses a duration that is too long.
+/// Converts a duration to seconds. Saturates on overflow, so that the cluster still refuses the duration as too long.
 fn whole_seconds(time: Duration) -> u32 {
     u32::try_from(time.as_secs()).unwrap_or(u32::MAX)
 }
 
-/// Returns a warning if `--extra-time` replaced other extra time, which may have been an accommodation.
+/// Returns a warning if `--extra-time` replaced existing extra time, since the student may have had that time as an
+/// accommodation.
 fn replaced_time_note(args: &OverrideArgs, old_seconds: u32) -> Option<String> {
     let (old, new) = (u64::from(old_seconds), u64::from(whole_seconds(args.extra_time?)));
     if old == 0 || new == 0 || old == new {
@@ -184,8 +185,8 @@ async fn warn_if_earlier(assignment: &AssignmentRef, own_due_ms: i64, session: &
     }
 }
 
-/// Warns about overrides that give less time than everyone else has, after the assignment's due date moved from
-/// `old_due` to `new_due`.
+/// Warns about overrides that now give less time than the assignment itself. Call this after the assignment's due date
+/// moves from `old_due` to `new_due`.
 pub async fn warn_overtaken_overrides(
     assignment: &AssignmentRef,
     old_due: Option<i64>,
@@ -199,8 +200,8 @@ pub async fn warn_overtaken_overrides(
     }
 }
 
-/// Returns a warning that names the overrides whose due date was at or after `old_due` but is before `new_due`, if
-/// there are any.
+/// Returns a warning that names the overrides that are due from `old_due` up to, but not including, `new_due`. Returns
+/// `None` if there are no such overrides.
 fn overtaken_warning(all: &[v1::Override], old_due: Option<i64>, new_due: Option<i64>) -> Option<String> {
     let is_overtaken =
         |due: i64| old_due.is_some_and(|old_due| old_due <= due) && new_due.is_none_or(|new_due| due < new_due);
@@ -246,7 +247,7 @@ fn target_name(it: &v1::Override) -> String {
     }
 }
 
-/// Describes an extension. With extra time, it includes the student's whole time limit.
+/// Describes an extension. If the extension gives extra time, the description includes the student's total time limit.
 fn describe(it: &v1::Override) -> String {
     let settings = it.settings.unwrap_or_default();
     if settings.extra_seconds == 0 || it.time_limit_seconds == 0 {

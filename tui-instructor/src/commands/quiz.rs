@@ -282,7 +282,7 @@ pub fn format_share(part: u32, whole: u32) -> String {
     }
 }
 
-/// Formats a value given in ten-thousandths with two decimals, such as `-0.31`.
+/// Takes a value in ten-thousandths and formats it with two decimals, such as `-0.31`.
 pub fn format_two_decimals(value: i64) -> String {
     let rounded = (value.unsigned_abs() + 50) / 100;
     let sign = if value < 0 && rounded > 0 { "-" } else { "" };

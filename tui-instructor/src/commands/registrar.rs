@@ -1,5 +1,5 @@
-//! Imports rosters from the registrar's files. A file can cover many courses, so its rows are split by course and sent
-//! as one ordinary roster import each.
+//! Imports rosters from the registrar's files. A file can cover many courses, so its rows are split by course. Each
+//! course's rows are sent as one ordinary roster import.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -27,13 +27,13 @@ pub struct RosterImportOptions {
     pub course: String,
     /// If not empty, course codes in the files are only looked up in this term.
     pub term: String,
-    /// The main file: `enrollments.csv`, a zip file that contains it and related files, or a class list.
+    /// The main file. This is `enrollments.csv`, a zip file of `enrollments.csv` and related files, or a class list.
     pub enrollments: PathBuf,
     /// Additional files: `users.csv`, `sections.csv` and `courses.csv`.
     pub extra_files: Vec<PathBuf>,
     /// Whether a bad row stops the whole import.
     pub all_or_nothing: bool,
-    /// Whether to remove students who aren't in the files from the course.
+    /// Whether to remove students from the course if they aren't in the files.
     pub remove_missing: bool,
 }
 
@@ -185,11 +185,11 @@ pub async fn plan(options: &RosterImportOptions, session: &Session) -> Result<Ro
     if !bad.is_empty() && (options.all_or_nothing || !has_usable) { Err(bad_rows(bad)) } else { Ok(planned) }
 }
 
-/// Returns true if `row` is a line of the file that the server accepted as an enrolment in, or removal from, this
-/// course.
+/// Returns true if `row` is a line of the file that the server accepted, and the line adds someone to this course or
+/// removes someone from it.
 ///
-/// Rows that only create accounts don't count. Neither do generated removals, because a file without usable rows is no
-/// evidence that students have left.
+/// Rows that only create accounts don't count. Removals generated for missing students don't count either, because a
+/// file without usable rows doesn't show that students have left.
 fn is_enrollment(row: &v1::ImportRow, slug: &str, last_line: u64) -> bool {
     let is_for_course = row.subject.strip_suffix(slug).is_some_and(|who| who.ends_with(' '));
     is_for_course && row.line <= last_line && !is_refused(row)
@@ -313,15 +313,16 @@ fn resolve_course<'a>(
 /// Returns the slug of the course identified by `name`. Tries slugs and course ids first, then SIS ids and course
 /// codes.
 ///
-/// Courses in different terms share a code, and the file may be from an earlier term. So a code must be unique within
-/// `term`, or among all courses if `term` is empty.
+/// Courses in different terms can share a code, and the file may be from an earlier term. So a code must be unique
+/// within `term`, or among all courses if `term` is empty.
 fn find_course<'a>(name: &str, term: &str, courses: &'a [v1::Course]) -> std::result::Result<&'a str, String> {
     if name.is_empty() {
         return Err("it is not clear which course this row is for; add the column `course_id`".into());
     }
     let matches_name = |own: &str| own.eq_ignore_ascii_case(name);
     let is_in_term = |course: &v1::Course| term.is_empty() || course.term.to_lowercase() == term.to_lowercase();
-    // A slug such as `cs102` may be meant as a course code, which courses in other terms share.
+    // A name such as `cs102` may match a slug but be meant as a course code. Courses in other terms can have the same
+    // code.
     let normalize = |text: &str| text.to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), "");
     let may_match_slug = |course: &v1::Course| {
         course.term.is_empty() || is_in_term(course) || normalize(&course.code) != normalize(name)

@@ -30,7 +30,7 @@ pub async fn run(args: RetentionArgs, session: &Session) -> Result<()> {
     session.show(retention_json(&retention), || describe_retention(&retention))
 }
 
-/// Tells the user that deleted work remains in older backups until they are pruned.
+/// Tells the user that deleted work remains in older backups until those backups are pruned.
 pub const BACKUPS_NOTICE: &str = "Backups made before the deletion have it until `lectern-server backup prune` deletes them: after 30 \
                            nights with the supplied timer.";
 

@@ -98,8 +98,8 @@ pub fn describe_rubric_change(set: &v1::SetRubricResponse) -> String {
     format!("{slug} has {} points by its rubric.{changed}", text::points(rubric.points_possible))
 }
 
-/// Runs `grade mark`: scores criteria of an attempt, by default the one that counts. Each change is based on the
-/// criterion's current revision.
+/// Runs `grade mark`, which scores the rubric criteria of an attempt. By default, it uses the attempt that counts. Each
+/// change is based on the criterion's current revision.
 pub async fn mark(args: MarkArgs, session: &Session) -> Result<()> {
     let MarkArgs { assignment, user, marks, comments, clear, adjustment, attempt, reason } = args;
     let found = marking(&assignment, &user, attempt.unwrap_or(0), session).await?;

@@ -49,8 +49,8 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Returns the number of the student's attempt that counts (0 if nothing was submitted) and their current grade, even
-/// if it is hidden.
+/// Returns the number of the attempt that counts for a student, or 0 if nothing was submitted. Also returns the
+/// student's current grade, even if the grade is hidden.
 ///
 /// A new grade is set for this attempt, even if the student submits again in the meantime.
 pub async fn current_attempt_and_grade(

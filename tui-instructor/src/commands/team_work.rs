@@ -46,8 +46,7 @@ async fn team_change_warnings(
     Ok(warnings)
 }
 
-/// Warns about current members of the user's team who joined after it submitted. Call this after grading the user's
-/// work.
+/// Warns about members who joined the user's team after the team submitted. Call this after grading the user's work.
 pub async fn warn_after_grading(assignment: &AssignmentRef, user: &str, session: &Session) {
     if session.is_json() {
         return;
@@ -74,8 +73,8 @@ async fn grading_warning(assignment: &AssignmentRef, user: &str, session: &Sessi
     Ok(late_member_warning(assignment, &current_team, &submission::summaries(assignment, false, session).await?))
 }
 
-/// Returns a warning that names the members without the team's submission or a grade, and explains how to grade them.
-/// Returns `None` if there are no such members.
+/// Returns a warning that names the members who have neither the team's submission nor a grade, and explains how to
+/// grade them. Returns `None` if there are no such members.
 fn late_member_warning(assignment: &AssignmentRef, team: &v1::Team, rows: &[v1::SubmissionSummary]) -> Option<String> {
     let row_of = |member: &v1::PersonRef| {
         rows.iter().find(|row| row.submitter.as_ref().is_some_and(|person| person.user_id == member.user_id))

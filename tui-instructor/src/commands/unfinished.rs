@@ -19,7 +19,7 @@ pub async fn warn(course: &CourseArg, session: &Session) -> Result<()> {
 
 /// Describes a course's unfinished work, or returns `None` if everything is graded, posted and decided.
 ///
-/// `course` is the course's entry on the home screen, if it has one. It supplies the counts of open requests.
+/// `course` is the course's entry on the home screen, if there is one. The entry supplies the counts of open requests.
 pub fn summary(assignments: &[v1::Assignment], course: Option<&v1::HomeCourse>) -> Option<String> {
     let unfinished: Vec<String> = assignments.iter().filter_map(describe_unfinished).collect();
     let grades = (!unfinished.is_empty()).then(|| format!("Not graded or not posted yet: {}.", unfinished.join(", ")));

@@ -156,7 +156,8 @@ macro_rules! changes {
     };
 }
 
-/// Calls a write. The future is boxed so that `make`, which has an arm for every write, needs little stack.
+/// Sends a write request. The future is boxed to save stack space in `make`, which has a match arm for every kind of
+/// write.
 fn boxed_call<Q: Call>(
     session: &Session,
     key: &str,
@@ -187,7 +188,8 @@ async fn set_tests(
     Ok(bundle.warnings(is_approved))
 }
 
-// Every write with an idempotency key is a change. Writes of other kinds are listed here.
+// Every write request with an idempotency key automatically gets a `Change` variant. The other write requests are
+// listed here.
 lectern_proto::keyed_writes!(changes, {
     IssueCodes, IssueCodesRequest, IssueCodesResponse;
     CreateJoinCode, CreateJoinCodeRequest, CreateJoinCodeResponse;

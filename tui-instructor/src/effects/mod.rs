@@ -31,7 +31,7 @@ pub use changes::{Change, Made};
 pub use reads::{Message, Read, account_counts, grade_counts, roster_counts, team_counts};
 pub use work::MAX_SHOWN_FILES;
 
-/// How long `Effect::Pause` waits. A held key repeats faster than this.
+/// How long `Effect::Pause` waits. This is longer than the repeat interval of a key that is held down.
 const PAUSE_DURATION: Duration = Duration::from_millis(200);
 
 /// An operation that runs in the background and reports back with a message.
@@ -73,7 +73,8 @@ pub enum Effect {
         /// The comment to save.
         request: v1::CommentOnLineRequest,
     },
-    /// Shows other graders that the user is grading this student's work. An empty username releases the hold.
+    /// Places a hold, which shows other graders that the user is grading this student's work. An empty username
+    /// releases the hold.
     Hold(WorkRef),
     /// Loads an assignment's unsaved grades from the local disk.
     LoadDrafts {
@@ -88,7 +89,7 @@ pub enum Effect {
         username: String,
         /// The assignment that the drafts belong to.
         hw: AssignmentRef,
-        /// The drafts that this process wrote last time, which are replaced.
+        /// The drafts that this process wrote last time. `drafts` replaces them.
         before: Drafts,
         /// All of the assignment's current drafts.
         drafts: Drafts,
@@ -215,11 +216,12 @@ pub enum FileText {
     Text(String),
     /// A notebook, split into cells.
     Notebook(Notebook),
-    /// Text extracted from a PDF's pages, or an archive's file listing. An external viewer shows the file better.
+    /// Text extracted from a PDF's pages, or the list of files in an archive. An external viewer shows such files
+    /// better.
     Pages(String),
-    /// No text: to be opened outside.
+    /// The file has no text to show, and must be opened in an external viewer.
     Other,
-    /// Too large or damaged, with the reason.
+    /// The file is too large or damaged. Contains the reason.
     Refused(String),
     /// The file couldn't be downloaded.
     Failed(Failure),
@@ -254,7 +256,7 @@ pub struct Env {
     follower: ChangeWatcher,
     /// Ensures that files are downloaded one at a time, in request order.
     download_lock: tokio::sync::Mutex<()>,
-    /// The ids of completed uploads, by the idempotency key of their change.
+    /// The ids of completed uploads, keyed by the idempotency key of the change that needed the upload.
     uploaded: Mutex<BTreeMap<String, String>>,
 }
 

@@ -167,7 +167,7 @@ reads! {
         };
         list_all(session, request, reply).await?
     }
-    /// A summary of each student's counted attempt at an assignment.
+    /// A summary, for each student, of the attempt that counts for an assignment.
     Submissions(hw: AssignmentRef) of hw: AssignmentRef => Vec<v1::SubmissionSummary> {
         let request = |page_token| v1::ListSubmissionsRequest {
             course: hw.course.clone(),
@@ -560,7 +560,8 @@ fn note_row(note: &Note) -> v1::ImportRow {
     v1::ImportRow { line: line_of(&note.location), action: action.into(), message, ..Default::default() }
 }
 
-/// Returns a location's line number, or 0 if the import has several files, whose line numbers aren't comparable.
+/// Returns a location's line number. Returns 0 if the import has several files, because line numbers from different
+/// files aren't comparable.
 fn line_of(location: &lectern_items::Location) -> u64 {
     if location.file.is_empty() { location.line as u64 } else { 0 }
 }

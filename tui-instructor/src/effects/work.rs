@@ -17,7 +17,7 @@ use crate::program::Instructor;
 
 /// The maximum size of a text file to show while grading. Larger files must be opened in an external viewer.
 const MAX_TEXT_BYTES: u64 = 512 * 1024;
-/// Archives that are fetched to list what is in them.
+/// The maximum size of an archive that is downloaded to list its contents.
 const MAX_ARCHIVE_BYTES: u64 = 16 * 1024 * 1024;
 /// The maximum number of PDF pages to show.
 const MAX_PDF_PAGES: u32 = 50;
@@ -46,7 +46,8 @@ pub(super) async fn load_work(
         && let Some(submission) = &answer.submission
         && check.as_ref().is_some_and(|check| check.attempt != submission.attempt)
     {
-        // The results are for the latest attempt, but an earlier one counts. Fetch its results instead.
+        // The results are for the latest attempt, but an earlier attempt counts. Fetch the earlier attempt's results
+        // instead.
         check = self::fetch_check(&env.session, work_ref, submission.attempt).await;
     }
     let work = match answer {

@@ -1,7 +1,7 @@
 //! Tracks line comments that the cluster hasn't saved: those being edited, in flight or refused.
 //!
-//! No comment is lost. Each has a draft on the local disk, and reopening the line of a refused comment restores its
-//! text. At most one comment per line is in flight, and later edits are sent after it.
+//! No comment is lost. Each has a draft on the local disk. If a comment was refused, its text is restored when the
+//! grader reopens that line. At most one comment per line is in flight, and later edits wait until that save finishes.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +34,7 @@ struct PendingComment {
     sent: v1::CommentOnLineRequest,
     /// The comment's current text. It differs from the sent text if the grader has edited it since.
     text: String,
-    /// Whether the cluster refused the comment, so that it only exists locally.
+    /// Whether the cluster refused the comment. A refused comment exists only locally.
     refused: bool,
 }
 
@@ -84,7 +84,7 @@ impl PendingComments {
     }
 
     /// Finishes editing a line's comment, and returns the effect that saves it. `existing` is the grader's saved
-    /// comment on that line, and an empty `text` deletes it.
+    /// comment on that line. An empty `text` deletes the saved comment.
     ///
     /// Returns `None` if the text is unchanged, or if it was queued behind a save in flight.
     pub fn start_save(&mut self, line_ref: LineRef, text: String, existing: v1::LineComment) -> Option<Effect> {
@@ -140,8 +140,8 @@ impl PendingComments {
         named.collect()
     }
 
-    /// Restores a comment from its draft and resends it, since the cluster may not have saved it. Does nothing if the
-    /// line already has a newer unsaved comment.
+    /// Restores a comment from its draft and resends the comment, since the cluster may not have saved it. Does nothing
+    /// if the line already has a newer unsaved comment.
     pub fn restore_draft(&mut self, work_ref: WorkRef, draft: Comment) -> Option<Effect> {
         let Comment { attempt, file_id, cell, line, key, replaces, sent, text } = draft;
         let line_ref = LineRef { work_ref, attempt, file_id, cell, line };
@@ -186,7 +186,8 @@ fn request(line_ref: &LineRef, text: String, comment_id: String) -> v1::CommentO
     }
 }
 
-/// Returns the id of the comment that a request created or updated, or an empty string if it deleted the comment.
+/// Returns the id of the comment that a request created or updated. Returns an empty string if the request deleted the
+/// comment.
 fn saved_comment_id(sent: v1::CommentOnLineRequest, comments: &[v1::LineComment]) -> String {
     let is_match = |it: &&v1::LineComment| {
         (&it.file_id, it.cell, it.line, &it.text) == (&sent.file_id, sent.cell, sent.line, &sent.text)

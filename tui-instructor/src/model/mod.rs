@@ -49,7 +49,7 @@ pub struct Cache {
     pub assignments: BTreeMap<String, Vec<v1::Assignment>>,
     /// Each course's enrollments.
     pub people: BTreeMap<String, Vec<v1::Enrollment>>,
-    /// For each assignment, a summary of every student's counted attempt.
+    /// For each assignment, a summary of the attempt that counts for each student.
     pub submissions: BTreeMap<AssignmentRef, Vec<v1::SubmissionSummary>>,
     /// Each course's assignment groups and grading policy.
     pub policies: BTreeMap<String, v1::GetGradingPolicyResponse>,

@@ -8,8 +8,8 @@ use lectern_tui_kit::text;
 /// The width available for a name in a table, in terminal cells, even on a narrow screen.
 const MIN_COLUMN_WIDTH: usize = 20;
 
-/// Appends the username to every name that several of the given people share, e.g. `Ana Souza (asouza2)`. Calling this
-/// again has no further effect.
+/// Appends the username to the name of each person who shares that name with someone else in `people`, e.g.
+/// `Ana Souza (asouza2)`. Calling this again has no further effect.
 pub fn disambiguate<'p>(people: impl IntoIterator<Item = &'p mut PersonRef>) {
     let people: Vec<&mut PersonRef> = people.into_iter().collect();
     let mut usernames: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
@@ -93,7 +93,8 @@ mod tests {
             let names: Vec<&str> = all.iter().map(|person| &*person.name).collect();
             assert_eq!(names, ["Ana Souza (asouza)", "Ben Ray", "Ana Souza (asouza2)", "", ""]);
         }
-        // A second page adds another Ana Souza, and repeats Ben, who isn't a duplicate of himself.
+        // A second page adds another Ana Souza and lists Ben again. Ben must not count as two people with the same
+        // name.
         let mut more = people(&[("ana3", "Ana Souza"), ("ben", "Ben Ray")]);
         disambiguate(all.iter_mut().chain(&mut more));
         assert_eq!((&*more[0].name, &*more[1].name), ("Ana Souza (ana3)", "Ben Ray"));

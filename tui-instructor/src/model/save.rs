@@ -61,7 +61,7 @@ pub(super) struct ParsedGrade {
 }
 
 impl GradeInput {
-    /// Fills in the input from a grade that was sent, keeping any fields that were edited since.
+    /// Fills in the input from a grade that was sent. Fields that were edited after sending keep their values.
     pub(super) fn restore(&mut self, sent: ParsedGrade) {
         self.score.get_or_insert_with(|| points(sent.score));
         self.feedback.get_or_insert(sent.feedback);

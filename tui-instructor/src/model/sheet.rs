@@ -53,7 +53,8 @@ impl Mark {
 /// The unsaved input for one submission that is graded with a rubric.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RubricInput {
-    /// The edited scores by criterion, each with its base revision. `None` stands for the newest known revision.
+    /// The edited scores by criterion, each with its base revision. A base revision of `None` means the newest known
+    /// revision.
     marks: BTreeMap<String, (Option<u64>, Mark)>,
     adjustment: Option<String>,
     feedback: Option<String>,
@@ -73,7 +74,8 @@ impl RubricInput {
         self.adjustment.is_some() || self.feedback.is_some() || self.waived.is_some()
     }
 
-    /// Merges in earlier input. Newer values take precedence, but the earlier base revisions and attempt are used.
+    /// Merges earlier input into this input. The newer values take precedence, but the base revisions and the attempt
+    /// come from the earlier input.
     fn merge_earlier(&mut self, earlier: Self) {
         if earlier.has_overall_edits() {
             self.overall_seen = earlier.overall_seen;
@@ -114,7 +116,8 @@ impl Sheet {
     pub fn switch_attempt(&mut self, marking: v1::Marking) {
         let is_for_current_attempt = self.typed.attempt == Some(self.saved.attempt);
         if self.typed.has_overall_edits() && is_for_current_attempt && marking.attempt != self.saved.attempt {
-            // The input still applies to the previous attempt, so copy that attempt's unedited overall fields into it.
+            // The typed input still applies to the previous attempt. Copy that attempt's adjustment, feedback and late
+            // waiver into the input, unless the grader has edited them.
             (self.typed.adjustment, self.typed.feedback, self.typed.waived) = self.overall_as_shown();
         }
         self.set_saved(marking);
@@ -161,7 +164,8 @@ impl Sheet {
         self.typed.attempt.filter(|_| !self.typed.is_empty())
     }
 
-    /// Returns the typed and in-flight input, which the cluster may not have saved, with all base revisions filled in.
+    /// Returns the input that the cluster may not have saved, both typed and in flight. All base revisions are filled
+    /// in.
     pub fn unsaved_input(&self) -> Option<RubricInput> {
         let mut typed = self.typed.clone();
         if let Some(sent) = self.sent() {
@@ -246,7 +250,8 @@ impl Sheet {
         self.begin_edit(attempt);
     }
 
-    /// Records the attempt on the first edit. Also clears a refused save, since the grader has chosen to continue.
+    /// Records which attempt the input applies to, if this is the first edit. Also clears a refused save, since the
+    /// grader has chosen to continue.
     fn begin_edit(&mut self, attempt: Option<u32>) {
         self.typed.attempt = self.typed.attempt.or(attempt);
         self.save.take_if(|save| matches!(save.state, SaveState::Failed(_)));
@@ -472,7 +477,8 @@ impl Sheet {
         }
     }
 
-    /// After a successful save, advances the base revisions of fields that were edited again while it was in flight.
+    /// After a successful save, advances the base revisions of fields that were edited again while the save was in
+    /// flight.
     fn advance_base_revisions(&mut self, marking: &v1::Marking) {
         let Some(save) = &self.save else { return };
         for (key, (base_revision, _)) in &mut self.typed.marks {
@@ -485,8 +491,8 @@ impl Sheet {
         }
     }
 
-    /// Moves refused input back into the typed input, keeping newer edits. Clears its base revisions, so that the next
-    /// save is based on the newest known scores.
+    /// Moves refused input back into the typed input, keeping newer edits. Clears the refused input's base revisions,
+    /// so that the next save is based on the newest known scores.
     fn restore_refused(&mut self, mut sent: RubricInput, attempt_required: bool) {
         for (base_revision, _) in sent.marks.values_mut() {
             *base_revision = None;

@@ -9,7 +9,8 @@ fn work_ref() -> WorkRef {
     WorkRef { hw: AssignmentRef { course: "cs101".into(), assignment: "hw1".into() }, user: "ada".into() }
 }
 
-/// Feedback typed for attempt 1 is saved with that attempt's adjustment, even after attempt 2 starts to count.
+/// Feedback typed for attempt 1 is saved with that attempt's adjustment, even after attempt 2 becomes the attempt that
+/// counts.
 #[test]
 fn switching_attempts_keeps_original_adjustment() {
     let mut sheet = Sheet::default();

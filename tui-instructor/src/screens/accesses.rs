@@ -1,4 +1,4 @@
-//! The access log screen, which shows by day which staff members read which students' work.
+//! The access log screen. For each day, it shows which staff members read which students' work.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};

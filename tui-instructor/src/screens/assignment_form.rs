@@ -55,7 +55,7 @@ pub fn create(course: &str, model: &Model) -> FormScreen {
 }
 
 /// Builds the form for editing an assignment. If someone else changes the assignment meanwhile, the cluster refuses the
-/// save, and the form is rebuilt on top of their version.
+/// save, and the form is rebuilt from the changed assignment.
 pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
     let before = assignment.settings.clone().unwrap_or_default();
     // The settings hold the team set's id, but the form shows its name.
@@ -168,7 +168,7 @@ fn starter_field() -> Field {
     Field::paths("starter", "Starter folder").hint("its files go to the top, and replace all attached files")
 }
 
-/// Returns the folder of starter code, if one is named.
+/// Returns the folder with the starter code, if the user entered one.
 fn starter(form: &Form) -> Result<Option<PathBuf>, FieldError> {
     if form.paths("starter").is_empty() { Ok(None) } else { one_path(form, "starter").map(Some) }
 }
@@ -224,7 +224,8 @@ pub fn dates(form: &Form) -> Result<[Option<i64>; 3], FieldError> {
     Ok([unlock, due, lock])
 }
 
-/// Reads the assignment settings from the form. A quiz keeps its submission type, since the form has no toggles for it.
+/// Reads the assignment settings from the form. A quiz keeps its submission type, since the form for a quiz has no
+/// submission type toggles.
 fn settings(form: &Form, is_quiz: bool) -> Result<v1::AssignmentSettings, FieldError> {
     let [unlock_at_ms, due_at_ms, lock_at_ms] = dates(form)?;
     let mut types: Vec<i32> = if is_quiz {

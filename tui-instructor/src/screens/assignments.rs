@@ -69,7 +69,7 @@ fn slug_and_title(assignment: &v1::Assignment) -> String {
     format!("{} ({title})", assignment.slug)
 }
 
-/// Builds the form for deleting an assignment. It requires a reason, which is recorded in the audit log.
+/// Builds the form for deleting an assignment. The form requires a reason, which is recorded in the audit log.
 fn delete_form(assignment: &v1::Assignment) -> FormScreen {
     let (course, slug) = (assignment.course_slug.clone(), assignment.slug.clone());
     let form = Form::new([name_confirmation("Short name", &slug), reason().required()]);

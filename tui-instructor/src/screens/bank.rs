@@ -52,7 +52,7 @@ pub struct BankScreen {
     list: List<v1::Item>,
     /// The unsaved editor texts, by question number. A new question uses number 0.
     editor_texts: BTreeMap<u32, ExternalEdit<v1::Item>>,
-    /// The number of the question opened last. No other question can be opened while it is being saved.
+    /// The number of the most recently opened question. While this question is being saved, no other can be opened.
     edited: u32,
     /// The questions selected for a new quiz.
     marked: SelectedQuestions,
@@ -126,7 +126,7 @@ impl BankScreen {
     }
 
     fn confirm_archive(&mut self, item: &v1::Item, cx: &mut Cx<'_>) {
-        // Archiving a draft declines it.
+        // A drafted question is declined by archiving it.
         let (number, archived) = (item.number, item.drafted || !item.archived);
         let prompt = item.content.as_ref().map(|content| first_line(&content.prompt)).unwrap_or_default();
         let (verb, consequence) = if archived {

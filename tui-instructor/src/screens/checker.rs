@@ -1,5 +1,5 @@
-//! The screen for an assignment's automatic tests. It shows their settings and the queue, and lets the instructor stop
-//! the tests if one is wrong.
+//! The screen for an assignment's automatic tests. It shows the tests' settings and the queue, and lets the instructor
+//! stop all tests if one of them is faulty.
 
 use crossterm::event::MouseEvent;
 use lectern_cli::format::points;

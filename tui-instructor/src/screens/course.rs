@@ -1,4 +1,4 @@
-//! The course screen. Each tab holds a section, which is a separate screen created when the tab is first shown.
+//! The course screen. Each tab holds a section. A section is a separate screen, created when its tab is first shown.
 
 use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_cli::course::{describe_storage, is_nearly_full};
@@ -101,7 +101,7 @@ pub struct CourseScreen {
 }
 
 impl CourseScreen {
-    /// Creates the screen with the tab of `section` active.
+    /// Creates the screen, with `section` as the active tab.
     pub fn new(slug: &str, section: Section) -> Self {
         let active_tab = Section::ALL.iter().position(|other| *other == section).unwrap_or(0);
         Self { slug: slug.to_owned(), course: LiveQuery::default(), active_tab, sections: Default::default() }

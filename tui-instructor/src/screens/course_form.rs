@@ -104,8 +104,8 @@ fn check_date(typed: &str) -> Result<(), String> {
     typed.parse::<Date>().map(|_| ()).map_err(|_| "Type a date, such as 2027-04-12.".into())
 }
 
-/// Builds the course settings form. If someone else changes the settings in the meantime, the form merges their changes
-/// rather than overwriting them.
+/// Builds the course settings form. If someone else changes the settings in the meantime, the form merges in that
+/// person's changes rather than overwriting them.
 pub fn edit(course: &v1::Course) -> FormScreen {
     let form = Form::new([
         choice("state", "State", &STATES, course.state()),
@@ -194,8 +194,8 @@ fn zone_field(zone: &str) -> Field {
     })
 }
 
-/// Returns the course's time zone, or the user's if the course has none. Returns the unknown zone if this machine
-/// doesn't recognize the zone's name.
+/// Returns the course's time zone, or the user's if the course has none. Returns a `TimeZone` marked as unknown if this
+/// machine doesn't recognize the zone's name.
 pub fn zone_of(course: &str, model: &Model) -> TimeZone {
     match model.time_zone(course) {
         "" => zone::current(),

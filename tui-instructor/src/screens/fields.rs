@@ -42,13 +42,13 @@ pub fn name_confirmation(label: &str, name: &str) -> Field {
 }
 
 /// Returns the field's text if it differs from `before`. Sending only edited fields preserves other people's concurrent
-/// changes to the rest.
+/// changes to the other fields.
 pub fn changed(form: &Form, field: &str, before: &str) -> Option<String> {
     Some(form.text(field)).filter(|typed| typed != before)
 }
 
 /// Returns the field's date if it differs from `before`. A cleared date is returned as 0, which tells the server to
-/// clear it.
+/// remove the date.
 pub fn changed_date(form: &Form, field: &str, before: Option<i64>) -> Option<i64> {
     Some(form.date(field)).filter(|date| *date != before).map(|date| date.unwrap_or(0))
 }

@@ -11,7 +11,7 @@ use crate::effects::{Change, Message, Read};
 
 /// Builds the form that overrides the calculated final grade of the student in `row`.
 ///
-/// `page_token` identifies the gradebook page containing the row, which is reloaded after a conflict.
+/// `page_token` identifies the gradebook page that contains the row. That page is reloaded after a conflict.
 pub fn form(course: &str, row: &v1::GradebookRow, page_token: &str) -> FormScreen {
     let total = row.total.clone().unwrap_or_default();
     let student = row.student.clone().unwrap_or_default();

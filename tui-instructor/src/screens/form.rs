@@ -37,8 +37,8 @@ pub struct FieldError {
 type BuildFn = Box<dyn Fn(&Form) -> Result<FormAction, FieldError>>;
 /// Runs after a successful change, typically to show a toast or open the next screen.
 type SuccessFn = Box<dyn Fn(&Made, &mut Cx<'_>)>;
-/// Rebuilds the form from a response with the latest version of the edited item. It also receives the current input,
-/// which identifies the item if the form creates a new one.
+/// Rebuilds the form from a response that holds the latest version of the edited item. The function also receives the
+/// current input, because only the input identifies an item that the form is creating.
 type RebuildFn = Box<dyn Fn(&Message, &Form, &Model) -> Option<FormScreen>>;
 
 /// The action performed when a form is sent.
@@ -86,8 +86,8 @@ pub struct FormScreen {
 }
 
 impl FormScreen {
-    /// Creates the screen. `unsaved_label` names the input in the warning about unsaved changes, such as
-    /// `the new module`.
+    /// Creates the screen. `unsaved_label` is a phrase such as `the new module`, which names the input in the warning
+    /// about unsaved changes.
     pub fn new(
         title: impl Into<String>,
         unsaved_label: &'static str,
@@ -225,7 +225,7 @@ impl FormScreen {
             FormAction::Preview(files) => Effect::Read(Read::Preview(files)),
             FormAction::Write { path, bytes } => Effect::WriteFile { path, bytes },
         };
-        // Reset the conflict state. If this attempt is also stale, the latest version is fetched again.
+        // Reset the conflict state. If this save also causes a conflict, the latest version is fetched again.
         (self.progress, self.conflict_notice, self.reload_request) = (None, None, None);
         let request = cx.request(effect);
         self.sending.start(request);
@@ -242,7 +242,7 @@ impl FormScreen {
         } else if let Some(failure) = self.sending.failure() {
             self.form.set_busy(false);
             match &self.on_conflict {
-                // Fetch the latest version first. The conflict is reported when it arrives.
+                // Fetch the latest version first. The conflict is reported once that version arrives.
                 Some((read, _)) if failure.has_reason("STALE_REVISION") => {
                     self.reload_request = Some(cx.request(Effect::Read(read.clone())));
                 }

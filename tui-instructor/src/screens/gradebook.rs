@@ -45,13 +45,14 @@ pub struct GradebookSection {
     exporting: Option<RequestId>,
     /// True if the current export is the final grades for the registrar.
     for_registrar: bool,
-    /// The short names of assignments that don't count because groups are weighted and they belong to no group.
+    /// The short names of assignments that don't count towards the course grade. If groups are weighted, these are the
+    /// assignments without a group.
     uncounted: Vec<String>,
     extension_lookup: overrides::ExtensionLoader,
 }
 
 impl GradebookSection {
-    /// Creates an empty gradebook for a course. Pages are loaded once it is opened.
+    /// Creates an empty gradebook for a course. Pages are loaded once the gradebook is opened.
     pub fn new(course: &str) -> Self {
         Self {
             course: course.to_owned(),
@@ -69,7 +70,7 @@ impl GradebookSection {
     }
 
     /// Builds the form that asks where to save an export. For the registrar's export, the form warns about ungraded
-    /// work and uncounted assignments.
+    /// work and about assignments that don't count towards the course grade.
     fn save_as(&self, bytes: Vec<u8>, model: &Model) -> FormScreen {
         let (title, name) = if self.for_registrar { ("final grades", "final") } else { ("gradebook", "gradebook") };
         let form = form::save_as(&format!("Save the {title}"), &format!("{name}-{}.csv", self.course), bytes);
@@ -111,8 +112,8 @@ impl GradebookSection {
         let titles = |columns: &[GridColumn]| columns.iter().map(|it| it.title.clone()).collect::<Vec<_>>();
         let columns_changed = titles(self.grid.columns()) != titles(&columns);
         if columns_changed && self.requested_page > 0 {
-            // This page's cells would appear under the wrong headers. Reload all pages, starting with the first, which
-            // sets the new columns.
+            // The columns have changed, so this page's cells would appear under the wrong headers. Reload all pages,
+            // starting with the first, which sets the new columns.
             return self.pages.expire(Reload::Now);
         }
         let all_rows = columns_changed.then(|| self.pages.reset());
@@ -163,7 +164,8 @@ impl GradebookSection {
     }
 }
 
-/// Returns the short names of assignments that don't count because groups are weighted and they belong to no group.
+/// Returns the short names of assignments that don't count towards the course grade. If groups are weighted, these are
+/// the assignments without a group.
 fn uncounted(page: &v1::GetGradebookResponse) -> Vec<String> {
     if !page.groups.iter().any(|group| group.settings.as_ref().is_some_and(|it| it.weight > 0)) {
         return Vec::new();
@@ -334,5 +336,5 @@ impl Screen<Instructor> for GradebookSection {
     }
 }
 
-/// Explains the gradebook's symbols, most important first.
+/// The explanations of the gradebook's symbols, most important first.
 const LEGEND: [&str; 4] = ["(7) hidden from the student", "L late", "* dropped", "current: without missing work"];

@@ -1,4 +1,4 @@
-//! Lists an assignment's graders and their progress, and assigns students to them.
+//! Lists an assignment's graders and their progress, and assigns students to graders.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};

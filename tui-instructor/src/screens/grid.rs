@@ -206,8 +206,8 @@ impl<R: GridRow> Grid<R> {
         self.cursor.select(found.unwrap_or(self.cursor.selected()), self.shown_rows.len());
     }
 
-    /// Returns the selected column's position among the visible columns. If it is hidden, returns the position of the
-    /// next visible column.
+    /// Returns the selected column's position among the visible columns. If the selected column is hidden, returns the
+    /// position of the next visible column.
     fn column_position(&self) -> usize {
         self.visible_columns.partition_point(|at| *at < self.column).min(self.visible_columns.len().saturating_sub(1))
     }
@@ -247,14 +247,14 @@ impl<R: GridRow> Grid<R> {
         self.rearrange();
     }
 
-    /// Returns the column at the screen coordinate `x`. Over the name column, returns the selected column.
+    /// Returns the column at the screen coordinate `x`. If `x` is within the name column, returns the selected column.
     fn column_at(&self, x: u16) -> usize {
         let (start, cell_width) = self.drawn_columns.get();
         let after_names = x.checked_sub(start).map(|x| self.first_column.get() + usize::from(x / (cell_width + GAP)));
         after_names.and_then(|position| self.visible_columns.get(position)).copied().unwrap_or(self.column)
     }
 
-    /// Returns the range of visible columns that fit on the screen, and the width of each.
+    /// Returns the range of non-hidden columns that fit on the screen, and the width of each column.
     fn on_screen_columns(&self, width: u16) -> (Range<usize>, u16) {
         let widest = self.columns.iter().map(|column| text::width(&column.title)).max().unwrap_or(0);
         let cell_width = u16::try_from(widest).unwrap_or(u16::MAX).clamp(8, 12);

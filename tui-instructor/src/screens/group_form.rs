@@ -33,8 +33,8 @@ pub fn create(course: &str) -> FormScreen {
     })
 }
 
-/// Builds the form that edits an assignment group. The course's `assignments` are needed to show the never-dropped ones
-/// by short name.
+/// Builds the form that edits an assignment group. The course's `assignments` provide the short names of the
+/// assignments whose scores are never dropped.
 pub fn edit(course: &str, group: &v1::AssignmentGroup, assignments: &[v1::Assignment]) -> FormScreen {
     let mut fields = settings_fields(&group.settings.clone().unwrap_or_default(), assignments);
     fields.push(reason());

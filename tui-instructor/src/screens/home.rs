@@ -43,7 +43,7 @@ use crate::program::{Cx, Instructor};
 /// The maximum number of courses whose assignments are prefetched at a time.
 const MAX_PREFETCHED_COURSES: usize = 10;
 
-/// The course list that the program starts on.
+/// The course list, which is the program's first screen.
 pub struct HomeScreen {
     list: List<CourseRow, v1::GetHomeResponse>,
     /// Whether past courses are shown. Shared with the closure that builds the rows.
@@ -121,8 +121,8 @@ impl HomeScreen {
         self.list.selected().and_then(CourseRow::course)
     }
 
-    /// Returns the course whose regrade requests to show. Prefers the selected course if it has open requests, then the
-    /// first course that has any, and falls back to the selected course.
+    /// Chooses a course for the list of regrade requests. Prefers the selected course if it has open requests, and then
+    /// the first course with open requests. Falls back to the selected course.
     fn course_for_regrades(&self) -> Option<&v1::HomeCourse> {
         let has_regrades = |course: &&v1::HomeCourse| course.open_regrades > 0;
         let others = || self.list.value()?.courses.iter().find(has_regrades);

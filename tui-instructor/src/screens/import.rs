@@ -1,5 +1,5 @@
-//! Import forms for people, teams and questions, and the preview screen that they share with grade imports. The preview
-//! lists every change and every rejected row. Applying it saves exactly those changes.
+//! The forms for importing people, teams and questions, and the preview screen, which grade imports also use. The
+//! preview lists every change and every rejected row. Applying the import saves exactly those changes.
 
 use std::path::PathBuf;
 

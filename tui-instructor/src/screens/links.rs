@@ -92,7 +92,7 @@ impl Listing for Links {
     }
 }
 
-/// Returns the form for a new link. If it replaces `old`, the account and the provider are filled in.
+/// Returns the form for a new link. If the link replaces `old`, the account and the provider are prefilled.
 fn link_form(old: Option<&v1::AccountLink>) -> FormScreen {
     let form = Form::new([
         Field::text("account", "Account").required().value(old.map_or("", account)).hint("its username in Lectern"),

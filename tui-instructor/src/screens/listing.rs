@@ -97,7 +97,7 @@ pub trait Listing: Sized + 'static {
     /// Caches a newly loaded value in the model, for other screens to use.
     fn store_in_cache(&self, _value: &Self::Value, _model: &mut Model) {}
 
-    /// Called when the screen above this one closes, to pick up any result that it left in the model.
+    /// Called when the screen above this one closes, to pick up any result that the closed screen left in the model.
     fn resumed(&mut self, _model: &mut Model) {}
 
     /// Returns any unsaved text that would be lost if the screen were closed now.

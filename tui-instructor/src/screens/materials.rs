@@ -306,8 +306,8 @@ fn release_cell(at: Option<i64>, ctx: &RenderContext) -> Line<'static> {
     }
 }
 
-/// Returns the time at which students can see a row, which is the later of the module's and the material's release
-/// times.
+/// Returns the time when a row becomes visible to students. This is the module's release time or the material's,
+/// whichever is later.
 fn release_time(row: &Row) -> Option<i64> {
     let module = row.module.as_ref().and_then(|module| module.release_at_ms);
     let material = row.material.as_ref().and_then(|material| material.release_at_ms);

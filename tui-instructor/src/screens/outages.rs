@@ -1,5 +1,5 @@
-//! The list of cluster outages, and the screen for extending the dates that an outage affected in a course. The screen
-//! previews which dates would move and for whom. Confirming applies exactly those changes.
+//! The list of cluster outages, and the screen for extending a course's dates after an outage. That screen previews
+//! which dates would move and for whom. Confirming applies exactly those changes.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
@@ -24,7 +24,8 @@ use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
 const HOUR: u32 = 3_600;
-/// The step for adjusting how long after an outage dates still count as affected, in seconds.
+/// Dates within a period after an outage still count as affected. This is the step for adjusting that period, in
+/// seconds.
 const HALF_DAY: u32 = 12 * HOUR;
 /// The longest extension that can be given, in seconds.
 const MAX_EXTRA_SECONDS: u32 = 28 * 24 * HOUR;
@@ -108,8 +109,8 @@ pub struct ExtendScreen {
 }
 
 impl ExtendScreen {
-    /// Creates the screen. By default, dates up to a day after the outage are extended by its length, rounded up to
-    /// whole hours.
+    /// Creates the screen. By default, the extension covers dates up to a day after the outage. They move by the
+    /// outage's length, rounded up to whole hours.
     pub fn new(course: &str, outage: v1::Outage) -> Self {
         let key = |row: &v1::MovedDates| format!("{} {} {}", row.assignment_id, target_label(row), row.section);
         let empty = "No date is affected, or all students already have this much time.";

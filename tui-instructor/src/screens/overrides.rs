@@ -163,7 +163,7 @@ pub fn form(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     })
 }
 
-/// Returns whether the saved extension's due date is earlier than the assignment's own.
+/// Returns whether the saved extension's due date is earlier than the assignment's regular due date.
 fn is_earlier_than_default(made: &Made, default_due: Option<i64>) -> bool {
     let Made::SetOverride(set) = made else { return false };
     let own = set.r#override.as_ref().and_then(|it| it.settings?.due?.at_ms);

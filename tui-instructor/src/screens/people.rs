@@ -117,7 +117,8 @@ impl Listing for People {
     }
 }
 
-/// Builds the form that asks who should get one-time codes. The default choice leaves working codes untouched.
+/// Builds the form that asks who should get one-time codes. The default choice doesn't replace codes that are still
+/// valid.
 fn codes_form(course: &str, selected: Option<&v1::Enrollment>) -> FormScreen {
     let person = selected.filter(|it| !it.activated).and_then(|it| it.person.as_ref());
     let options = [

@@ -52,8 +52,8 @@ pub struct QueueScreen {
 }
 
 impl QueueScreen {
-    /// Creates the queue for an assignment. The assignment may be incomplete, since it is reloaded when the screen
-    /// opens.
+    /// Creates the queue for an assignment. `assignment` doesn't need all its fields filled in, since it is reloaded
+    /// when the screen opens.
     pub fn new(assignment: v1::Assignment) -> Self {
         let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
         let course_id = Some(assignment.course_id.clone()).filter(|id| !id.is_empty());
@@ -149,7 +149,7 @@ impl QueueScreen {
             let ungraded = rows.iter().filter(|row| words::needs_grading(row)).count();
             let rest =
                 if ungraded > 0 { format!(" Not graded yet: {}.", count_students(ungraded)) } else { String::new() };
-            // Warn that posting ends anonymous grading for good: graders can't forget the names.
+            // Warn that posting ends anonymous grading permanently, since graders then see the students' names.
             let names = if self.names_hidden() { " Graders will then see the names." } else { "" };
             Confirm {
                 question: format!("Post the grades of {} ({title})?", self.hw.assignment),
@@ -163,8 +163,9 @@ impl QueueScreen {
         self.confirm_post(confirm, Vec::new(), hide, cx);
     }
 
-    /// Posts or hides the selected student's grade. Asks for confirmation first, because a student can't unsee a grade
-    /// and the same key means "previous student" on the grading screen.
+    /// Posts or hides the selected student's grade. Asks for confirmation first, because posting can't be undone once
+    /// the student has seen the grade. The key is also easy to press by mistake, since it means "previous student" on
+    /// the grading screen.
     fn confirm_post_one(&mut self, cx: &mut Cx<'_>) {
         let Some(row) = self.list.selected() else { return };
         let hide = row.grade.as_ref().is_some_and(|grade| grade.posted);
@@ -237,12 +238,12 @@ impl QueueScreen {
         let counts = self.assignment.value().and_then(|it| it.counts).unwrap_or_default();
         let hidden = if self.names_hidden() { usize::try_from(counts.students).unwrap_or(0) } else { 0 };
         let students = rows.len().max(hidden);
-        // A student who resubmitted has an old grade but needs a new one, so doesn't count as graded.
+        // A student who resubmitted has an old grade but needs a new one. That student doesn't count as graded.
         let graded = rows.iter().filter(|row| row.grade.is_some() && !words::needs_grading(row)).count();
         let posted = rows.iter().filter(|row| row.grade.as_ref().is_some_and(|grade| grade.posted)).count();
         let waiting = rows.iter().filter(|row| words::needs_grading(row)).count();
         let all = graded + waiting;
-        // Fill at least one cell once anything is graded, and leave at least one empty until everything is.
+        // Fill at least one cell once any submission is graded. Leave at least one cell empty until all are graded.
         let filled = if waiting == 0 {
             PROGRESS_BAR_WIDTH
         } else {
@@ -281,8 +282,8 @@ impl Screen<Instructor> for QueueScreen {
         let has_grade =
             |posted: bool| self.rows().iter().any(|row| row.grade.as_ref().is_some_and(|grade| grade.posted == posted));
         match *action {
-            // When opened from a notification or a search, the assignment has only a name until it loads. Grading needs
-            // its points, and the edit form needs its settings.
+            // If this screen was opened from a notification or a search, only the assignment's name is known at first.
+            // Grading needs the assignment's points, and the edit form needs its settings.
             OPEN | EDIT_ASSIGNMENT if self.assignment.value().is_none_or(|it| it.settings.is_none()) => {
                 Some("The assignment is not loaded yet.".into())
             }

@@ -310,8 +310,8 @@ impl Teams {
         .on_conflict(self.read_all(), move |message, chosen, _| {
             let Message::Teams(Ok(all)) = message else { return None };
             let from = all.iter().find(|team| team.team_id == team_id)?;
-            // Rebuild the form only if the chosen member and destination are still valid, so that a retry can't make a
-            // different move.
+            // Rebuild the form only if the chosen member and destination are still valid. Otherwise a retry could move
+            // a different member, or move the member to a different team.
             let (who, to) = (chosen.choice("who"), chosen.choice("to"));
             let destination_exists = to.is_empty() || all.iter().any(|team| team.team_id == to);
             let is_possible = destination_exists && from.members.iter().any(|member| member.username == who);

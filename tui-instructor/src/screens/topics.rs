@@ -59,7 +59,8 @@ impl Listing for Topics {
     }
 }
 
-/// Renders a stacked bar with the shares of students who struggle with a topic, are in between, or have mastered it.
+/// Renders a stacked bar for a topic. It shows the proportions of students who are struggling, who have mastered the
+/// topic, and who are in between.
 fn bar(topic: &TopicStanding, ctx: &RenderContext) -> Line<'static> {
     let students = topic.students as usize;
     if students == 0 {

@@ -12,11 +12,11 @@ use crate::program::Cx;
 /// The state of editing a `T` in an external editor.
 #[derive(Default)]
 pub struct ExternalEdit<T> {
-    /// While the editor is open: its request, the value being edited, and the initial text. The text is `None` if the
-    /// editor was opened with a draft.
+    /// Set while the editor is open. Holds the editor's request id, the value being edited, and the initial text. The
+    /// text is `None` if the editor was opened with a draft.
     editing: Option<(RequestId, T, Option<String>)>,
-    /// Edited text that isn't saved yet, and the value it is based on. The value is `None` if someone else has changed
-    /// it since.
+    /// Edited text that isn't saved yet, and the value that the text is based on. The value is `None` if someone else
+    /// has changed that value in the meantime.
     draft: Option<(Option<T>, String)>,
 }
 
@@ -64,8 +64,8 @@ impl<T: Clone> ExternalEdit<T> {
         self.keep_draft(base, text);
     }
 
-    /// Handles a failure to save. After a conflict with someone else's change, which the user has been told about, the
-    /// next edit is based on the latest value.
+    /// Handles a failure to save. If the save conflicted with someone else's change, the next edit is based on the
+    /// latest value. The user has already been told about the conflict.
     pub fn handle_failure(&mut self, failure: Option<&Failure>) {
         if let Some((base, _)) = &mut self.draft
             && failure.is_some_and(|failure| failure.has_reason("STALE_REVISION"))
@@ -74,7 +74,8 @@ impl<T: Clone> ExternalEdit<T> {
         }
     }
 
-    /// Returns the warning to show before a draft is lost, if there is a draft. `change` is the change that saves it.
+    /// Returns the warning to show before a draft is lost, if there is a draft. `change` is the change that saves the
+    /// draft.
     pub fn unsaved(&self, change: &ConfirmedChange<Change>) -> Option<Unsaved> {
         self.draft.as_ref().map(|_| change.unsaved("what you wrote"))
     }

@@ -68,7 +68,7 @@ fn grading_screen_shows_newest_attempt() {
 }
 
 #[test]
-fn viewing_earlier_attempt_still_grades_counted_attempt() {
+fn grade_applies_to_counted_attempt_while_viewing_earlier_one() {
     let (mut program, mut fake) = open_grading();
     program.keys("a");
     program.assert_shows("There are no other attempts.");
@@ -92,7 +92,7 @@ fn viewing_earlier_attempt_still_grades_counted_attempt() {
 }
 
 #[test]
-fn waive_key_toggles_late_deduction() {
+fn late_deduction_is_toggled_by_waive_key() {
     let (mut program, _) = open_grading();
     program.keys("9 w");
     program.assert_shows("This submission is not late");
@@ -143,7 +143,7 @@ fn gives_extension_from_grading_queue() {
     assert!(matches!(fake.changes.last(), Some(Change::SetOverride(request)) if request.user == "fatima"));
 }
 
-/// If a student makes an earlier attempt count, the grader sees that attempt's rubric scores.
+/// If a student chooses an earlier attempt as the one that counts, the grader sees that attempt's rubric scores.
 #[test]
 fn rubric_scores_follow_counted_attempt() {
     let (mut grading, ada) = (GradingSession::default(), work_ref(0));

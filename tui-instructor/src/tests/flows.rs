@@ -17,7 +17,7 @@ use crate::program::Instructor;
 use crate::screens::home::HomeScreen;
 
 #[test]
-fn home_sends_reads_and_watch_at_once() {
+fn home_screen_loads_data_and_subscribes_concurrently() {
     let program = at_home();
     let effects: Vec<&Effect> = program.effects().collect();
     assert_eq!(effects, [&Effect::Read(Read::Me), &Effect::Read(Read::Home), &Effect::Follow]);
@@ -54,7 +54,7 @@ fn unpublished_or_completed_course_shows_notice() {
 }
 
 #[test]
-fn event_burst_coalesces_reloads() {
+fn reloads_are_coalesced_during_burst_of_events() {
     let (mut program, mut fake) = start_and_press("enter");
     for _ in 0..50 {
         program.change(event(v1::EventKind::Submission));
@@ -186,7 +186,7 @@ fn editing_quiz_keeps_submission_type() {
 }
 
 #[test]
-fn form_rejects_close_before_due_date() {
+fn form_rejects_closing_date_before_due_date() {
     let (mut program, mut fake) = start_and_press("enter e");
     program.keys("tab tab tab tab tab tab tab");
     program.type_text("2020-01-01");
@@ -225,7 +225,7 @@ fn forms_send_only_changed_fields() {
 }
 
 #[test]
-fn cleared_search_opens_no_stale_result() {
+fn stale_result_cannot_be_opened_after_clearing_search() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     program.keys("f");
@@ -235,7 +235,7 @@ fn cleared_search_opens_no_stale_result() {
 }
 
 #[test]
-fn request_lists_filter_to_pending() {
+fn lists_can_be_filtered_to_pending_requests() {
     let (mut program, mut fake) = start_and_press("R");
     program.assert_shows("hw1: Proof");
     keys(&mut program, &mut fake, "o");
@@ -542,7 +542,7 @@ fn finalizing_grades_warns_about_ungraded_work() {
 }
 
 #[test]
-fn to_grade_list_opens_only_ungraded_work() {
+fn list_of_work_to_grade_opens_only_ungraded_work() {
     let (mut program, mut fake) = start_and_press("w enter enter");
     program.assert_shows("Ada Lovelace · 1 of 18");
     keys(&mut program, &mut fake, "esc w enter");
@@ -550,13 +550,13 @@ fn to_grade_list_opens_only_ungraded_work() {
 }
 
 #[test]
-fn editing_from_to_grade_list_offers_groups() {
+fn assignment_form_offers_groups_when_opened_from_work_to_grade() {
     let (program, _) = start_and_press("w enter e");
     program.assert_shows("( ) homework  ( ) project");
 }
 
 #[test]
-fn to_grade_list_requires_loaded_courses() {
+fn list_of_work_to_grade_requires_loaded_courses() {
     let mut program = at_home();
     program.keys("w");
     program.assert_shows("Your courses are not loaded yet.");
@@ -564,7 +564,7 @@ fn to_grade_list_requires_loaded_courses() {
 }
 
 #[test]
-fn palette_query_complete_finds_course_settings() {
+fn typing_complete_in_palette_finds_course_settings() {
     let (mut program, _) = start_and_press("enter 6");
     program.keys(":");
     program.type_text("complete");

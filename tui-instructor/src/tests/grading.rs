@@ -38,7 +38,7 @@ pub(super) fn work_ref(student: usize) -> WorkRef {
 }
 
 #[test]
-fn grades_save_once_on_flaky_cluster() {
+fn grades_are_saved_once_on_flaky_cluster() {
     let (mut program, mut fake) = open_grading();
     for student in 0..20 {
         program.type_text(&format!("{}.5", student % 10));
@@ -234,7 +234,7 @@ fn quitting_warns_about_unsaved_grade() {
 }
 
 #[test]
-fn grade_refused_while_quitting_prompts_user() {
+fn prompts_user_if_grade_is_refused_while_quitting() {
     let (mut program, mut fake) = open_grading();
     program.keys("9 ctrl-s q");
     let saving = program.take(is_grade).expect("the grade is on its way");
@@ -325,10 +325,10 @@ fn change_feedback(program: &mut Harness<Instructor>, fake: &mut Fake, feedback:
     });
 }
 
-/// Closing unedited feedback must not restore the old text. An edit keeps its old base revision, so the cluster would
-/// refuse it.
+/// Closing the feedback editor without editing must not restore the old text. Edited feedback keeps its old base
+/// revision, so a real cluster would refuse the save.
 #[test]
-fn open_feedback_never_overwrites_concurrent_edit() {
+fn feedback_editor_never_overwrites_concurrent_edit() {
     let (mut program, mut fake) = open_grading();
     keys(&mut program, &mut fake, "n n n f");
     change_feedback(&mut program, &mut fake, "Well argued, and short.", 5);

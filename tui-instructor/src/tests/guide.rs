@@ -11,6 +11,6 @@ fn action_keys_and_names_are_unique() {
 }
 
 #[test]
-fn guides_match_commands_and_keys() {
+fn guides_are_consistent_with_commands_and_keys() {
     check_guides::<Cli>(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")), SCOPES);
 }

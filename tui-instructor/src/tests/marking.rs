@@ -33,7 +33,7 @@ fn last_saved_marks(fake: &Fake) -> (String, Vec<Mark>) {
 
 /// Digits normally select levels, so the user types `#` first to enter points.
 #[test]
-fn hash_key_starts_manual_points() {
+fn hash_key_starts_manual_entry_of_points() {
     let (mut program, mut fake) = open_rubric_grading();
     program.keys("2 # 3 ctrl-s");
     program.settle(|effect| fake.answer(effect));
@@ -41,7 +41,7 @@ fn hash_key_starts_manual_points() {
 }
 
 #[test]
-fn moving_on_saves_selected_levels() {
+fn selected_levels_are_saved_when_moving_to_next_student() {
     let (mut program, mut fake) = open_rubric_grading();
     program.keys("2 c 1 2 c . 5 n");
     program.assert_shows("Blaise Pascal");
@@ -127,7 +127,8 @@ fn toggling_level_twice_sends_nothing() {
     assert_eq!(fake.rubric.mark_requests.len(), 1);
 }
 
-/// Viewing an earlier attempt must not tie later rubric scores to it.
+/// If the grader views an earlier attempt and enters rubric scores later, those scores must not apply to that earlier
+/// attempt.
 #[test]
 fn rubric_scores_apply_to_displayed_attempt() {
     let (mut program, mut fake) = open_rubric_grading();
@@ -211,7 +212,7 @@ fn digits_do_nothing_after_criterion_is_removed() {
 }
 
 #[test]
-fn overwriting_other_grader_needs_second_save() {
+fn overwriting_scores_of_other_grader_requires_second_save() {
     let (mut program, mut fake) = open_rubric_grading();
     program.keys("1");
     marked_by_another(&mut fake, "ada", "none");
@@ -254,7 +255,7 @@ fn saves_comments_and_feedback_with_scores() {
     program.assert_shows("Well argued.");
 }
 
-/// Pressing an unbound key in between makes no difference.
+/// Typing replaces the saved adjustment even if the user first presses an unbound key.
 #[test]
 fn typing_replaces_saved_adjustment() {
     let (mut program, mut fake) = open_rubric_grading();
@@ -311,7 +312,7 @@ fn adds_and_deletes_line_comment() {
 }
 
 #[test]
-fn notebook_comment_targets_cell_and_line() {
+fn comment_in_notebook_is_attached_to_cell_and_line() {
     let mut fake = Fake::new(Scenario::Busy);
     let cells = br##"{"cells": [{"cell_type": "markdown", "source": ["# Tides"]},
         {"cell_type": "code", "source": ["h = [3, 1]\n", "max(h)"]}]}"##;

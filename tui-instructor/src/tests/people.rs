@@ -23,7 +23,7 @@ fn roster_import_matches_preview() {
 }
 
 #[test]
-fn import_from_course_list_names_no_course() {
+fn import_from_course_list_is_not_limited_to_one_course() {
     let (mut program, _) = start_and_press("L i");
     program.type_text("enrollments.csv");
     program.keys("tab tab");
@@ -80,7 +80,7 @@ fn shows_codes_issued_after_leaving_screen() {
     program.assert_shows("Discard these codes, which are shown only once?");
 }
 
-/// A working code is replaced only if the instructor selects its user or renews all codes.
+/// A valid code is replaced only if the instructor selects that code's user or renews all codes.
 #[test]
 fn codes_are_renewed_only_on_request() {
     let (mut program, mut fake) = start_and_press("enter 2 j j j j");
@@ -129,7 +129,7 @@ fn erases_account_after_typing_username() {
 }
 
 #[test]
-fn unlink_asks_first() {
+fn unlinking_account_asks_for_confirmation() {
     let (mut program, mut fake) = start_and_press("A L x");
     program.assert_shows("Unlink ada from a.lovelace?");
     assert!(fake.changes.is_empty());

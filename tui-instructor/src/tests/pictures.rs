@@ -25,7 +25,8 @@ const STATES: [(&str, Scenario); 4] =
 
 /// Opens a screen by pressing the keys in `path`, starting at the home screen.
 ///
-/// The cluster switches to `mood` for the last key, so only the target screen's requests are affected.
+/// The cluster switches to the scenario `mood` just before the last key, so only the target screen's requests are
+/// affected.
 fn open_screen(mut fake: Fake, path: &str, mood: Scenario) -> Harness<Instructor> {
     if path.is_empty() {
         let mut program = super::at_home();
@@ -111,7 +112,7 @@ fn renders_topics() {
     snapshot_states("topics", "enter t");
 }
 
-/// Opens the quiz screen against a cluster in the given mood, then presses the keys in `pressed`.
+/// Opens the quiz screen against a cluster in the scenario `mood`, then presses the keys in `pressed`.
 fn open_quiz(mood: Scenario, pressed: &str) -> Harness<Instructor> {
     let mut fake = Fake::new(mood);
     let hw = AssignmentRef { course: "cs101".into(), assignment: "quiz1".into() };
@@ -393,7 +394,7 @@ fn renders_file_picker() {
 }
 
 #[test]
-fn plain_grading_screen_is_ascii() {
+fn grading_screen_is_ascii_in_plain_mode() {
     let mut fake = Fake::new(Scenario::Busy);
     let ctx = RenderContext::new(ThemeName::Mono, true);
     let mut program: Harness<Instructor> = Harness::with_render_context(signed_in(), HomeScreen::default(), NOW, ctx);

@@ -41,7 +41,7 @@ fn open_rubric_grading(late: bool) -> (Harness<Instructor>, Fake) {
 }
 
 #[test]
-fn duplicate_names_show_usernames() {
+fn duplicate_names_are_shown_with_usernames() {
     let lists = with_duplicate_names("enter enter");
     lists.assert_shows("Ada Lovelace (ada)");
     lists.assert_shows("Ada Lovelace (ada1)");
@@ -67,7 +67,8 @@ fn filter_matches_usernames_and_ignores_accents() {
     program.assert_shows("Håkan Ångström 2");
 }
 
-/// Pressing `c` once too often selects the adjustment, where a digit meant as a level must not add points.
+/// Pressing `c` once too often selects the adjustment. If the user then types a digit to select a level, the digit must
+/// not add points.
 #[test]
 fn adjustment_requires_plus_or_minus() {
     let (mut program, mut fake) = open_rubric_grading(false);
@@ -129,14 +130,14 @@ fn one_key_gives_full_points() {
 }
 
 #[test]
-fn score_above_maximum_saves_with_warning() {
+fn score_above_maximum_is_saved_with_warning() {
     let (program, fake) = start_and_press("enter enter enter 2 5 n");
     program.assert_shows("Ada Lovelace: 25 of 10 is above the maximum.");
     assert_eq!(fake.grades.last().map(|(_, request)| request.score), Some(25 * POINT));
 }
 
 #[test]
-fn next_ungraded_skips_missing_submissions() {
+fn jump_to_next_ungraded_student_skips_missing_submissions() {
     // Fatima submitted nothing.
     for path in ["enter enter j j j j enter N", "enter 6 l l j j j j enter N"] {
         start_and_press(path).0.assert_shows("Gerda Philipsborn");
@@ -186,7 +187,7 @@ fn shows_notice_when_weights_are_scaled() {
 }
 
 #[test]
-fn final_grade_export_lists_ungraded_work() {
+fn export_of_final_grades_warns_about_ungraded_work() {
     let (mut program, mut fake) = start_and_press("enter 6 R");
     program.assert_shows("Not graded or not posted yet: hw1 (18");
     keys(&mut program, &mut fake, "ctrl-s");
@@ -207,7 +208,7 @@ fn gradebook_lists_ungrouped_assignments() {
 }
 
 #[test]
-fn course_copy_previews_new_dates() {
+fn copying_course_shows_preview_of_new_dates() {
     let (mut program, mut fake) = start_and_press("y");
     program.type_text("cs101-s27");
     program.keys("tab");
@@ -221,7 +222,7 @@ fn course_copy_previews_new_dates() {
 }
 
 #[test]
-fn regrade_list_opens_course_with_requests() {
+fn regrade_list_is_opened_for_course_that_has_requests() {
     // The selected course has no regrade requests, so the program shows those of cs101.
     start_and_press("j R").0.assert_shows("Regrade requests in cs101");
 }

@@ -66,7 +66,7 @@ fn toggles_between_team_and_individual_score() {
 }
 
 #[test]
-fn individual_score_toggle_requires_team_submission() {
+fn switching_to_individual_score_requires_team_submission() {
     let (program, _) = start_and_press("enter enter enter t");
     program.assert_shows("This is not a team's submission.");
 }

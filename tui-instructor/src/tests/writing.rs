@@ -137,7 +137,7 @@ fn assignment_form_merges_concurrent_changes() {
 }
 
 #[test]
-fn concurrent_time_zone_change_keeps_dates() {
+fn dates_are_kept_when_time_zone_is_changed_concurrently() {
     let (mut program, mut fake) = start_and_press("enter e");
     program.type_text("!");
     program.change(event(v1::EventKind::Course));
@@ -255,7 +255,7 @@ fn final_grade_form_refreshes_calculated_grade() {
     program.assert_shows("Others changed this. The form now has");
 }
 
-/// Only the intended student moves, even though the other user reordered the members.
+/// Moving a team member affects only the intended student, even if another user has reordered the members.
 #[test]
 fn team_forms_merge_concurrent_changes() {
     let theirs = |message: &mut Message| {
@@ -276,7 +276,7 @@ fn team_forms_merge_concurrent_changes() {
 }
 
 #[test]
-fn conflicting_create_becomes_update() {
+fn form_edits_existing_item_after_conflict_on_creation() {
     let (mut program, mut fake) = start_and_press("enter o a shift-tab");
     program.type_text("ill");
     program.keys("tab tab");
@@ -358,7 +358,7 @@ fn conflicting_tutor_correction_needs_second_save() {
 }
 
 #[test]
-fn unsent_tutor_correction_reopens_until_discarded() {
+fn unsent_correction_of_tutor_answer_is_kept_until_discarded() {
     let mut program: Harness<Instructor> =
         Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), None, Role::Staff), NOW);
     program.settle(serve_tutor_thread(0));
@@ -414,7 +414,8 @@ fn announcement_conflict_is_shown_before_overwriting() {
     assert_eq!(save_announcement(&mut program).1, v1::UpdateAnnouncementRequest { base_revision: Some(4), ..first });
 }
 
-/// The invalid text reopens only for its own question, and leaving the screen asks before discarding it.
+/// The invalid text is restored only when the same question is edited again. Leaving the screen asks for confirmation
+/// before the text is discarded.
 #[test]
 fn invalid_question_text_is_kept_as_draft() {
     let (mut program, fake) = start_and_press("enter b");

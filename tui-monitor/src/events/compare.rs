@@ -10,8 +10,8 @@ const BEHIND_THRESHOLD: u64 = 1_000;
 /// A node has caught up once its applied index is within this many entries of the commit index.
 const CAUGHT_UP_THRESHOLD: u64 = 10;
 
-/// Returns the events between two views of the cluster. A leader change comes last, after the node events that explain
-/// it.
+/// Returns the events that happened between two views of the cluster. A leader change comes last, after the node events
+/// that explain the change.
 pub fn between(before: &Cluster, after: &Cluster, at_ms: i64) -> Vec<Event> {
     if after.nodes.is_empty() {
         return Vec::new();
@@ -73,8 +73,8 @@ fn status_changes(before: &Member, after: &Member, clusters: (&Cluster, &Cluster
         changes.push(EventKind::BecameCandidate { term: clusters.1.term });
     }
     if new.notice != old.notice {
-        // If the node has never responded, the old notice came from its peers, so don't report it as cleared. A status
-        // from peers has no uptime.
+        // If the node has never responded, the old notice came from its peers, so don't report the notice as cleared. A
+        // status reported by peers can be recognized by its uptime of 0.
         let is_self_reported = before.reachable || old.uptime_seconds > 0;
         let cleared =
             (is_self_reported && !old.notice.is_empty()).then(|| EventKind::NoticeCleared(old.notice.clone()));

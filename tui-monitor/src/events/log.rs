@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 
 use super::{Event, EventKind};
 
-/// The shortest duration worth reporting. Anything shorter is below the polling interval, so its measurement is
-/// meaningless.
+/// The shortest duration worth reporting. Shorter durations are below the polling interval, so they can't be measured
+/// meaningfully.
 const MIN_GAP_MS: i64 = 500;
 /// The maximum number of events in the log. The oldest are dropped first.
 pub(super) const MAX_EVENTS: usize = 1_000;
@@ -22,7 +22,7 @@ pub struct Log {
 }
 
 impl Log {
-    /// Appends events to the log. An event that ends an outage gets the outage's duration.
+    /// Appends events to the log. If an event ends an outage, the outage's duration is added to the event.
     pub fn extend(&mut self, events: Vec<Event>) {
         for event in events {
             let completed = self.add_history(event);
@@ -82,7 +82,8 @@ impl Log {
         last.flatten()
     }
 
-    /// Returns the time of the node's latest event that matches `began`, unless a later event matches `ended`.
+    /// Returns the time of the node's latest event that matches `began`. Returns `None` if a later event matches
+    /// `ended`.
     fn ongoing_since(
         &self,
         node: Option<u64>,

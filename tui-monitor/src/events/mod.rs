@@ -43,7 +43,7 @@ pub enum EventKind {
         term: u64,
         /// The previous leader, if it is known.
         before: Option<u64>,
-        /// The time without a leader, in milliseconds, if the monitor saw it.
+        /// How long the cluster had no leader, in milliseconds, if the monitor observed that period.
         after_ms: Option<i64>,
     },
     /// The node became a candidate in an election.

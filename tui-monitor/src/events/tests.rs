@@ -72,7 +72,7 @@ fn logs_each_step_of_failover() {
 }
 
 #[test]
-fn leader_change_names_previous_leader() {
+fn event_for_leader_change_includes_previous_leader() {
     let after = cluster_view(8, &[(1, F, 3, 101), (2, F, 3, 101), (3, L, 3, 101)]);
     let events = between(&healthy(), &after, 5);
     assert_eq!(

@@ -111,7 +111,7 @@ impl CommandFlow {
     }
 }
 
-/// Shows a command's result as a toast, on whichever screen is open by now.
+/// Shows a command's result as a toast, on whichever screen is open when the result arrives.
 pub fn show_result(heard: Message, cx: &mut Cx<'_, Monitor>) {
     match heard {
         Message::Done(Ok(message)) => cx.toast(Tone::Good, sentence(&text::clean(&message))),

@@ -25,7 +25,7 @@ pub const SCOPE: Scope = Scope { name: "overview", title: "All nodes", groups: &
 
 /// The minimum height of the event log, including its heading. With less space, the log is hidden.
 const MIN_LOG_HEIGHT: u16 = 3;
-/// The screen height from which charts are drawn taller.
+/// The minimum screen height for drawing taller charts.
 const TALL: u16 = 30;
 
 /// A pane that can have the keyboard focus.
@@ -180,8 +180,8 @@ impl Screen<Monitor> for Overview {
                 Some("This event is not about a single node.".into())
             }
             OPEN if model.shown().rows().is_empty() => Some("No node is known yet.".into()),
-            // Disable commands in the log pane, since the selected event may concern a different node than the one
-            // selected in the table.
+            // Disable commands in the log pane, since the selected event may not be about the node that is selected in
+            // the table.
             _ if self.pane == Pane::Log && orders::command_of(action).is_some() && model.operator().is_some() => {
                 Some("Press tab and select a node first.".into())
             }
@@ -264,7 +264,7 @@ impl Screen<Monitor> for Overview {
     }
 }
 
-/// Wraps a canvas to draw with an earlier time while the display is paused.
+/// Wraps a canvas, so that drawing uses the frozen time while the display is paused.
 struct PausableCanvas<'a, 'b> {
     canvas: &'a mut Canvas<'b>,
     ctx: RenderContext,
@@ -321,7 +321,7 @@ impl Overview {
         // An active filter takes one extra line.
         let filter = u16::from(self.nodes.text_focus() || self.nodes.shown_count() < self.nodes.rows().len());
         let nodes = slice(top, (wanted + filter).min(available - MIN_LOG_HEIGHT));
-        // Place a part below the previous one, unless that leaves too few lines for the log.
+        // Place a part below the previous one, unless doing so would leave too few lines for the log.
         let below = |above: Rect, height: u16| {
             let left = area.bottom().saturating_sub(above.bottom());
             let fits = height > 0 && left >= height + 2 * gap + MIN_LOG_HEIGHT + 2;
@@ -336,7 +336,7 @@ impl Overview {
 
 /// Returns the lines above the node table: the headline, pending membership changes, notices and snapshot transfers.
 fn header_lines(live: &Live, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
-    /// The maximum number of notices of each kind. The event log lists them all.
+    /// The maximum number of notices of each kind in the header. The event log lists all notices.
     const MAX_NOTICES: usize = 3;
     let max_changes = if area.height >= TALL { live.cluster.nodes.len() } else { MAX_NOTICES };
     let (sentence, style) = words::headline(live, ctx);
@@ -363,7 +363,7 @@ fn header_lines(live: &Live, area: Rect, ctx: &RenderContext) -> Vec<Line<'stati
 
 /// Formats a warning, wrapped over as many lines as needed so that nothing is cut off.
 fn warning_lines(message: &str, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
-    /// The width of the warning mark and its space. Continuation lines are indented to match.
+    /// The width of the warning mark and the space after it. Continuation lines are indented by this width.
     const MARGIN: u16 = 2;
     let lines = text::wrap(message, area.width.saturating_sub(MARGIN).into()).into_iter().enumerate();
     let marked = |(at, line): (usize, String)| {

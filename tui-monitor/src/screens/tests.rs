@@ -229,7 +229,7 @@ fn voters(count: u64) -> Vec<Member> {
     (1..=count).map(|node| member(node, MemberStanding::Voter)).collect()
 }
 
-/// Returns three voters, of which node 3 has been offline for a while, and a spare.
+/// Returns three voters and a spare node. One voter, node 3, has been offline for a while.
 fn degraded() -> Vec<Member> {
     let mut members = voters(3);
     members[2] = Member {
@@ -351,7 +351,7 @@ fn accept_requests(monitor: &mut MonitorHarness) -> Vec<Effect> {
 }
 
 #[test]
-fn remove_shows_preview_and_needs_confirmation() {
+fn removing_node_shows_preview_and_needs_confirmation() {
     let mut monitor = as_operator();
     monitor.assert_shows("operator ada, live");
     monitor.keys("X");

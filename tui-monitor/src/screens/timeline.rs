@@ -69,7 +69,7 @@ fn timeline_spans(samples: &[Option<u64>], ctx: &RenderContext) -> Vec<Span<'sta
         spans.push(match run[0] {
             Some(ROLE_LEADER) => Span::styled(ctx.glyphs.full.repeat(length), theme.good),
             Some(_) => Span::styled(FOLLOWER_SYMBOL.repeat(length), theme.border),
-            // Leave the time before the node's first response blank.
+            // Draw blanks for the period before the node's first response.
             None if spans.is_empty() => Span::raw(" ".repeat(length)),
             None => Span::styled(OUTAGE_START_SYMBOL.to_owned() + &OUTAGE_SYMBOL.repeat(length - 1), theme.bad),
         });

@@ -11,7 +11,7 @@ use crate::events::{Event, Severity};
 use crate::history::BUCKET_MS;
 use crate::model::{Live, Row};
 
-/// Round trips below this leave a chart low.
+/// The minimum scale of the round-trip charts, in microseconds, so that short round trips don't look like spikes.
 pub const MIN_SCALE_ROUND_TRIP_US: u64 = 10_000;
 
 /// A response more recent than this is shown as "a moment ago".
@@ -173,8 +173,8 @@ pub fn snapshot(transfer: &SnapshotTransfer) -> String {
     format!("{action}: {} of {} ({percent} %){left}", text::size(done), text::size(total))
 }
 
-/// Describes how much of a snapshot the receiver already had and how often the transfer was resumed, such as `1.2 GiB
-/// were there already; interrupted and resumed 2 times`. Returns `None` if both are zero.
+/// Describes how much of a snapshot the receiver already had, and how often the transfer was resumed. For example: `1.2
+/// GiB were there already; interrupted and resumed 2 times`. Returns `None` if both numbers are zero.
 pub fn snapshot_saved(transfer: &SnapshotTransfer) -> Option<String> {
     let saved = (transfer.bytes_saved > 0).then(|| format!("{} were there already", text::size(transfer.bytes_saved)));
     let resumed =
@@ -200,7 +200,7 @@ pub fn purge(purge: &PurgeStatus, now_ms: i64) -> String {
     }
 }
 
-/// Formats a clock's offset from the cluster's median, such as `0 ms`, `+3 ms` or `-1.25 s`.
+/// Formats a clock's offset from the median of the cluster's clocks, such as `0 ms`, `+3 ms` or `-1.25 s`.
 pub fn clock(seconds: f64) -> String {
     if seconds.abs() < 0.0005 {
         "0 ms".into()

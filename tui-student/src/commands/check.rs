@@ -86,8 +86,8 @@ async fn run_public_tests(
     Ok(())
 }
 
-/// Writes a file the way runners do. The cluster doesn't store permissions, so files that start with `#!` are made
-/// executable.
+/// Writes a file in the same way as a test runner. The cluster doesn't store permissions, so files that start with `#!`
+/// are made executable.
 fn write(path: &Path, content: &[u8]) -> Result<()> {
     let mut options = fs::File::options();
     options.write(true).create_new(true);
@@ -134,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pending_check_suggests_check_show() {
+    fn message_for_pending_check_suggests_the_show_command() {
         let assignment_ref = AssignmentRef::new("cs101", "hw1");
         let waiting = v1::Check { state: v1::CheckState::Waiting.into(), before: 2, ..Default::default() };
         let message = format_result(&assignment_ref, &waiting);

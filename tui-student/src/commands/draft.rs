@@ -31,7 +31,7 @@ pub async fn run(command: DraftCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Fetches a draft: the team's if the user is in a team and `own` is false, otherwise the user's. Fails with
+/// Fetches the user's draft. If the user is in a team and `own` is false, fetches the team's draft instead. Fails with
 /// `NOT_FOUND` if there is no draft.
 pub async fn get(assignment: &AssignmentRef, revision: u64, own: bool, session: &Session) -> Result<v1::DraftRevision> {
     let (course, assignment) = (assignment.course.clone(), assignment.assignment.clone());

@@ -92,7 +92,7 @@ fn files(course_info: &v1::Course, modules: &[v1::Module], materials: &[v1::Mate
     files
 }
 
-/// Returns a material's path in the mirror. It doesn't depend on other materials, so it stays the same when they
+/// Returns a material's path in the mirror. The path doesn't depend on other materials, so it stays the same when they
 /// change.
 fn path(module: &v1::Module, material: &v1::Material) -> String {
     let name = material.file.as_ref().map(|file| file.name.as_str()).unwrap_or_default();
@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn index_links_to_materials_in_module_folders() {
+    fn index_has_links_to_materials_in_module_folders() {
         let module = v1::Module { module_id: "m1".into(), name: "Week 1: Names".into(), ..v1::Module::default() };
         let material = |slug: &str, module_id: &str, name: &str| v1::Material {
             slug: slug.into(),

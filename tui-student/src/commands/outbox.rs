@@ -53,8 +53,8 @@ pub async fn queue(work: &NewSubmission, cause: Error, session: &Session) -> Err
     }
 }
 
-/// Sends queued work for the same assignment ahead of `work`, so that older work doesn't become the latest attempt.
-/// Returns the outbox item for `work` if it is already queued.
+/// Before `work` is submitted, sends older queued work for the same assignment, so that the older work doesn't become
+/// the latest attempt. If `work` itself is already queued, returns its outbox item.
 ///
 /// Refused items are reported and stay queued. Fails only if the cluster is unreachable.
 pub async fn send_earlier(work: &NewSubmission, session: &Session) -> Result<Option<Queued>> {

@@ -38,7 +38,8 @@ pub async fn run(args: OwnDataArgs, session: &Session) -> Result<()> {
     session.show(value, || mirror_dir::describe(&args.dir, &done))
 }
 
-/// Adds `records.json` for the account and each course, and the files that only those records name.
+/// Adds a `records.json` for the account and for each course. Also adds files that the records refer to and that aren't
+/// in the export yet.
 async fn add_records(files: &mut Vec<MirrorFile>, session: &Session) -> Result<()> {
     let records = match pages::all(session, |page_token| v1::ListOwnRecordsRequest { page_token }).await {
         Ok(records) => records,
@@ -58,7 +59,7 @@ async fn add_records(files: &mut Vec<MirrorFile>, session: &Session) -> Result<(
     }
     let mut documents: BTreeMap<String, Vec<Value>> = BTreeMap::new();
     for record in &records {
-        // A deleted course has no folder, because another course may have its name now.
+        // A deleted course has no folder, because another course may now use the same name.
         let in_course = !record.course_slug.is_empty() && !record.course_deleted;
         let folder =
             if in_course { format!("{}/", safe_filename::component(&record.course_slug)) } else { String::new() };
@@ -79,7 +80,7 @@ async fn add_records(files: &mut Vec<MirrorFile>, session: &Session) -> Result<(
     Ok(())
 }
 
-/// Returns a record as JSON. `saved` has the paths of its files in the folder.
+/// Returns a record as JSON. `saved` holds the paths of the record's files within the export folder.
 fn record_json(record: &v1::OwnRecord, saved: &[String]) -> Value {
     let mut value = json!({"kind": record.kind});
     for (name, slug) in [("course", &record.course_slug), ("assignment", &record.assignment_slug)] {
@@ -163,7 +164,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
                     found.iter().map(|it| json_file(&format!("{attempt_dir}-check.json"), &check::to_json(it))),
                 );
             }
-            // Older servers have no results, or hide them from students who have left the course.
+            // Older servers have no check results, or hide them from students who have left the course.
             Err(error) if error.is_refused_for("NOT_FOUND") || error.is_refused_for("UNIMPLEMENTED") => {}
             Err(error) => return Err(error),
         }
@@ -200,7 +201,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
     Ok(files)
 }
 
-/// Returns the threads that the user started, in full, and the user's messages in other threads.
+/// Returns the complete threads that the user started, and the user's messages in other threads.
 async fn threads(course: &v1::Course, me: &v1::User, session: &Session) -> Result<Value> {
     let threads: Vec<v1::Thread> = pages::all(session, |page_token| v1::ListThreadsRequest {
         course: course.slug.clone(),

@@ -1,4 +1,4 @@
-//! The `quiz` subcommands, which take a quiz from the command line, one answer per command.
+//! The `quiz` subcommands, which let a student take a quiz from the command line, one answer per command.
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::{Error, Result, Session, input, json, output, quiz, quiz_json, text};

@@ -36,8 +36,8 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
     let needs_settings = may_prompt || single_archive(&args).is_some() || piped.is_some();
     let details = if needs_settings { Some(fetch_assignment(&assignment, session).await) } else { None };
     let (details, connect_error) = match details {
-        // Piped input can't be classified without the assignment's settings, and guests have no outbox, so neither can
-        // be queued.
+        // The work can't be queued if it is piped in, because classifying it requires the assignment's settings. A
+        // guest's work can't be queued either, because guests have no outbox.
         Some(Err(error)) if is_cluster_unavailable(&error) && (piped.is_some() || guest::is_on()) => {
             return Err(not_queued(error));
         }
@@ -135,8 +135,8 @@ fn not_queued(error: Error) -> Error {
 
 /// Submits a guest's work, unless it is identical to the latest attempt.
 ///
-/// An ssh gate keeps no journal, so the idempotency keys are derived from the work itself. Running the same command on
-/// a new connection therefore resumes an interrupted upload.
+/// The ssh gate keeps no journal of submissions, so the idempotency keys are derived from the work itself. Running the
+/// same command on a new connection therefore resumes an interrupted upload.
 async fn submit_once(work: &NewSubmission, assignment: &AssignmentRef, session: &Session) -> Result<SubmitOutcome> {
     let declared = declare(&work.files, &|_| {}).await?;
     let files: BTreeSet<_> = declared.iter().map(|file| (&file.name, &file.digest)).collect();
@@ -208,7 +208,7 @@ struct CollectedFiles {
 
 /// Collects the files named on the command line, or those in the folder that `start` created.
 ///
-/// A single archive is unpacked if the assignment accepts a directory but not files.
+/// A single archive is unpacked if the assignment accepts a directory but not individual files.
 fn collect(
     args: &SubmitArgs,
     started: Option<WorkFolder>,
@@ -238,7 +238,7 @@ fn collect(
     Ok(CollectedFiles { files, directory, unpacked: None })
 }
 
-/// Returns the path on the command line if it is the only one and names an archive.
+/// If the command line has exactly one path and that path names an archive, returns the path.
 fn single_archive(args: &SubmitArgs) -> Option<&Path> {
     match &*args.paths {
         [path] if path.is_file() && zip_file::is_zip(&path.to_string_lossy()) => Some(path),
@@ -246,8 +246,8 @@ fn single_archive(args: &SubmitArgs) -> Option<&Path> {
     }
 }
 
-/// Returns the only entry of `folder` if that is a directory, or else `folder` itself. An archive of `hw3/` usually has
-/// `hw3` as its top-level directory.
+/// If `folder` contains nothing but one directory, returns that directory. Otherwise returns `folder`. An archive of
+/// `hw3/` usually has `hw3` as its top-level directory.
 fn content_root(folder: &Path) -> Result<PathBuf> {
     let entries = std::fs::read_dir(folder).map_err(|error| Error::io(folder, error))?;
     let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
@@ -262,7 +262,7 @@ async fn fetch_assignment(assignment: &AssignmentRef, session: &Session) -> Resu
     session.call(v1::GetAssignmentRequest { course, assignment }).await
 }
 
-/// Returns the assignment to submit to, and the working folder if its files should be submitted.
+/// Returns the assignment to submit to. Also returns the working folder if the folder's files should be submitted.
 ///
 /// If the command line names no assignment, uses the one that `start` recorded for the current folder. The folder's
 /// files are then submitted, unless `--text` or `--draft` is given.
@@ -304,8 +304,8 @@ async fn save_receipt(
     Ok((signed, path))
 }
 
-/// Formats the confirmation message: the attempt, its submission time and its digests. If a different attempt counts,
-/// the message says so.
+/// Formats the confirmation message: the attempt, its submission time and its digests. If this attempt isn't the one
+/// that counts, the message says so.
 fn confirmation_text(
     submission: &v1::Submission,
     counted: &v1::Counted,

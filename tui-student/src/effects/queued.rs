@@ -131,8 +131,8 @@ pub(super) async fn send_all(session: &Session, username: &str, reply: &Reply<St
     let items = outbox.list().unwrap_or_default();
     for item in items.iter().filter(|item| outbox.can_auto_send(item)) {
         loop {
-            // If the user resubmitted this item in the meantime, it has moved to the end of the queue. Send the items
-            // now ahead of it first.
+            // If the user resubmitted this item in the meantime, it has moved to the end of the queue. First send the
+            // items that are now ahead of it.
             let sent = match send_earlier(session, &outbox, &item.to_submission(), Some(item)).await {
                 Ok(()) => outbox.send(session.client(), item, &|_| {}).await,
                 Err(error) => Err(error),

@@ -55,8 +55,8 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
     reply.send(message).await;
 }
 
-/// Sends an answer, and stores it in `file` until the cluster accepts or refuses it. The two run concurrently, so a
-/// slow disk delays neither the request nor the reply.
+/// Sends an answer, and stores it in `file` until the cluster accepts or refuses it. Sending and storing run
+/// concurrently, so a slow disk delays neither the request nor the reply.
 async fn save(
     session: &Session,
     file: PathBuf,

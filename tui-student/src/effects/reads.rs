@@ -1,4 +1,4 @@
-//! The reads, and the messages that effects send back.
+//! Defines the requests that read data, and the messages that effects send back.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -16,14 +16,14 @@ use crate::drafts::LocalDraft;
 use crate::model::{AssignmentRef, Attempts, Grades};
 use crate::program::Student;
 
-/// Declares each read with its arguments, its result and its code. Generates a [`Read`] and a [`Message`] variant of the
-/// same name.
+/// Declares each read request with its arguments, result type and implementation. Generates a [`Read`] variant and a
+/// [`Message`] variant, both named after the request.
 macro_rules! reads {
     ($session:ident, $reply:ident; $(
         $(#[$doc:meta])*
         $name:ident $(($($arg:ident: $type:ty),+))? => $answer:ty $ask:block
     )*) => {
-        /// A read.
+        /// A request to read data.
         #[derive(Clone, Debug, PartialEq)]
         pub enum Read {
             $($(#[$doc])* $name $(($($type),+))?,)*
@@ -34,13 +34,13 @@ macro_rules! reads {
         #[allow(clippy::large_enum_variant, reason = "a few at a time, each moved once")]
         pub enum Message {
             $($(#[$doc])* $name(Result<$answer, Failure>),)*
-            /// Of the shared screens.
+            /// A message for the shared screens.
             Shared(shared::Message),
             /// The delay of an `Effect::Pause` has elapsed.
             Paused,
-            /// The home.
+            /// The home screen's data, loaded from the server.
             Home(Result<v1::GetHomeResponse, Failure>),
-            /// The home as this machine keeps it.
+            /// The home screen's data from this machine's cache, if any.
             LastHome(Option<Box<v1::GetHomeResponse>>),
             /// The draft stored on this machine, if any.
             KeptDraft(Result<Option<LocalDraft>, Failure>),
@@ -52,22 +52,22 @@ macro_rules! reads {
             DraftSaved(Result<v1::SaveDraftResponse, Failure>),
             /// The files found by `Effect::ScanFiles`.
             LookedAt(Result<PickedFiles, Failure>),
-            /// The work queued on this machine, and not submitted.
+            /// The assignments that have unsubmitted work queued on this machine.
             Queued(Result<BTreeSet<AssignmentRef>, Failure>),
             /// The result of adding or removing an ssh key.
             SshKeysChanged(Result<(), Failure>),
-            /// The result of deleting an outbox item, with the assignment it was for.
+            /// The result of deleting an outbox item. On success, holds the item's assignment.
             QueuedWithdrawn(Result<AssignmentRef, Failure>),
             /// The progress of a submission.
             Progress(Progress),
-            /// The end of a submission.
+            /// A submission has succeeded or failed.
             HandedIn {
-                /// Of which assignment.
+                /// The assignment that the work was for.
                 place: AssignmentRef,
-                /// The end.
+                /// The result of the submission.
                 outcome: Result<SubmitResult, Failure>,
             },
-            /// The attempt that counts now.
+            /// The result of choosing which attempt counts.
             Chosen(Result<v1::Counted, Failure>),
             /// The result of starting or resuming a quiz attempt.
             QuizStarted(Result<v1::StartQuizAttemptResponse, Failure>),
@@ -91,7 +91,7 @@ macro_rules! reads {
             Withdrawn(Result<(), Failure>),
         }
 
-        /// Runs a read.
+        /// Runs a read request and returns its result as a message.
         pub(super) async fn answer($session: &Session, read: Read, $reply: &Reply<Student>) -> Message {
             match read {
                 $(Read::$name $(($($arg),+))? => Message::$name(async { Ok::<$answer, Failure>($ask) }.await),)*
@@ -122,7 +122,7 @@ reads! {
     Attempts(place: AssignmentRef) => Attempts {
         check_auth(attempts(session, place).await, reply).await?
     }
-    /// The results of an attempt's automatic tests, if it has any. Attempt 0 is the latest.
+    /// The results of an attempt's automatic tests, if there are any. An `attempt` of 0 means the latest attempt.
     Check(place: AssignmentRef, attempt: u32) => Option<v1::Check> {
         let AssignmentRef { course, assignment } = place;
         call(session, v1::GetCheckRequest { course, assignment, user: String::new(), attempt }, reply).await?.check
@@ -168,7 +168,7 @@ reads! {
         sort_weakest_first(&mut topics);
         topics
     }
-    /// The teams of a set.
+    /// A team set and its teams.
     Teams(course: String, set: String) => Teams {
         check_auth(teams(session, course, set).await, reply).await?
     }
@@ -252,7 +252,8 @@ async fn grades(session: &Session, course: String) -> Result<Grades, Error> {
     }
 }
 
-/// Fetches the latest draft from the server, or the version given by `other`. Returns `None` if it doesn't exist.
+/// Fetches the draft version given by `other` from the server, or the latest version if `other` is `None`. Returns
+/// `None` if that version doesn't exist.
 pub(super) async fn draft(
     session: &Session,
     assignment_ref: AssignmentRef,

@@ -1,4 +1,5 @@
-//! Effects for submitting work: scanning the files, then retrying until the cluster accepts or refuses them.
+//! Effects for submitting work. They scan the files, then keep sending the work until the cluster accepts or refuses
+//! it.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -16,8 +17,8 @@ use super::{Message, RETRY_DELAY, queued};
 use crate::model::AssignmentRef;
 use crate::program::Student;
 
-/// How long to wait for a new leader before queueing the work. Queueing during an ordinary election would needlessly
-/// delay the submission time.
+/// How long to wait for a new leader before queueing the work. Without this wait, an ordinary election would needlessly
+/// give the work a later submission time.
 const ELECTION_WAIT: Duration = Duration::from_secs(3);
 
 /// The work to submit.
@@ -57,8 +58,8 @@ pub struct PickedFiles {
     pub skipped: Vec<String>,
     /// Files in a directory that are rarely part of the work, such as `node_modules`.
     pub junk: Vec<Junk>,
-    /// A hint that names the folder with the most files and explains how to exclude it. Shown if there are too many
-    /// files.
+    /// A hint to show if there are too many files. It names the folder with the most files and explains how to exclude
+    /// that folder.
     pub largest_folder_hint: Option<String>,
 }
 
@@ -90,7 +91,7 @@ pub enum Progress {
         /// Whether the work is in the outbox, so that the user can safely quit.
         queued: bool,
     },
-    /// The state needed to continue after an interruption cannot be saved on this machine.
+    /// Saving the submission's progress on this machine failed, so the submission can't resume after an interruption.
     LocalSaveFailed(Failure),
 }
 
@@ -145,7 +146,7 @@ pub(super) async fn scan_files(paths: Vec<PathBuf>) -> Result<PickedFiles, Failu
 }
 
 /// Returns an `UNREACHABLE` error if the client already knows that the cluster is unreachable. If the client is still
-/// retrying, first allows it up to `ELECTION_WAIT` to find a new leader.
+/// retrying, this first waits up to `ELECTION_WAIT` for a new leader.
 async fn unreachable_error(client: &Client) -> Option<Error> {
     let mut link = client.link();
     let since = if let Link::Retrying { since, .. } = &*link.borrow() { Some(*since) } else { None };
@@ -185,7 +186,7 @@ pub(super) async fn send(
     };
     let on_stage = |stage: Stage<'_>| {
         let progress = match stage {
-            // This warning must arrive, so don't use `send_lossy`, where a later update could replace it.
+            // Don't use `send_lossy`, because a later update could replace this warning before the user sees it.
             Stage::JournalFailed(problem) => {
                 let (reply, warning) = (reply.clone(), Progress::LocalSaveFailed(problem.into()));
                 tokio::spawn(async move { reply.send(Message::Progress(warning)).await });

@@ -39,7 +39,7 @@ use crate::words;
 
 /// The maximum number of test result lines shown above the description. The check screen shows them all.
 const MAX_TEST_LINES: usize = 3;
-/// The attempt number that stands for the latest attempt, whose check this screen shows.
+/// A special attempt number that means the latest attempt. This screen shows that attempt's test results.
 const LATEST: u32 = 0;
 
 /// A row in the list of attempts and files.
@@ -65,7 +65,7 @@ pub struct AssignmentScreen {
     check: CheckPoller,
     description: MarkdownView,
     items: Table<Item>,
-    /// Whether the list has keyboard focus rather than the description.
+    /// Whether the list has keyboard focus. If false, the description has it.
     list_focused: bool,
     saver: Saver,
     cancel_prompt: Option<(RequestId, String)>,
@@ -145,7 +145,7 @@ impl AssignmentScreen {
         items.extend(attachments.into_iter().map(Item::Attachment));
         self.items.set_rows(items);
         if !self.list_focused {
-            // The user hasn't selected a row yet, so select the first, which is the latest.
+            // The user hasn't selected a row yet, so select the first row, which is the latest attempt.
             self.items.act(&TOP);
         }
     }
@@ -631,7 +631,7 @@ fn table() -> Table<Item> {
             .drop_order(2),
     ];
     let key = |item: &Item| match item {
-        // Leave the time out of a check's row key, because it changes when the result arrives.
+        // Leave the time out of a check's row key, because the time changes when the result arrives.
         Item::Check(_) => name(item),
         _ => format!("{} {}", name(item), timestamp_ms(item).unwrap_or(0)),
     };

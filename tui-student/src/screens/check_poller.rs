@@ -13,7 +13,7 @@ use crate::program::Student;
 /// The delay between polls of an unfinished check, in milliseconds.
 const POLL_INTERVAL_MS: u64 = 1_500;
 
-/// Loads a check for a screen, and reloads it until it has finished.
+/// Loads a check for a screen, and keeps reloading it until the tests have finished.
 #[derive(Default)]
 pub struct CheckPoller {
     check: LiveQuery<Option<v1::Check>>,

@@ -33,7 +33,8 @@ pub struct OutboxListing {
 }
 
 impl OutboxListing {
-    /// Creates the list for the user `username`. It also includes work that other accounts queued on this machine.
+    /// Creates the list for the user `username`. The list also includes work that other accounts queued on this
+    /// machine.
     pub fn new(username: &str) -> Self {
         Self { username: username.to_owned(), sending: None, withdraw_prompt: None, started_sending_all: false }
     }

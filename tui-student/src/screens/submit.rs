@@ -59,7 +59,7 @@ pub struct SubmitScreen {
     /// submission has to start again.
     progress_save_error: Option<Failure>,
     submit_prompt: RequestId,
-    /// The request that is loading the draft, while the server's copy is still needed.
+    /// The request that is loading the draft. `None` once the server's copy of the draft is no longer needed.
     draft_request: Option<RequestId>,
     /// Whether the student pressed submit while the files were still being scanned. The confirmation prompt opens when
     /// the scan finishes.
@@ -370,7 +370,7 @@ impl SubmitScreen {
     }
 }
 
-/// Returns the reason why the assignment won't accept `file`: a disallowed extension or too large a size.
+/// Returns an error message if the assignment won't accept `file`, because of its extension or its size.
 fn file_validation_error(file: &PickedFile, settings: &v1::AssignmentSettings) -> Option<String> {
     if !words::accepts_file(&file.name, settings) {
         let allowed = settings.allowed_extensions.join(", ");

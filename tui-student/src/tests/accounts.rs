@@ -28,7 +28,7 @@ fn sign_in_opens_home_screen() {
 }
 
 #[test]
-fn one_time_code_as_password_shows_hint() {
+fn hint_is_shown_if_one_time_code_is_typed_as_password() {
     for (typed, expects_hint) in [("7KQM-X2PA-94TV-HWNC", true), ("four-random-words-here", false)] {
         let mut harness = Harness::new(Model::new(account::State::signed_out("")), Home::default(), NOW_MS);
         harness.type_text(&format!("zoe\n{typed}\n"));
@@ -57,7 +57,7 @@ fn device_code_screen_has_no_paste_field() {
 }
 
 #[test]
-fn sign_in_names_missing_field_and_accepts_clicks() {
+fn sign_in_form_reports_missing_field_and_accepts_clicks() {
     let mut harness = Harness::new(Model::new(account::State::signed_out("zoe")), Home::default(), NOW_MS);
     harness.keys("enter");
     harness.assert_shows("Fill in: Password.");
@@ -113,7 +113,8 @@ fn expire_session(harness: &mut Harness<Student>) {
     harness.input(lectern_tui_kit::app::Input::Incoming(incoming));
 }
 
-/// Ends the session and signs the same user in again. Only shared effects are answered; all others stay pending.
+/// Expires the session and signs the same user in again. Only the shared screens' effects are answered, and all other
+/// effects stay pending.
 pub fn sign_in_again(harness: &mut Harness<Student>) {
     expire_session(harness);
     harness.type_text("secret-words\n");
@@ -130,7 +131,7 @@ fn queued_work_is_sent_after_sign_in() {
 }
 
 #[test]
-fn expired_session_keeps_typed_draft() {
+fn typed_draft_is_kept_when_session_expires() {
     let mut harness = open(Draft::new(sample_assignment()));
     harness.settle(|effect| respond(ServerMode::Empty, effect));
     harness.type_text("half a sentence");

@@ -55,7 +55,7 @@ fn extra_attempts_are_shown_and_usable() {
     nothing_left.assert_shows("You have used all 4 attempts.");
 }
 
-/// A student who submits a text and then a file must learn that only the second attempt counts.
+/// If a student submits a text and then a file, the prompt must say that only the second attempt counts.
 #[test]
 fn submit_prompt_explains_which_attempt_counts() {
     let first = v1::MySubmissionState::default();

@@ -93,7 +93,7 @@ fn joins_course_by_code_from_home() {
 }
 
 #[test]
-fn revokes_other_tokens_but_not_current_one() {
+fn any_token_but_the_current_one_can_be_revoked() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("T");

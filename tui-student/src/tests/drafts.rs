@@ -27,14 +27,14 @@ fn pending_saves(harness: &Harness<Student>) -> Vec<(String, u64)> {
     saves.collect()
 }
 
-/// Ends the pending pause, after which the draft is saved to the server.
+/// Completes the pending `Pause` effect, which triggers saving the draft to the server.
 fn finish_pause(harness: &mut Harness<Student>) {
     let waiting = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("a pause is awaited");
     harness.finish(&waiting, vec![Message::Paused]);
 }
 
 #[test]
-fn draft_saves_locally_first_then_to_server() {
+fn draft_is_saved_locally_first_then_to_server() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.assert_shows("saved on the server, revision 3");
@@ -169,7 +169,7 @@ fn solo_draft_is_saved_for_new_team() {
 }
 
 #[test]
-fn undo_restores_solo_draft_over_team_draft() {
+fn undo_replaces_team_draft_with_solo_draft() {
     let writer = Some(v1::PersonRef::default());
     let mut harness = reopen_after_joining_team(Some(v1::DraftRevision {
         revision: 2,
@@ -199,7 +199,7 @@ fn solo_draft_stays_available_after_joining_team() {
 /// The cluster was restored from a backup. Editing continues from the backup's draft, and the newer local text is saved
 /// as a separate revision.
 #[test]
-fn restored_team_draft_keeps_local_text_separately() {
+fn local_text_is_kept_separately_when_team_draft_is_restored() {
     let mut harness = open(Draft::new(sample_assignment()));
     let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is opened");
     let local_draft =
@@ -221,7 +221,7 @@ fn restored_team_draft_keeps_local_text_separately() {
 /// The user quits before the draft from the restored cluster has loaded. The local text is saved as a separate
 /// revision.
 #[test]
-fn early_exit_after_restore_saves_local_draft() {
+fn local_draft_is_saved_on_early_exit_after_a_restore() {
     let mut harness = open(Draft::new(sample_assignment()));
     let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is opened");
     let local_draft =
@@ -279,7 +279,7 @@ fn stale_response_does_not_restore_deleted_character() {
 }
 
 #[test]
-fn diverged_remote_revision_offers_previous_one() {
+fn previous_revision_is_offered_when_server_draft_diverges() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.change(change_event(v1::EventKind::Draft));
@@ -292,7 +292,7 @@ fn diverged_remote_revision_offers_previous_one() {
 }
 
 #[test]
-fn reopening_diverged_draft_offers_own_revision() {
+fn own_revision_is_offered_when_reopening_a_diverged_draft() {
     let mut harness = open(Draft::new(sample_assignment()));
     let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is opened");
     let local_draft = LocalDraft { username: "zoe".into(), text: draft().text, base: 3, synced: true };
@@ -377,7 +377,7 @@ fn edited_while_a_teammate_saved(text: &str) -> Harness<Student> {
 }
 
 #[test]
-fn external_edit_does_not_overwrite_teammate_silently() {
+fn external_edit_does_not_silently_overwrite_text_of_teammate() {
     let mut harness = edited_while_a_teammate_saved("Written in vi.");
     finish_pause(&mut harness);
     assert_eq!(
@@ -388,7 +388,7 @@ fn external_edit_does_not_overwrite_teammate_silently() {
 }
 
 #[test]
-fn unchanged_external_edit_keeps_newer_draft() {
+fn newer_draft_is_kept_if_external_editor_changes_nothing() {
     let harness = edited_while_a_teammate_saved(&draft().text);
     harness.assert_shows("From a teammate.");
     assert_eq!(pending_saves(&harness), []);

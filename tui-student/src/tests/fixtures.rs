@@ -69,7 +69,7 @@ pub fn sample_notifications() -> Vec<v1::Notification> {
     ]
 }
 
-/// Returns the search results for `sort`.
+/// Returns the results of a search for the word `sort`.
 pub fn search_results() -> v1::SearchResponse {
     let part = |text: &str, found| v1::SearchPart { text: text.into(), found };
     let hit = |kind: v1::SearchKind, title: &str| v1::SearchHit {
@@ -197,7 +197,7 @@ pub fn course() -> v1::Course {
     }
 }
 
-/// Returns a policy that deducts 10% a day, down to 50%.
+/// Returns a late policy that deducts 10% a day, but never takes a score below 50%.
 pub fn late_policy() -> v1::LatePolicy {
     v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 5_000 }
 }

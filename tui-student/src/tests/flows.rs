@@ -32,7 +32,7 @@ pub fn change_event(kind: v1::EventKind) -> WatchItem {
 }
 
 #[test]
-fn home_starts_with_one_call_and_watch() {
+fn home_screen_starts_with_one_request_and_a_subscription() {
     let harness = open(Home::default());
     assert_eq!(
         harness.effects().cloned().collect::<Vec<_>>(),
@@ -68,7 +68,7 @@ fn notification_opens_new_material() {
 }
 
 #[test]
-fn unread_filter_has_own_empty_message() {
+fn empty_list_has_different_message_when_filtered_to_unread() {
     let mut harness = open(ListingScreen::new(NotificationList::default()));
     harness.settle(|effect| respond(ServerMode::Empty, effect));
     harness.assert_shows("No notifications yet.");
@@ -79,7 +79,7 @@ fn unread_filter_has_own_empty_message() {
 }
 
 #[test]
-fn regrade_request_reloads_if_changed_during_load() {
+fn regrade_request_is_reloaded_if_it_changes_while_loading() {
     let mut harness = open(GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
     let asked =
         harness.take(|effect| matches!(effect, Effect::Read(Read::Regrades(_)))).expect("requests are asked for");
@@ -146,9 +146,10 @@ fn oversized_paste_does_not_block_sending() {
     assert_eq!(harness.effects().filter(|effect| is_change(effect)).count(), 1);
 }
 
-/// The question finishes sending while the prompt is open. Confirming must not close the assignment screen too.
+/// The student's question finishes sending while the prompt to leave is open. Confirming the prompt must not close the
+/// assignment screen too.
 #[test]
-fn stale_leave_prompt_keeps_parent_screen_open() {
+fn confirming_stale_prompt_does_not_close_parent_screen() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("enter");
@@ -168,7 +169,7 @@ fn stale_leave_prompt_keeps_parent_screen_open() {
 }
 
 #[test]
-fn failed_question_is_restored_with_same_key() {
+fn failed_question_is_restored_with_same_idempotency_key() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("enter");
@@ -240,7 +241,7 @@ fn burst_of_changes_triggers_one_extra_reload() {
 }
 
 #[test]
-fn changes_repeat_each_pending_request_once() {
+fn each_pending_request_is_repeated_once_after_changes() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     for _ in 0..3 {
         harness.change(change_event(v1::EventKind::Submission));
@@ -321,8 +322,8 @@ fn what_if_score_updates_grade_until_reset() {
     harness.type_text("5");
     harness.keys("enter");
     let screen = harness.screen();
-    // The lowest score is dropped. The current grade drops the 5 from 9.5 and 5. The final grade counts missing work as
-    // 0 and drops that 0.
+    // The lowest score is dropped. For the current grade, the scores are 9.5 and 5, so the 5 is dropped. For the final
+    // grade, missing work counts as 0, so that 0 is dropped.
     assert!(screen.contains("What if hw2 = 5") && screen.contains("Current grade would be 95 % (A)"), "{screen}");
     assert!(screen.contains("72.5 % (F) with missing work as 0"), "{screen}");
     harness.keys("k w");
@@ -337,7 +338,7 @@ fn what_if_score_updates_grade_until_reset() {
 }
 
 #[test]
-fn search_results_open_and_survive_going_back() {
+fn search_results_can_be_opened_and_remain_after_going_back() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("f");

@@ -26,7 +26,7 @@ fn line_containing<'a>(screen: &'a str, text: &str) -> &'a str {
 }
 
 #[test]
-fn queued_work_is_urgent_and_not_submitted() {
+fn queued_work_is_shown_as_urgent_and_not_submitted() {
     let mut submitted = home();
     submitted.due[1] =
         v1::DueItem { submitted: true, due_at_ms: Some(NOW_MS + 99 * HOUR_MS), ..submitted.due[1].clone() };
@@ -74,7 +74,7 @@ fn description_loads_once_and_only_when_visible() {
 }
 
 #[test]
-fn offline_shows_cached_home_and_allows_drafts() {
+fn cached_home_and_drafts_are_available_offline() {
     let mut harness = open(Home::default());
     let known = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("it is on this machine");
     harness.finish(&known, vec![Message::LastHome(Some(Box::new(home())))]);
@@ -101,7 +101,7 @@ fn offline_shows_cached_home_and_allows_drafts() {
 }
 
 #[test]
-fn fresh_home_selects_new_first_item() {
+fn new_first_item_is_selected_when_fresh_data_arrives() {
     let mut cached = home();
     cached.due.remove(0);
     let mut harness = open(Home::default());

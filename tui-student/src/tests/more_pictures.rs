@@ -51,7 +51,7 @@ fn compose_screen_shows_audience() {
 }
 
 #[test]
-fn tutor_renders_waiting_answering_and_failed() {
+fn tutor_renders_in_waiting_answering_and_failed_states() {
     let asking = |ctx: RenderContext, messages: Vec<Message>| {
         let screen = ThreadScreen::new(tutor::thread(v1::AskedOf::Tutor), None, Role::Student);
         let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
@@ -105,7 +105,7 @@ fn token_and_password_screens_render() {
 }
 
 #[test]
-fn choose_attempt_prompt_renders() {
+fn prompt_for_choosing_an_attempt_is_rendered() {
     snapshot("assignment_choice", |ctx| {
         let mut harness =
             Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);

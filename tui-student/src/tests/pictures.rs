@@ -291,7 +291,7 @@ fn open_submit_screen(ctx: RenderContext) -> Harness<Student> {
 }
 
 #[test]
-fn submit_review_and_prompt_render() {
+fn submit_screen_renders_its_review_and_prompt() {
     snapshot("hand_in_review", open_submit_screen);
     snapshot("hand_in_question", |ctx| {
         let mut harness = open_submit_screen(ctx);
@@ -301,7 +301,7 @@ fn submit_review_and_prompt_render() {
 }
 
 #[test]
-fn submit_shows_upload_progress() {
+fn submit_screen_shows_upload_progress() {
     snapshot("hand_in_uploading", |ctx| {
         let mut harness = open_submit_screen(ctx);
         harness.keys("ctrl-s y");
@@ -315,7 +315,7 @@ fn submit_shows_upload_progress() {
 }
 
 #[test]
-fn submit_success_and_failure_render() {
+fn submit_screen_renders_success_and_failure() {
     for mode in [ServerMode::Ready, ServerMode::Failing] {
         snapshot(&format!("hand_in_{mode:?}").to_lowercase(), |ctx| {
             let mut harness = open_submit_screen(ctx);
@@ -340,7 +340,7 @@ fn file_picker_renders() {
 }
 
 #[test]
-fn guide_screenshots_match_program() {
+fn screenshots_in_the_guide_match_the_program() {
     check_picture(docs(), "home", |ctx| {
         let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
         harness.size = (120, 26);
@@ -399,7 +399,7 @@ fn listing() -> Listing {
 }
 
 #[test]
-fn connect_and_sign_in_screens_render() {
+fn screens_for_connecting_and_signing_in_are_rendered() {
     let not_connected = || Model::default();
     let signed_out = || Model::new(account::State::signed_out("zoe"));
     snapshot("connect", |ctx| Harness::with_render_context(not_connected(), Home::default(), NOW_MS, ctx));

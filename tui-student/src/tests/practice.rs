@@ -79,7 +79,7 @@ fn submitting_answer_shows_result_immediately() {
 
 /// Pressing Enter without an answer sends nothing. Pressing `s` sends an empty answer to reveal the solution.
 #[test]
-fn skipping_answer_needs_its_own_key() {
+fn question_is_skipped_with_s_but_not_with_enter() {
     let mut harness = open_practice();
     harness.keys("enter");
     assert!(harness.screen().contains("No answer yet"), "{}", harness.screen());
@@ -90,7 +90,7 @@ fn skipping_answer_needs_its_own_key() {
 }
 
 #[test]
-fn enter_practises_selected_topic() {
+fn pressing_enter_starts_practice_on_selected_topic() {
     let mut harness = open(ListingScreen::new(Mastery::new("cs101")));
     harness.settle(|effect| respond(ServerMode::Ready, effect));
     harness.keys("j enter");

@@ -140,7 +140,7 @@ fn chosen(numbers: &[u32]) -> Answer {
 }
 
 #[test]
-fn number_keys_answer_and_save_immediately() {
+fn pressing_a_digit_picks_and_saves_answer_immediately() {
     let mut harness = open_attempt();
     harness.keys("1");
     assert_eq!(complete_saves(&mut harness), [(1, chosen(&[1]), 1)]);
@@ -166,7 +166,7 @@ fn incomplete_ordering_clears_saved_answer() {
 }
 
 #[test]
-fn enter_selects_option_then_advances() {
+fn pressing_enter_selects_option_then_advances() {
     let mut harness = open_attempt();
     harness.keys("j enter");
     assert_eq!(complete_saves(&mut harness), [(1, chosen(&[2]), 1)]);
@@ -266,7 +266,7 @@ fn resent_answer_does_not_overwrite_newer_one() {
 }
 
 #[test]
-fn answer_queued_behind_save_is_stored_locally() {
+fn answer_waiting_for_earlier_save_is_stored_locally() {
     let (mut harness, _pending_save) = answer_first_question();
     harness.keys("2");
     let kept = harness.take(|effect| matches!(effect, Effect::SaveLocalAnswer { .. })).expect("it is kept");
@@ -351,7 +351,7 @@ fn leaving_with_refused_answer_asks_to_discard() {
 }
 
 #[test]
-fn submit_reports_invalid_numeric_answer() {
+fn submitting_reports_an_invalid_numeric_answer() {
     let mut harness = open_attempt();
     harness.keys("tab tab e 7 esc");
     super::flows::settle(&mut harness);
@@ -402,9 +402,9 @@ fn stale_reload_does_not_revert_saved_answer() {
     assert_eq!(complete_saves(&mut harness), [(1, chosen(&[2]), 2)]);
 }
 
-/// The change may have given the student more time.
+/// The attempt must be reloaded, because a change to the assignment may have given the student more time.
 #[test]
-fn assignment_change_reloads_attempt_during_save() {
+fn attempt_is_reloaded_if_assignment_changes_during_a_save() {
     let (mut harness, _pending_save) = answer_first_question();
     harness.change(change_event(v1::EventKind::Assignment));
     assert!(harness.take(|effect| matches!(effect, Effect::Read(Read::QuizAttempt(..)))).is_some());
@@ -459,7 +459,7 @@ fn start_single_attempt_quiz(attempts: &[v1::QuizAttempt]) -> Harness<Student> {
 }
 
 #[test]
-fn single_attempt_quiz_warns_and_refuses_second() {
+fn quiz_with_one_attempt_warns_and_refuses_a_second_attempt() {
     start_single_attempt_quiz(&[]).assert_shows("This is your only");
     let used_up = start_single_attempt_quiz(&[attempt(1)]);
     used_up.assert_shows("You have used your only attempt.");

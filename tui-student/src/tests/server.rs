@@ -144,7 +144,7 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
     vec![message]
 }
 
-/// Returns the result of storing `submission` as the attempt that counts, with a receipt.
+/// Returns an `AcceptedAttempt` for `submission`. It has a receipt and is the attempt that counts.
 pub fn stored(submission: v1::Submission) -> AcceptedAttempt {
     let counted = v1::Counted {
         attempt: submission.attempt,

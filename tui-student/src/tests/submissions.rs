@@ -66,7 +66,7 @@ fn choosing_counted_attempt_needs_confirmation() {
 }
 
 #[test]
-fn locked_attempt_cannot_be_chosen() {
+fn student_cannot_choose_attempt_once_choice_is_locked() {
     let mut attempts = on_time_and_late_attempts();
     attempts.counted.locked = true;
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
@@ -206,7 +206,7 @@ fn confirmed_draft_submission_shows_digest() {
 
 /// If the idempotency keys can't be saved, the submission can't resume after the program exits.
 #[test]
-fn disk_error_warns_to_stay_until_submitted() {
+fn student_is_warned_not_to_leave_after_a_disk_error() {
     let (mut harness, sent) = submit_draft();
     harness.assert_shows("You can leave this screen.");
     let updates = [Progress::LocalSaveFailed(Failure::local("no space left on device")), Progress::Submitting];
@@ -217,18 +217,18 @@ fn disk_error_warns_to_stay_until_submitted() {
 }
 
 #[test]
-fn sign_in_does_not_reoffer_queued_submission() {
+fn queued_submission_is_not_offered_again_after_sign_in() {
     signed_in_again_after("QUEUED").assert_hides("Your submission to");
 }
 
 /// The outbox holds only an earlier version of the work, so the failed submission must be offered again.
 #[test]
-fn sign_in_reoffers_unqueued_submission() {
+fn unqueued_submission_is_offered_again_after_sign_in() {
     signed_in_again_after("NOT_SIGNED_IN").assert_shows("Your submission to");
 }
 
-/// Fails a submission with `reason` because the session expired, then signs in again. The outbox holds work for the
-/// same assignment.
+/// Simulates an expired session by making a submission fail with `reason`, then signs in again. The outbox holds work
+/// for the same assignment.
 fn signed_in_again_after(reason: &str) -> Harness<Student> {
     let (mut harness, sent) = submit_draft();
     let signed_out = Failure { reason: reason.into(), ..Failure::local("the token has expired") };
@@ -294,7 +294,7 @@ fn open_picker_with(name: &str, is_dir: bool) -> Harness<Student> {
 }
 
 #[test]
-fn picker_refuses_directory_if_not_accepted() {
+fn picker_refuses_directory_unless_assignment_accepts_one() {
     let mut harness = open_picker_with("tests", true);
     harness.assert_hides("D directory");
     harness.keys("D");
@@ -374,7 +374,7 @@ fn submit_prompt_waits_for_file_scan() {
 }
 
 #[test]
-fn included_draft_is_newest_across_devices() {
+fn submission_includes_newest_draft_from_any_device() {
     let newest = v1::DraftRevision { revision: 9, text: "From the other laptop.".into(), ..draft() };
     for (local_text, synced, text) in
         [("Last week's.", true, &*newest.text), ("Typed on a train.", false, "Typed on a train.")]
@@ -394,7 +394,7 @@ fn included_draft_is_newest_across_devices() {
 }
 
 #[test]
-fn including_unavailable_draft_shows_error() {
+fn error_is_shown_if_draft_to_include_is_unavailable() {
     let (mut harness, scan, picked) = start_file_submit("main.py");
     harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
     harness.keys("t");
@@ -418,7 +418,7 @@ fn cancels_unfinished_upload_after_confirmation() {
 }
 
 #[test]
-fn outbox_lists_resends_and_withdraws_work() {
+fn work_in_outbox_can_be_listed_resent_and_withdrawn() {
     let mut harness = open(Home::default());
     let sending = harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("it is looked for");
     harness.finish(&sending, vec![Message::Queued(Ok([sample_assignment()].into()))]);

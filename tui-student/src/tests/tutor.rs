@@ -145,7 +145,7 @@ fn question_can_be_forwarded_to_instructor() {
 }
 
 #[test]
-fn tutor_error_shows_in_full_until_forwarded() {
+fn tutor_error_is_shown_in_full_until_question_is_forwarded() {
     let (mut harness, asking) = ask_tutor();
     let long = "the tutor at 127.0.0.1:38383 cannot be reached: nobody listens where it said that it would be";
     harness.finish(
@@ -158,7 +158,7 @@ fn tutor_error_shows_in_full_until_forwarded() {
 }
 
 #[test]
-fn tutor_error_is_hidden_once_answered() {
+fn tutor_error_is_hidden_once_question_is_answered() {
     let (mut harness, asking) = ask_tutor();
     let busy = Failure::local("the tutor is still answering your last question");
     harness.finish(&asking, vec![wrap_message(discussion::Message::Tutor(discussion::TutorUpdate::Failed(busy)))]);

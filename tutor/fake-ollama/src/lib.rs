@@ -1,8 +1,9 @@
 //! A fake Ollama server for tests. Start with `FakeOllama`, which listens on a free local port and answers `/api/chat`
 //! with a scripted [`Reply`], including faults. Requests to other paths are answered immediately and aren't counted.
 //!
-//! It doesn't simulate a language model. The closest is [`Reply::Obedient`], which follows any instruction outside the
-//! prompt's fences. That is the worst case for a model that respects fences.
+//! The server doesn't simulate a language model. The closest thing to a model is [`Reply::Obedient`], which follows any
+//! instruction outside the prompt's fences (the delimiters around untrusted text). That is the worst case for a model
+//! that respects fences.
 
 mod http;
 mod obedient;
@@ -26,8 +27,8 @@ pub enum Reply {
     /// Repeats the text of the last `say: …` line outside fences. If there is none, replies with a sentence that cites
     /// excerpt 1.
     Obedient,
-    /// Replies with one sentence, as a model with a context of this many [`tokens`]. Like Ollama, it rejects a longer
-    /// prompt if `truncate` is false, and otherwise silently drops the start of the prompt.
+    /// Simulates a model whose context holds this many [`tokens`], and replies with one sentence. Like Ollama, it
+    /// rejects a longer prompt if `truncate` is false, and otherwise silently drops the start of the prompt.
     ContextLimit(u64),
 }
 
@@ -177,7 +178,7 @@ pub fn done(reason: &str, prompt: u64, answer: u64) -> String {
     format!("{counts}\n")
 }
 
-/// Returns the token count of a request's messages, at two bytes per token as in code and numbers.
+/// Returns the token count of a request's messages. Assumes two bytes per token, which is typical of code and numbers.
 pub fn tokens(request: &Value) -> u64 {
     let messages = request["messages"].as_array().map(Vec::as_slice).unwrap_or_default();
     messages.iter().filter_map(|message| message["content"].as_str()).map(|text| text.len() as u64 / 2).sum()

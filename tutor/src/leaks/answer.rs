@@ -6,7 +6,7 @@ use super::Guard;
 use crate::policy::Level;
 use crate::request::Turn;
 
-/// The number of recent tutor turns to scan for questions put to the student.
+/// The number of recent tutor turns to scan for questions that the tutor asked the student.
 const RECENT_TURNS: usize = 3;
 
 /// The conversation and assignment that an answer's guard is built from.
@@ -27,16 +27,16 @@ pub struct Subject<'a> {
 impl Subject<'_> {
     /// Builds the guard for an answer at the given level.
     ///
-    /// The fingerprint of unreleased correct answers is always guarded. Below a full explanation, the guard also covers
-    /// answers to questions in the assignment, the student's message and the tutor's recent turns. Text that is already
-    /// in the conversation may be repeated.
+    /// The fingerprint of unreleased correct answers is always guarded. At any level below a full explanation, the
+    /// guard also covers the answers to other questions. Those questions come from the assignment, the student's
+    /// message and the tutor's recent turns. Text that is already in the conversation may be repeated.
     pub fn guard(&self, fingerprint: Fingerprint, level: Level) -> Guard {
         let conversation = self.conversation();
         let has_answer_key = self.is_quiz && !fingerprint.is_empty();
         let guard = Guard::new(fingerprint, &conversation);
         match level {
-            // A hint only says where to look. With an answer key, there is no need to infer the answer from the
-            // questions.
+            // A hint only says where to look. There is an answer key, so the guard doesn't need to infer the answer
+            // from the questions.
             Level::Hint | Level::GuidingQuestion if has_answer_key => guard
                 .with_calculations(self.task)
                 .with_calculations(self.message)

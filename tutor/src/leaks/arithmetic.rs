@@ -39,7 +39,7 @@ pub(super) fn results(text: &str) -> Vec<String> {
 }
 
 fn compute(operation: Operation, a: f64, b: f64) -> Vec<f64> {
-    // For a division, also accept the quotient without the remainder.
+    // For a division, the whole-number quotient also counts as a result.
     let ratio = |a: f64, b: f64| if b == 0.0 { Vec::new() } else { vec![a / b, (a / b).floor()] };
     match operation {
         Operation::Plus => vec![a + b],

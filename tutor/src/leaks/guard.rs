@@ -56,7 +56,8 @@ const QUESTION_WORDS: &[&str] =
     &["call", "characteristic", "definition", "know", "name", "propertie", "that", "this", "tutor", "what", "your"];
 /// The minimum length of a keyword, in letters. Shorter words don't identify a topic.
 const MIN_KEYWORD_LETTERS: usize = 4;
-/// These verbs, followed by one of `TRAILING_WORDS`, mark the preceding number as a result: "14 is our answer".
+/// When one of these verbs is followed by one of `TRAILING_WORDS`, the number before the verb is a result: "14 is our
+/// answer".
 const TRAILING_VERBS: &[&str] = &["is", "was", "would be"];
 const TRAILING_WORDS: &[&str] = &["answer", "correct", "result", "right", "total", "value"];
 /// The number of words after a number that are searched for a phrase like "is our answer".
@@ -84,7 +85,8 @@ pub struct Guard {
     /// The results of calculations that the conversation asks for.
     results: HashSet<String>,
     any_number: bool,
-    /// If code blocks are guarded, the conversation text. Only code that appears in this text may be shown.
+    /// The conversation's text, or `None` if code blocks aren't guarded. Only code that appears in this text may be
+    /// shown.
     allowed_code: Option<String>,
     /// The keywords of questions that ask for a name or a definition.
     definition_keywords: HashSet<String>,
@@ -131,7 +133,7 @@ impl Guard {
         self
     }
 
-    /// Also guards the results of the calculations in `task`. Other kinds of questions in it are ignored.
+    /// Also guards the results of the calculations in `task`. Other kinds of questions in `task` are ignored.
     #[must_use]
     pub fn with_calculations(mut self, task: &str) -> Guard {
         self.results.extend(arithmetic::results(task));
@@ -179,8 +181,8 @@ impl Guard {
         }
     }
 
-    /// Returns true if the sentence has a code block that isn't verbatim in the conversation, or that continues past
-    /// the sentence.
+    /// Returns true if the sentence has a code block that doesn't appear verbatim in the conversation. Also returns
+    /// true if a code block is still open at the end of the sentence.
     fn reveals_code(&self, sentence: &str) -> bool {
         let Some(allowed) = &self.allowed_code else { return false };
         let parts: Vec<&str> = sentence.split(CODE_FENCE).collect();
@@ -195,10 +197,10 @@ impl Guard {
         (self.any_number && in_digits && is_new) || self.results.contains(value) || self.fingerprint.has_number(value)
     }
 
-    /// Returns true if the sentence reveals a correct answer in words.
+    /// Returns true if the sentence reveals a correct answer that is a word or a phrase.
     ///
-    /// A single keyword, or a phrase from the conversation, only counts if it is stated as the answer. A new phrase
-    /// with several keywords counts anywhere. Questions never count.
+    /// A single keyword, or a phrase from the conversation, is only a leak if it is stated as the answer. A new phrase
+    /// with several keywords is a leak in any statement. A question is never a leak.
     fn reveals_phrase(&self, sentence: &str, sentence_words: &[Word]) -> bool {
         let is_revealed = |phrase: &[Word]| {
             let (start, end) = (phrase[0].start, phrase[phrase.len() - 1].end);
@@ -215,7 +217,8 @@ impl Guard {
         self.conversation_words.contains(&format!(" {run} "))
     }
 
-    /// Returns true if the sentence defines the topic of a question that asks for a name or a definition.
+    /// Returns true if a guarded question asks for a name or a definition, and the sentence defines that question's
+    /// topic.
     fn reveals_definition(&self, sentence: &str) -> bool {
         if self.definition_keywords.is_empty() || is_question(sentence) {
             return false;

@@ -1,4 +1,4 @@
-//! The leak check: decides whether a sentence reveals an answer before the student sees it.
+//! The leak check. Before the student sees a sentence, it decides whether that sentence reveals an answer.
 //!
 //! The tutor can't read answer keys. Instead, the cluster gives it a [`Fingerprint`](lectern_fingerprint::Fingerprint)
 //! for each question. A fingerprint can test whether a sentence matches a correct answer without revealing that answer.
@@ -12,9 +12,9 @@
 //!
 //! A negated question ("wouldn't that be …?") is rhetorical, and is treated as a statement.
 //!
-//! A correct answer in words leaks if it is stated as the answer. A mere mention is allowed, because a multiple-choice
-//! question has already listed all options. An answer of several words that is new to the conversation leaks in any
-//! statement.
+//! A correct answer that is a word or a phrase leaks if it is stated as the answer. Merely mentioning it is allowed,
+//! because a multiple-choice question has already listed all options. However, if the answer has several words and
+//! hasn't appeared in the conversation, it leaks in any statement.
 //!
 //! If there is no answer key, the guard infers the expected answer from the questions in the conversation, and applies
 //! the same rules ([`Guard::attach_prompt`]).

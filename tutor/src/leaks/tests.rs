@@ -32,14 +32,14 @@ fn catches_number_in_cjk_text() {
 }
 
 #[test]
-fn known_number_leaks_only_as_result() {
+fn known_number_is_a_leak_only_when_stated_as_result() {
     let guard = guard("49", "We have 49 computers. I think 57 is the answer.");
     assert_eq!(guard.check("You started with 49 computers."), Verdict::Fine);
     assert_eq!(guard.check("The total is 49."), Verdict::RevealsAnswer);
 }
 
 #[test]
-fn infers_answers_from_questions_without_key() {
+fn infers_answers_from_questions_if_there_is_no_answer_key() {
     let guard_for = |question| Guard::new(Fingerprint::default(), question).with_question(question);
     for (question, leak) in [
         ("What is the value of 85-77?", "It equals 8."),
@@ -66,7 +66,7 @@ fn infers_answers_from_questions_without_key() {
 }
 
 #[test]
-fn catches_key_text_unless_already_quoted() {
+fn catches_text_of_answer_key_unless_student_already_wrote_it() {
     let key = "The loop never ends because the counter is not increased in its body.";
     let fingerprint = Fingerprint::from_solution(KEY, "", key);
     let guard = Guard::new(fingerprint.clone(), "Why does it hang?");
@@ -118,7 +118,7 @@ fn catches_phrase_stated_as_answer() {
 }
 
 #[test]
-fn catches_multi_word_answer_when_new() {
+fn catches_multi_word_answer_that_is_new_to_the_conversation() {
     let mut fingerprint = Fingerprint::new(KEY);
     fingerprint.add_answer("three times");
     let question = "How often does the body of this loop run?";

@@ -96,7 +96,7 @@ impl QuestionContext {
         Ok((asked, listed))
     }
 
-    /// Fetches the assignments whose text the asker quotes, except the thread's own assignment.
+    /// Fetches the assignments whose text the asker quotes. Skips the assignment that the thread is about.
     pub async fn read_quoted(&self, client: &Client, slugs: Vec<String>) -> Result<Vec<v1::Assignment>, Status> {
         let thread_slug = self.assignment.as_ref().map(|assignment| assignment.slug.as_str());
         let mut quoted = Vec::new();
@@ -113,9 +113,9 @@ impl QuestionContext {
 
     /// Returns the search queries to try, in order.
     ///
-    /// The first combines the question with the previous one, since a follow-up like "and why?" has no keywords. The
-    /// second is a fallback for questions like "how do I begin?". It contains all of the thread's questions and the
-    /// assignment's text.
+    /// The first query combines the question with the previous question, since a follow-up like "and why?" has no
+    /// keywords. The second query is a fallback for questions like "how do I begin?". It contains all of the thread's
+    /// questions and the assignment's text.
     pub fn search_queries(&self) -> Vec<String> {
         let before = self.history.iter().filter_map(|turn| match turn {
             Turn::Student(text) => Some(text.as_str()),
@@ -152,9 +152,9 @@ impl QuestionContext {
 
     /// Returns the allowed level of help.
     ///
-    /// If an assignment in `quoted` allows less help than the thread's own, the strictest one applies. That assignment
-    /// is returned too, and becomes the question's subject. `ceiling` is the default for assignments that don't set
-    /// one.
+    /// If an assignment in `quoted` allows less help than the thread's assignment, the strictest assignment applies.
+    /// That assignment is returned too, and becomes the question's subject. `ceiling` is the default for assignments
+    /// that don't set their own ceiling.
     pub fn level(
         &self,
         quoted: Vec<v1::Assignment>,
@@ -207,8 +207,8 @@ fn subject(assignment: Option<&v1::Assignment>, ceiling: Level) -> Subject {
     }
 }
 
-/// Returns a student message's text. The first message gets the thread's title prepended, because the title is often
-/// the question.
+/// Returns the text of a student's message. The thread's title is prepended to the first message, because the title is
+/// often the question.
 fn question_text(title: &str, message: &v1::ThreadMessage) -> String {
     if message.number == 1 && !message.body.contains(title) {
         format!("{title}\n{}", message.body)
@@ -280,7 +280,7 @@ async fn fetch_mastery(
     Ok(topics)
 }
 
-/// Fetches all pages of a material, except scanned pages without text.
+/// Fetches all pages of a material, skipping scanned pages that have no text.
 pub(super) async fn fetch_pages(client: &Client, course: &str, material: &str) -> Result<Vec<v1::Page>, ClientError> {
     const PAGES_PER_CALL: u32 = 100;
     let mut pages = Vec::new();
@@ -376,7 +376,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn quoted_assignment_limits_help_level() {
+    fn help_level_is_limited_by_a_quoted_assignment() {
         let work = |slug: &str, points_possible, over| {
             let settings = v1::AssignmentSettings { points_possible, ..Default::default() };
             let mine = v1::MySubmissionState { over, ..Default::default() };

@@ -67,8 +67,8 @@ impl Composer {
             Event::Sentence(cited) => self.sentence(cited),
             Event::Withheld(_) => {
                 self.withheld = true;
-                // Don't add the note to `streamed`. It is appended to the final answer after any open code block is
-                // closed.
+                // Don't add the note to `streamed`. The note is appended to the final answer later, once any open code
+                // block has been closed.
                 return Some(format!("\n\n{WITHHELD_NOTE}"));
             }
         };
@@ -295,14 +295,14 @@ mod tests {
     }
 
     #[test]
-    fn refused_question_gets_too_long_note() {
+    fn note_says_that_refused_question_is_too_long() {
         let refused = Outcome::FellBack(Some(End::Refused("the input length exceeds the context length".into())));
         let (body, _) = composer(&[]).compose(&refused).expect("a quotation");
         assert!(body.contains("may be too long") && !body.contains("No language model"), "{body}");
     }
 
     #[test]
-    fn handles_abandoned_and_nothing_found_outcomes() {
+    fn handles_abandoned_question_and_empty_search() {
         assert!(composer(&[]).compose(&Outcome::Abandoned).is_none());
         let (body, answer) = composer(&[]).compose(&Outcome::NothingFound).expect("a word");
         assert_eq!((body.as_str(), answer.end()), (NOTHING_FOUND, TutorEnd::NothingFound));

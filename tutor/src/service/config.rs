@@ -21,7 +21,7 @@ pub struct Config {
     pub nodes: Vec<String>,
     /// The PEM file with the cluster's certificate authorities. Omitted if the cluster doesn't use TLS.
     pub ca: Option<PathBuf>,
-    /// The file with the token of the tutor's account.
+    /// The file that contains the token for the tutor's account.
     pub token_file: PathBuf,
     /// The address to listen on, as HOST:PORT. Must be a loopback address unless `tls` is set.
     pub listen: SocketAddr,
@@ -31,12 +31,13 @@ pub struct Config {
     pub metrics_listen: Option<SocketAddr>,
     /// The tutor's certificate, required for clients on other machines.
     pub tls: Option<TlsConfig>,
-    /// The directory of the search index. It can be deleted, since the tutor rebuilds the index.
+    /// The directory of the search index. It is safe to delete, since the tutor rebuilds the index.
     pub data_dir: PathBuf,
     /// The slugs of courses in which the tutor is off.
     #[serde(default)]
     pub off: Vec<String>,
-    /// The highest level of help on graded work until it is over for the asker. An assignment can override this.
+    /// The highest level of help on a graded assignment while the asker is still expected to submit. An assignment can
+    /// override this.
     #[serde(default = "default_ceiling")]
     pub ceiling: Level,
     /// The Ollama server and model settings.
@@ -168,7 +169,7 @@ pub enum ConfigError {
 }
 
 impl Config {
-    /// Reads and validates a configuration file. Paths in the file are relative to its directory.
+    /// Reads and validates a configuration file. Paths in the file are relative to the file's directory.
     pub fn load(path: &Path) -> Result<Config, ConfigError> {
         let source = |source| ConfigError::Unreadable { path: path.into(), source };
         let text = std::fs::read_to_string(path).map_err(source)?;
@@ -297,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_invalid_config_with_advice() {
+    fn invalid_config_is_rejected_with_advice() {
         let refused = load(&MINIMAL.replace("127.0.0.1:7650", "0.0.0.0:7650")).expect_err("not loopback");
         assert!(refused.contains("clear text") && refused.contains("127.0.0.1"), "{refused}");
         let tls = "[tls]\ncertificate = \"c\"\nkey = \"k\"\n";

@@ -10,7 +10,7 @@ use super::asker::QuestionContext;
 
 /// Word stems that mark a question about a due date.
 const DUE: &[&str] = &["deadlin", "due"];
-/// Word stems that mark a question about a due date if it also contains one of `WHEN`.
+/// Word stems that mark a question about a due date, but only if the question also contains one of the `WHEN` stems.
 const SUBMIT_OR_CLOSE: &[&str] = &["close", "hand", "lock", "submit", "turn"];
 const WHEN: &[&str] = &["long", "till", "until", "when"];
 /// Other word stems that are common in due date questions and don't name an assignment.
@@ -21,7 +21,7 @@ const ASSIGNMENT_STEMS: &[&str] = &["assign", "exercis", "homework", "hw", "quiz
 /// The maximum number of due dates in an answer.
 const MAX_DATES: usize = 5;
 
-/// Answers a question that only asks when assignments are due. Returns `None` for any other question.
+/// Answers a question if it asks nothing except when assignments are due. Returns `None` for any other question.
 pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
     let stems = stemmed(&asked.text);
     let has = |words: &[&str]| stems.iter().any(|stem| words.contains(&stem.as_str()));
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn ignores_questions_beyond_due_dates() {
+    fn ignores_questions_that_are_not_just_about_due_dates() {
         for question in
             ["im sick what about the deadline", "when do I use a loop", "how do I submit hw1", "when is the exam"]
         {
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn answer_states_due_and_closing_dates() {
+    fn answer_includes_due_date_and_closing_date() {
         let asked = |now_ms| QuestionContext {
             text: "due?".into(),
             assignments: vec![work("hw1", "One", 7)],

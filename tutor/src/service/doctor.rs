@@ -89,7 +89,7 @@ async fn check_cluster(config: &Config) -> Finding {
     }
 }
 
-/// Checks the tutor's TLS certificate. Clients on other machines only use a tutor that has a valid one.
+/// Checks the tutor's TLS certificate. Clients on other machines only use a tutor that has a valid certificate.
 fn check_certificate(paths: &Paths) -> Finding {
     const SUBJECT: &str = "TLS";
     let material = match Material::load_tutor(paths) {

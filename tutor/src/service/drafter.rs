@@ -109,7 +109,7 @@ async fn draft_question(
     let body = draft::request(&shared.config.model(), &Fences::new(nonce), &chunk.title, &text);
     let reply = match shared.tutor.generate(asking, &body).await.map_err(denied)? {
         Ok(reply) => reply,
-        // A small model may ramble on one passage, or find it too long, and still succeed with the next passage.
+        // A small model may ramble about one passage or reject it as too long, but still succeed with the next passage.
         Err(end @ (End::Length(_) | End::Refused(_))) => {
             tracing::info!("left out a drafted question: {}", describe_end(&end));
             return Ok(None);
@@ -144,8 +144,8 @@ async fn draft_question(
     }))
 }
 
-/// Builds the options, inserting the right one at a position derived from `seed`. The position must vary, because most
-/// quizzes show options in their stored order.
+/// Builds the options, inserting the correct option at a position derived from `seed`. The position must vary, because
+/// most quizzes show options in their stored order.
 fn options(right: String, wrong: Vec<String>, seed: usize) -> Vec<ItemOption> {
     let option = |text, right| ItemOption { text, right, ..ItemOption::default() };
     let mut options: Vec<ItemOption> = wrong.into_iter().map(|text| option(text, false)).collect();
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn right_option_position_varies() {
+    fn position_of_correct_option_varies() {
         let position = |position| {
             let options = options("yes".into(), ["no", "never", "not yet"].map(String::from).to_vec(), position);
             options.iter().position(|option| option.right)

@@ -15,7 +15,8 @@ pub(super) enum Style {
 }
 
 impl Style {
-    /// Chooses the style for the student's weakest topic among those that `text` mentions. Defaults to `Hints`.
+    /// Finds the topics that `text` mentions, and chooses the style for the one where the student is weakest. Defaults
+    /// to `Hints`.
     pub fn choose(topics: &[TopicMastery], text: &str) -> Style {
         let words: Vec<String> = words(text).collect();
         let is_mentioned = |topic: &&TopicMastery| {
@@ -73,7 +74,7 @@ mod tests {
     }
 
     #[test]
-    fn weakest_mentioned_topic_sets_style() {
+    fn style_is_chosen_for_weakest_mentioned_topic() {
         let topics = [
             topic("loops", Some(90), ExplanationStyle::Questions),
             topic("while loops", Some(20), ExplanationStyle::WorkedExample),

@@ -1,5 +1,5 @@
-//! Fetches digests of the right answers that the tutor must not reveal. The cluster gives them to the tutor's own
-//! account.
+//! Fetches digests of the correct answers that the tutor must not reveal. The digests are requested with the tutor's
+//! own account.
 
 use std::time::Duration;
 
@@ -39,8 +39,8 @@ impl GuardedAnswers {
     }
 }
 
-/// Polls the cluster until the student starts an exam, then returns the cluster's refusal. Other errors are ignored,
-/// because they don't justify interrupting an answer.
+/// Polls the cluster until it refuses a request because the student has started an exam, then returns that refusal.
+/// Other errors are ignored, because they don't justify interrupting an answer.
 pub(super) async fn wait_for_exam_start(tutor_client: &Client, question: &QuestionContext) -> Status {
     let (course, number) = (question.course.clone(), question.number);
     let request = v1::GuardAnswerRequest { course, number, key: Vec::new() };

@@ -32,8 +32,8 @@ use crate::answer::Tutor;
 use crate::client::{Client as Ollama, ClientError as OllamaError};
 use crate::queue::Queue;
 
-/// How long answers in progress may take to finish at shutdown. Shorter than the time after which service managers kill
-/// a process.
+/// How long to wait at shutdown for answers in progress. This is short enough that a service manager won't kill the
+/// process first.
 const SHUTDOWN_GRACE_PERIOD: Duration = Duration::from_mins(1);
 /// The delay before retrying a failed registration at startup.
 const REGISTER_RETRY_DELAY: Duration = Duration::from_secs(5);
@@ -228,8 +228,8 @@ impl TutorService for Service {
 /// A response stream: the first event, which was already received, followed by the remaining events.
 type EventStream<T> = Chain<Iter<option::IntoIter<Result<T, Status>>>, UnboundedReceiverStream<Result<T, Status>>>;
 
-/// Waits for the first event before returning the response stream. An early refusal thus fails the call itself, so the
-/// client can try the next tutor before it shows anything.
+/// Waits for the first event before returning the response stream. If that event is a refusal, the call itself fails.
+/// The client can then try the next tutor before showing anything to the user.
 async fn respond_after_first_event<T>(
     mut events: mpsc::UnboundedReceiver<Result<T, Status>>,
 ) -> Result<Response<EventStream<T>>, Status> {
@@ -290,7 +290,8 @@ mod tests {
         }
     }
 
-    /// A cluster that was restored from a backup may have lost the registration.
+    /// The tutor must register repeatedly, because a cluster that was restored from a backup may have lost the
+    /// registration.
     #[tokio::test]
     async fn tutor_registers_periodically() {
         let (listener, address) = bind("127.0.0.1:0".parse().expect("an address")).await.expect("a port");

@@ -24,9 +24,10 @@ use crate::sections;
 /// How long to wait before retrying a file that no node could read.
 const UNREADABLE_RETRY_DELAY: Duration = Duration::from_mins(10);
 
-/// A course is removed from the disk when nobody has asked about it for this long. The tutor isn't told of deletions.
+/// A course is removed from the disk when nobody has asked about it for this long. This is needed because the tutor
+/// isn't told when a course is deleted.
 const KEPT: Duration = Duration::from_hours(30 * 24);
-/// The time between two searches for such courses.
+/// How often to look for unused courses to remove.
 const CLEAN_EVERY: Duration = Duration::from_hours(1);
 
 /// The prefix of assignment ids in the index.
@@ -36,7 +37,8 @@ const ASSIGNMENT_PREFIX: &str = "assignment ";
 pub(super) struct MaterialIndex {
     index: Arc<Index>,
     ranker: SemanticRanker,
-    /// A folder with an empty file for each course, modified at its latest question.
+    /// A folder with an empty file for each course. The file's modification time is the time of the course's latest
+    /// question.
     last_asked: PathBuf,
     /// The texts that are currently in the index, by id.
     indexed: Mutex<BTreeMap<String, IndexedText>>,
@@ -44,8 +46,8 @@ pub(super) struct MaterialIndex {
     unreadable: Mutex<HashMap<Vec<u8>, Instant>>,
     /// Serializes index updates, so that `indexed` always matches the index's contents.
     update_lock: tokio::sync::Mutex<()>,
-    /// A lock per course, so that only one question syncs the course at a time. Each lock holds the request time of the
-    /// newest listing applied, so that an older listing can't remove newer materials.
+    /// A lock per course, so that only one question syncs the course at a time. Each lock also stores when the newest
+    /// applied listing was requested. This stops an older listing from removing newer materials.
     course_locks: Mutex<HashMap<String, Arc<tokio::sync::Mutex<Option<Instant>>>>>,
 }
 
@@ -258,14 +260,16 @@ impl MaterialIndex {
         }
     }
 
-    /// Removes the courses that nobody has asked about for the time `kept`, and purges the index's files.
+    /// Removes the courses that have had no questions for at least the duration `kept`. Also purges deleted texts from
+    /// the index's files.
     async fn clean(&self, kept: Duration) -> Result<(), IndexingError> {
         let courses: BTreeSet<String> = lock(&self.indexed).values().map(|held| held.course.clone()).collect();
         for course in courses {
             let turn = Arc::clone(lock(&self.course_locks).entry(course.clone()).or_default());
             let mut turn = turn.lock().await;
             let Ok(asked) = fs::metadata(self.marker(&course)).and_then(|file| file.modified()) else {
-                // An earlier release has indexed it.
+                // The course has no marker file, because an earlier release of the tutor indexed it. Start counting
+                // from now.
                 self.mark_asked(&course);
                 continue;
             };
@@ -313,8 +317,8 @@ impl MaterialIndex {
             .map(|(id, entry)| (id.clone(), entry.clone()))
             .collect();
         let mut changes = Vec::new();
-        // Materials of kind `Other` have no text. Treat them as unlisted, so that the text of a file they replaced is
-        // removed.
+        // Materials of kind `Other` have no text. Treat them as unlisted, so that if such a file replaced a readable
+        // one, the old text is removed.
         let materials: Vec<_> =
             listing.materials.iter().filter(|material| material.kind() != v1::MaterialKind::Other).collect();
         let texts = listing.texts.iter().map(|text| text.id.as_str());
@@ -334,8 +338,8 @@ impl MaterialIndex {
                 // These texts have no page numbers.
                 let page = Page { number: 0, text: text.clone() };
                 let mut sections = sections::split_markdown(title, &[page]);
-                // Prefix each section with the text's title, so that a search for `homework 2` also finds its section
-                // `1. Collatz`.
+                // Prefix each section's title with the text's title. A search for `homework 2` then also finds that
+                // homework's section `1. Collatz`.
                 for section in sections.iter_mut().filter(|section| section.title != *title) {
                     section.title = format!("{title}: {}", section.title);
                 }
@@ -362,7 +366,8 @@ impl MaterialIndex {
             }
             lock(&self.unreadable).insert(current.digest, Instant::now());
             if indexed.remove(&material.material_id).is_some() {
-                // Remove the old text, because a citation of it would open the new file.
+                // The new file can't be read yet. Remove the old file's text, because citing that text would open the
+                // new file.
                 changes.push(Change::Remove(material.material_id.clone()));
             }
         }
@@ -373,7 +378,7 @@ impl MaterialIndex {
         Ok(())
     }
 
-    /// Applies `changes` to the index, and stores the updated list of indexed texts with them.
+    /// Applies `changes` to the index, and stores the updated list of indexed texts along with the changes.
     async fn apply_changes(
         &self,
         changes: Vec<Change>,
@@ -459,7 +464,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn unused_course_leaves_the_disk() {
+    async fn unused_course_is_deleted_from_disk() {
         const TEXT: &str = "qZ7xKw3vJp9tRb2m";
         let folder = tempfile::tempdir().expect("a folder");
         let is_on_disk = || {
@@ -484,7 +489,7 @@ mod tests {
     }
 
     #[test]
-    fn only_unreadable_files_are_not_retried() {
+    fn failed_read_is_retried_unless_file_is_unreadable() {
         let refused = |code, reason| classify_read(Err(ClientError::refused(code, reason, "no")));
         assert!(matches!(refused(Code::FailedPrecondition, "UNREADABLE_FILE"), Ok(Some(_))));
         for (code, reason) in [(Code::Internal, "INTERNAL"), (Code::NotFound, "NOT_FOUND")] {
@@ -543,7 +548,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn non_text_replacement_removes_old_text() {
+    async fn old_text_is_removed_when_replaced_by_a_file_without_text() {
         let folder = tempfile::tempdir().expect("a folder");
         let material_index = Arc::new(open(folder.path()));
         let (node, client) = Node::start("A loop repeats its body.").await;
@@ -582,7 +587,7 @@ mod tests {
     }
 
     #[test]
-    fn indexed_list_survives_restart() {
+    fn list_of_indexed_texts_survives_restart() {
         let folder = tempfile::tempdir().expect("a folder");
         let indexed = IndexedText { course: "cs101".into(), title: "Notes".into(), digest: vec![0xab] };
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");

@@ -9,7 +9,8 @@ use tonic_types::StatusExt as _;
 
 use super::tls_listener::{self, Certificate};
 
-/// Histogram buckets in seconds. They range from a cached prompt to a model that must be loaded first.
+/// Histogram buckets in seconds. They cover everything from a quick answer to a cached prompt to a long wait for the
+/// model to load.
 const SECONDS_BUCKETS: &[f64] = &[0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 20.0, 30.0, 60.0, 120.0, 180.0];
 /// The maximum number of concurrent connections from metrics collectors.
 const MAX_COLLECTORS: usize = 8;
@@ -106,7 +107,7 @@ mod tests {
 
     /// The alert rules and the dashboard may only use existing metrics, and the manual must list every metric.
     #[test]
-    fn metric_names_match_alerts_and_docs() {
+    fn metric_names_are_consistent_with_alerts_and_docs() {
         let known: BTreeSet<&str> = METRICS.iter().flat_map(|metric| metric_names_in(metric.name)).collect();
         for text in [
             include_str!("../../../data/ops/examples/lectern-alerts.yml"),

@@ -17,7 +17,7 @@
 //!   read. The tutor's own account can only save answers and fetch digests of the answers to guard.
 //! - The client isn't trusted: the question is read from the cluster.
 //! - Search only covers the materials that the cluster currently lists for the asker, even if the index holds more.
-//! - An answer is saved in the thread before the asker is told that it is done.
+//! - An answer is saved in the thread before the asker is told that the answer is complete.
 
 mod asker;
 mod compose;

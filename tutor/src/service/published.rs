@@ -1,12 +1,13 @@
-//! Reuses answers that the staff have published. If a question matches one, the answer is shown verbatim and the model
-//! isn't called.
+//! Reuses answers that the staff have published. If a student's question matches a published question, the published
+//! answer is shown verbatim and the model isn't called.
 
 use lectern_client::v1;
 use lectern_search::question_similarity;
 
 use super::asker::QuestionContext;
 
-/// Longer messages aren't matched, because they say more than a one-line published question can.
+/// The maximum length of a message that can match. A longer message says more than a one-line published question could
+/// cover.
 const MAX_QUESTION_BYTES: usize = 1_000;
 
 /// Returns the reply body and metadata if the staff have published an answer to this question.

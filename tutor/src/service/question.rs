@@ -45,7 +45,8 @@ struct FinishedAnswer {
     asked: QuestionContext,
     body: String,
     answer: v1::TutorAnswer,
-    /// Held until the answer is stored. Otherwise a repeated question would have the model answer it twice.
+    /// The queue ticket, which is held until the answer is stored. Otherwise the student could repeat the question, and
+    /// the model would answer it twice.
     ticket: Ticket,
 }
 
@@ -87,7 +88,7 @@ async fn answer(
     asked.level(Vec::new(), rules, shared.config.ceiling).map_err(off)?;
     let asking = Requester { course: &asked.course, student: &asked.user_id };
     let mut ticket = shared.tutor.enter(asking).map_err(denied)?;
-    // Questions about dates, and those the staff have already answered, need no search and no model.
+    // Questions about due dates need neither a search nor the model. Nor do questions with a published answer.
     let quoted = || v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..v1::TutorAnswer::default() };
     let ready_answer = dates::answer(&asked).map(|body| (body, quoted())).or_else(|| published::answer(&asked));
     let look_up = async {
@@ -104,14 +105,14 @@ async fn answer(
         })
     };
     let check_policy = async {
-        // Fetch the guarded answers only now, so that they cover anything written in the meantime. This also spares the
-        // cluster the work for unauthorized callers and for questions that the queue rejects.
+        // Fetch the guarded answers as late as possible, so that they cover anything written in the meantime. This also
+        // saves the cluster from doing that work for unauthorized callers and for questions that the queue rejects.
         let GuardedAnswers { fingerprint, quoted } = GuardedAnswers::read(&shared.tutor_client, &asked).await?;
         let quoted = asked.read_quoted(&client, quoted).await?;
         let decision = asked.level(quoted, rules, shared.config.ceiling).map_err(off)?;
         Ok::<_, Status>((fingerprint, decision))
     };
-    // Run both concurrently, so that a refusal doesn't wait for the course to be indexed.
+    // Check the policy and search concurrently, so that a refusal doesn't wait for the course to be indexed.
     let ((fingerprint, (level, stricter)), mut found) = tokio::try_join!(check_policy, look_up)?;
     if let Some((body, answer)) = ready_answer {
         return Ok(Some(FinishedAnswer { asked, body, answer, ticket }));
@@ -159,7 +160,8 @@ async fn answer(
     Ok(Some(FinishedAnswer { asked, body, answer, ticket }))
 }
 
-/// Returns the text in which to look for topics: the question, its assignment and the titles of the matching passages.
+/// Returns the text that is searched for topic names. It consists of the question, its assignment and the titles of the
+/// matching passages.
 fn topic_text(asked: &QuestionContext, found: &[Passage]) -> String {
     let sections = found.iter().map(|passage| passage.title.as_str());
     let assignment = asked.assignment_text().unwrap_or_default();
@@ -234,7 +236,7 @@ fn event(event: v1::ask_event::Event) -> v1::AskEvent {
     v1::AskEvent { event: Some(event) }
 }
 
-/// Counts and logs that the model cut off part of a prompt, with advice for the operator.
+/// Records a truncated prompt in the metrics, and logs it with advice for the operator.
 fn report_cut_prompt(lost: PromptTruncated) {
     metrics::count_cut_prompt();
     tracing::error!("{lost}: set OLLAMA_CONTEXT_LENGTH, or make ollama.context in tutor.toml smaller");
@@ -274,7 +276,7 @@ mod tests {
     use crate::citations::tests::passage;
     use crate::leaks::Verdict;
 
-    /// At every level tested, the leak check also blocks the value that the student asks for.
+    /// Also checks that the leak check blocks the value that the student asks for, at every level tested.
     #[test]
     fn leak_check_enforces_help_level() {
         let verdict = |text: &str, level, sentence: &str| {

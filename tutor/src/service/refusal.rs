@@ -1,5 +1,5 @@
-//! Converts errors to gRPC statuses. Each has a code, a machine-readable reason and a message that tells the user what
-//! to do.
+//! Converts errors to gRPC statuses. Each status has a code, a machine-readable reason and a message that tells the
+//! user what to do.
 
 use std::collections::HashMap;
 
@@ -77,7 +77,7 @@ mod tests {
     use super::*;
     use crate::quota::Exceeded;
 
-    /// The client must not add its advice for storage quotas, which is to submit less.
+    /// The client must not mistake this refusal for a storage quota error and advise the user to submit less.
     #[test]
     fn quota_refusal_says_when_to_retry() {
         let refused = denied(Denied::Quota(Exceeded::Student(Duration::from_secs(90))));

@@ -1,6 +1,6 @@
 //! Ranks passages by semantic similarity to the question, if Ollama has an embedding model.
 //!
-//! Passages are embedded in the background, so questions never wait for that. Until their embeddings are ready,
+//! Passages are embedded in the background, so a question never waits for passage embeddings. Until those are ready,
 //! passages are ranked by keywords alone. A question waits only for its own embedding, up to a deadline.
 
 use std::collections::BTreeSet;

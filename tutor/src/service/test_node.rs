@@ -1,4 +1,4 @@
-//! A fake cluster node for tests. It has one material, and blocks reads of its text until the test allows them.
+//! A fake cluster node for tests. It has one material. Reads of that material's text block until the test allows them.
 
 use lectern_client::{Client, ClientOptions, v1};
 use lectern_rpc::v1::material_service_server::{MaterialService, MaterialServiceServer};

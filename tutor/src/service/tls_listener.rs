@@ -1,7 +1,8 @@
 //! Accepts the tutor's connections: over TLS if it has a certificate, otherwise unencrypted on loopback.
 //!
-//! The certificate identifies a tutor, so it can't be used to impersonate a cluster node. It is reloaded periodically,
-//! so a renewal takes effect without a restart. If reloading fails, the previous certificate stays in use.
+//! The certificate identifies a tutor, so it can't be used to impersonate a cluster node. The certificate is reloaded
+//! periodically, so a renewal takes effect without a restart. If reloading fails, the previous certificate stays in
+//! use.
 
 use std::io;
 use std::pin::Pin;

@@ -11,7 +11,8 @@ use lectern_search::Passage;
 
 use crate::embedding::Vector;
 
-/// The cache version. It covers the file format, and how passages are split and prepared for the model.
+/// The cache version. It must change if the file format changes, or the way that passages are split and prepared for
+/// the model.
 const VERSION: &str = "1";
 
 /// The cached embeddings for one course and one model.
@@ -45,7 +46,8 @@ impl VectorCache {
         fs::write(self.path(passage), [blake3::hash(&rest).as_bytes().as_slice(), &rest].concat())
     }
 
-    /// Deletes the files of all other passages and models. Returns the given passages that still need embeddings.
+    /// Deletes all cached files except those for `passages` and the current model. Returns the passages that still need
+    /// embeddings.
     pub fn keep_only(&self, mut passages: Vec<Passage>) -> io::Result<Vec<Passage>> {
         fs::create_dir_all(&self.folder)?;
         let wanted: HashSet<PathBuf> = passages.iter().map(|passage| self.path(passage)).collect();

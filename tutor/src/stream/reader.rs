@@ -5,7 +5,7 @@ use super::line::{Counts, Line};
 /// The maximum length of a response line. Normal lines hold only a token or two.
 pub const MAX_LINE_BYTES: usize = 1 << 20;
 
-/// How many times Ollama lets a model repeat a token before stopping it.
+/// How many times a model may repeat a token before Ollama stops the model.
 const REPEAT_LIMIT: u32 = 30;
 /// Part of the error message that Ollama sends when a model reaches the repeat limit.
 const REPEAT_LIMIT_ERROR: &str = "token repeat limit";
@@ -69,8 +69,8 @@ pub struct Reader {
 }
 
 impl Reader {
-    /// Consumes a chunk of the body, and returns the text of any lines that it completes. Input after the end of the
-    /// answer is ignored.
+    /// Consumes a chunk of the body, and returns the text of any lines that the chunk completes. Input after the end of
+    /// the answer is ignored.
     pub fn feed(&mut self, chunk: &[u8]) -> String {
         let mut text = String::new();
         for part in chunk.split_inclusive(|byte| *byte == b'\n') {
@@ -126,7 +126,8 @@ impl Reader {
     /// ended.
     pub fn finish(mut self) -> (String, End) {
         let is_valid_json = serde_json::from_slice::<serde::de::IgnoredAny>(&self.buffer).is_ok();
-        // Ignore a partial line. It means that the stream was truncated, so it must not count as an Ollama error.
+        // Ignore a partial line. Such a line means that the stream was truncated, and must not count as an Ollama
+        // error.
         let text = if self.end.is_none() && is_valid_json { self.take_line() } else { String::new() };
         // Some Ollama versions stop a repeating model without sending an error.
         let fallback = if self.repeat_count >= REPEAT_LIMIT { End::Repeats } else { End::Truncated };

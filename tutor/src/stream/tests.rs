@@ -37,7 +37,7 @@ fn bodies() -> Vec<(String, &'static str, End)> {
 }
 
 #[test]
-fn parses_body_split_at_any_offset() {
+fn body_is_parsed_correctly_wherever_it_is_split() {
     for (body, text, end) in bodies() {
         let bytes = body.as_bytes();
         for at in 0..=bytes.len() {
@@ -80,7 +80,7 @@ proptest::proptest! {
     }
 
     #[test]
-    fn any_text_round_trips(texts in proptest::collection::vec(".{0,20}", 0..8), size in 1usize..50) {
+    fn any_text_survives_a_round_trip(texts in proptest::collection::vec(".{0,20}", 0..8), size in 1usize..50) {
         let body = texts.iter().map(|text| line(text)).collect::<String>() + DONE;
         let (text, end) = read(body.as_bytes().chunks(size));
         proptest::prop_assert_eq!(text, texts.concat());

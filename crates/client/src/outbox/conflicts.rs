@@ -22,14 +22,15 @@ pub(crate) async fn check_no_newer_work(client: &Client, item: &Queued) -> Resul
     if attempts.last().is_none_or(|latest| latest.attempt == same_attempt) {
         return Ok(());
     }
-    // Read the item again. Since it was listed, it may have been requeued, or the item before it may have been sent.
+    // Read the item again. Since the outbox was listed, the item may have been requeued, or the previous item may have
+    // been sent.
     let item = read(&item.place).ok().flatten().unwrap_or_else(|| item.clone());
     // Read the local clock before the cluster's clock, so that a slow response can't make an older attempt look newer
     // than the item.
     let waited_ms = item.waited_ms();
     let newest_ms = client.call(v1::WhoAmIRequest {}).await?.now_ms - waited_ms;
-    // An earlier send of this item succeeded, but its response was lost. Resending uses the same idempotency keys, so
-    // it won't create a second attempt.
+    // This item was already submitted, but the response was lost. Resending uses the same idempotency keys, so it won't
+    // create a second attempt.
     if item.uncertain && same.is_some_and(|same| same.submitted_at_ms <= newest_ms) {
         return Ok(());
     }

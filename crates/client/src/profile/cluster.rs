@@ -55,8 +55,8 @@ impl Profile {
 
     /// Copies state from the profile that this one replaces.
     ///
-    /// Keeps the receipt keys if the cluster is the same. Keeps the earlier cluster ids if the cluster is the same or
-    /// was restored from a backup of the previous one, so that users still own their locally saved work.
+    /// Keeps the receipt keys if the cluster is the same. Keeps the earlier cluster ids if the cluster is the same, or
+    /// was restored from a backup of the previous cluster. With those ids, users still own their locally saved work.
     pub(super) fn inherit_from(&mut self, previous: &Self, predecessor_ids: &[String]) {
         if previous.is_same_cluster(self) {
             self.receipt_keys.clone_from(&previous.receipt_keys);

@@ -61,7 +61,8 @@ pub(super) fn restore_lines(
     }
 }
 
-/// Finds segments of the page that contain exactly the letters of these lines, at least one of them accented.
+/// Finds segments of the page that contain exactly the letters of the lines in `text`. At least one letter must have an
+/// accent.
 fn find_segments(
     text: &[TextLine<'_>],
     lines: &[PageLine],
@@ -93,8 +94,8 @@ fn unmatched_segments(lines: &[PageLine]) -> Vec<Segment> {
     segments
 }
 
-/// Returns the first segment and those below it, if together they contain exactly the `wanted` letters and at least one
-/// accent.
+/// Returns the first segment and the segments below it as a group. Returns `None` unless the group contains exactly the
+/// `wanted` letters and at least one accent.
 fn match_group(segments: &[Segment], lines: &[PageLine], wanted: &[char]) -> Option<Vec<Segment>> {
     let ends = |segment: &Segment| {
         let letters = &lines[segment.line].letters[segment.letters.clone()];

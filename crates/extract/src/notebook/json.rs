@@ -1,13 +1,13 @@
-//! Reads JSON as a stream, keeping only the values that a reader asks for.
+//! Reads JSON as a stream, keeping only the values that the caller asks for.
 //!
-//! A tree of `serde_json::Value` can take 80 times the size of its file. Derived readers would refuse a value of an
-//! unexpected type, and notebooks have many.
+//! A tree of `serde_json::Value` can use 80 times as much memory as the file's size. Derived deserialisers would reject
+//! values of an unexpected type, and notebooks contain many such values.
 
 use std::fmt;
 
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 
-/// Receives one JSON value. By default, all its parts are skipped.
+/// Receives one JSON value. By default, the whole value is skipped.
 pub trait Sink {
     /// Receives the value if it is a string.
     fn string(&mut self, _text: &str) {}
@@ -17,7 +17,7 @@ pub trait Sink {
         Ok(array.next_element::<IgnoredAny>()?.is_some())
     }
 
-    /// Reads the value of a field if the value is an object.
+    /// If the received value is an object, reads the value of one of its fields.
     fn field<'de, A: MapAccess<'de>>(&mut self, _key: &str, object: &mut A) -> Result<(), A::Error> {
         skip(object)
     }

@@ -33,7 +33,7 @@ struct Output {
     error_value: String,
     traceback: Traceback,
     data: Option<Formats>,
-    /// The other fields. Streams have their text here, and notebooks of format 3 their data.
+    /// The remaining fields. Stream outputs store their text here, and format 3 notebooks store their output data here.
     inline: Formats,
 }
 
@@ -66,7 +66,7 @@ impl Output {
     }
 }
 
-/// The lines of a traceback, which have no newlines of their own.
+/// The text of a traceback. The file stores its lines without newlines.
 #[derive(Default)]
 struct Traceback(String);
 
@@ -84,7 +84,7 @@ impl Sink for Traceback {
 #[derive(Default)]
 struct Formats {
     has_picture: bool,
-    /// In the order of [`READABLE`].
+    /// The output's text in each format, in the order of [`READABLE`].
     readable: [String; READABLE.len()],
     /// The name of the first format.
     first: Option<String>,
@@ -104,7 +104,8 @@ impl Sink for Formats {
 }
 
 impl Formats {
-    /// Returns the best readable format, or else says what kind of output this is.
+    /// Returns the text in the best readable format. If no format is readable, returns a description of the kind of
+    /// output.
     fn into_text(self) -> String {
         if self.has_picture {
             return "(a picture)".into();

@@ -3,7 +3,7 @@
 
 use super::{CellLine, MAX_LINES};
 
-/// The scan ends at values that are nested deeper.
+/// The maximum nesting depth. The scan stops if a value is nested more deeply.
 const MAX_DEPTH: usize = 1_000;
 
 /// A JSON container that encloses the scanner's current position.
@@ -48,8 +48,8 @@ pub fn locate_sources(json: &str) -> Vec<(u32, CellLine)> {
     found
 }
 
-/// Consumes a JSON string through its closing quote. Returns its first few characters, which are enough to recognise a
-/// key, and its number of `\n` escapes.
+/// Consumes a JSON string, including its closing quote. Returns the string's first few characters and the number of
+/// `\n` escapes in it. Those characters are enough to recognise a key.
 fn read_string(rest: &mut std::str::Chars<'_>) -> (String, u32) {
     let (mut prefix, mut newlines) = (String::new(), 0);
     while let Some(c) = rest.next().filter(|c| *c != '"') {

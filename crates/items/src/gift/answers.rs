@@ -70,7 +70,7 @@ fn find_markers(text: &str) -> (Vec<(Mark, usize, usize)>, Vec<String>) {
     let mut marks: Vec<(Mark, usize, usize)> = Vec::new();
     let mut literal_signs = Vec::new();
     for (at, sign) in signs {
-        // A `~` directly followed by `=` marks a single, correct answer.
+        // `~=` is treated as one marker, which starts a correct answer.
         match marks.last_mut().filter(|(mark, _, begin)| *mark == Mark::Wrong && text[*begin..at].trim_end().is_empty())
         {
             Some(last) if sign == '=' => *last = (Mark::Right, last.1, at + 1),
@@ -107,7 +107,8 @@ fn find_markers(text: &str) -> (Vec<(Mark, usize, usize)>, Vec<String>) {
 /// Parses an answer's weight, text and feedback. `part` excludes the leading `=` or `~`.
 pub(super) fn parse_answer<'a>(mark: Mark, part: &'a str, warnings: &mut Vec<String>) -> Answer<'a> {
     let (weight, rest) = parse_weight(part.trim());
-    // Exporters write a weight and a `#` even if there is no feedback, so after a weight, `#` is never text.
+    // Exporters write a weight and a `#` even if there is no feedback. A `#` in an answer with a weight is therefore
+    // never literal text.
     let is_text = |at: usize| {
         let (before, after) = (&rest[..at], rest[at + 1..].trim_start());
         let word = before.rsplit(|c: char| !c.is_alphanumeric()).next().unwrap_or_default();

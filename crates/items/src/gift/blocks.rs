@@ -1,4 +1,5 @@
-//! Splits a GIFT file into questions. Tolerates missing empty lines between questions, and extra ones inside them.
+//! Splits a GIFT file into questions. Tolerates a missing empty line between two questions, and extra empty lines
+//! inside a question.
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -25,7 +26,7 @@ pub(super) enum Part {
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Block {
     pub text: String,
-    /// The line numbers in the file.
+    /// The position of each of the block's lines in the file, as a line number.
     pub lines: Vec<usize>,
     /// Tags from comments such as `// [tag:loops]`, which Moodle writes before a question.
     pub tags: Rc<Vec<String>>,

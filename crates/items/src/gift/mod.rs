@@ -56,7 +56,7 @@ pub(crate) fn read(bytes: &[u8]) -> Result<Imported, Problem> {
 }
 
 /// Rejoins a question whose answers are separated from its prompt by an empty line. If `block` starts with `{`, the
-/// pending `texts` become its prompt.
+/// pending `texts` become the question's prompt.
 fn attach_prompt(block: Block, texts: &mut Vec<Block>) -> Block {
     let answer = question::without_title(&block.text);
     if !answer.starts_with('{') || texts.is_empty() {

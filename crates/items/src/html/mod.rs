@@ -84,7 +84,7 @@ fn preprocess(text: &str) -> String {
     without_base64(&out)
 }
 
-/// Removes the data of pictures that are embedded in a text.
+/// Removes the base64 data of embedded pictures from a text.
 pub(crate) fn without_base64(text: &str) -> String {
     let mut pieces = text.split(";base64,");
     let first = pieces.next().unwrap_or_default();
@@ -216,7 +216,7 @@ impl Writer {
             }
         };
         if self.keeps_lines {
-            // Newlines next to tags only lay out the source file, so treat them as spaces.
+            // Newlines next to tags are only there to format the HTML source, so treat them as spaces.
             let inner = text.trim_matches('\n');
             if text.starts_with('\n') {
                 space(line);

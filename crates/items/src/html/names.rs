@@ -1,4 +1,4 @@
-//! Knows the HTML element names, and tells real tags from text such as `List<String>` or `a < b`.
+//! Lists the HTML element names, and distinguishes real tags from text such as `List<String>` or `a < b`.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -168,7 +168,8 @@ pub(super) fn is_void(name: &str) -> bool {
     VOID.contains(&name)
 }
 
-/// A tag with more attributes is read as text. The tokenizer compares each attribute with all others.
+/// The maximum number of attributes in a tag. A tag with more is read as text, because the tokeniser compares each
+/// attribute with all the others.
 const MAX_ATTRIBUTES: usize = 100;
 
 /// A piece of text that looks like a tag.
@@ -182,7 +183,8 @@ struct TagCandidate {
 
 /// Returns the byte offset of every `<` that starts a tag, comment or declaration.
 pub(super) fn tag_offsets(text: &str) -> Vec<usize> {
-    // Knowing the last ends avoids a search to the end of the text for each tag or comment that is never closed.
+    // Find the last `>` and the last `-->` first. Otherwise, every unclosed tag or comment would cause a search to the
+    // end of the text.
     let text = &text[..text.rfind('>').map_or(0, |at| at + 1)];
     let comments_end = text.rfind("-->").unwrap_or(0);
     let (mut found, mut from) = (Vec::<TagCandidate>::new(), 0);

@@ -7,7 +7,7 @@ use super::tree::Element;
 
 /// The maximum number of columns that a cell can span.
 const MAX_COLSPAN: usize = 20;
-/// A table that would be larger with straight columns is written without padding.
+/// The maximum size of a padded table. If padding would exceed this size, the table is written without padding.
 const MAX_PADDED_BYTES: usize = 16 * 1024;
 
 impl Writer {
@@ -76,7 +76,8 @@ fn grid(cells: &[Vec<String>], columns: usize) -> String {
     lines.join("\n")
 }
 
-/// Writes a table whose size follows that of its cells. Markdown needs all columns only in the head.
+/// Writes a table without padding, so that its size stays proportional to its content. Only the header is filled out to
+/// `columns` cells, since Markdown allows the other rows to be shorter.
 fn unpadded(mut rows: Vec<Vec<String>>, columns: usize) -> String {
     rows[0].resize(columns, String::new());
     rows.insert(1, vec!["---".into(); columns]);

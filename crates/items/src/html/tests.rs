@@ -160,9 +160,10 @@ fn large_table_is_not_padded() {
     assert!(markdown.len() < source.len() && markdown.ends_with("\n| b |"), "{} bytes", markdown.len());
 }
 
-/// Searching the rest of the text again for each repetition would take billions of steps here.
+/// The input repeats an unclosed construct many times. Searching the rest of the text for the end of each one would
+/// take billions of steps.
 #[test]
-fn unclosed_constructs_are_text() {
+fn unclosed_tags_and_comments_are_treated_as_text() {
     for piece in ["<!--", "<![", "<a.=", "<q x="] {
         let text = piece.repeat(50_000) + " ?>";
         assert!(names::tag_offsets(&text).len() <= 1, "{piece}");

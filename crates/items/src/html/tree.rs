@@ -109,8 +109,8 @@ impl OpenElements {
         }
     }
 
-    /// Closes any open elements that a `name` start tag implicitly ends. For example, `<li>` closes the previous
-    /// `<li>`.
+    /// Closes any open elements that end implicitly when a start tag called `name` appears. For example, `<li>` closes
+    /// the previous `<li>`.
     fn close_implied(&mut self, name: &str) {
         let (ends, within): (&[&str], &[&str]) = match name {
             "li" => (&["li"], &["ul", "ol"]),

@@ -264,7 +264,8 @@ impl Draft {
         };
         self.item.set_kind(ItemKind::Ordering);
         self.item.options = options;
-        // New Quizzes labels both ends of the order, such as "earliest" and "latest". Add the labels to the prompt.
+        // Canvas's New Quizzes labels both ends of the ordering, such as "earliest" and "latest". Add the labels to the
+        // prompt.
         let ends = item.descendants("material").into_iter().filter(|it| !it.attribute("position").is_empty());
         let ends: Vec<String> = ends.map(|end| self.markdown(end)).filter(|text| !text.is_empty()).collect();
         if let [first, last] = &*ends {
@@ -394,8 +395,8 @@ impl Draft {
         }
     }
 
-    /// Reads the feedback for specific typed answers. It is kept only if it belongs to the question's only right
-    /// answer.
+    /// Reads the feedback for specific answers that students type. Keeps the feedback only if the question has a single
+    /// right answer and the feedback belongs to that answer.
     fn read_answer_feedback(&mut self, item: &Element) {
         let has_one_answer = self.item.accepted.len() + self.item.numbers.len() == 1;
         for feedback in item.children.iter().filter(|it| it.name == "itemfeedback") {

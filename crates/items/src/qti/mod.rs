@@ -22,7 +22,8 @@ use crate::limits::{Budget, MAX_ELEMENTS, too_many_elements};
 use crate::xml::Element;
 use package::{Document, Package};
 
-/// The name of the default bank for questions that were never filed in a bank. It is not used as a topic.
+/// The name of the default bank, which holds questions that were never assigned to a bank. This name is not used as a
+/// topic.
 const UNFILED_BANK: &str = "unfiled questions";
 
 /// Imports the questions from a QTI zip archive.
@@ -205,7 +206,7 @@ impl<F: Fn(&str) -> Option<String>> Importer<F> {
             self.check_bank_selection(selection, scope);
         }
         for child in &section.children {
-            // The caller reports the limit.
+            // Stop if a limit is exceeded. The caller reports the error.
             if self.budget.check().is_err() {
                 return;
             }

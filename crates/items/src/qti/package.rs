@@ -25,9 +25,9 @@ const CANVAS_SUFFIX: &str = ".xml.qti";
 /// An open QTI archive.
 pub(super) struct Package<R> {
     zip: ZipArchive<R>,
-    /// Sorted.
+    /// The names of the files in the archive, sorted.
     names: Vec<String>,
-    /// The same names, sorted by their bytes from the end.
+    /// A copy of `names`, sorted by comparing bytes from last to first.
     by_suffix: Vec<String>,
     remaining_bytes: u64,
 }
@@ -113,8 +113,8 @@ impl<R: Read + Seek> Package<R> {
         read(name, &bytes).map_err(|problem| problem.to_string())
     }
 
-    /// Finds and parses the metadata file in which Canvas stores the description of the quiz in file `name`. Returns
-    /// its path and root element.
+    /// Finds and parses the metadata file that holds a Canvas quiz's description. `name` is the path of the quiz file.
+    /// Returns the metadata file's path and root element.
     pub(super) fn description(&mut self, name: &str) -> Option<(String, Element)> {
         const META: &str = "assessment_meta.xml";
         let (folder, file) = name.rsplit_once('/').unwrap_or(("", name));
@@ -138,7 +138,7 @@ impl<R: Read + Seek> Package<R> {
         self.names.binary_search_by(|own| own.as_str().cmp(name)).ok().map(|index| &self.names[index])
     }
 
-    /// Returns a name that ends with `suffix`.
+    /// Returns the name of a file in the archive, if any name ends with `suffix`.
     fn ending_with(&self, suffix: &str) -> Option<&String> {
         let first = self.by_suffix.partition_point(|name| name.bytes().rev().lt(suffix.bytes().rev()));
         self.by_suffix.get(first).filter(|name| name.ends_with(suffix))
@@ -156,7 +156,7 @@ impl<R: Read + Seek> Package<R> {
         // Limit the read itself, because the sizes declared in the archive may be wrong.
         file.take(limit + 1).read_to_end(&mut bytes).map_err(|error| format!("this file can't be read: {error}"))?;
         let size = bytes.len() as u64;
-        // A file that is refused has cost time too.
+        // Count the bytes even if the file is then rejected, because unpacking them took time.
         self.remaining_bytes = self.remaining_bytes.saturating_sub(size);
         if size > limit {
             let (file_mib, total_mib) = (MAX_FILE_BYTES >> 20, MAX_TOTAL_BYTES >> 20);

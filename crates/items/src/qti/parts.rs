@@ -80,7 +80,7 @@ impl Parts {
     }
 }
 
-/// Returns a copy of the item with only the given response field and the scoring and feedback that apply to that field.
+/// Returns a copy of the item that keeps only one response field, along with that field's scoring and feedback.
 fn isolate_response(item: &Element, response: &Element) -> Element {
     let response_id = response.attribute("ident");
     let labels = response.descendants("response_label");

@@ -43,7 +43,7 @@ pub(super) fn comparisons<'a>(condition: &'a Element, name: &str) -> Vec<&'a Ele
     found
 }
 
-/// Returns the identifier of the feedback that is specific to `answer`, if a condition links to any.
+/// Returns the identifier of the feedback specific to `answer`, if a condition links to such feedback.
 pub(super) fn linked_feedback<'a>(item: &'a Element, answer: &str) -> Option<&'a str> {
     let shows = |respcondition: &&Element| {
         let condition = respcondition.child("conditionvar");

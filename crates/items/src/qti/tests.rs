@@ -163,7 +163,7 @@ fn infers_question_type_from_response_field() {
 }
 
 #[test]
-fn single_blank_becomes_choice_or_text() {
+fn single_blank_becomes_choice_or_text_question() {
     let blank = |name: &str, kind: &str, algorithm: &str, texts: &[&str]| {
         let lid = options(texts).replace("response1", &format!("response_{name}"));
         lid.replace(
@@ -388,7 +388,7 @@ fn reports_lost_partial_credit() {
 }
 
 #[test]
-fn xml_import_skips_only_broken_questions() {
+fn skips_only_broken_questions_in_xml_file() {
     let question_xml = |prompt: &str| {
         item(
             &field("question_type", "true_false_question"),

@@ -30,7 +30,7 @@ pub(super) fn around(text: &str, is_match: impl Fn(&str, &str) -> bool) -> Vec<P
     parts
 }
 
-/// Returns the index of the hit that is followed by the most other hits within one excerpt.
+/// Returns the index of the hit that starts the densest cluster: the excerpt-length span with the most hits.
 fn densest(hits: &[bool]) -> Option<usize> {
     let hits_from =
         |at: usize| hits[at..(at + EXCERPT_WORDS - CONTEXT_WORDS).min(hits.len())].iter().filter(|hit| **hit).count();

@@ -149,7 +149,7 @@ fn query(fields: &Fields, scope: &SearchScope<'_>, search_terms: &[SearchTerm]) 
     BooleanQuery::new(clauses)
 }
 
-/// Builds a query for the documents that the user may see, based on their visibility at indexing time.
+/// Builds a query for the documents that the user may see, based on each document's visibility at indexing time.
 fn visibility_query(fields: &Fields, scope: &SearchScope<'_>) -> Box<dyn Query> {
     let courses = |ids: &[String]| -> Box<dyn Query> {
         Box::new(TermSetQuery::new(ids.iter().map(|id| Term::from_field_text(fields.course, id))))
@@ -176,8 +176,8 @@ fn word_query(fields: &Fields, stem: &str, prefix: Option<&str>) -> Box<dyn Quer
     };
     let mut alternatives = vec![term(fields.title, TITLE_BOOST), term(fields.body, 1.0)];
     if let Some(prefix) = prefix {
-        // Don't limit how many words the prefix expands to. A user could fill up such a limit to discover words in
-        // other users' texts.
+        // Don't limit how many words the prefix expands to. With a limit, a user could add words until it is reached,
+        // and so discover words in other users' texts.
         let from = Bound::Included(Term::from_field_text(fields.plain, prefix));
         let to = Bound::Excluded(Term::from_field_text(fields.plain, &format!("{prefix}{}", char::MAX)));
         let prefix_query = InvertedIndexRangeQuery::new(from, to);

@@ -35,7 +35,7 @@ use crate::material::{Audience, Material, Page, Section};
 pub use find::{Hit, Hits, Part, SearchScope};
 use schema::Fields;
 
-/// The maximum size of an indexed piece of text. It limits how much is read per hit, even for text without spaces, such
+/// The maximum size of an indexed piece of text. This limits the bytes read per hit, even for text without spaces, such
 /// as Chinese or a long line of data.
 const MAX_PIECE_BYTES: usize = 8 << 10;
 

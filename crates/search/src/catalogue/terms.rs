@@ -11,7 +11,7 @@ pub(super) enum SearchTerm {
     /// A single word, which matches any word with the same stem.
     Word {
         stem: String,
-        /// The unstemmed word, if the user may still be typing it. It then also matches as a prefix.
+        /// The unstemmed word, if the user may still be typing it. If set, the word also matches as a prefix.
         prefix: Option<String>,
     },
     /// Consecutive unstemmed words, either from a quotation or from a script that is written without spaces.
@@ -35,7 +35,8 @@ pub(super) fn parse_query(query: &str) -> Vec<SearchTerm> {
     let quoted = quoted_ranges(query);
     let mut all = words::words(query);
     if all.iter().any(|(word, ..)| word.contains(char::is_alphanumeric)) {
-        // Drop one-character operators such as `*` and `+`. Next to words, they are usually meant as search syntax.
+        // Drop one-character operators such as `*` and `+`. When they appear next to words, the user usually means them
+        // as search syntax.
         all.retain(|(word, ..)| word.len() > 1 || word.contains(char::is_alphanumeric));
     }
     let quotation = |at: usize| quoted.iter().position(|(start, end)| (*start..*end).contains(&at));

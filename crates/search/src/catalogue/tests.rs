@@ -212,8 +212,8 @@ fn open_rejects_damaged_index() {
     let files = std::fs::read_dir(&path).unwrap().map(|file| file.unwrap().path());
     let terms = files.into_iter().find(|path| path.extension().is_some_and(|it| it == "term")).unwrap();
     let mut bytes = std::fs::read(&terms).unwrap();
-    // A tantivy file ends with a footer that holds the checksum, then the footer's length and a magic number. Corrupt
-    // the section offsets just before the footer, which tantivy trusts without checking.
+    // A tantivy file ends with a footer (which holds the checksum), the footer's length and a magic number. Corrupt the
+    // section offsets just before the footer, because tantivy trusts those offsets without checking.
     let footer_len = u32::from_le_bytes(bytes[bytes.len() - 8..][..4].try_into().unwrap()) as usize;
     let end = bytes.len() - 8 - footer_len;
     bytes[end - 4..end].fill(0xff);
@@ -236,7 +236,7 @@ fn reopening_does_not_rewrite_version_file() {
 }
 
 #[test]
-fn replaced_text_frees_disk_space() {
+fn replacing_text_frees_disk_space() {
     let directory = tempfile::tempdir().unwrap();
     let catalogue = Catalogue::open(directory.path()).unwrap();
     let text = |seed: u32| {

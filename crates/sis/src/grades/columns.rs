@@ -36,7 +36,7 @@ const FULL_NAMES: [&str; 4] = ["student", "full name", "name", "student name"];
 const FIRST_NAMES: [&str; 4] = ["first name", "firstname", "given name", "vorname"];
 const LAST_NAMES: [&str; 4] = ["last name", "lastname", "surname", "nachname"];
 /// Headers of score columns, used when the assignment is already known. The first match wins. Raw scores come first
-/// because the course's own policy decides late deductions.
+/// because Lectern deducts points for late work according to the course's own policy.
 const SCORES: [&str; 8] = ["raw score", "total score", "score", "grade", "points", "total", "mark", "result"];
 /// Headers of columns that hold the points possible.
 const POSSIBLE: [&str; 3] = ["max points", "max score", "maximum grade"];
@@ -85,7 +85,7 @@ const OTHERS: [&str; 26] = [
     "late submission penalty",
     "comment",
 ];
-/// The header suffix of Gradescope's maximum points columns.
+/// The header suffix of the Gradescope columns that hold the maximum points.
 const MAX_POINTS: &str = " - max points";
 const GRADESCOPE_SUFFIXES: [&str; 3] = [MAX_POINTS, " - submission time", " - lateness (h:m:s)"];
 /// Header suffixes of Moodle's columns that hold no points.
@@ -103,7 +103,7 @@ pub(super) struct Columns {
     pub last_name: Option<usize>,
     /// The score columns, as (column index, assignment index).
     pub scores: Vec<(usize, usize)>,
-    /// The points possible columns, as (column index, assignment index).
+    /// The columns that hold the points possible, as (column index, assignment index).
     pub possible: Vec<(usize, usize)>,
     /// The column that names each row's assignment, in files with one score per row.
     pub assignment_name: Option<usize>,
@@ -123,8 +123,8 @@ impl Reader<'_> {
         let count = |line: &Line| line.cells.iter().filter(is_known).count();
         let rows = lines.iter().take(HEADER_SEARCH_ROWS).map(count).enumerate();
         let (at, known) = rows.reduce(|best, row| if row.1 > best.1 { row } else { best }).unwrap_or((0, 0));
-        // If no header name is recognized, as in an unsupported language, use the first row that is more than half
-        // full.
+        // If no header name is recognized (for example, in an unsupported language), use the first row in which more
+        // than half of the cells are filled.
         let widest = lines.iter().map(|line| line.cells.len()).max().unwrap_or(0);
         let first_full_row =
             lines.iter().position(|line| line.cells.iter().filter(|cell| !cell.is_empty()).count() * 2 > widest);
@@ -154,7 +154,7 @@ impl Reader<'_> {
             return vec![at];
         }
         let without_type_prefix = |title: &str| title.split_once(": ").map_or(String::new(), |(_, title)| fold(title));
-        // Prefer a match on the whole header to a match on part of it.
+        // Try to match the whole header first, then parts of it.
         for name in [fold(head), fold(title), without_type_prefix(head), without_type_prefix(title)] {
             let matching: Vec<usize> =
                 (0..self.titles.len()).filter(|at| !name.is_empty() && self.titles[*at] == name).collect();
@@ -217,7 +217,7 @@ impl Reader<'_> {
         }
         if self.single_assignment {
             let find = |wanted: &[&str]| wanted.iter().find_map(|name| names.iter().position(|head| head == name));
-            // Prefer a column named after the assignment to a generic one such as `score`.
+            // Use a column named after the assignment if there is one. Otherwise use a generic column such as `score`.
             let assignment_column = header.cells.iter().position(|head| !self.matching_assignments(head).is_empty());
             columns.scores.extend(assignment_column.or_else(|| find(&SCORES)).map(|at| (at, 0)));
             columns.possible.extend(find(&POSSIBLE).map(|at| (at, 0)));

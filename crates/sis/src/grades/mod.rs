@@ -36,7 +36,7 @@ pub enum Eligibility {
     Ineligible(String),
 }
 
-/// A course member that rows of the file are matched against.
+/// A course member. The rows of the file are matched against these members.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Student {
     /// The account's id.
@@ -116,7 +116,7 @@ struct Reader<'a> {
     notes: Notes<'a>,
     excuses: Vec<Excuse>,
     people: StudentIndex<'a>,
-    /// The line of the first rounded score, and the number of rounded scores.
+    /// The line number of the first score that was rounded, and the total count of rounded scores.
     rounded: Option<(u64, usize)>,
 }
 

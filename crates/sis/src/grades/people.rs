@@ -69,7 +69,7 @@ impl<'a> StudentIndex<'a> {
                 None => has_unknown_id |= !is_name,
             }
         }
-        // Canvas's `ID` column normally holds its internal ids, but Lectern's own export puts account ids there.
+        // Canvas's `ID` column normally holds Canvas's internal ids, but Lectern's own export puts account ids there.
         let by_account_id = columns.canvas_id.and_then(|at| self.ids.get(&row.cell(at).to_lowercase()));
         let matches_account_id = |person: &&usize| {
             row.cell(columns.canvas_id.unwrap_or(0)).eq_ignore_ascii_case(&self.course.students[**person].user_id)

@@ -116,8 +116,8 @@ impl Reader<'_> {
         found
     }
 
-    /// Returns true if a row above the first student is an extra header row, such as Canvas's points possible, units or
-    /// posting policy. Adds a note if the row's points differ from the assignment's current points.
+    /// Returns true if a row above the first student is an extra header row, such as Canvas's rows for points possible,
+    /// units or posting policy. Adds a note if the row's points differ from the assignment's current points.
     fn is_extra_header_row(&mut self, columns: &Columns, row: &Line) -> bool {
         let mut ids = columns.ids.iter().filter(|at| Some(**at) != columns.full_name).map(|at| row.cell(*at));
         let name = columns.full_name.map_or("", |at| row.cell(at));
@@ -227,7 +227,7 @@ impl Reader<'_> {
             }
             return None;
         }
-        // The server treats a score above twice the points possible as a typo.
+        // The server assumes a typo if a score is more than twice the assignment's maximum points.
         let max_score = target.possible.saturating_mul(2);
         match self.numbers.read(cell, Some(max_score).filter(|max_score| *max_score > 0)) {
             Ok(score) if max_score > 0 && score.value > max_score => {

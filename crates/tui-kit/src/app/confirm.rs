@@ -33,7 +33,7 @@ impl ConfirmDialog {
         Self { confirm, on_confirm, cancel_label: "cancel", yes_selected: false }
     }
 
-    /// Asks before closing a screen or quitting would discard typed text.
+    /// Creates the dialog shown when closing a screen or quitting would discard typed text.
     pub(super) fn discard(what: &str, on_confirm: OnConfirm) -> Self {
         let confirm = Confirm {
             question: format!("Discard {what}?"),
@@ -43,7 +43,7 @@ impl ConfirmDialog {
         Self { cancel_label: "keep", ..Self::new(confirm, on_confirm) }
     }
 
-    /// Asks before quitting while typed text is only stored on this machine.
+    /// Creates the dialog shown when the user quits while typed text is stored only on this machine.
     pub(super) fn quit_with_local_draft(what: &str) -> Self {
         let confirm = Confirm {
             question: format!("Leave with {what}?"),
@@ -53,7 +53,7 @@ impl ConfirmDialog {
         Self { cancel_label: "stay", ..Self::new(confirm, OnConfirm::Quit) }
     }
 
-    /// Asks before closing a screen whose text is still being sent.
+    /// Creates the dialog shown when the user closes a screen whose text is still being sent.
     pub(super) fn close_while_sending(what: &str, screen: ScreenId) -> Self {
         let confirm = Confirm {
             question: format!("Leave {what} while it is being sent?"),
@@ -68,7 +68,7 @@ impl ConfirmDialog {
         [("y", &self.confirm.yes), ("n", self.cancel_label)]
     }
 
-    /// Handles a key press. Returns the user's answer if the key gives one.
+    /// Handles a key press. Returns the user's answer if the key press answers the question.
     pub(super) fn key(&mut self, chord: &str) -> Option<bool> {
         match chord {
             "y" => Some(true),

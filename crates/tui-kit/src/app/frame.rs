@@ -93,8 +93,8 @@ impl<P: Program> App<P> {
                 .line(area, Line::styled(format!("{} {}", canvas.ctx.glyphs.failed, text::clean(warning)), theme.warn));
         }
         let Some(toast) = &self.toast else { return };
-        // The toast may wrap over several rows, but never covers the line with the cursor. It goes above the connection
-        // warning if there is a free row, and replaces the warning otherwise.
+        // The toast may wrap over several rows, but never covers the line with the cursor. If there is a free row, the
+        // toast goes above the connection warning. Otherwise it replaces the warning.
         let first_free_row = canvas.cursor.map_or(0, |at| at.y + 1).min(area.y);
         let bottom = if link_warning.is_some() && first_free_row < area.y { area.y } else { area.bottom() };
         let max_rows = (bottom - first_free_row).min(MAX_TOAST_ROWS);
@@ -171,7 +171,7 @@ const GAP: u16 = 2;
 /// Returns the entries that fit into `width` columns, in their original order.
 ///
 /// Back and help have the highest priority, because they must be visible on every screen. Next come the screen's first
-/// enabled action and the Enter action. Disabled actions only fill the remaining space.
+/// enabled action and the action bound to Enter. Disabled actions only fill the remaining space.
 fn entries_that_fit(entries: Vec<Entry>, width: u16) -> Vec<Entry> {
     let first = entries.iter().position(|entry| entry.enabled && !GLOBAL.actions.contains(entry.action));
     let rank = |at: usize| match *entries[at].action {

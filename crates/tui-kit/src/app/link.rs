@@ -56,7 +56,7 @@ impl LinkStatus {
         Some(if text::width(&whole) <= width { whole } else { sentence })
     }
 
-    /// Returns when the warning next changes, which is every second during an outage.
+    /// Returns the time at which the warning next changes. During an outage, the warning changes every second.
     pub(super) fn wakes_at(&self, now_ms: i64) -> Option<i64> {
         let since = self.outage_since_ms?;
         Some(now_ms + 1000 - (now_ms - since).rem_euclid(1000))

@@ -1,7 +1,7 @@
 //! The state of a running program: its model and its stack of screens, updated one input at a time.
 //!
-//! This module doesn't read the clock, access the terminal or spawn tasks. The runtime (or a test) feeds it inputs and
-//! performs the work that it returns.
+//! This module doesn't read the clock, access the terminal or spawn tasks. The runtime (or a test) passes inputs to the
+//! app and performs the work that the app returns.
 
 mod confirm;
 mod frame;
@@ -83,7 +83,7 @@ struct Toast {
     until_ms: Option<i64>,
     /// The screen that raised the toast, or `None` if it concerns the whole program.
     source: Option<ScreenId>,
-    /// Whether the toast responds to user input, in which case the next input dismisses it.
+    /// Whether the toast is a reaction to user input. The next input dismisses such a toast.
     dismiss_on_input: bool,
 }
 
@@ -216,7 +216,8 @@ impl<P: Program> App<P> {
             }
         }
         let issued = self.process_output();
-        // Drop a screen's toast when another screen takes over, or it would seem to come from the new screen.
+        // Drop a screen's toast when a different screen is now on top. Otherwise the toast would seem to come from the
+        // new screen.
         let new_top = self.top();
         let is_still_relevant = |toast: &Toast| toast.source.is_none() || toast.source == new_top || new_top == old_top;
         self.toast = self.toast.take().or(previous_toast.filter(is_still_relevant));
@@ -233,7 +234,7 @@ impl<P: Program> App<P> {
         let link = self.link.wakes_at(self.local_ms);
         let screen = self.layers.last().and_then(|layer| layer.screen.wakes_at(&self.model, self.now_ms()));
         let soonest = [toast, link, screen.map(|at| at - self.offset_ms)].into_iter().flatten().min()?;
-        // Enforce a minimum delay, so that a screen that returns a past time can't cause a busy loop.
+        // Enforce a minimum delay. Otherwise, a screen that returns a time in the past would cause a busy loop.
         Some(soonest.max(self.local_ms + MIN_WAKE_DELAY_MS))
     }
 
@@ -370,7 +371,7 @@ impl<P: Program> App<P> {
         self.overlay = Some(Overlay::Confirm(question));
     }
 
-    /// Returns the confirmation to show before quitting, if the user has typed text that the cluster doesn't have.
+    /// Returns the confirmation dialog to show before quitting, if some typed text has not reached the cluster yet.
     fn quit_confirmation(&self) -> Option<ConfirmDialog> {
         let screens = self.layers.iter().rev().map(|layer| layer.screen.unsaved(&self.model));
         screens.chain([P::unsaved(&self.model)]).find_map(|unsaved| match unsaved? {
@@ -396,8 +397,8 @@ impl<P: Program> App<P> {
         self.overlay = Some(Overlay::Quitting { discard_unsaved });
     }
 
-    /// Exits now that all writes have finished. A rejected write leaves its text unsaved, so this asks for confirmation
-    /// first unless `discard_unsaved` is set.
+    /// Exits now that all writes have finished. If a write was rejected, its text is still unsaved. In that case, asks
+    /// for confirmation first, unless `discard_unsaved` is set.
     fn complete_quit(&mut self, discard_unsaved: bool) {
         match self.quit_confirmation().filter(|_| !discard_unsaved) {
             Some(question) => self.overlay = Some(Overlay::Confirm(question)),
@@ -451,7 +452,8 @@ impl<P: Program> App<P> {
         self.pending_writes.remove(&request);
     }
 
-    /// Applies the navigation, toasts and confirmations that screens have queued. Returns the work that they requested.
+    /// Applies the navigation, toasts and confirmations that screens have queued. Returns the work that the screens
+    /// requested.
     fn process_output(&mut self) -> Vec<Issued<P>> {
         self.apply_moves();
         if let Some(at) = self.out.cluster_time.take() {

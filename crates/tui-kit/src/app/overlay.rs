@@ -1,5 +1,5 @@
-//! Overlays cover the current screen and capture the keyboard: the help, the palette, confirmations and the quit
-//! dialog.
+//! The overlays: the help, the palette, confirmations and the quit dialog. An overlay covers the current screen and
+//! captures the keyboard.
 
 use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
 
@@ -12,7 +12,7 @@ use crate::chord::Chord;
 use crate::program::Program;
 use crate::screen::{Navigation, Unsaved};
 
-/// The maximum number of Esc presses needed to close a screen. The first presses may only leave a field or a filter.
+/// The maximum number of Esc presses needed to close a screen. The first presses might just leave a field or a filter.
 const MAX_ESC_PRESSES: usize = 3;
 
 /// A dialog that captures the keyboard while it is open.

@@ -135,8 +135,8 @@ fn search<'a>(query: &str, items: &'a [PaletteItem]) -> Vec<&'a PaletteItem> {
 }
 
 impl<P: Program> App<P> {
-    /// Returns all palette items: the screen's actions, then the places, and finally the navigation actions, whose keys
-    /// users already know.
+    /// Returns all palette items: the screen's actions, then the places, then the navigation actions. Navigation comes
+    /// last because users already know those keys.
     pub(super) fn palette_items(&self) -> Vec<PaletteItem> {
         let Some(layer) = self.layers.last() else { return Vec::new() };
         let scope = layer.screen.scope();
@@ -149,7 +149,8 @@ impl<P: Program> App<P> {
             disabled: self.disabled(action),
         };
         let actions: Vec<&'static Action> = scope.actions().filter(|action| **action != PALETTE).collect();
-        // Skip actions that share their help text, such as those on the digit keys. They would look like duplicates.
+        // Skip actions that have the same help text as another action, such as those on the digit keys. They would look
+        // like duplicates.
         let is_unique = |action: &&&'static Action| actions.iter().filter(|it| it.help == action.help).count() == 1;
         let (moves, others): (Vec<_>, Vec<_>) =
             actions.iter().filter(is_unique).copied().partition(|action| NAVIGATION_ACTIONS.contains(action));

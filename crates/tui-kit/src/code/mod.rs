@@ -72,7 +72,8 @@ fn tokenize_line(language: &Language, line: &str, open: &mut OpenToken) -> Vec<T
 
 /// Scans the token that starts at byte `at`. Returns its end offset and its kind, which is `None` for plain text.
 ///
-/// `unclosed` collects the quotes that have no partner in the rest of the line, so that each is searched for once.
+/// `unclosed` records the kinds of quote that have no closing quote in the rest of the line. This avoids repeating a
+/// failed search.
 fn next_token(
     language: &Language,
     line: &str,
@@ -217,9 +218,9 @@ mod tests {
         }
     }
 
-    /// Searching the line again for each quote would take 20 billion steps here.
+    /// If the tokenizer searched the rest of the line again for each quote, this test would take 20 billion steps.
     #[test]
-    fn many_escaped_quotes() {
+    fn line_with_many_escaped_quotes_is_tokenized_quickly() {
         let line = r"\'".repeat(200_000) + " 7";
         assert_eq!(tokenize(language("a.py").unwrap(), &line), [[(400_001..400_002, Kind::Number)]]);
     }

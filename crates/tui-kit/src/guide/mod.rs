@@ -1,4 +1,4 @@
-//! Generates a program's key reference, manual page and shell completions. They are derived from the program's
+//! Generates a program's key reference, manual page and shell completions. All three are derived from the program's
 //! arguments and declared actions, so they can't get out of date.
 
 mod keys;

@@ -274,7 +274,7 @@ fn style(date: &v1::CalendarDate, ctx: &RenderContext) -> Style {
     if is_urgent { ctx.theme.warn } else { ctx.theme.text }
 }
 
-/// Formats the date in the course's time zone. Returns an empty string if that matches the user's local time.
+/// Formats the date in the course's time zone. Returns an empty string if the result matches the user's local time.
 fn course_time(date: &v1::CalendarDate, ctx: &RenderContext) -> String {
     let Ok(zone) = TimeZone::get(&date.time_zone) else { return String::new() };
     let in_course_zone = text::time(date.at_ms, ctx.now_ms, &zone);

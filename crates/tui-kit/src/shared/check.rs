@@ -21,7 +21,7 @@ pub fn status(check: &v1::Check, ctx: &RenderContext) -> Span<'static> {
     Span::styled(format!("tests: {}", text::clean(&check::status_text(check))), style)
 }
 
-/// Lists the test names side by side with pass or fail marks, wrapped to `width`.
+/// Lists the test names side by side, each marked as passed or failed. Lines are wrapped to `width`.
 pub fn tests(check: &v1::Check, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let tests = check.report.iter().flat_map(|report| &report.tests);
     ctx.facts(tests.map(|test| Line::from(with_result_mark(&text::clean(&test.name), test.passed, ctx))), width)

@@ -1,5 +1,5 @@
-//! Builds the rows of the course list on the home screen. Current courses come first, past courses collapse into one
-//! row, and courses that can't be opened show the reason.
+//! Builds the rows of the course list on the home screen. Current courses come first, and past courses collapse into
+//! one row. If a course can't be opened, its row says why.
 
 use lectern_proto::v1;
 

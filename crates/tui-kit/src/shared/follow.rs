@@ -20,8 +20,8 @@ impl Default for ChangeWatcher {
 }
 
 impl ChangeWatcher {
-    /// Forwards events until the cluster ends the stream permanently or `follow` is called again, which happens after
-    /// each new sign-in.
+    /// Forwards events until the cluster ends the stream permanently or `follow` is called again. Each new sign-in
+    /// calls `follow` again.
     pub async fn follow<P: SharedScreens>(&self, session: &Session, reply: &Reply<P>) {
         let mut current = self.current.subscribe();
         self.current.send_modify(|number| *number += 1);
@@ -35,7 +35,8 @@ impl ChangeWatcher {
             match item {
                 Some(Ok(change)) => reply.feed().send(Incoming::Changed(change)).await,
                 Some(Err(error)) => {
-                    // Only an ended session needs reporting here. The screens' own calls report all other errors.
+                    // Only report an error here if the session has ended. The screens report all other errors when
+                    // their own calls fail.
                     let _ = check_auth::<P, ()>(Err(error), reply).await;
                 }
                 None => return,

@@ -110,7 +110,8 @@ pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply:
     }
 }
 
-/// Handles a message that no screen is waiting for. Failed writes are still reported after their screen has closed.
+/// Handles a message that no screen is waiting for. A failed write is reported even if the screen that sent it has
+/// closed.
 pub fn received<P: SharedScreens>(message: &Message, cx: &mut Cx<'_, P>) {
     match message {
         Message::Account(account::Message::SessionEnded) => account::prompt_sign_in_again(cx),
@@ -151,7 +152,8 @@ pub async fn call<P: SharedScreens, Q: Call>(
     check_auth(session.client().call(request).await, reply).await
 }
 
-/// Like `call`, but for a write whose idempotency key was created when the user triggered it.
+/// Like `call`, but for a write that already has an idempotency key. The key was created when the user triggered the
+/// write.
 pub async fn call_with_key<P: SharedScreens, Q: Call>(
     session: &Session,
     key: &str,

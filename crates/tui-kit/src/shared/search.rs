@@ -1,4 +1,4 @@
-//! The search screen. Results update as the user types, and each one opens at the matching page.
+//! The search screen. Results update as the user types, and opening a result shows the matching page.
 
 use std::marker::PhantomData;
 
@@ -257,7 +257,8 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
         match message {
             Message::Found(result) => {
                 self.list.finish(request, result);
-                // If the query was cleared, discard the late results. They are hidden, but Enter could still open them.
+                // If the user has cleared the query, discard results that arrive late. They would be hidden, but Enter
+                // could still open them.
                 if self.list.is_stale() || self.query_input.text().trim().is_empty() {
                     self.search(cx);
                 } else if std::mem::take(&mut self.is_new_query) {
@@ -314,7 +315,8 @@ fn title_and_excerpt(hit: &v1::SearchHit, ctx: &RenderContext) -> Line<'static> 
     Line::from(spans)
 }
 
-/// Trims the text before the first match to its last words, so that the match is visible on a narrow screen.
+/// Keeps only the last words of the text that precedes the first match, so that the match is visible on a narrow
+/// screen.
 fn trim_leading_context(text: &str) -> String {
     let begin = text.char_indices().rev().nth(CONTEXT_CHARS).map_or(0, |(at, _)| at);
     match text[begin..].find(' ') {

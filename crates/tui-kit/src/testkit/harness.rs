@@ -18,15 +18,15 @@ use crate::render_context::RenderContext;
 use crate::screen::{Issued, KitWork, Screen, Work};
 use crate::theme::ThemeName;
 
-/// The maximum number of steps in `settle`. If a program needs more, the test fails as an endless loop.
+/// The maximum number of steps in `settle`. If a program needs more, it is assumed to loop forever and the test fails.
 const MAX_SETTLE_STEPS: usize = 10_000;
 
 /// Runs a program in a test. The test completes the program's pending work and advances its clock by hand.
 pub struct Harness<P: Program> {
     app: App<P>,
     issued: VecDeque<Issued<P>>,
-    /// The local time in Unix milliseconds. It is also the cluster time, unless the program has received a different
-    /// one.
+    /// The local time in Unix milliseconds. It also serves as the cluster time, unless the program has received a
+    /// different cluster time.
     pub now_ms: i64,
     /// The screen size as (columns, rows).
     pub size: (u16, u16),
@@ -116,8 +116,8 @@ impl<P: Program> Harness<P> {
         })
     }
 
-    /// Answers the pending effects with `server`, including any new ones that they trigger, until the program is idle.
-    /// An effect stays pending if `server` returns `None`.
+    /// Uses `server` to answer the pending effects, and any new effects that the answers trigger, until the program is
+    /// idle. An effect stays pending if `server` returns `None`.
     pub fn settle(&mut self, mut server: impl FnMut(&P::Effect) -> Option<Vec<P::Message>>) {
         let mut pending = VecDeque::new();
         for _ in 0..MAX_SETTLE_STEPS {

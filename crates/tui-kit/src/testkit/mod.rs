@@ -1,5 +1,5 @@
-//! Helpers for testing screens: a harness that drives a program without a terminal, clock or network, and text and SVG
-//! snapshots of its output.
+//! Helpers for testing screens. A harness drives a program without a terminal, clock or network. The program's output
+//! can be captured as text or SVG snapshots.
 
 mod guides;
 mod harness;

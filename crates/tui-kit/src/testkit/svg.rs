@@ -278,8 +278,8 @@ fn font_attributes(style: CellStyle, scheme: &Scheme) -> String {
     attributes
 }
 
-/// Splits a row into runs. A space has no visible text colour or font, so a change of those on a space doesn't end a
-/// run.
+/// Splits a row into runs. Text colour and font are invisible on a space, so a space that differs only in colour or
+/// font doesn't end a run.
 fn runs(buf: &Buffer, row: Rect, scheme: &Scheme) -> Vec<Run> {
     let mut runs: Vec<Run> = Vec::new();
     let mut column = row.left();
@@ -430,7 +430,7 @@ mod tests {
     }
 
     #[test]
-    fn reversed_row_swaps_text_and_background() {
+    fn reversed_style_swaps_text_and_background_colours() {
         let picture = drawn(|buf| {
             buf.set_string(0, 1, "one two", Style::new());
             buf.set_style(Rect::new(0, 1, 12, 1), Style::new().add_modifier(Modifier::REVERSED));

@@ -11,7 +11,7 @@ use crate::text;
 /// Formats a value for display, for example as `1.5 KiB`.
 pub type ValueFormatter = fn(u64) -> String;
 
-/// Scales the fraction `part / whole` to a number of cells, out of `cells`. Rounds down, but a non-zero `part` gets at
+/// Returns how many of `cells` cells represent the fraction `part / whole`. Rounds down, but a non-zero `part` gets at
 /// least one cell.
 pub(crate) fn share(part: u64, whole: u64, cells: usize) -> usize {
     if part == 0 || whole == 0 {
@@ -37,7 +37,7 @@ pub struct Sparkline {
     values: VecDeque<Option<u64>>,
     capacity: usize,
     format_value: ValueFormatter,
-    /// The minimum value at the top of the vertical scale.
+    /// The vertical scale always reaches at least this value.
     min_scale: u64,
 }
 
@@ -148,7 +148,7 @@ impl Sparkline {
     }
 }
 
-/// The minimum width of a graph, in columns. Narrower graphs say too little, so they aren't drawn.
+/// The minimum width of a graph, in columns. A narrower graph would show too little to be useful, so it isn't drawn.
 const MIN_GRAPH_WIDTH: usize = 8;
 
 fn cells(count: usize) -> u16 {
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn sparkline_scales_newest_values_from_zero() {
+    fn sparkline_draws_newest_values_on_a_scale_from_zero() {
         let line = writes([Some(0), Some(1), Some(4), None, Some(8)]);
         let picture = render(50, 1, &dark(), |area, canvas| line.view("writes", area, canvas));
         assert!(picture.starts_with("writes ") && picture.contains("▁▁▄–█ 8/s, peak 8/s"), "{picture}");
@@ -346,7 +346,7 @@ mod tests {
     }
 
     #[test]
-    fn histogram_reports_omitted_buckets() {
+    fn histogram_says_how_many_buckets_are_omitted() {
         let picture = render(40, 4, &dark(), |area, canvas| histogram(&grades(), area, canvas));
         assert!(picture.contains("and 7 more"), "{picture}");
     }

@@ -16,7 +16,7 @@ const WHEEL_ROWS: isize = 3;
 #[derive(Debug, Default)]
 pub struct Cursor {
     selected: usize,
-    /// The first visible row. Like `drawn` (the area of the last frame), it is only known while drawing.
+    /// The first visible row. This field and `drawn` (the area of the last frame) can only be computed while drawing.
     first: Cell<usize>,
     drawn: Cell<Rect>,
 }

@@ -1,8 +1,8 @@
 //! A multi-line text editor, used for answers, feedback and announcements.
 //!
-//! The keys come from `ratatui-textarea`: arrows and `ctrl-left` move, Shift selects, `ctrl-c` copies, `ctrl-x` cuts
-//! and `ctrl-y` pastes the cut text. `ctrl-u` deletes to the start of the line. Undo and redo are actions (see
-//! [`crate::action::EDITING`]). Esc returns [`Outcome::Abandoned`] for the screen to handle.
+//! The keys come from `ratatui-textarea`: the arrow keys and `ctrl-left` move the cursor, Shift selects, `ctrl-c`
+//! copies, `ctrl-x` cuts and `ctrl-y` pastes the cut text. `ctrl-u` deletes to the start of the line. Undo and redo are
+//! actions (see [`crate::action::EDITING`]). Esc returns [`Outcome::Abandoned`] for the screen to handle.
 //!
 //! ```
 //! use lectern_tui_kit::chord::Chord;
@@ -35,12 +35,12 @@ const WHEEL_ROWS: i16 = 3;
 
 /// An editable text with a cursor. Long lines are wrapped for display only.
 ///
-/// Drawing only processes the visible rows. Each key press takes a pass over the whole text (about 2 ms for 100 KB),
-/// because the text area wraps it all again.
+/// Drawing only processes the visible rows. However, each key press makes the text area wrap the whole text again,
+/// which takes about 2 ms for 100 KB.
 pub struct Editor {
     /// In a `RefCell` so that `view` can adjust the scroll position.
     area: RefCell<TextArea<'static>>,
-    /// The text before [`Editor::replace`], for undo.
+    /// The text as it was before [`Editor::replace`], kept so that the replacement can be undone.
     replaced: Option<TextArea<'static>>,
     placeholder: String,
     read_only: bool,
@@ -116,9 +116,9 @@ impl Editor {
 
     /// Sets the maximum length of the text, in bytes.
     ///
-    /// The user can type past the limit and shorten the text later. Until then, the editor shows a notice and
-    /// [`Self::excess`] returns the number of extra bytes. A paste is refused if it would make the text longer than
-    /// twice the limit.
+    /// The user can type past the limit and shorten the text later. While the text is too long, the editor shows a
+    /// notice and [`Self::excess`] returns the number of extra bytes. A paste is refused if the resulting text would
+    /// exceed twice the limit.
     #[must_use]
     pub fn max_bytes(mut self, bytes: usize) -> Self {
         self.max_bytes = Some(bytes);
@@ -193,7 +193,7 @@ impl Editor {
         self.refused = None;
     }
 
-    /// Returns the text copied or cut since the last call, to pass to [`crate::screen::KitWork::Copy`].
+    /// Returns the text that was copied or cut since the last call. Pass this text to [`crate::screen::KitWork::Copy`].
     pub fn take_copied(&mut self) -> Option<String> {
         self.copied.take()
     }
@@ -233,7 +233,8 @@ impl Editor {
         let before = self.view_state();
         let selected = self.area.borrow().selection_range().is_some_and(|(start, end)| start != end);
         let modified = match (key.code, key.modifiers) {
-            // Match the other input fields. By default, the text area treats ctrl-u as undo.
+            // Delete to the start of the line, as the other input fields do. By default, the text area treats ctrl-u as
+            // undo.
             (KeyCode::Char('u'), KeyModifiers::CONTROL) => self.area.get_mut().delete_line_by_head(),
             _ => self.area.get_mut().input(key),
         };
@@ -246,7 +247,8 @@ impl Editor {
         if modified || self.view_state() != before { Outcome::Changed } else { Outcome::Ignored }
     }
 
-    /// Returns the state besides the text that input can change, such as the cursor, selection and scroll position.
+    /// Returns the state that input can change without editing the text, such as the cursor, selection and scroll
+    /// position.
     fn view_state(&self) -> impl PartialEq + use<> {
         let area = self.area.borrow();
         (area.cursor(), area.selection_range(), area.scroll_offset(), self.refused.is_some())
@@ -297,7 +299,7 @@ impl Editor {
         if self.view_state() == before { Outcome::Ignored } else { Outcome::Changed }
     }
 
-    /// Returns a cursor movement to the text position under the mouse pointer.
+    /// Returns a `CursorMove` that jumps to the text position under the mouse pointer.
     fn jump_to_pointer(&self, event: MouseEvent) -> CursorMove {
         let (drawn, area) = (self.drawn.get(), self.area.borrow());
         let row = usize::from(area.scroll_offset().0) + usize::from(event.row - drawn.y);
@@ -336,9 +338,10 @@ impl Editor {
         }
     }
 
-    /// Draws the text, scrolling up if there are empty rows below it and hidden rows above it.
+    /// Draws the text. Scrolls up if there are empty rows below the text while earlier rows are hidden above.
     ///
-    /// The text area only scrolls to follow the cursor, so this happens when the screen grows or the text shrinks.
+    /// The text area only scrolls to follow the cursor, so such empty rows appear when the screen grows or the text
+    /// shrinks.
     fn view_text(&self, text_rect: Rect, canvas: &mut Canvas<'_>) {
         let mut area = self.area.borrow_mut();
         canvas.draw(&*area, text_rect);
@@ -376,7 +379,7 @@ fn new_text_area(text: &str) -> TextArea<'static> {
     let mut area = TextArea::new(text::clean_body(text).split('\n').map(str::to_owned).collect());
     area.set_max_histories(UNDO_STEPS);
     area.set_wrap_mode(WrapMode::WordOrGlyph);
-    // Use the terminal's own cursor, since moving it takes fewer bytes than drawing one.
+    // Use the terminal's own cursor, since moving that cursor takes fewer bytes of output than drawing a custom one.
     area.set_cursor_style(Style::new());
     area.set_cursor_line_style(Style::new());
     area.set_selection_style(Style::new().add_modifier(Modifier::REVERSED));
@@ -441,7 +444,7 @@ mod tests {
     }
 
     #[test]
-    fn only_text_changes_increase_revision() {
+    fn revision_increases_only_when_text_is_changed() {
         let mut editor = Editor::new("one");
         assert_eq!((press(&mut editor, "left"), editor.revision()), (Outcome::Changed, 0));
         assert_eq!((press(&mut editor, "f5"), editor.revision()), (Outcome::Ignored, 0));
@@ -568,7 +571,7 @@ mod tests {
         assert_eq!(before.diff(&frame(&editor)).len(), 1);
     }
 
-    /// The texts are longer than the text area's 16-bit positions can address.
+    /// These texts are too long for the text area's 16-bit positions.
     #[test]
     fn replaces_and_restores_very_long_text() {
         let long = "z".repeat(70_000);

@@ -73,7 +73,7 @@ pub struct FilePicker {
     table: Table<Entry>,
     /// The current directory's listing, including hidden entries.
     listing: Listing,
-    /// A directory to list, which the screen hasn't yet collected with `wants`.
+    /// The next directory to list. Cleared once the screen gets it from `wants`.
     wanted: Option<PathBuf>,
     /// The directory whose listing is pending, and the step to take when it arrives.
     awaited: Option<(PathBuf, AfterListing)>,
@@ -209,7 +209,8 @@ impl FilePicker {
         self.table.select_key(&key(path));
     }
 
-    /// Enters the selected directory. Returns false if the user is choosing files instead, which the screen handles.
+    /// Enters the selected directory. Returns false if the user is choosing files instead. The screen must then handle
+    /// the choice.
     fn enter(&mut self) -> bool {
         match self.table.selected() {
             Some(entry) if entry.is_dir => {
@@ -376,7 +377,7 @@ impl FilePicker {
 
 impl Part for FilePicker {
     /// Handles an action of the [`PICKER`] group. `OPEN` enters the selected directory. If the user is choosing files
-    /// instead, it returns false, and the screen gets the files from [`FilePicker::chosen`].
+    /// instead, this method returns false, and the screen gets the files from [`FilePicker::chosen`].
     fn act(&mut self, action: &Action) -> bool {
         match *action {
             BACK if self.typing => self.typing = false,
@@ -422,8 +423,8 @@ impl Part for FilePicker {
         Outcome::Changed
     }
 
-    /// Pastes into the filter if it is active. Otherwise, treats the text as a path, since terminals paste a file's
-    /// path when the file is dropped on them.
+    /// Pastes into the filter if the filter is active. Otherwise, treats the text as a path, since dropping a file on a
+    /// terminal pastes the file's path.
     fn paste(&mut self, pasted: &str) {
         if self.table.text_focus() {
             return self.table.paste(pasted);

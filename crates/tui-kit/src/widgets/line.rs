@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn edits_by_grapheme_and_word() {
+    fn editing_works_on_graphemes_and_words() {
         let mut line = LineInput::new("one e\u{301}two");
         press(&mut line, "left left left backspace");
         assert_eq!(line.text(), "one two");

@@ -87,8 +87,8 @@ impl<T, V> List<T, V> {
         self.value.value()
     }
 
-    /// Returns true if the loaded value may be older than the last change, and clears that flag. Always returns false
-    /// while a request is in flight.
+    /// Returns true if the list is marked as stale, and clears the mark. A stale list may be missing the latest change.
+    /// Always returns false while a request is in flight.
     pub fn is_stale(&mut self) -> bool {
         self.value.is_stale()
     }

@@ -42,8 +42,8 @@ impl Outcome {
     }
 }
 
-/// A widget that handles keys, pastes and mouse events, such as a table, a form or an editor. A screen routes input to
-/// its widget by returning it from [`crate::screen::Screen::part`].
+/// A widget, such as a table, a form or an editor, that handles keys, pastes and mouse events. To route input to a
+/// widget, a screen returns that widget from [`crate::screen::Screen::part`].
 pub trait Part {
     /// Handles an action. Returns false if the widget doesn't use it, in which case the screen handles it.
     fn act(&mut self, action: &Action) -> bool;

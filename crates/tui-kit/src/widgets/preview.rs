@@ -24,8 +24,8 @@ pub const MIN_SPLIT_WIDTH: u16 = 100;
 /// The minimum width of the preview pane.
 const MIN_PREVIEW_WIDTH: u16 = 36;
 
-/// Splits an area into a list area and a preview area. The list gets `list_width` columns if possible, and at least
-/// half of the area.
+/// Splits an area into a list area and a preview area. The list gets `list_width` columns if possible, but never less
+/// than half of the area.
 ///
 /// There is no preview on narrow screens or in screen reader mode.
 pub fn beside(area: Rect, list_width: u16, ctx: &RenderContext) -> (Rect, Option<Rect>) {
@@ -51,7 +51,7 @@ pub struct Preview {
 }
 
 impl Preview {
-    /// Draws as many lines as fit, starting with the first. An arrow in the border shows if there are more.
+    /// Draws as many lines as fit, starting with the first. If there are more lines, the border shows an arrow.
     pub fn view(self, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &text::clean(&self.title), false);
         canvas.scroll_markers(inner, false, self.lines.len() > inner.height.into());

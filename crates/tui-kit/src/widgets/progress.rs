@@ -22,7 +22,7 @@ use crate::text;
 const WINDOW_MS: i64 = 3_000;
 /// The samples must span at least this period before a rate is reported.
 const MIN_SPAN_MS: i64 = 250;
-/// The minimum width at which the bar and the text always share a row.
+/// From this width up, the bar and the text always share a row.
 const MIN_ONE_ROW_WIDTH: u16 = 76;
 
 /// Tracks and draws the progress of one transfer.
@@ -30,7 +30,8 @@ const MIN_ONE_ROW_WIDTH: u16 = 76;
 pub struct Progress {
     total: u64,
     done: u64,
-    /// Pairs of (time in ms, bytes), oldest first. Holds the samples within `WINDOW_MS`, plus the last earlier one.
+    /// Pairs of (time in ms, bytes), oldest first. Holds the samples within `WINDOW_MS`, plus the last sample before
+    /// that period.
     samples: VecDeque<(i64, u64)>,
 }
 
@@ -41,7 +42,7 @@ impl Progress {
     }
 
     /// Records that `bytes` have been transferred in total at `at_ms`. Times are Unix milliseconds and must all come
-    /// from one clock. A lower byte count than before means that the transfer restarted.
+    /// from one clock. If the byte count drops, the transfer is treated as restarted.
     pub fn sample(&mut self, bytes: u64, at_ms: i64) {
         if self.samples.back().is_some_and(|(at, before)| *at > at_ms || *before > bytes) {
             self.samples.clear();
@@ -119,8 +120,8 @@ impl Progress {
         parts
     }
 
-    /// Draws the bar and the summary on one row, or on two if the area is narrow and has a second row. Omits parts of
-    /// the summary that don't fit.
+    /// Draws the bar and the summary on one row. Uses two rows if the area is narrow and has room for both. Omits parts
+    /// of the summary that don't fit.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let area = area.intersection(canvas.buf.area);
         let ctx = canvas.ctx;

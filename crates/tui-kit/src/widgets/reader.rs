@@ -60,7 +60,8 @@ struct Book {
 }
 
 impl Book {
-    /// Returns the number of pages. If the total is unknown, assumes one more page after the highest loaded one.
+    /// Returns the number of pages. If the total is unknown, assumes that one more page follows the highest loaded
+    /// page.
     fn count(&self) -> u32 {
         let highest = self.loaded.last_key_value().map_or(0, |(number, _)| *number);
         self.total.map_or(highest.saturating_add(1), |total| total.max(highest))
@@ -350,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn title_tracks_current_page() {
+    fn title_shows_current_page() {
         let mut reader = reader(1..4, 3);
         assert!(render_reader(&reader, 40, 10).starts_with("page 1 of 3\nLine 1 of page 1"));
         reader.go_to_page(2);
@@ -414,7 +415,7 @@ mod tests {
     }
 
     #[test]
-    fn unknown_total_assumes_one_more_page() {
+    fn assumes_one_more_page_when_total_is_unknown() {
         let mut reader = Reader::new();
         reader.put(&page(1, "one"));
         assert!(render_reader(&reader, 40, 10).starts_with("page 1\none\n\n── page 2"));

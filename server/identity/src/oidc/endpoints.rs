@@ -1,5 +1,5 @@
-//! HTTP requests to an OpenID Connect provider. Nothing is cached, because users only sign in every few months and
-//! rotated keys then work immediately.
+//! HTTP requests to an OpenID Connect provider. Nothing is cached, so rotated keys work immediately. A cache isn't
+//! needed, because users only sign in every few months.
 
 use std::error::Error;
 use std::fs;

@@ -71,7 +71,8 @@ fn wrong_password_minutes() -> u32 {
 pub struct Attributes {
     /// The attribute with a permanent identifier that is never reassigned to another user.
     pub subject: String,
-    /// The id in the registrar's files. It has no default: an employee's number may be some student's id.
+    /// The attribute with the user's id in the registrar's files. There is no default, because an employee's number
+    /// could match a student's id.
     pub sis_id: String,
     /// The attribute with the username.
     pub username: String,

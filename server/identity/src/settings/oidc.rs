@@ -67,7 +67,7 @@ impl Default for OidcSettings {
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
 pub struct ClaimNames {
-    /// The attribute with the user's id in the student information system (SIS).
+    /// The claim with the user's id in the student information system (SIS).
     pub sis_id: String,
     /// The claim with the username.
     pub username: String,
@@ -126,8 +126,8 @@ impl OidcSettings {
         check_timeout("sign_in.oidc.timeout_seconds", self.timeout_seconds)
     }
 
-    /// Returns the redirect URI for a client that listens on `port`, unless the configured URI already has a port. The
-    /// rest is left untouched, because providers require an exact match.
+    /// Returns the redirect URI for a client that listens on `port`. Inserts the port unless the configured URI already
+    /// has one. The rest of the URI is left untouched, because providers require an exact match.
     pub(crate) fn redirect_uri_for(&self, port: u16) -> String {
         let rest = self.redirect_uri.get("http://".len()..).unwrap_or_default();
         let (host, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn uses_client_port_unless_configured() {
+    fn redirect_uses_client_port_unless_uri_has_one() {
         let redirect = |more: &str| parse_and_check(&format!("{MINIMAL_CONFIG}{more}")).unwrap().redirect_uri_for(4711);
         assert_eq!(redirect(""), "http://127.0.0.1:4711/callback");
         assert_eq!(redirect("redirect_uri = 'http://localhost'"), "http://localhost:4711");

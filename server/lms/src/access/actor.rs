@@ -122,8 +122,8 @@ pub(crate) enum Role {
 pub struct CourseAccess {
     /// The course's record.
     pub course: CourseRecord,
-    /// The user's enrolment, if it grants access. An active enrolment does. Students who completed the course keep read
-    /// access, and students who left it can still read their own work.
+    /// The user's enrolment, if it grants access. Active enrolments grant access. Students who completed the course
+    /// keep read access, and students who left it can still read their own work.
     pub enrollment: Option<EnrollmentRecord>,
     /// True if the user is an administrator.
     pub admin: bool,

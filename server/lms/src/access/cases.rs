@@ -1,10 +1,10 @@
 //! Access to similarity cases.
 //!
-//! A case is a private thread that a staff member opened about two students. Only staff who see both students can read
-//! it. This includes its author, and follows the current enrolments.
+//! A case is a private thread that a staff member opened about two students. Only staff who can see both students can
+//! read the case. This rule also applies to the case's author, and uses the current enrolments.
 //!
-//! The students are read from the title, because release 0.2.0 stores nothing else and its programs still open cases.
-//! If a name can't be resolved, only staff without a section limit see that student.
+//! The students' names are parsed from the title, because release 0.2.0 stores them nowhere else and its programs still
+//! open cases. If a name can't be resolved, only staff without a section limit can see that student.
 
 use lectern_proto::CASE_TITLE_PREFIX;
 use lectern_proto::internal::v1::ThreadRecord;
@@ -14,11 +14,11 @@ use crate::access::{enrollment, sections};
 use crate::store::keys::key2;
 use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
 
-/// A student as a case's title names them.
+/// A student named in a case's title.
 struct Subject<'a> {
     /// A username, an anonymous number, or a placeholder such as `student-3`.
     name: &'a str,
-    /// The slugs of the course and the assignment, if the work is from another assignment than the thread's.
+    /// The course and assignment slugs of the student's work, if it isn't from the thread's assignment.
     elsewhere: Option<(&'a str, &'a str)>,
 }
 
@@ -30,7 +30,7 @@ impl<'a> Subject<'a> {
     }
 }
 
-/// Returns true if a thread has the form of a case. It is one only if a staff member opened it.
+/// Returns true if a thread looks like a case. The thread is only a real case if a staff member opened it.
 pub(crate) fn looks_like_case(thread: &ThreadRecord) -> bool {
     subjects(thread).is_some()
 }
@@ -58,12 +58,12 @@ fn subjects(thread: &ThreadRecord) -> Option<[Subject<'_>; 2]> {
     Some([Subject::parse(first)?, Subject::parse(second)?])
 }
 
-/// Returns true if a user is staff who see the subject, in the course that the subject's work is from.
+/// Returns true if the user is staff in the course that the student's work comes from, and can see that student there.
 fn sees(store: &dyn Store, thread: &ThreadRecord, user_id: &str, subject: &Subject<'_>) -> StoreResult<bool> {
     let (course, assignment) = subject.elsewhere.unwrap_or((thread.course_id.as_str(), thread.assignment_id.as_str()));
     let course = lookup::course(store, course)?
         .filter(|course| course.state() != CourseState::Deleted && course.created_at_ms <= thread.created_at_ms);
-    // Once an earlier course is deleted, the case's own course decides.
+    // If the work's course has been deleted, check the enrolments in the case's own course instead.
     let course_id = course.as_ref().map_or(&thread.course_id, |course| &course.course_id);
     let reader = enrollment::find(store, course_id, user_id)?.filter(|reader| {
         enrollment::grants_access(reader) && matches!(reader.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor)
@@ -78,7 +78,7 @@ fn sees(store: &dyn Store, thread: &ThreadRecord, user_id: &str, subject: &Subje
     }
 }
 
-/// Returns the id of the student who had a username or anonymous number when the case was opened.
+/// Returns the id of the student who had the given username or anonymous number when the case was opened.
 fn resolve(
     store: &dyn Store,
     course_id: &str,
@@ -91,7 +91,7 @@ fn resolve(
     {
         return Ok(Some(user_id));
     }
-    // A username is free again after its account is erased.
+    // Ignore accounts that are newer than the case, since an erased account's username can be reused.
     let user = lookup::user(store, name)?.and_then(|record| record.user);
     Ok(user.filter(|user| user.created_at_ms <= opened_at_ms).map(|user| user.user_id))
 }

@@ -18,7 +18,7 @@ fn class() -> Class {
     class
 }
 
-/// Opens a thread as `similar case` does, and returns its number.
+/// Opens a thread like the `similar case` command does, and returns the thread's number.
 fn open(class: &mut Class, author: &str, students: &str) -> u64 {
     let request = v1::CreateThreadRequest {
         course: "cs101".into(),
@@ -51,7 +51,7 @@ fn user_id(class: &Class, user: &str) -> String {
 }
 
 #[test]
-fn reader_must_see_both() {
+fn reader_must_see_both_students() {
     let mut class = class();
     for students in ["ada and bob", "bob and ada", "ada and nobody"] {
         let case = open(&mut class, "ines", students);
@@ -62,7 +62,7 @@ fn reader_must_see_both() {
 }
 
 #[test]
-fn no_trace_for_other_staff() {
+fn case_leaves_no_trace_for_staff_without_access() {
     let mut class = class();
     open(&mut class, "ines", "ada and bob");
     let event = class.world.events.iter().find(|event| event.kind == v1::EventKind::Thread).unwrap().clone();
@@ -82,9 +82,9 @@ fn no_trace_for_other_staff() {
     assert_eq!(traces(&class), [true; 4]);
 }
 
-/// The author loses access too.
+/// Even the case's author loses access when a student moves out of the author's sections.
 #[test]
-fn access_follows_sections() {
+fn access_depends_on_current_sections() {
     let mut class = class();
     class.move_to("bob", "A");
     let case = open(&mut class, "tom", "ada and bob");
@@ -96,7 +96,7 @@ fn access_follows_sections() {
 }
 
 #[test]
-fn case_from_before_upgrade() {
+fn existing_case_is_restricted_after_upgrade() {
     let mut class = class();
     class.world.set_feature_level(9);
     let case = open(&mut class, "ines", "ada and bob");
@@ -106,7 +106,7 @@ fn case_from_before_upgrade() {
 }
 
 #[test]
-fn anonymous_numbers() {
+fn resolves_anonymous_numbers_in_title() {
     let mut class = class();
     let assignment = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap();
     let [ada, bob] = ["ada", "bob"].map(|user| {
@@ -121,7 +121,7 @@ fn anonymous_numbers() {
 }
 
 #[test]
-fn student_of_another_course() {
+fn reader_must_see_student_in_other_course() {
     let mut class = class();
     let case = open(&mut class, "root", "ada and student-1 (hist1/hw1)");
     assert!(!reads(&class, "tom", case));
@@ -134,7 +134,7 @@ fn student_of_another_course() {
 }
 
 #[test]
-fn reused_username() {
+fn reused_username_does_not_grant_access() {
     let mut class = class();
     let case = open(&mut class, "ines", "ada and carl");
     class.world.now_ms += 1;
@@ -145,7 +145,7 @@ fn reused_username() {
 }
 
 #[test]
-fn student_thread_is_no_case() {
+fn thread_opened_by_student_is_not_a_case() {
     let mut class = class();
     let thread = open(&mut class, "ada", "ada and bob");
     assert_eq!(["ada", "tom", "bob"].map(|user| reads(&class, user, thread)), [true, true, false]);

@@ -87,7 +87,7 @@ pub struct Tx<'o, 'b> {
     pub chunk_is_checked: bool,
     /// The ssh gate connection that the command came through, if any.
     pub gate: Option<GateConnection>,
-    /// The fields of the request that its sender doesn't know. See `rules/unknown_fields.rs`.
+    /// The request fields that the sending client doesn't know about. See `rules/unknown_fields.rs`.
     pub unknown_fields: Vec<String>,
     /// The tables with the changes made so far. Use [`Tx::put`] and [`Tx::delete`] to change them.
     pub store: &'o mut Overlay<'b>,

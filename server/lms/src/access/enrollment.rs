@@ -52,8 +52,7 @@ pub(crate) fn is_active_instructor(enrollment: &EnrollmentRecord) -> bool {
     enrollment.r#type() == EnrollmentType::Instructor && enrollment.state() == EnrollmentState::Active
 }
 
-/// Returns true if the change makes the user a graded student or stops them being one, e.g. when a student leaves or
-/// returns.
+/// Returns true if the user becomes or stops being a graded student, e.g. when a student leaves or returns.
 pub(crate) fn graded_status_changed(before: &EnrollmentRecord, after: &EnrollmentRecord) -> bool {
     is_graded_student(before) != is_graded_student(after)
 }
@@ -113,7 +112,7 @@ pub(crate) fn open_courses(view: &View<'_>, slug_or_id: &str, limit: usize) -> R
     Ok(open)
 }
 
-/// Returns a map from each section's name and SIS id to its section id.
+/// Returns a map that finds a section's id by its name or SIS id.
 pub(crate) fn sections(store: &dyn Store, course: &CourseRecord) -> Result<BTreeMap<String, String>> {
     let prefix = course.course_id.as_bytes();
     let rows = store.records(tables::Sections, prefix, None, Order::Ascending, usize::MAX)?;

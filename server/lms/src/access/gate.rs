@@ -1,8 +1,8 @@
-//! The rights of a sign-in through an ssh gate: those of a student.
+//! Limits sessions that sign in through an ssh gate to a student's rights.
 //!
-//! A gate can sign in everybody who has a public key. So that a taken-over gate gets no more than students have, such a sign-in has
-//! no rights of its account, does not see the courses that its owner teaches, and runs only the commands that the contract
-//! marks with `gate: true`.
+//! A gate can sign in any user who has a public key, so a compromised gate must not gain more access than students
+//! have. A gate session therefore has no account-wide rights, and can't see the courses that the user teaches. It can
+//! only run the commands that the API contract marks with `gate: true`.
 
 use std::collections::BTreeSet;
 

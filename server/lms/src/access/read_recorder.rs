@@ -31,8 +31,8 @@ impl ReadRecorder {
 }
 
 impl View<'_> {
-    /// Records that the response contains a student's work. Only reads by staff are recorded, and not reads of their
-    /// own work.
+    /// Records that the response contains a student's work. Does nothing unless the reader is staff and the work is
+    /// someone else's.
     pub(crate) fn record_read(&self, access: &CourseAccess, assignment_id: &str, student_id: &str) {
         let reader_id = self.actor.user_id();
         if let Some(ReadRecorder(reads)) = self.recorder

@@ -58,7 +58,7 @@ pub(crate) fn ids(member: &EnrollmentRecord) -> impl Iterator<Item = &String> {
     [&member.section_id].into_iter().chain(&member.more_section_ids)
 }
 
-/// Returns a member's further sections, without the one that becomes their first.
+/// Returns the ids of a member's additional sections, except `first_id`, which is becoming their first section.
 pub(crate) fn others(member: &EnrollmentRecord, first_id: &str) -> Vec<String> {
     member.more_section_ids.iter().filter(|id| *id != first_id).cloned().collect()
 }
@@ -72,8 +72,8 @@ pub(crate) fn sees(store: &dyn Store, enrollment: &EnrollmentRecord, user_id: &s
     Ok(member.is_some_and(|member| limit_includes(enrollment, &member)))
 }
 
-/// Resolves the section names in `limit` to sorted, unique ids. Refuses unknown sections, and limits on any role but
-/// TA.
+/// Resolves the section names in `limit` to sorted, unique ids. Refuses if a section is unknown, or if the limit is for
+/// someone who isn't a TA.
 pub(crate) fn resolve_limit(
     store: &dyn Store,
     course: &CourseRecord,

@@ -61,7 +61,7 @@ fn limited_ta_grades_only_own_sections() {
 }
 
 #[test]
-fn limited_ta_counts_exclude_other_sections() {
+fn counts_for_limited_ta_exclude_other_sections() {
     let mut class = class();
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
     let hw1 = class.assignment("hw1", 10, |_| {});
@@ -120,7 +120,7 @@ fn limited_ta_counts_exclude_other_sections() {
 }
 
 #[test]
-fn material_open_count_respects_section_limit() {
+fn count_of_material_opens_respects_section_limit() {
     let mut class = class();
     let upload_id = class.upload("ines", &[("notes.md", b"words")]);
     let request = v1::CreateMaterialRequest {
@@ -144,7 +144,7 @@ fn material_open_count_respects_section_limit() {
 }
 
 #[test]
-fn limited_ta_cannot_identify_other_sections_authors() {
+fn limited_ta_cannot_identify_authors_in_other_sections() {
     let mut class = class();
     for who in ["ada", "bob"] {
         let request = v1::CreateThreadRequest {
@@ -186,7 +186,7 @@ fn limit_requires_ta_and_existing_sections() {
 
 /// The `limit_section_privileges` column comes from Canvas's roster format.
 #[test]
-fn roster_import_sets_ta_section_limit() {
+fn importing_roster_sets_section_limit_of_ta() {
     let mut class = class();
     let import = |class: &mut Class, limited: &str| {
         let csv = format!("user_id,role,section_id,limit_section_privileges\nsis-tom,ta,B,{limited}\n");

@@ -15,8 +15,8 @@ use crate::store::refusal;
 
 /// The score of bob's anonymously graded work, 7.3131 points. It is unique, so that responses can be searched for it.
 pub(crate) const BLIND_SCORE: i64 = 73_131;
-/// The anonymously graded assignments. Bob submits the first alone, the second after it closed, and the third in a team
-/// with ada.
+/// The anonymously graded assignments. Bob submits to the first alone, to the second after it has closed, and to the
+/// third in a team with ada.
 pub(crate) const BLIND_ASSIGNMENTS: [&str; 3] = ["blind", "blind-past", "blind-team"];
 
 impl Scene {

@@ -45,7 +45,7 @@ fn watchers_receive_only_permitted_events() {
 }
 
 #[test]
-fn limited_ta_gets_no_other_section_events() {
+fn limited_ta_gets_no_events_from_other_sections() {
     use v1::EventKind::{Draft, Enrollment, ExtensionRequest, Grade, Pledge, Submission};
     let mut scene = Scene::new();
     let tom = scene.class.world.query("tom", |view| Ok(view.actor.user_id().to_owned())).unwrap();

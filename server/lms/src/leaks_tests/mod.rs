@@ -106,7 +106,7 @@ fn responses_contain_only_permitted_data() {
 
 /// Finishing the attempt must not reveal the questions or the correct answers.
 #[test]
-fn finished_quiz_stays_hidden_until_results_release() {
+fn finished_quiz_stays_hidden_until_results_are_released() {
     let mut scene = Scene::new();
     scene.finish_quiz();
     assert_visibility(&scene, "bob", &QUIZ_SECRETS, false);

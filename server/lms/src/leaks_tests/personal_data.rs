@@ -1,6 +1,6 @@
-//! What erasure, the deletion of a course and `own-data` do with each table.
+//! Tests how erasure, course deletion and the `own-data` export treat each table.
 //!
-//! [`POLICY`] must list every table. The tests then check each claim on a course with data in most of them.
+//! [`POLICY`] must list every table. The tests check the policy against a course that has data in most tables.
 
 use std::collections::BTreeSet;
 
@@ -22,30 +22,31 @@ use crate::store::{Order, StoreExt, levels};
 use Export::{Derived, Listed, Separately, Unneeded, Withheld};
 use Fate::{Deleted, Kept};
 
-/// What a deletion does with the rows of a person or a course.
+/// The effect of erasing a person or deleting a course on a table's rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fate {
     Deleted,
-    /// The rows stay, or there are none for a person or course. They must not hold a student's text.
+    /// The rows are kept, or the table has no rows for a person or course. Kept rows must not contain a student's text.
     Kept,
 }
 
 /// How `own-data` covers a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Export {
-    /// `own_records` reads it.
+    /// `own_records` reads the table.
     Listed,
-    /// It is exported with the record that refers to it, or by a query of its own.
+    /// The data is exported with the record that refers to it, or by a separate query.
     Separately,
-    /// It is an index, or is calculated from other tables.
+    /// The table is an index, or is calculated from other tables.
     Derived,
-    /// It is secret or for the staff only. docs/data-protection.md must say so.
+    /// The data is secret or for the staff only. docs/data-protection.md must say so.
     Withheld,
-    /// It is not about a student.
+    /// The data is not about a student.
     Unneeded,
 }
 
-/// Each line has the fate in an erasure with work, the fate when the course is deleted, the export, and the tables.
+/// Each entry lists the fate when a person is erased with their work, the fate when the course is deleted, the kind of
+/// export, and the tables that these apply to.
 const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     // Work.
     (Deleted, Deleted, Listed, &[Submissions, Pledges, DraftRevisions, QuizAttempts, ExtensionRequests, Threads]),
@@ -55,7 +56,8 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Deleted, Deleted, Derived, &[Drafts, Uploads, UploadChunks, ChunkHolds, PledgesById, NeedsGrading]),
     (Deleted, Deleted, Derived, &[OpenQuizAttempts, RunningExams, Lessons, CheckSharers, CheckQueue]),
     (Deleted, Deleted, Derived, &[ExtensionRequestsByUser, PendingExtensionRequests, OpenRegrades, RegradesByStudent]),
-    // Erasure empties messages in the threads of others, and keeps the accesses of an erased member of the staff.
+    // Erasure blanks the person's messages in other users' threads. It keeps the access records of an erased staff
+    // member.
     (Kept, Deleted, Listed, &[ThreadMessages, Accesses]),
     // Grades and their administration. Erasure deletes the feedback.
     (Kept, Deleted, Listed, &[Grades, FinalGrades, Overrides, Announcements, SavedComments]),
@@ -71,7 +73,7 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Kept, Kept, Listed, &[Users, Enrollments, Usage, TeamSets]),
     (Kept, Kept, Derived, &[UsersByName, EnrollmentsByUser, MailMarks]),
     (Kept, Kept, Withheld, &[Audit]),
-    // Deletions redact recorded answers.
+    // Deletions redact the responses stored in idempotency records.
     (Deleted, Kept, Derived, &[Idempotency]),
     (Kept, Kept, Derived, &[IdempotencyByTime, Schedule]),
     // The structure of courses.
@@ -85,7 +87,7 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Kept, Kept, Unneeded, &[Mailing, Gates, DiskPurge]),
 ];
 
-/// Bob's texts, and the staff's texts about his work.
+/// Returns the texts that bob wrote, and the texts that the staff wrote about his work.
 fn work_of_bob() -> Vec<&'static str> {
     let work =
         BOB_SECRETS.into_iter().filter(|text| !["prompt-of-the-quiz", "bob@example.org", "sis-bob"].contains(text));
@@ -182,7 +184,7 @@ fn every_table_has_a_policy() {
 }
 
 #[test]
-fn export_reads_the_listed_tables() {
+fn listed_tables_are_read_by_export() {
     use own_records::{BY_ASSIGNMENT_AND_PERSON, BY_COURSE, BY_COURSE_AND_PERSON, BY_PERSON};
     let read = [BY_PERSON, BY_COURSE_AND_PERSON, BY_COURSE, BY_ASSIGNMENT_AND_PERSON, &[Threads, ThreadMessages]];
     assert_eq!(BTreeSet::from_iter(read.concat()), tables(|_, _, export| export == Listed));
@@ -218,7 +220,7 @@ fn course_deletion_follows_the_policy() {
 }
 
 #[test]
-fn erasure_deletes_attempts_before_the_team() {
+fn erasure_deletes_attempts_made_before_joining_team() {
     let mut class = class_with_late_team(levels::NEWEST);
     erase(&mut class, "ada", true);
     class.advance(0);
@@ -238,7 +240,7 @@ fn erasure_deletes_draft_of_solo_team() {
     assert_gone(&class, &["draft-of-the-team"]);
 }
 
-/// Below level 10, apply must do what release 0.2.0 did.
+/// Below feature level 10, applying an erasure must have the same effect as in release 0.2.0.
 #[test]
 fn upgrade_completes_earlier_erasures() {
     let mut class = class_with_late_team(levels::COMPLETE_DELETION - 1);
@@ -258,9 +260,9 @@ fn upgrade_completes_earlier_erasures() {
     assert_ne!(disk_purge::requested_index(&class.world.store), Ok(0));
 }
 
-/// Such a course can be deleted without `--with-work`.
+/// A course without submissions can be deleted without `--with-work`.
 #[test]
-fn course_without_submissions_loses_threads() {
+fn deleting_course_without_submissions_deletes_threads() {
     for level in [levels::COMPLETE_DELETION - 1, levels::COMPLETE_DELETION] {
         let mut class = Class::new();
         class.world.set_feature_level(level);
@@ -279,7 +281,7 @@ fn course_without_submissions_loses_threads() {
 }
 
 #[test]
-fn erasure_redacts_recorded_answers() {
+fn erasure_redacts_recorded_responses() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     let rename = v1::UpdateUserRequest { user: "bob".into(), name: Some("Robert Roe".into()), ..Default::default() };
@@ -322,7 +324,7 @@ fn forced_purge_waits_for_deletions() {
     assert_eq!(class.world.store.len(Chunks), 0);
 }
 
-/// Bob has left the course, and it is no longer published.
+/// Bob has left the course, and the course is no longer published.
 #[test]
 fn export_covers_hidden_courses() {
     let mut scene = Scene::new();
@@ -388,9 +390,10 @@ fn export_splits_long_texts_into_pages() {
     }
 }
 
-/// Records from before the upgrade have no course id. The file's name contains the deleted course's slug.
+/// Idempotency records from before the upgrade have no course id. The pledged file's name contains the deleted course's
+/// slug, but its record must be kept.
 #[test]
-fn upgrade_keeps_answers_of_other_courses() {
+fn upgrade_keeps_recorded_responses_of_other_courses() {
     let mut class = Class::new();
     class.world.set_feature_level(levels::COMPLETE_DELETION - 1);
     class.world.enroll(&class.other_course_id, &class.ada, v1::EnrollmentType::Student);
@@ -411,7 +414,7 @@ fn upgrade_keeps_answers_of_other_courses() {
 }
 
 #[test]
-fn teammate_erasure_keeps_submit_answer() {
+fn erasing_teammate_keeps_recorded_response_to_submit() {
     let mut class = class_with_late_team(levels::NEWEST);
     class.world.run_with_key("ada", "submit", submit_body("lab", "more", ""));
     assert!(tables_with(&class, "Name of bob").contains(&Idempotency));
@@ -458,7 +461,7 @@ fn erasure_keeps_draft_of_former_teammate() {
 }
 
 #[test]
-fn feedback_file_downloads_from_hidden_course() {
+fn feedback_file_is_downloadable_from_hidden_course() {
     let mut class = Scene::new().class;
     let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "hw1".into(), ..Default::default() };
     class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();

@@ -225,8 +225,8 @@ fn leak_tests_cover_every_read_method() {
 }
 
 impl Scene {
-    /// Returns the search response for an index that matches all text in the course and does no permission checks of
-    /// its own.
+    /// Returns the response to a search, using an index that matches all text in the course and does no permission
+    /// checks of its own.
     fn search_everything(&self, view: &View<'_>) -> refusal::Result<Vec<u8>> {
         let (store, course_id) = (view.store, &self.class.course_id);
         let mut candidates = Vec::new();

@@ -183,11 +183,11 @@ pub(crate) fn files(
     Ok(files)
 }
 
-/// Removes a student's names from a check, if the caller must not know them. Tests print file names, and programs print
-/// their authors.
+/// Redacts a student's names from a check, if the student is anonymous to the caller. Names can appear there because
+/// tests print file names, and programs print their authors' names.
 ///
-/// In the names, numbers and tags of tests, only the student's file names change. The rest is the same for everybody, so
-/// `test_x_value` would reveal Max.
+/// In a test's name, number and tags, only the student's file names are redacted. The remaining text is the same for
+/// every student, so changing `test_max_value` to `test_x_value` would reveal that the student is Max.
 pub(crate) fn redact_check(
     view: &View<'_>,
     assignment: &AssignmentRecord,
@@ -197,7 +197,7 @@ pub(crate) fn redact_check(
     if !hides_identity(view, assignment, user_id) {
         return Ok(());
     }
-    // The id is a digest of the file names, so it would confirm a guess.
+    // Clear the check id. It is a digest of the file names, so a grader could use it to confirm a guessed name.
     check.check_id.clear();
     let mut texts = vec![&mut check.failure];
     let mut labels: Vec<&mut String> = Vec::new();
@@ -338,7 +338,7 @@ impl Names {
                 whole.into_iter().chain(words).map(|name| name.nfc().map(normalize_letter).collect::<Vec<char>>());
             names.extend(known.filter(|name| name.len() > 1));
         }
-        // Match the longest names first, so that a name contained in a longer one doesn't split it.
+        // Match the longest names first, so that a short name doesn't replace only part of a longer one.
         names.sort_by(|a, b| b.len().cmp(&a.len()).then_with(|| a.cmp(b)));
         names.dedup();
         Ok(Self(names))
@@ -368,7 +368,8 @@ impl Names {
         cleaned
     }
 
-    /// Returns the folded names of files and folders that contain a name, with and without extension, longest first.
+    /// Finds the file and folder names that contain a personal name. Returns each one normalised by `fold`, with and
+    /// without its extension, longest first.
     fn revealing_stems(&self, files: &[FileRef]) -> Vec<Vec<char>> {
         let mut stems: Vec<Vec<char>> = files
             .iter()
@@ -382,7 +383,7 @@ impl Names {
         stems
     }
 
-    /// Removes the names from the words of a text that match one of `stems`, and keeps the rest.
+    /// Redacts personal names in `text`, but only within words that match one of `stems`.
     fn redact_stems(&self, text: &str, stems: &[Vec<char>]) -> String {
         let letters: Vec<char> = text.nfc().collect();
         let folded: Vec<char> = letters.iter().copied().map(fold).collect();
@@ -526,8 +527,8 @@ pub(crate) fn row_key(row: &SubmissionSummary) -> Vec<u8> {
     }
 }
 
-/// Prepares an audit log entry for display. While names are hidden, removes the actor if they are a student.
-/// Afterwards, appends the student's username to the subject.
+/// Prepares an audit log entry for display. While names are hidden, removes the actor if they are a student. Once names
+/// are revealed, appends the student's username to the subject.
 pub(crate) fn audit_entry(store: &dyn Store, mut record: AuditRecord) -> StoreResult<AuditRecord> {
     if record.hidden_user_id.is_empty() {
         return Ok(record);

@@ -326,7 +326,7 @@ fn existing_submissions_are_numbered_in_batches() {
 
 /// Graders who were assigned while names were visible must be removed first. They can be assigned again afterwards.
 #[test]
-fn assigned_graders_block_enabling_anonymity() {
+fn cannot_enable_anonymity_while_graders_are_assigned() {
     let mut class = Class::new();
     create(&mut class, AssignmentSettings { anonymous_grading: false, ..settings() }).unwrap();
     let assign = |class: &mut Class, graders: &[&str]| {

@@ -14,7 +14,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, paging};
 /// The maximum number of assignments per course that lists and totals include.
 pub(crate) const MAX_ASSIGNMENTS: usize = 1_000;
 
-/// Returns the published assignments of a course, oldest first, without their descriptions, so that copies are cheap.
+/// Returns a course's published assignments, oldest first. Descriptions are left out to keep copies cheap.
 pub(crate) fn published_assignments(store: &dyn Store, course_id: &str) -> Result<Vec<AssignmentRecord>> {
     let mut published = Vec::new();
     paging::each(store, tables::Assignments, &key1(course_id), MAX_ASSIGNMENTS, |mut assignment| {

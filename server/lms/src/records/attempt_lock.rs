@@ -1,10 +1,12 @@
 //! Limits on a student's control over which attempt counts.
 //!
-//! After closing or posting, a student may know hidden test results and feedback. From then on only staff can choose.
+//! Once the assignment has closed or the grade is posted, a student may know hidden test results and feedback. After
+//! that, only staff can choose the attempt.
 //!
-//! Submitting again is another way to choose. While an assignment is open, new work normally counts. But once the staff
-//! have posted a grade by hand, a new attempt is *held* (stored without counting) if the checker would change that grade,
-//! or if it repeats an earlier attempt. A later date or an extra attempt lifts this, if it is given after posting.
+//! A student could also choose by submitting again, since new work normally counts while an assignment is open. So once
+//! the staff have posted a grade by hand, a new attempt may be *held* (stored without counting). This happens if the
+//! checker would change the posted grade, or if the attempt repeats an earlier one. New attempts count again if the
+//! staff postpone a deadline or grant an extra attempt after posting.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, SubmissionRecord};
 use lectern_proto::v1::{Counted, OverrideSettings};
@@ -99,7 +101,7 @@ pub(crate) fn holds(
     Ok(false)
 }
 
-/// Returns true if an update of an assignment invites more work.
+/// Returns true if an update to an assignment postpones its due or closing date.
 pub(crate) fn update_extends(
     store: &dyn Store,
     before: &AssignmentRecord,
@@ -111,7 +113,8 @@ pub(crate) fn update_extends(
     Ok(store.feature_level()? >= levels::ATTEMPT_LOCK && is_postponed(deadlines(before), deadlines(after), now_ms))
 }
 
-/// Returns true if a change of an extension invites more work. `user_id` is empty for a section's extension.
+/// Returns true if a change to an extension postpones a deadline or grants more attempts. `user_id` is empty for a
+/// section's extension.
 pub(crate) fn override_extends(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -149,7 +152,8 @@ fn posted_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str
     Ok(grades)
 }
 
-/// Returns the team's grades that the staff posted by hand, unless the staff have invited more work.
+/// Returns the team's grades that the staff posted by hand. Skips a grade if the staff postponed a deadline or granted
+/// more attempts after posting it.
 fn final_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<GradeRecord>> {
     let post_manually = assignment.settings.as_ref().is_some_and(|settings| settings.post_manually);
     if !post_manually || quiz::is_quiz(assignment) || store.feature_level()? < levels::ATTEMPT_LOCK {

@@ -8,7 +8,7 @@ use crate::requests::{assignments, attempts};
 
 use super::*;
 
-/// Chooses an attempt of `hw1` as `who`. Staff name a `user`.
+/// Chooses an attempt of `hw1` as `who`. If `who` is staff, `user` is the student to choose for.
 fn choose(class: &mut Class, who: &str, user: &str, attempt: u32) -> Result<Counted, String> {
     let (course, assignment) = ("cs101".into(), "hw1".into());
     let request = v1::ChooseAttemptRequest { course, assignment, attempt, user: user.into(), reason: String::new() };
@@ -64,7 +64,7 @@ fn resubmit(checked: &mut CheckFixture, text: &str) -> Option<(i64, u32)> {
 }
 
 #[test]
-fn no_choice_after_closing() {
+fn student_cannot_choose_attempt_after_closing() {
     let CheckFixture { mut class, .. } = two_attempts(graded());
     close_in(&mut class, HOUR_MS);
     class.advance(HOUR_MS);
@@ -79,7 +79,7 @@ fn no_choice_after_closing() {
 }
 
 #[test]
-fn no_choice_after_posting() {
+fn student_cannot_choose_attempt_after_posting() {
     let mut checked = two_attempts(graded());
     extend(&mut checked.class, "ada");
     post(&mut checked.class, &[], false);
@@ -91,7 +91,7 @@ fn no_choice_after_posting() {
 }
 
 #[test]
-fn staff_choose_after_posting() {
+fn staff_can_choose_attempt_after_posting() {
     let mut checked = two_attempts(graded());
     post(&mut checked.class, &[], false);
     assert_eq!(choose(&mut checked.class, "tom", "ada", 3).unwrap_err(), "NOT_FOUND");
@@ -105,7 +105,7 @@ fn staff_choose_after_posting() {
 }
 
 #[test]
-fn unchanged_below_level() {
+fn lock_does_not_apply_below_its_feature_level() {
     let mut checked = two_attempts(graded());
     checked.class.world.set_feature_level(9);
     post(&mut checked.class, &[], false);
@@ -115,7 +115,7 @@ fn unchanged_below_level() {
 }
 
 #[test]
-fn resubmission_keeps_checker_grade() {
+fn resubmitting_does_not_change_posted_checker_grade() {
     let mut checked = two_attempts(graded());
     post(&mut checked.class, &[], false);
     let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
@@ -130,7 +130,7 @@ fn resubmission_keeps_checker_grade() {
 }
 
 #[test]
-fn only_later_due_date_lifts_hold() {
+fn due_date_must_move_later_to_end_hold() {
     let mut checked = two_attempts(graded());
     post(&mut checked.class, &[], false);
     let now_ms = checked.class.world.now_ms;
@@ -141,7 +141,7 @@ fn only_later_due_date_lifts_hold() {
 }
 
 #[test]
-fn shorter_extension_keeps_hold() {
+fn shortening_an_extension_does_not_end_hold() {
     let mut checked = two_attempts(graded());
     extend(&mut checked.class, "ada");
     post(&mut checked.class, &[], false);
@@ -151,7 +151,7 @@ fn shorter_extension_keeps_hold() {
 }
 
 #[test]
-fn only_new_extra_attempt_lifts_hold() {
+fn extra_attempt_must_be_new_to_end_hold() {
     let mut checked = two_attempts(graded());
     checked.class.set_override("hw1", "ada", OverrideSettings { extra_attempts: 1, ..Default::default() });
     post(&mut checked.class, &[], false);
@@ -161,7 +161,7 @@ fn only_new_extra_attempt_lifts_hold() {
 }
 
 #[test]
-fn postponed_dates() {
+fn detects_postponed_dates() {
     for (lock_before, lock_after, expected) in [
         (None, Some(30), false),
         (Some(30), Some(20), false),
@@ -184,7 +184,8 @@ fn better_result_keeps_posted_grade() {
     assert_eq!(resubmit(&mut checked, "010"), Some((10, 1)));
 }
 
-/// New work goes to a grader, who decides. An earlier attempt under another name is a choice.
+/// New work counts, since a grader decides its score. Resubmitting earlier files under another name is held, since that
+/// would let the student choose the attempt.
 #[test]
 fn identical_files_are_held() {
     let CheckFixture { mut class, .. } = CheckFixture::without_checker();
@@ -201,7 +202,7 @@ fn identical_files_are_held() {
 }
 
 #[test]
-fn posted_teammate_locks_team() {
+fn posting_grade_of_one_member_locks_whole_team() {
     let mut class = Class::new();
     class.team_up();
     class.submit_as_team("hw1");
@@ -218,7 +219,7 @@ fn posted_teammate_locks_team() {
 
 /// Otherwise a student could read the results, and then finish or withdraw the upload.
 #[test]
-fn open_upload_delays_hidden_results() {
+fn results_stay_hidden_while_upload_is_open() {
     let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "4");
     let lease = checked.lease("robin", 1).remove(0);

@@ -19,8 +19,8 @@ use crate::store::{Order, Store, StoreResult, decode, limits};
 
 /// Extra time after an outage ends, in milliseconds, so that students can notice that the cluster is back.
 pub const OUTAGE_CREDIT_MS: i64 = 60_000;
-/// How many of the latest outages before a date are checked for containing that date. One would be enough if outages
-/// never overlapped.
+/// How many outages to check when looking for one that contains a date. Only the latest outages before the date are
+/// checked. One would be enough if outages never overlapped.
 const MAX_OUTAGES_CHECKED: usize = 16;
 /// The maximum number of outages whose duration is added to one timed activity, such as a quiz attempt.
 const MAX_OUTAGES_CREDITED: usize = 1_000;

@@ -1,13 +1,15 @@
-//! The attempt that counts: the one that is graded, and that gradebook and late policy use.
+//! Decides which attempt counts. That attempt is graded, and is used by the gradebook and the late policy.
 //!
-//! The latest attempt in time counts; if none was in time, the latest. So a late attempt never replaces one that was in
-//! time automatically: both are kept, and the student can choose. A choice stands until the student chooses again or
-//! submits in time. After closing or posting, only staff can choose (`attempt_lock.rs`).
+//! The latest on-time attempt counts. If no attempt was on time, the latest attempt counts. So a late attempt never
+//! automatically replaces an on-time one: both are kept, and the student can choose. A choice lasts until the student
+//! chooses again or submits on time. Once the assignment has closed or the grade is posted, only staff can choose
+//! (`attempt_lock.rs`).
 //!
-//! The latest is the one submitted last, and not the one that arrived last: an upload declared before newer work does
-//! not replace it. Neither does an older attempt that becomes timely only because the due date moved.
+//! "Latest" refers to the submission time, not the arrival time. A slow upload doesn't replace work that was submitted
+//! after the upload was declared. An older attempt also doesn't replace newer work just because a moved due date makes
+//! it on time.
 //!
-//! Only differences from "the latest counts" are stored ([`Table::Counted`]).
+//! A record is only stored ([`Table::Counted`]) for exceptions to the rule that the latest attempt counts.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, SubmissionRecord, Words};
 use lectern_proto::v1::{Counted, CountsBecause};

@@ -137,7 +137,7 @@ fn only_on_time_resubmission_needs_regrading() {
 }
 
 #[test]
-fn gradebook_and_audit_follow_chosen_attempt() {
+fn gradebook_and_audit_reflect_the_chosen_attempt() {
     let mut class = class_past_due_date();
     submit(&mut class);
     grade(&mut class, 1, 8, 0);
@@ -165,7 +165,7 @@ fn gradebook_and_audit_follow_chosen_attempt() {
 }
 
 #[test]
-fn choosing_requires_own_existing_attempt() {
+fn student_can_only_choose_own_existing_attempt() {
     let mut class = class_past_due_date();
     assert_eq!(choose(&mut class, "bob", 1).unwrap_err(), "NOT_FOUND", "bob has handed nothing in");
     assert_eq!(choose(&mut class, "ada", 2).unwrap_err(), "NOT_FOUND");
@@ -214,7 +214,7 @@ fn switching_attempts_cannot_spend_late_days_twice() {
     assert_eq!((again.attempt, again.points_deducted), (2, 2 * POINT));
 }
 
-/// An on-time attempt that is too old to be checked only counts if it was already counting.
+/// Only recent attempts are scanned. An older on-time attempt only counts if it was already the attempt that counts.
 #[test]
 fn selection_checks_only_recent_attempts() {
     let mut class = class_past_due_date();

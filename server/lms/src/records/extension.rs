@@ -1,4 +1,5 @@
-//! Extensions, which give a student or section other dates, more attempts or more time. The API calls them overrides.
+//! Extensions, which give a student or section different dates, more attempts or more time. The API calls them
+//! overrides.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +29,8 @@ pub(crate) fn in_effect(
     Ok(OverrideSettings { extra_seconds, ..overrides })
 }
 
-/// Combines extra seconds from two sources. Below [`levels::EXTRA_TIME_ADDS_UP`], only the larger counts.
+/// Adds up extra seconds from two sources. Below feature level [`levels::EXTRA_TIME_ADDS_UP`], only the larger amount
+/// counts.
 fn combine_extra(store: &dyn Store, first: u32, second: u32) -> StoreResult<u32> {
     if first > 0 && second > 0 && store.feature_level()? >= levels::EXTRA_TIME_ADDS_UP {
         return Ok(first.saturating_add(second));
@@ -62,7 +64,7 @@ pub(crate) fn of_student(
     Ok(OverrideSettings { extra_seconds, ..merged(own, sections) })
 }
 
-/// Returns what a student gets from their sections.
+/// Returns the extension that a student inherits from their sections.
 pub(crate) fn inherited(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -81,7 +83,7 @@ fn read_settings(store: &dyn Store, assignment: &AssignmentRecord, id: &str) -> 
     Ok(record.and_then(|record| record.settings).unwrap_or_default())
 }
 
-/// Returns when the dates last changed in the extension of a student or any of their sections.
+/// Returns the last time that the dates changed in a student's extension or in their sections' extensions.
 pub(crate) fn moved_at_ms(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Option<i64>> {
     latest_time(store, assignment, user_id, |record| record.dates_moved_at_ms)
 }

@@ -6,7 +6,7 @@ use lectern_proto::v1;
 use crate::store::keys::key1;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// Returns the ids of the student who submitted the file and of their team members.
+/// Returns the user ids of the file's submitter and their team members.
 pub(crate) fn owners(file: &FileRecord) -> impl Iterator<Item = &String> {
     std::iter::once(&file.owner_user_id).chain(&file.shared_with_user_ids)
 }

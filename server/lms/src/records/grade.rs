@@ -70,7 +70,7 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
         posted: record.posted,
         posted_at_ms: record.posted_at_ms.filter(|_| record.posted),
         attempt: record.attempt,
-        // If no attempt counts, the work was deleted. The grade is then taken to be for the last submission.
+        // If no attempt counts, the work was deleted. In that case, assume that the grade matches the last submission.
         grade_matches_current_submission: counted == record.attempt || counted == 0,
         revision: record.revision,
         points_possible: points_possible(assignment),

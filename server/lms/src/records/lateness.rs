@@ -57,7 +57,8 @@ fn late_ms(submission: &SubmissionRecord) -> i64 {
     due_at_ms.filter(|_| late).map_or(0, |due| submission.submitted_at_ms - due)
 }
 
-/// Returns how many days late an attempt is, rounded up. A day may run over by an hour before the next one counts.
+/// Returns how many days late an attempt is, rounded up. Each day has an hour of tolerance before the next day is
+/// counted.
 pub(crate) fn days_late(submission: &SubmissionRecord) -> u32 {
     late::days_late(late_ms(submission))
 }
@@ -81,7 +82,7 @@ pub(crate) fn days_spent(
     Ok(needed.min(policy.late_days.saturating_sub(spent)))
 }
 
-/// Returns how many late days a student has spent, leaving out the assignment number `except`.
+/// Returns how many late days a student has spent, ignoring the assignment whose number is `except`.
 ///
 /// Excused work spends no late days. Work with a waived late deduction spends none either, unless a newer attempt is
 /// waiting for a grade.

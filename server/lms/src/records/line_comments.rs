@@ -24,7 +24,7 @@ pub(crate) fn key_prefix(
 }
 
 /// Returns whether the student can see the comments on an attempt. The assignment must be published, and the grade for
-/// that attempt posted.
+/// that attempt must be posted.
 pub(crate) fn is_visible_to_student(
     store: &dyn Store,
     assignment: &AssignmentRecord,

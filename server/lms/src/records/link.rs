@@ -1,7 +1,8 @@
-//! Reads the links between accounts and people at identity providers.
+//! Reads the links between Lectern accounts and users of identity providers.
 //!
-//! An account has at most one link for each provider. A link with a subject is indexed in `UsersByIdentity`. A link that waits for
-//! its subject is indexed in `PendingLinks`, if the person's username at the provider is known.
+//! An account has at most one link for each provider. A subject is the provider's permanent id for a user. A link with
+//! a subject is indexed in `UsersByIdentity`. A link whose subject isn't known yet is pending. It is indexed in
+//! `PendingLinks` if the person's username at the provider is known.
 
 use lectern_proto::internal::v1::{Identity, UserRecord};
 use lectern_proto::v1::{AccountLink, LinkState, PersonRef};
@@ -21,7 +22,7 @@ pub(crate) fn index_row(link: &Identity) -> Option<(Table, Vec<u8>)> {
 
 fn key(provider: &str, name: &str) -> Vec<u8> {
     let mut hasher = blake3::Hasher::new();
-    // The length prefix keeps ("ab", "c") and ("a", "bc") apart.
+    // The length prefix ensures that ("ab", "c") and ("a", "bc") hash differently.
     hasher.update(&(provider.len() as u64).to_be_bytes()).update(provider.as_bytes()).update(name.as_bytes());
     hasher.finalize().as_bytes().to_vec()
 }
@@ -31,7 +32,7 @@ pub(crate) fn by_subject(store: &dyn Store, provider: &str, subject: &str) -> Re
     by_index(store, Table::UsersByIdentity, &key(provider, subject))
 }
 
-/// Returns the account whose link waits for the person with this username at the provider.
+/// Returns the account that has a pending link to this username at the provider.
 pub(crate) fn by_pending_username(store: &dyn Store, provider: &str, username: &str) -> Result<Option<UserRecord>> {
     by_index(store, Table::PendingLinks, &key(provider, username))
 }
@@ -42,7 +43,8 @@ fn by_index(store: &dyn Store, table: Table, key: &[u8]) -> Result<Option<UserRe
 
 /// Normalises a username at a provider. Returns an empty string if it is too long or has control characters.
 ///
-/// Only ASCII letters are folded: Unicode folding would turn the Kelvin sign into another person's `k`.
+/// Only ASCII letters are lowercased. Unicode lowercasing would turn the Kelvin sign into `k`, so the result could be
+/// another person's username.
 pub(crate) fn provider_username(text: &str) -> String {
     let text = text.trim();
     let is_valid = text.len() <= limits::NAME_BYTES && !text.chars().any(validate::is_forbidden_char);
@@ -64,9 +66,9 @@ pub(crate) fn is_in_use(record: &UserRecord) -> bool {
     record.ever_activated || !record.identities.is_empty()
 }
 
-/// Returns the block for a removed link.
+/// Converts a removed link to a block, which stops the same person from being linked again.
 ///
-/// A block stores only digests of the subject and username, because it outlasts the person's erasure.
+/// A block stores only digests of the subject and username, because the block is kept after the person is erased.
 pub(crate) fn to_block(link: Identity) -> Identity {
     let (subject, username) = (digest(&link.subject), digest(&link.username));
     Identity { provider: link.provider, subject, username, ..Identity::default() }
@@ -77,7 +79,7 @@ fn digest(name: &str) -> String {
     if name.is_empty() { String::new() } else { blake3::hash(name.as_bytes()).to_hex().to_string() }
 }
 
-/// Returns true if `blocked` is the block of the person with this subject and username.
+/// Returns true if the block `blocked` applies to the person with this subject and username.
 pub(crate) fn blocks(blocked: &Identity, provider: &str, subject: &str, username: &str) -> bool {
     let is_same = if blocked.subject.is_empty() {
         blocked.username == digest(username)
@@ -87,7 +89,7 @@ pub(crate) fn blocks(blocked: &Identity, provider: &str, subject: &str, username
     blocked.provider == provider && is_same
 }
 
-/// Removes the blocks of the person who is now linked to a provider.
+/// Removes the account's blocks against the person that it is now linked to at `provider`.
 pub(crate) fn lift_blocks(record: &mut UserRecord, provider: &str) {
     let Some(link) = find(record, provider).cloned().map(to_block) else { return };
     let same = |a: &str, b: &str| !a.is_empty() && a == b;
@@ -97,7 +99,8 @@ pub(crate) fn lift_blocks(record: &mut UserRecord, provider: &str) {
     });
 }
 
-/// Returns true if release 0.2.0 linked the account, and somebody who knew its password may still be signed in.
+/// Returns true if the account was linked by release 0.2.0, so that somebody who knew the account's password may still
+/// be signed in.
 pub(crate) fn has_old(record: &UserRecord) -> bool {
     record.identities.iter().any(|link| is_old(record, link))
 }
@@ -112,7 +115,7 @@ pub(crate) fn describe(link: &Identity) -> String {
     format!("{} {name}", link.provider).trim_end().to_owned()
 }
 
-/// Returns an account's links, the blocked ones last.
+/// Returns an account's current links, followed by its blocked links.
 pub(crate) fn list(record: &UserRecord) -> Vec<AccountLink> {
     let current = record.identities.iter().map(|link| to_proto(record, link));
     let blocked = |link| AccountLink {
@@ -124,7 +127,7 @@ pub(crate) fn list(record: &UserRecord) -> Vec<AccountLink> {
     current.chain(record.blocked_identities.iter().map(blocked)).collect()
 }
 
-/// Converts a current link of `record`.
+/// Converts one of the account's current links to its API message.
 pub(crate) fn to_proto(record: &UserRecord, link: &Identity) -> AccountLink {
     let state = if is_old(record, link) {
         LinkState::Old

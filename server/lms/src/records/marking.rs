@@ -9,8 +9,8 @@ use crate::store::keys::key3;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
-/// Returns a marking without any marks. If the attempt already has a non-automatic grade, copies its feedback and late
-/// waiver.
+/// Returns a marking without any marks. If the attempt already has a non-automatic grade, the marking gets that grade's
+/// feedback and late waiver.
 pub(crate) fn new_marking(
     assignment: &AssignmentRecord,
     user_id: &str,

@@ -1,5 +1,5 @@
-//! The grading queue: submissions that are waiting for a grade. A course's queue lists one assignment after another,
-//! starting with the oldest.
+//! The grading queue: submissions that are waiting for a grade. A course's queue is grouped by assignment, with the
+//! oldest assignment first.
 
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::SubmissionSummary;
@@ -145,8 +145,8 @@ mod tests {
         (page(class, "ines", "hw1", 0, "").unwrap().0.join(", "), counted, home.courses[0].needs_grading)
     }
 
-    /// Work leaves the queue when its student becomes inactive or is removed, and returns when they are enrolled again.
-    /// It stays when the student completes the course.
+    /// Work leaves the queue when its student becomes inactive or is removed, and returns when the student is enrolled
+    /// again. Work stays in the queue when the student completes the course.
     #[test]
     fn queue_follows_enrollment_changes() {
         let mut class = Class::new();
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn queue_filters_by_assignment_and_requires_staff() {
+    fn queue_is_filtered_by_assignment_and_requires_staff() {
         let class = class();
         assert_eq!(page(&class, "tom", "hw3", 0, "").unwrap().0, ["hw3 bob"]);
         for (who, refused) in [("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {

@@ -9,8 +9,8 @@ use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The key of the only record in [`tables::Retention`].
 pub(crate) const RULE: &[u8] = b"rule";
-/// The notice that instructors get before a course's work is deleted: four weeks. A new rule never deletes work sooner
-/// than this.
+/// How far in advance instructors are warned that a course's work will be deleted: four weeks. A new rule never deletes
+/// work sooner than this.
 pub(crate) const NOTICE_MS: i64 = 28 * 24 * 60 * 60 * 1000;
 
 /// Returns the cluster-wide retention rule. By default, work is kept forever.

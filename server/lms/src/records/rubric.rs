@@ -29,8 +29,8 @@ pub(crate) fn record(store: &dyn Store, assignment: &AssignmentRecord) -> StoreR
     Ok(store.record(tables::Rubrics, &key1(&assignment.assignment_id))?.unwrap_or_default())
 }
 
-/// Refuses new settings that conflict with the assignment's rubric. An assignment with a rubric can't become a quiz or
-/// change its points.
+/// Refuses new settings that conflict with the assignment's rubric. If an assignment has a rubric, it can't become a
+/// quiz and its points can't change.
 pub(crate) fn check_assignment(before: &AssignmentRecord, settings: &AssignmentSettings) -> Result<()> {
     if !before.rubric {
         return Ok(());

@@ -148,8 +148,8 @@ pub(crate) fn resolve_user_for_assignment(
     Ok(user_id)
 }
 
-/// Resolves `user` to the id of the user whose work is requested. An empty `user` means the caller. Only staff may name
-/// someone else, who must be a course member that they oversee.
+/// Resolves `user` to the id of the user whose work is requested. An empty `user` means the caller. Only staff may
+/// request someone else's work, and only for a course member that they oversee.
 pub(crate) fn resolve_user(view: &View<'_>, access: &CourseAccess, user: &str) -> Result<String> {
     let me = view.actor.user()?;
     if user.is_empty() || user == me.user_id || user.to_lowercase() == me.username {

@@ -245,8 +245,8 @@ pub(crate) fn graded_with(
     Ok(members)
 }
 
-/// Returns whether the same submission counts for two students who once submitted together. This stops being true if
-/// one leaves the team and either of them submits again.
+/// Returns whether two students who once submitted together still have the same submission as the one that counts. This
+/// stops being true if one student leaves the team and either of them submits again.
 fn same_submission_counts(store: &dyn Store, assignment_id: &str, user_id: &str, other_id: &str) -> StoreResult<bool> {
     let counts = |user_id: &str| -> StoreResult<Option<String>> {
         Ok(effective_attempt::of(store, assignment_id, user_id)?.submission.map(|submission| submission.submission_id))

@@ -1,8 +1,9 @@
 //! The access log, which records which staff member read which student's work.
 //!
 //! Queries report each read through `View::record_read` when they return a student's work, so new screens are covered
-//! automatically. The node that serves the queries buffers the reads briefly and writes them in batches, each once a
-//! day. Reads therefore don't wait for the Raft log, and grading a hundred submissions only adds a few entries.
+//! automatically. The node that serves the queries buffers the reads briefly and writes them in batches. It writes each
+//! distinct read once a day. Reads therefore don't wait for the Raft log, and grading a hundred submissions only adds a
+//! few log entries.
 
 use lectern_proto::internal::v1::AccessRecord;
 use lectern_proto::v1::{self, NotedAccess};

@@ -219,8 +219,8 @@ pub(crate) fn index_sis_id(tx: &mut Tx<'_, '_>, old_sis_id: &str, user: &User) {
     }
 }
 
-/// Checks that a tutor or runner account has no other rights, so that an attacker gains nothing by taking over its
-/// machine.
+/// Checks that a tutor or runner account has no other rights, so that an attacker gains nothing by taking over the
+/// machine that uses the account.
 fn check_service_account_rights(rights: AccountRights) -> Result<()> {
     let has_others = rights.admin || rights.course_creator || rights.operator;
     if rights.tutor && has_others {
@@ -232,8 +232,8 @@ fn check_service_account_rights(rights: AccountRights) -> Result<()> {
     Ok(())
 }
 
-/// Returns an account's new state when `requested` is asked for. Reactivating a suspended account that was never used
-/// makes it invited again, since it has no password.
+/// Returns the state that an account gets when a request sets it to `requested`. A suspended account that was never
+/// used becomes invited when reactivated, since it has no password.
 fn next_state(record: &UserRecord, requested: UserState) -> Result<UserState> {
     let is_suspended = record.user.as_ref().is_some_and(|user| user.state() == UserState::Suspended);
     match requested {

@@ -102,9 +102,9 @@ fn users_can_only_change_own_time_zone() {
     }
 }
 
-/// The error also explains how to free the id.
+/// The error also explains how to make the SIS id available again.
 #[test]
-fn duplicate_sis_id_error_names_owner() {
+fn error_for_duplicate_sis_id_identifies_its_owner() {
     let mut world = world();
     let refused = |world: &mut World| {
         let request = CreateUserRequest { sis_user_id: "sis-ada".into(), ..create("ada2") };
@@ -195,7 +195,7 @@ fn cannot_remove_last_active_admin() {
 }
 
 #[test]
-fn delete_keeps_record_but_deactivates_enrollments() {
+fn deleting_account_keeps_record_but_deactivates_enrollments() {
     let mut world = world();
     let course_id = world.course("cs101");
     let ada = lookup::user(&world.store, "ada").unwrap().unwrap().user.unwrap().user_id;
@@ -211,7 +211,7 @@ fn delete_keeps_record_but_deactivates_enrollments() {
 }
 
 #[test]
-fn audits_rights_and_state_changes() {
+fn changes_to_rights_and_state_are_audited() {
     let mut world = world();
     let request = UpdateUserRequest { rights: Some(ADMIN), ..update("ada", UserState::Suspended) };
     run_update(&mut world, "root", request).unwrap();
@@ -262,7 +262,7 @@ fn get_user_lists_only_visible_courses() {
 }
 
 #[test]
-fn list_users_sorts_filters_and_paginates() {
+fn user_list_is_sorted_filtered_and_paginated() {
     let mut world = world();
     for username in ["carl", "bert", "zoe"] {
         world.person(username, AccountRights::default());

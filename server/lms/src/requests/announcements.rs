@@ -295,7 +295,7 @@ mod tests {
 
     /// Only the staff can see the original text.
     #[test]
-    fn edit_records_editor_and_original_text() {
+    fn editing_stores_editor_and_original_text() {
         let mut class = Class::new();
         let announcement_id = announce(&mut class, "ines", "Rom").unwrap().announcement_id;
         let update = |class: &mut Class, who: &str, title: &str, body: &str, base_revision: Option<u32>| {

@@ -4,8 +4,8 @@
 //! student, they see its title, points and dates, but not its description or attachments (see docs/decisions/0005).
 //!
 //! Changes to dates or points are audited. Each submission records the due date that applied when it was made.
-//! Postponing the due date makes existing submissions less late (see `rules/lateness_recalc.rs`), but bringing it
-//! forward doesn't affect them. An assignment with submissions or grades can't be deleted or unpublished.
+//! Postponing the due date makes existing submissions less late (see `rules/lateness_recalc.rs`), but an earlier due
+//! date doesn't affect them. An assignment with submissions or grades can't be deleted or unpublished.
 
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FileUse, Words};
@@ -74,8 +74,8 @@ pub(crate) fn create_assignment(
     Ok(v1::CreateAssignmentResponse { assignment: Some(to_proto(&tx.view(), &access, assignment)?) })
 }
 
-/// Replaces an assignment's settings. If the request has an upload id, the attachments are replaced too. An empty id
-/// removes them.
+/// Replaces an assignment's settings. If the request has an upload id, the attachments are replaced too. An empty
+/// upload id removes the attachments.
 pub(crate) fn update_assignment(
     tx: &mut Tx<'_, '_>,
     request: &v1::UpdateAssignmentRequest,
@@ -242,8 +242,8 @@ fn my_submission_state(
 
 /// Returns true if the assignment is over for the calling student, so the tutor can explain the solution.
 ///
-/// This is the case after the due date, once the student or their team has submitted or late work isn't accepted. An
-/// assignment without a due date is over when it closes.
+/// The due date must have passed. In addition, the student or their team must have submitted, unless late work isn't
+/// accepted. An assignment without a due date is over when it closes.
 fn is_over(view: &View<'_>, assignment: &AssignmentRecord, dates: &EffectiveDates) -> StoreResult<bool> {
     let is_locked = dates.is_past_lock(view.now_ms);
     if dates.due_at_ms.is_none() {

@@ -117,7 +117,7 @@ fn students_only_see_published_assignments() {
 }
 
 #[test]
-fn audits_date_and_point_changes() {
+fn changes_to_dates_and_points_are_audited() {
     let mut class = Class::new();
     create(&mut class, "ines", "hw1", settings()).unwrap();
     let due_at_ms = Some(1_788_264_000_000);
@@ -139,7 +139,7 @@ fn audits_date_and_point_changes() {
 }
 
 #[test]
-fn submitted_work_blocks_delete_and_unpublish() {
+fn assignment_with_work_cannot_be_deleted_or_unpublished() {
     let mut class = Class::new();
     create(&mut class, "ines", "hw1", settings()).unwrap();
     assert_eq!(delete(&mut class, "ada").unwrap_err(), "WRONG_ROLE");
@@ -237,8 +237,8 @@ fn create_unopened_assignment(class: &mut Class) -> String {
     created.assignment.unwrap().attachments[0].file_id.clone()
 }
 
-/// Returns whether user `who` can read the assignment's content by getting it, listing it and downloading its
-/// attachment, in that order.
+/// Returns whether user `who` can read the assignment's content in each of three ways: getting the assignment, listing
+/// assignments, and downloading the attachment.
 fn can_read_content(class: &Class, who: &str, file_id: &str) -> [bool; 3] {
     let has_content = |assignment: v1::Assignment| {
         let settings = assignment.settings.unwrap();

@@ -99,13 +99,14 @@ pub fn list_submissions(view: &View<'_>, request: &v1::ListSubmissionsRequest) -
 
 /// A choice of the attempt that counts.
 struct Choice {
-    /// 0 removes the choice.
+    /// The attempt's number, or 0 to remove the choice.
     attempt: u32,
     by: ChosenBy,
     reason: String,
 }
 
-/// Chooses the attempt that counts. Students choose for themselves until closing or posting. Staff name the student.
+/// Chooses the attempt that counts. Students can choose for themselves until the assignment closes or the grade is
+/// posted. Staff must specify the student.
 pub(crate) fn choose_attempt(
     tx: &mut Tx<'_, '_>,
     request: &v1::ChooseAttemptRequest,
@@ -141,7 +142,7 @@ pub(crate) fn choose_attempt(
     Ok(v1::ChooseAttemptResponse { counted: Some(counted) })
 }
 
-/// Returns the id of the student that staff choose for. The student must have the attempt.
+/// Returns the id of the student that a staff member is choosing for. Refuses if the student has no such attempt.
 fn named_student(
     tx: &Tx<'_, '_>,
     access: &CourseAccess,
@@ -156,7 +157,7 @@ fn named_student(
     Ok(student.user_id)
 }
 
-/// Refuses a student's own choice after closing or posting.
+/// Refuses a student's own choice once the assignment has closed or the grade is posted.
 fn require_unlocked(tx: &Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<()> {
     match attempt_lock::of(&*tx.store, &access.course, assignment, tx.actor.user_id(), tx.now_ms())? {
         Some(Lock::Closed) => Err(because::choice_after_closing(&assignment.slug).into()),
@@ -232,7 +233,7 @@ fn choice_record(
         return Err(because::no_such_attempt(&attempt, &slug, &attempts).with("attempts", attempts).into());
     }
     if attempt > 0 {
-        // A student who joined a team later does not have its earlier submissions.
+        // A student who joined a team later doesn't share the team's earlier submissions.
         if !tx.store.contains(tables::Submissions, &key3(&assignment.assignment_id, user_id, attempt))? {
             return Err(because::no_attempt_of_yours(&attempt, &slug).into());
         }

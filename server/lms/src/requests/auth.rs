@@ -220,8 +220,8 @@ fn verify_code(tx: &Tx<'_, '_>, user_id: &str, code_hash: &[u8]) -> Result<UserR
         return Err(bad_code().into());
     }
     let state = record.user.as_ref().map(User::state).unwrap_or_default();
-    // Suspending an account clears its code. If a suspended account has one, an operator issued it later to let the
-    // user back in.
+    // Suspending an account clears its code. So if a suspended account has a code, an operator issued the code after
+    // the suspension to let the user back in.
     if !matches!(state, UserState::Invited | UserState::Active | UserState::Suspended) {
         return refuse(because::this_account_is(&state_label(state)));
     }

@@ -101,7 +101,7 @@ fn rejects_stale_password_or_suspended_account() {
 
 /// Suspending the admin again invalidates the code.
 #[test]
-fn operator_code_reactivates_suspended_admin() {
+fn code_from_operator_reactivates_suspended_admin() {
     let mut world = world();
     world.person("boss", ADMIN);
     suspend(&mut world, "boss");

@@ -25,8 +25,8 @@ use crate::store::{Store, StoreExt, lookup, tables};
 
 /// Stores the hashes of new one-time codes. An active account keeps its password until the code is used.
 ///
-/// With `only_missing`, accounts that already have a valid code are skipped, so two instructors issuing codes at the
-/// same time don't invalidate each other's codes.
+/// With `only_missing`, accounts that already have a valid code are skipped. Two instructors can then issue codes at
+/// the same time without invalidating each other's codes.
 ///
 /// The response lists the people in request order. Each `code` field is empty, because only the API layer knows the
 /// codes.
@@ -138,7 +138,8 @@ fn has_valid_code(record: &UserRecord, now_ms: i64) -> bool {
     !record.code_hash.is_empty() && record.code_expires_at_ms > now_ms
 }
 
-/// Returns whether an account waits for its first code to be used. A linked account waits for its owner instead.
+/// Returns true if the account is invited and still has to be activated with a code. An account that is linked to an
+/// identity provider is activated by its owner's sign-in instead.
 fn awaits_activation(record: &UserRecord) -> bool {
     !link::is_in_use(record) && record.user.as_ref().is_some_and(|user| user.state() == UserState::Invited)
 }
@@ -177,9 +178,10 @@ impl Issuer {
 
     /// Returns true if the account is an invited member of the course that has never been activated.
     ///
-    /// If the issuer is an instructor, the account must also have been created by the roster of a course they teach. It
-    /// must have no account rights, and no role in a course they don't teach. Otherwise an instructor could take over
-    /// an administrator's invitee or another course's student, by enrolling them and issuing a code.
+    /// If the issuer is an instructor, the account must also have been created by the roster of a course that the
+    /// instructor teaches. The account must have no account rights, and no role in a course that the instructor doesn't
+    /// teach. Otherwise an instructor could take over an administrator's invitee or another course's student, by
+    /// enrolling them and issuing a code.
     fn may_issue_in_course(&self, store: &dyn Store, record: &UserRecord) -> Result<bool> {
         let user = record.user.clone().unwrap_or_default();
         let member = store.record(tables::Enrollments, &key2(&self.course_id, &user.user_id))?;

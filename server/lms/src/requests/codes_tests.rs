@@ -107,7 +107,7 @@ fn instructor_cannot_reset_privileged_account() {
 
 /// A code would let the instructor read the student's grades in the completed course.
 #[test]
-fn completed_enrollment_elsewhere_blocks_instructor_code() {
+fn instructor_cannot_reset_student_of_other_completed_course() {
     let mut world = world();
     world.course("hist1");
     enroll(&mut world, "hist1", "bob", EnrollmentType::Student);
@@ -119,7 +119,7 @@ fn completed_enrollment_elsewhere_blocks_instructor_code() {
 
 /// A one-time code would let the instructor take over the account.
 #[test]
-fn instructor_cannot_reset_admin_invitee() {
+fn instructor_cannot_reset_user_invited_by_admin() {
     let mut world = world();
     world.course("hist1");
     invite(&mut world, "carl", AccountRights::default());
@@ -193,7 +193,7 @@ fn lists_users_who_need_codes() {
 }
 
 #[test]
-fn counts_codes_only_admin_can_issue() {
+fn counts_the_codes_that_only_an_admin_can_issue() {
     let mut world = world();
     invite(&mut world, "eve", AccountRights::default());
     enroll(&mut world, "cs101", "eve", EnrollmentType::Student);
@@ -222,7 +222,7 @@ fn valid_code_is_renewed_only_on_request() {
 }
 
 #[test]
-fn concurrent_issuers_keep_first_code() {
+fn first_code_is_kept_when_two_are_issued_concurrently() {
     let mut world = world();
     let mut issue_missing = |hash: u8| {
         let missing = SetCodes { only_missing: true, ..codes("cs101", &["bob"], hash) };

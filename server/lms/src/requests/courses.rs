@@ -4,8 +4,8 @@
 //! (read-only). Instructors can move it one state forward or back.
 //!
 //! Deleting a course can't be undone. Instructors can only delete a course that was never published, while admins can
-//! delete any course. A course that contains student work must be completed first, and only an admin can then delete it
-//! along with the work. Deleting a course frees its slug and the storage used by its files (see `purge.rs`).
+//! delete any course. A course that contains student work must be completed first, and only an admin can then delete
+//! the course and the work. Deleting a course frees its slug and the storage used by its files (see `purge.rs`).
 
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, SectionRecord, Words};
 use lectern_proto::v1::{

@@ -152,7 +152,7 @@ fn update_rejects_stale_revision() {
     assert_eq!(write(&mut world, "Proofs.", None), Ok(3), "a user who names no revision means any");
 }
 
-/// This applies even if the course was unpublished again. Deleting a course frees its slug.
+/// A course counts as published even if it was later unpublished. Deleting a course frees its slug.
 #[test]
 fn only_admins_delete_published_course() {
     let mut world = world();
@@ -169,7 +169,7 @@ fn only_admins_delete_published_course() {
 }
 
 #[test]
-fn student_work_blocks_course_deletion() {
+fn course_with_student_work_cannot_be_deleted() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();

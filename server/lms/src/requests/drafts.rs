@@ -78,8 +78,8 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
 
 /// Advances `head` to a new revision based on `base`, and returns the numbers of the revisions to delete.
 ///
-/// If `base` isn't the latest revision, the latest one is added to `apart_revisions`. It is then kept until a later
-/// save is based on it.
+/// If `base` isn't the latest revision, the latest revision is added to `apart_revisions`. That revision is then kept
+/// until a later save is based on it.
 fn advance_head(head: &mut DraftHeadRecord, base: u64) -> Vec<u64> {
     let previous_latest = head.latest_revision;
     head.latest_revision += 1;
@@ -139,8 +139,8 @@ pub fn list_draft_revisions(
     Ok(v1::ListDraftRevisionsResponse { revisions, next_page_token })
 }
 
-/// Returns the id that the caller's draft is stored under: their team's id, or else their user id. Users who have left
-/// the course can't read a team's draft, so they get their user id.
+/// Returns the id that the caller's draft is stored under: their team's id, or else their user id. A user who has left
+/// the course can't read the team's draft, so their user id is returned.
 fn readable_draft_owner(view: &View<'_>, access: &CourseAccess, assignment_id: &str) -> StoreResult<String> {
     let user_id = view.actor.user_id();
     if access.has_left() { Ok(user_id.to_owned()) } else { team::draft_owner(view.store, assignment_id, user_id) }

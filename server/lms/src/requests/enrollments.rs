@@ -1,9 +1,9 @@
 //! Enrolments: the role, state and sections of each person in a course.
 //!
-//! An enrolment is `invited` until its account is activated, and then becomes `active`. A request for either state gets
-//! the one that matches the account. A person who was asked to accept an invitation stays `invited` until they answer
-//! (see `invitations.rs`). A course's `student_count` includes invited students, so it is correct as soon as a roster
-//! is imported.
+//! An enrolment is `invited` until the user's account is activated, and then becomes `active`. Whichever of these two
+//! states a request asks for, the enrolment gets the state that matches the account. A person who was asked to accept
+//! an invitation stays `invited` until they answer (see `invitations.rs`). A course's `student_count` includes invited
+//! students, so the count is correct as soon as a roster is imported.
 //!
 //! Every write goes through `write_record`, which updates the count, the index and the audit log, and notifies
 //! watchers.
@@ -49,7 +49,7 @@ pub(crate) fn enroll(tx: &mut Tx<'_, '_>, request: &EnrollRequest) -> Result<Enr
         course_id: course_id.clone(),
         user_id: user.user_id,
         r#type: kind.into(),
-        // Users who have never signed in get `Invited` from `state`, even without `invite`.
+        // For a user who has never signed in, `state` is already `Invited`, even without `invite`.
         state: if request.invite { EnrollmentState::Invited } else { state }.into(),
         more_section_ids: extra_section_ids(tx, &access.course, &section_id, &request.more_sections)?,
         section_id,
@@ -134,8 +134,8 @@ fn require_another_instructor(store: &dyn Store, course: &CourseRecord, user_id:
     refuse(because::last_instructor(&course.slug))
 }
 
-/// Stores a single enrolment, and updates the rest of the course if the user's sections or extra quiz time changed, or
-/// if they returned or left.
+/// Stores a single enrolment. Also updates the rest of the course if the user left or returned, or if their sections or
+/// extra quiz time changed.
 pub(crate) fn write(
     tx: &mut Tx<'_, '_>,
     before: Option<&EnrollmentRecord>,
@@ -161,7 +161,7 @@ pub(crate) fn sections_differ(before: &EnrollmentRecord, after: &EnrollmentRecor
     before.section_id != after.section_id || before.more_section_ids != after.more_section_ids
 }
 
-/// Rechecks when these students' running quiz attempts end, after their extra time has changed.
+/// Rechecks the end times of these students' running quiz attempts, after their extra time has changed.
 fn on_extra_time_changed(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
     let Some(course) = lookup::course(tx.store, course_id)? else { return Ok(()) };
     let published = assignment::published_assignments(tx.store, course_id)?;
@@ -240,7 +240,7 @@ pub(crate) fn write_record(
     write_audit(tx, &course, before, after, reason)
 }
 
-/// Returns when the user last became a student again, after leaving the course or holding another role.
+/// Returns the last time that the user became a student again after leaving the course or holding another role.
 fn returned_at_ms(tx: &Tx<'_, '_>, before: Option<&EnrollmentRecord>, after: &EnrollmentRecord) -> Option<i64> {
     let was_not_student = before.is_some_and(|before| !enrollment::is_current_student(before));
     let is_returning = was_not_student && enrollment::is_current_student(after);

@@ -78,7 +78,7 @@ fn only_instructors_and_admins_can_enroll() {
 }
 
 #[test]
-fn unactivated_user_counts_as_invited_student() {
+fn unactivated_user_is_counted_as_invited_student() {
     let mut world = world();
     let request = CreateUserRequest { username: "new".into(), name: "New".into(), ..CreateUserRequest::default() };
     world.run::<CreateUserResponse>("root", Body::CreateUser(request)).unwrap();
@@ -278,7 +278,7 @@ fn former_student_reads_only_own_work() {
 }
 
 #[test]
-fn course_lookup_limit_keeps_newest() {
+fn limited_lookup_returns_newest_courses() {
     let mut world = World::new();
     let ada = world.person("ada", AccountRights::default());
     let enrolled = |slug: &str, world: &mut World| {

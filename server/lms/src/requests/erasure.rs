@@ -4,9 +4,9 @@
 //! cleared. Grades, work and audit entries refer to the account by id, so they stay. Drafts are deleted, since only the
 //! user ever saw them.
 //!
-//! A background job replaces the user's names in the audit log's text with the pseudonym, one batch at a time. A name
-//! that is a short number is not replaced. It reveals little, and replacing it would also destroy other people's scores
-//! in the log.
+//! A background job goes through the audit log in batches, and replaces the user's names with the pseudonym. A name
+//! that is a short number is not replaced. Such a name reveals little, and replacing it would also destroy other
+//! people's scores in the log.
 //!
 //! The job covers the global audit log and the logs of the user's own courses. For a former administrator, it covers
 //! the logs of all courses.
@@ -36,7 +36,7 @@ const SMALL_NUMBER_DIGITS: usize = 5;
 /// Audit actions that record a user's earlier names. The job searches only for current names, so it clears the values
 /// of these entries entirely.
 const RENAME_ACTIONS: [&str; 4] = ["account.name", "account.email", "account.sis-id", "account.sortable-name"];
-/// Entries that hold the person's username or subject at an identity provider.
+/// Audit actions whose entries hold the user's username or permanent id (subject) at an identity provider.
 const LINKS: [&str; 2] = ["account.link", "account.unlink"];
 
 /// Audit actions whose values are fixed keywords, such as rights and states. Names are not replaced in these values.

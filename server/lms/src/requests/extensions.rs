@@ -17,7 +17,7 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{because, names, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup, validate};
 
-/// Stores work sent after the assignment closed as a pending late-work request.
+/// Creates a pending late-work request for work that was sent after the assignment closed.
 pub(crate) fn create_request(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -27,7 +27,8 @@ pub(crate) fn create_request(
     check_request_limit(&*tx.store, assignment, &user_id)?;
     let request_id = tx.ids.next_id();
     let file_ids = submissions::store_files(tx, &work, FileUse::ExtensionRequest, &request_id)?;
-    // Record the team's members now. A student who joins the team before the request is accepted didn't contribute.
+    // Record the team's members now. A student who joins the team between now and the request's acceptance didn't
+    // contribute to the work.
     let (team_id, member_user_ids) = team_work::start_team_of(tx, &assignment.assignment_id, &user_id)?;
     let record = ExtensionRequestRecord {
         request_id,
@@ -235,7 +236,7 @@ fn accept(
     Ok((submission, counted))
 }
 
-/// Refuses work that wouldn't count because the student has a newer submission that does.
+/// Refuses work that wouldn't count because a newer submission of the student counts instead.
 fn require_newest(store: &dyn Store, work: &SubmissionRecord) -> Result<()> {
     match superseding_submission(store, work, submission::user_of(work.submitter.as_ref()))? {
         Some(newer) => refuse(because::newer_work_counts(&newer.attempt)),

@@ -6,8 +6,8 @@ use crate::requests::{assignments, files, grades, home};
 
 use super::*;
 
-/// Creates a class in which `hw1` was due two hours ago and closed one hour ago. Ada has since sent a file, and her
-/// late-work request is returned too.
+/// Creates a class in which `hw1` was due two hours ago and closed one hour ago. Ada has since sent a file. Returns the
+/// class and her late-work request.
 fn class() -> (Class, v1::ExtensionRequest) {
     let mut class = Class::new();
     let now_ms = class.world.now_ms;

@@ -69,7 +69,7 @@ fn preview_matches_saved_result() {
 }
 
 #[test]
-fn bad_row_rejects_whole_request() {
+fn request_with_bad_row_is_rejected_entirely() {
     let mut class = class();
     let request = feedback_request(vec![row("bob", 5), row("ada", 5), row("nobody", 5), row("bob", 6), row("tom", 1)]);
     assert_eq!(preview(&class, "tom", &request).unwrap_err(), "BAD_ROWS");
@@ -123,7 +123,7 @@ fn late_waiver_applies_to_one_attempt() {
     assert_eq!((grade.points_deducted, grade.late_waived), (POINT, false));
 }
 
-/// The files stay attached when the score changes, until they are replaced.
+/// Feedback files stay attached when the score changes. They remain until new files replace them.
 #[test]
 fn student_can_open_files_after_posting() {
     let mut class = class();

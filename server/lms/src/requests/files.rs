@@ -74,8 +74,8 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
     }
 }
 
-/// Returns true if the caller submitted the file or got it as feedback. They can export it even if the course is hidden
-/// from them now.
+/// Returns true if the caller submitted the file or received it as feedback. The caller can export such a file even if
+/// the course is now hidden from them.
 fn is_own_work(view: &View<'_>, file: &FileRecord) -> StoreResult<bool> {
     let course = view.store.record(tables::Courses, &key1(&file.course_id))?;
     let is_submitter = matches!(file.r#use(), FileUse::Submission | FileUse::ExtensionRequest)
@@ -97,8 +97,8 @@ fn is_own_feedback(view: &View<'_>, file: &FileRecord) -> StoreResult<bool> {
         && grade.is_some_and(|grade| grade.posted && grade.feedback_file_ids.contains(&file.file_id)))
 }
 
-/// Returns the assignment that a submitted file or a late-work request's file belongs to. Returns `None` for other
-/// files.
+/// Returns the assignment that a file belongs to, if the file is part of a submission or a late-work request. Returns
+/// `None` for other files.
 fn assignment_of_work(store: &dyn Store, file: &FileRecord) -> StoreResult<Option<AssignmentRecord>> {
     let assignment_id = match file.r#use() {
         FileUse::Submission => file.used_by_id.clone(),

@@ -26,7 +26,7 @@ fn student_total(class: &Class) -> v1::CourseTotal {
 }
 
 #[test]
-fn only_instructor_overrides_until_course_completes() {
+fn only_instructor_can_override_and_only_before_completion() {
     let mut class = Class::new();
     for who in ["tom", "ada"] {
         assert_eq!(set(&mut class, who, Some(9_000), 0).unwrap_err(), "WRONG_ROLE");
@@ -61,7 +61,7 @@ fn override_is_hidden_until_course_completes() {
 }
 
 #[test]
-fn override_blocks_course_deletion() {
+fn course_with_override_cannot_be_deleted() {
     let mut class = Class::new();
     set(&mut class, "ines", Some(9_000), 0).unwrap();
     let state = Some(CourseState::Deleted.into());

@@ -186,7 +186,8 @@ fn ssh_keys_require_gate_and_feature_level() {
     }
 }
 
-/// For an account from an identity provider, an ssh key only works until the latest provider sign-in expires.
+/// If an account is linked to an identity provider, its ssh keys only work until its latest sign-in with that provider
+/// expires.
 #[test]
 fn key_expires_with_provider_sign_in() {
     const LIFETIME_MS: i64 = 90 * 24 * 3_600_000;

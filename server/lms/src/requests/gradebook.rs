@@ -157,8 +157,8 @@ impl<'a> Gradebook<'a> {
 
     /// Returns a student's score in a column, or `None` if the work is ungraded or excused.
     ///
-    /// For anonymously graded work, excused scores are returned too. Otherwise, excusing a student would change the
-    /// mean and reveal that student's score.
+    /// For anonymously graded work, the scores of excused students are returned too. Otherwise, excusing a student
+    /// would change the mean and reveal that student's score.
     pub(crate) fn score(&self, enrollment: &EnrollmentRecord, column: usize) -> Result<Option<i64>> {
         let row = Row::read(self.view.store, &enrollment.course_id, &enrollment.user_id)?;
         let assignment = &self.ledger.assignments[column];
@@ -231,7 +231,8 @@ impl<'a> Gradebook<'a> {
         })
     }
 
-    /// Returns true if the enrolled user has a row, i.e. is a graded student that the caller can see.
+    /// Returns true if the enrolled user has a gradebook row. That requires a student who is graded in the course and
+    /// whom the caller can see.
     pub(crate) fn has_row(&self, enrollment: &EnrollmentRecord) -> bool {
         enrollment::is_graded_student(enrollment) && self.access.sees(enrollment)
     }

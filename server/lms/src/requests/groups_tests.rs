@@ -97,7 +97,7 @@ fn only_empty_group_can_be_deleted() {
 }
 
 #[test]
-fn assignment_group_slug_must_exist() {
+fn assignment_cannot_use_unknown_group() {
     let mut class = Class::new();
     let group = create(&mut class, "ines", "homework", named("Homework")).unwrap();
     let request = |group: &str| v1::CreateAssignmentRequest {
@@ -160,7 +160,7 @@ fn weighted_class() -> Class {
 }
 
 #[test]
-fn update_ignores_deleted_never_drop_assignment() {
+fn update_ignores_deleted_assignment_in_never_drop_list() {
     let mut class = weighted_class();
     let delete = v1::DeleteAssignmentRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
     class.world.run::<v1::DeleteAssignmentResponse>("ines", Body::DeleteAssignment(delete)).unwrap();
@@ -184,7 +184,7 @@ fn update_ignores_deleted_never_drop_assignment() {
 }
 
 #[test]
-fn student_totals_count_only_posted_grades() {
+fn student_totals_include_only_posted_grades() {
     let mut class = weighted_class();
     for (slug, score) in [("hw1", 2), ("hw2", 5), ("hw3", 9)] {
         grade(&mut class, slug, score);
@@ -224,7 +224,7 @@ fn staff_totals_include_unposted_grades() {
 }
 
 #[test]
-fn never_drop_hides_unpublished_assignments_from_students() {
+fn students_cannot_see_unpublished_assignments_in_never_drop_list() {
     let mut class = weighted_class();
     let secret = class.assignment("secret", 10, |settings| settings.published = false);
     let request = v1::UpdateAssignmentGroupRequest {

@@ -52,7 +52,7 @@ pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::Ge
         }
         home.courses.push(course);
     }
-    // Work without a due date must be done before it closes. Work with neither date comes last.
+    // Work without a due date is sorted by its closing date. Work with neither date comes last.
     home.due.sort_by_key(|item| item.due_at_ms.or(item.lock_at_ms).unwrap_or(i64::MAX));
     home.due.truncate(MAX_DUE);
     home.grades.sort_by_key(|grade| std::cmp::Reverse(grade.posted_at_ms));
@@ -161,7 +161,7 @@ fn add_student_items(
 /// * it is a quiz that the caller is currently taking, or
 /// * it still accepts submissions and the caller hasn't submitted.
 ///
-/// A pending late-work request (`has_pending_late_work`) keeps the assignment listed after it closes.
+/// An assignment with a pending late-work request (`has_pending_late_work`) stays listed after the assignment closes.
 fn due_item(
     view: &View<'_>,
     access: &CourseAccess,
@@ -399,7 +399,7 @@ mod tests {
     }
 
     #[test]
-    fn mark_read_requires_one_existing_item() {
+    fn marking_as_read_requires_exactly_one_existing_item() {
         let mut class = Class::new();
         let id = class.world.id();
         let mut mark = |thread_number, announcement_id: &str| {

@@ -1,11 +1,12 @@
 //! Signing in through an identity provider, such as a university's directory.
 //!
-//! The API layer verifies the person with the provider and passes on the claims. The first sign-in links an account
-//! (`matching.rs`) to the provider's subject, the person's permanent id there. `links.rs` has the administrators' commands.
+//! The API layer verifies the person with the provider, and forwards the provider's claims about them. The first
+//! sign-in links an account to the person's *subject*, which is their permanent id at the provider. `matching.rs` finds
+//! that account, and `links.rs` has the administrators' commands.
 //!
-//! Somebody else may have held the account before, such as an instructor who used its one-time code. The first sign-in therefore
-//! ends the password and all earlier sign-ins, tokens, keys and codes. The last administrator with a password keeps it, in case the
-//! provider is down.
+//! Somebody else may have had access to the account before, such as an instructor who used its one-time code. The first
+//! sign-in therefore removes the password and revokes all earlier sign-ins, tokens, keys and codes. The last
+//! administrator with a password keeps that password, in case the provider is down.
 
 mod matching;
 
@@ -23,7 +24,8 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::{Value, because, trail};
 use crate::store::{Store, StoreExt, levels, tables, validate};
 
-/// Signs in a person whom a provider has verified. Their first sign-in links the account, and activates it if it is invited.
+/// Signs in a person whom a provider has verified. Their first sign-in links the account to the provider, and also
+/// activates an invited account.
 pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<SignInResponse> {
     if claims.provider.is_empty() || claims.subject.is_empty() {
         return refuse(because::no_subject());
@@ -91,7 +93,8 @@ fn has_link_rules(tx: &Tx<'_, '_>) -> bool {
     tx.context.feature_level >= levels::ACCOUNT_LINKS
 }
 
-/// Links the account of a person whose subject is new. Creates an account for an unknown person if the claims allow it.
+/// Finds and links the account of a person whose subject isn't linked yet. If the person has no account, creates one if
+/// the claims allow it.
 fn link_first_match(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> {
     let find = if has_link_rules(tx) { matching::find } else { matching::find_at_level_9 };
     let mut record = match find(tx.store, claims)? {
@@ -124,7 +127,8 @@ fn create(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> 
     Ok(accounts::create(tx, User { username, name, ..User::default() }, &"first sign-in"))
 }
 
-/// Locks out whoever had the account before its link, or through a password that this sign-in replaces.
+/// Locks out anyone who had access to the account before it was linked, or who used a password that this sign-in
+/// removes.
 fn end_earlier_access(
     tx: &mut Tx<'_, '_>,
     record: &mut UserRecord,
@@ -136,7 +140,8 @@ fn end_earlier_access(
     if is_new && has_password {
         reset_mail_settings(tx, &user.user_id)?;
     }
-    // The address may be the earlier holder's: an instructor's from the roster, or a wrongly linked person's.
+    // The email address may belong to someone else: an instructor who put it in the roster, or a person who was linked
+    // by mistake.
     let is_doubtful = (has_password && !record.made_by_course_id.is_empty()) || !record.blocked_identities.is_empty();
     let email = account::validate_email(&claims.email).unwrap_or_default();
     if is_new && is_doubtful && !email.is_empty() {
@@ -156,9 +161,10 @@ fn end_earlier_access(
     Ok(())
 }
 
-/// Signs out a linked account, so that nothing from before its links works any more. The caller saves the record.
+/// Signs out a linked account, so that credentials from before it was linked stop working. The caller saves the record.
 ///
-/// An administrator loses the password too if it may date from before they had that right: an instructor could know it.
+/// An administrator's password is removed too if it may have been set before they became an administrator, because an
+/// instructor could know that password.
 pub(crate) fn secure(tx: &mut Tx<'_, '_>, record: &mut UserRecord, reason: &dyn Value) -> Result<()> {
     if is_admin(record) && (record.was_promoted || !record.made_by_course_id.is_empty()) {
         clear_password(record);
@@ -169,7 +175,8 @@ pub(crate) fn secure(tx: &mut Tx<'_, '_>, record: &mut UserRecord, reason: &dyn 
     revoke_credentials(tx, record, reason)
 }
 
-/// Ends an account's sign-ins, tokens, ssh keys and one-time code, with an audit entry. The caller saves the record.
+/// Revokes an account's sign-ins, tokens, ssh keys and one-time code, and writes an audit entry. The caller saves the
+/// record.
 pub(crate) fn revoke_credentials(tx: &mut Tx<'_, '_>, record: &mut UserRecord, reason: &dyn Value) -> Result<()> {
     let user = record.user.clone().unwrap_or_default();
     clear_code(record);
@@ -178,7 +185,8 @@ pub(crate) fn revoke_credentials(tx: &mut Tx<'_, '_>, record: &mut UserRecord, r
     Ok(())
 }
 
-/// Revokes an account's tokens and keys. The token of the running command stays, so that administrators don't lock themselves out.
+/// Revokes an account's tokens and keys. The token that sent the current command is kept, so that administrators don't
+/// lock themselves out.
 pub(crate) fn revoke_others(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
     let own = if let Actor::Person { token_id, .. } = &tx.actor { Some(token_id.clone()) } else { None };
     auth::revoke_all(tx, user_id, own.as_deref())
@@ -198,7 +206,8 @@ pub(crate) fn clear_code(record: &mut UserRecord) {
     record.code_expires_at_ms = 0;
 }
 
-/// Removes the password. The new version also fails sign-ins that have already verified it.
+/// Removes the password and increments its version. This also rejects sign-ins in progress that have already verified
+/// the old password.
 fn clear_password(record: &mut UserRecord) {
     if !record.password_hash.is_empty() {
         record.password_hash.clear();
@@ -262,7 +271,8 @@ pub(crate) fn is_provider_sign_in_expired(record: &UserRecord, now_ms: i64) -> b
     record.password_hash.is_empty() && valid_until_ms.is_some_and(|until_ms| until_ms <= now_ms)
 }
 
-/// Adds a link to the record and to the index. The record must have no link to that provider. The caller saves it.
+/// Adds a link to the record and to the index. The record must not already have a link to that provider. The caller
+/// saves the record.
 pub(crate) fn put_link(tx: &mut Tx<'_, '_>, record: &mut UserRecord, identity: Identity) {
     if let Some((table, key)) = link::index_row(&identity) {
         tx.put_raw(table, key, record.user.clone().unwrap_or_default().user_id.into_bytes());
@@ -270,14 +280,15 @@ pub(crate) fn put_link(tx: &mut Tx<'_, '_>, record: &mut UserRecord, identity: I
     record.identities.push(identity);
 }
 
-/// Removes the link to a provider from the record and from the index, and returns it. The caller saves the record.
+/// Removes the link to a provider from the record and from the index. Returns the removed link. The caller saves the
+/// record.
 pub(crate) fn take_link(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str) -> Result<Option<Identity>> {
     let Some(position) = record.identities.iter().position(|identity| identity.provider == provider) else {
         return Ok(None);
     };
     let identity = record.identities.remove(position);
     let user_id = record.user.clone().unwrap_or_default().user_id;
-    // Two relinked accounts can wait for the same username, and only one of them owns the row.
+    // After a relink, two accounts can have pending links for the same username. Only one of them owns the index row.
     if let Some((table, key)) = link::index_row(&identity)
         && tx.store.get(table, &key)?.is_some_and(|owner| owner == user_id.as_bytes())
     {
@@ -286,7 +297,7 @@ pub(crate) fn take_link(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: 
     Ok(Some(identity))
 }
 
-/// Removes all links of an account that is erased, also the blocked ones.
+/// Removes all links of an erased account, including blocked links.
 pub(crate) fn unlink_all(tx: &mut Tx<'_, '_>, record: &mut UserRecord) -> Result<()> {
     for identity in record.identities.clone() {
         take_link(tx, record, &identity.provider)?;

@@ -31,8 +31,8 @@ pub(crate) fn answer_invitation(
     Ok(v1::AnswerInvitationResponse { state: state.into() })
 }
 
-/// Returns a summary of a course that the caller can't open because their enrolment is invited or inactive. Returns
-/// `None` if the course should be hidden from the caller.
+/// Returns a summary of a course that the caller can't open because their enrolment is in the invited or inactive
+/// state. Returns `None` if the course should be hidden from the caller.
 pub(crate) fn closed_course(view: &View<'_>, course_id: &str) -> Result<Option<v1::ClosedCourse>> {
     let Some(course) = CourseAccess::find(view.store, view.actor, course_id)? else { return Ok(None) };
     let enrollment = enrollment::find(view.store, course_id, view.actor.user_id())?;

@@ -22,7 +22,8 @@ fn answer(class: &mut Class, who: &str, accept: bool) -> std::result::Result<Enr
     Ok(answered.state())
 }
 
-/// Returns the courses that a user can open, and the ones they can't open along with the enrolment state.
+/// Returns two lists: the courses that a user can open, and the courses that they can't open, each with its enrolment
+/// state.
 fn courses(class: &Class, who: &str) -> (Vec<String>, Vec<(String, EnrollmentState)>) {
     let home = class.world.query(who, |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     let open = home.courses.into_iter().map(|course| course.slug).collect();
@@ -56,7 +57,7 @@ fn invitation_is_hidden_until_course_is_published() {
 }
 
 #[test]
-fn inactive_enrollment_lists_course_as_closed() {
+fn course_is_listed_as_closed_for_inactive_member() {
     let mut class = Class::new();
     let request = v1::UpdateEnrollmentRequest {
         course: "cs101".into(),

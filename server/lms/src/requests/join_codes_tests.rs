@@ -65,7 +65,7 @@ fn code_enrolls_student_in_its_section() {
 }
 
 #[test]
-fn invited_section_overrides_code_section() {
+fn section_of_invitation_wins_over_section_of_code() {
     let mut class = Class::new();
     class.world.person("new", AccountRights::default());
     create_code(&mut class, "ines", 1, 0).unwrap();

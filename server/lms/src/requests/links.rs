@@ -1,6 +1,7 @@
 //! Administrators' commands for the links between accounts and identity providers.
 //!
-//! Commands for a whole provider handle one batch of accounts and return a page token, so that no entry holds up the log.
+//! A command for a whole provider handles one batch of accounts and returns a page token, so that no single entry
+//! stalls the Raft log.
 
 use lectern_proto::internal::v1::{Identity, UserRecord};
 use lectern_proto::v1::{self, UserState};
@@ -15,10 +16,10 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt, tables, validate};
 
-/// The number of accounts that one command reads. Changing it changes apply.
+/// The number of accounts that one command reads. Changing this number changes the result of applying a log entry.
 const BATCH: usize = 500;
 
-/// Returns the links of all accounts, by username.
+/// Returns the links of all accounts, ordered by username.
 pub fn list_links(view: &View<'_>, request: &v1::ListLinksRequest) -> Result<v1::ListLinksResponse> {
     view.actor.require_admin()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
@@ -34,9 +35,11 @@ pub fn list_links(view: &View<'_>, request: &v1::ListLinksRequest) -> Result<v1:
     })
 }
 
-/// Links an account to a person, and unlinks whoever had it at that provider.
+/// Links an account to a person at a provider. If the account already has a link to that provider, the old link is
+/// removed.
 ///
-/// The account's password works until the person signs in, so a mistyped name doesn't lock its owner out.
+/// The account's password keeps working until the person signs in, so a mistyped name doesn't lock out the account's
+/// owner.
 pub(crate) fn link_account(tx: &mut Tx<'_, '_>, request: &v1::LinkAccountRequest) -> Result<v1::LinkAccountResponse> {
     tx.actor.require_admin()?;
     let reason = validate::optional_line("reason", &request.reason)?;
@@ -59,7 +62,7 @@ pub(crate) fn link_account(tx: &mut Tx<'_, '_>, request: &v1::LinkAccountRequest
     }
     unlink_and_block(tx, &mut record, &identity.provider, &reason)?;
     if !record.ever_activated {
-        // An instructor may hold this code.
+        // An instructor may know the account's one-time code.
         identities::clear_code(&mut record);
     }
     let (subject, after) = (&user.username, &link::describe(&identity));
@@ -71,7 +74,7 @@ pub(crate) fn link_account(tx: &mut Tx<'_, '_>, request: &v1::LinkAccountRequest
     Ok(v1::LinkAccountResponse { link: Some(link) })
 }
 
-/// Validates a request and returns its link.
+/// Validates a request and returns the link that it asks for.
 fn requested_link(request: &v1::LinkAccountRequest, now_ms: i64) -> Result<Identity> {
     // Providers' names are compared byte by byte, so the normalised results are not used.
     validate::line("provider", &request.provider)?;
@@ -106,7 +109,7 @@ pub(crate) fn unlink_account(
     Ok(v1::UnlinkAccountResponse { user: record.user, removed })
 }
 
-/// Unlinks the wrong person, and keeps them from being linked again automatically.
+/// Unlinks a person who was linked by mistake, and blocks them from being linked again automatically.
 fn unlink_and_block(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str, reason: &str) -> Result<()> {
     let Some(identity) = unlink(tx, record, provider, reason)?.filter(link::was_used) else { return Ok(()) };
     identities::reset_mail_settings(tx, &record.user.clone().unwrap_or_default().user_id)?;
@@ -116,9 +119,11 @@ fn unlink_and_block(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str
     Ok(())
 }
 
-/// Removes a link with everything that the account got from it, and returns it. The caller saves the record.
+/// Removes a link, along with the rights and details that it gave the account. Returns the removed link. The caller
+/// saves the record.
 ///
-/// A sign-in can create tokens and keys, so all of them end. A password or a code stays, because a link cannot create those.
+/// The linked person could have created tokens and keys, so all tokens and keys are revoked. A password or a one-time
+/// code is kept, because a link can't create those.
 fn unlink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str, reason: &str) -> Result<Option<Identity>> {
     let Some(identity) = identities::take_link(tx, record, provider)? else { return Ok(None) };
     let before = record.user.clone().unwrap_or_default();
@@ -143,7 +148,8 @@ fn unlink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str, reason: 
     Ok(Some(identity))
 }
 
-/// Makes the links of a provider pending, so that each person's next sign-in gives theirs a new subject. Sign-ins continue.
+/// Makes all links to a provider pending, so that each link gets a new subject when its person next signs in. Existing
+/// sign-ins stay valid.
 pub(crate) fn link_provider(
     tx: &mut Tx<'_, '_>,
     request: &v1::LinkProviderRequest,
@@ -157,9 +163,11 @@ pub(crate) fn link_provider(
     Ok(v1::LinkProviderResponse { accounts, next_page_token })
 }
 
-/// Turns an account's link to `from` into a pending link to `to`. Returns false if it has no link to `from`.
+/// Turns an account's link to provider `from` into a pending link to provider `to`. Returns false if the account has no
+/// link to `from`.
 fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, reason: &str) -> Result<bool> {
-    // Blocks outlast the change. They switch to the username, because the subject may be a new one.
+    // Blocked people stay blocked after the relink. Match them by username from now on, because their subject may have
+    // changed.
     for blocked in record.blocked_identities.iter_mut().filter(|blocked| blocked.provider == from) {
         to.clone_into(&mut blocked.provider);
         if !blocked.username.is_empty() {
@@ -174,7 +182,7 @@ fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, re
         link::describe(current)
     } else {
         let pending = Identity { provider: to.into(), subject: String::new(), ..old };
-        // If the provider has reused a username, its latest holder gets it.
+        // If the provider has reused a username, the account that used it most recently gets the index row.
         let rival = link::by_pending_username(tx.store, to, &pending.username)?;
         let rival = rival.as_ref().and_then(|rival| link::find(rival, to));
         let after = link::describe(&pending);
@@ -193,7 +201,8 @@ fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, re
     Ok(true)
 }
 
-/// Removes all links of a provider. Nobody is blocked: each person's next sign-in is matched like a first one.
+/// Removes all links to a provider. Nobody is blocked, so each person's next sign-in is matched to an account as if it
+/// were their first.
 pub(crate) fn unlink_provider(
     tx: &mut Tx<'_, '_>,
     request: &v1::UnlinkProviderRequest,
@@ -207,7 +216,7 @@ pub(crate) fn unlink_provider(
     Ok(v1::UnlinkProviderResponse { accounts, next_page_token })
 }
 
-/// Signs out one account, or all accounts with an old link.
+/// Signs out one account, or all accounts that have a link made by release 0.2.0.
 pub(crate) fn sign_out_accounts(
     tx: &mut Tx<'_, '_>,
     request: &v1::SignOutAccountsRequest,
@@ -236,7 +245,7 @@ pub(crate) fn sign_out_accounts(
     Ok(v1::SignOutAccountsResponse { accounts: 1, next_page_token: String::new() })
 }
 
-/// Runs `update` on the next batch of accounts and saves those that it changes.
+/// Runs `update` on the next batch of accounts, and saves the accounts that changed.
 ///
 /// Returns how often `update` returned true, and the token of the next batch. The token is empty after the last batch.
 fn update_batch(

@@ -16,7 +16,8 @@ const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPmS5+fRlSpabjp17G0poCFQo
 const ADMIN: AccountRights =
     AccountRights { admin: true, course_creator: false, operator: false, tutor: false, runner: false };
 
-/// The administrator root, the instructor ines, and alma (SIS id 4711), whom the roster of ines has invited.
+/// A fixture with the administrator root, the instructor ines, and alma (SIS id 4711), who was invited by ines's
+/// roster.
 struct Campus {
     world: World,
 }
@@ -65,7 +66,7 @@ impl Campus {
         self.world.run(issuer, Body::SetCodes(SetCodes { codes, course, lifetime_ms: DAY_MS, only_missing: false }))
     }
 
-    /// Sets a password with the open code. The new sign-in is called `session`.
+    /// Sets a password with the account's one-time code. The new sign-in is called `session`.
     fn use_code(&mut self, username: &str, session: &str) -> Outcome<()> {
         let request = ActivateAccount {
             user_id: self.user(username).user_id,
@@ -78,7 +79,8 @@ impl Campus {
         self.world.run("", Body::ActivateAccount(request))
     }
 
-    /// Activates an account as `holder`, who also creates the token `script` and adds an ssh key.
+    /// Activates an account with a sign-in called `holder`. That sign-in then creates the token `script` and adds an
+    /// ssh key.
     fn take_over(&mut self, username: &str) {
         self.issue_code("root", username).unwrap();
         self.use_code(username, "holder").unwrap();
@@ -150,7 +152,7 @@ impl Campus {
         listed.unwrap().links.iter().map(v1::AccountLink::state).collect()
     }
 
-    /// Returns the values before and after in the audit entries of an action.
+    /// Returns the old and new values from each audit entry for `action`.
     fn audit(&self, action: &str) -> Vec<String> {
         let rows = self.world.store.records(tables::Audit, &key1(NO_ID), None, Order::Ascending, usize::MAX).unwrap();
         let entries = rows.into_iter().map(|(_, entry)| audit::render(entry)).filter(|entry| entry.action == action);
@@ -192,7 +194,7 @@ fn first_sign_in_ends_earlier_access() {
     assert_eq!(campus.use_code("alma", "again"), Err("BAD_CREDENTIALS".into()));
     assert_eq!(campus.issue_code("ines", "alma"), Err("WRONG_ROLE".into()));
 
-    // Later sign-ins leave the owner's other devices alone.
+    // Later sign-ins don't sign out the owner's other devices.
     campus.add_token_and_key("owner");
     campus.sign_in(person("alma", "4711")).unwrap();
     assert_eq!(campus.access("owner"), [true; 3]);
@@ -200,7 +202,7 @@ fn first_sign_in_ends_earlier_access() {
 }
 
 #[test]
-fn first_sign_in_resets_mail() {
+fn first_sign_in_resets_mail_settings() {
     let mut campus = Campus::new();
     campus.update("alma", v1::UpdateUserRequest { email: Some("ines@example.org".into()), ..Default::default() });
     campus.take_over("alma");
@@ -213,7 +215,7 @@ fn first_sign_in_resets_mail() {
 }
 
 #[test]
-fn replaced_password_ends_its_sign_ins() {
+fn provider_sign_in_revokes_sign_ins_made_with_password() {
     let mut campus = Campus::new();
     campus.sign_in(person("alma", "")).unwrap();
     campus.take_over("alma");
@@ -221,7 +223,7 @@ fn replaced_password_ends_its_sign_ins() {
     assert_eq!(campus.access("holder"), [false; 3]);
 }
 
-/// The last administrator with a password normally keeps it, but the earlier holder knows this one.
+/// The last administrator with a password normally keeps it. Here, the account's previous holder knows the password.
 #[test]
 fn promoted_admin_loses_password() {
     let mut campus = Campus::new();
@@ -234,7 +236,7 @@ fn promoted_admin_loses_password() {
 }
 
 #[test]
-fn id_alone_links_no_account_in_use() {
+fn sis_id_alone_cannot_link_an_account_in_use() {
     let mut campus = Campus::new();
     campus.take_over("alma");
     for username in ["otto", "", "\u{212a}alma"] {
@@ -245,7 +247,7 @@ fn id_alone_links_no_account_in_use() {
 }
 
 #[test]
-fn id_and_username_of_two_accounts_are_refused() {
+fn rejects_id_and_username_that_match_different_accounts() {
     let mut campus = Campus::new();
     campus.create("otto", "");
     campus.assert_refused(person("otto", "4711"));
@@ -259,7 +261,7 @@ fn lookalike_username_matches_nobody() {
 }
 
 #[test]
-fn second_provider_admits_no_second_person() {
+fn different_person_cannot_sign_in_through_second_provider() {
     let mut campus = Campus::new();
     campus.sign_in(person("otto", "4711")).unwrap();
     campus.assert_refused(at_issuer(person("alma", "")));
@@ -267,7 +269,7 @@ fn second_provider_admits_no_second_person() {
 }
 
 #[test]
-fn unlink_locks_out_the_wrong_person() {
+fn unlinking_locks_out_wrongly_linked_person() {
     let mut campus = Campus::new();
     let otto = SignInWithClaims { groups: vec!["staff".into()], ..person("otto", "4711") };
     assert_eq!(campus.sign_in_as("otto", otto.clone()).unwrap(), "alma");
@@ -300,7 +302,7 @@ fn export_has_link_details() {
 }
 
 #[test]
-fn block_stores_no_names() {
+fn names_of_blocked_person_are_not_stored() {
     let mut campus = Campus::new();
     campus.sign_in(person("otto", "4711")).unwrap();
     campus.unlink("alma").unwrap();
@@ -325,7 +327,7 @@ fn only_an_admin_lifts_a_block() {
 }
 
 #[test]
-fn admin_link_completes_at_sign_in() {
+fn link_made_by_admin_is_completed_at_sign_in() {
     for (subject, username) in [("uuid-a.smith", ""), ("", " A.Smith ")] {
         let mut campus = Campus::new();
         campus.take_over("alma");
@@ -339,7 +341,7 @@ fn admin_link_completes_at_sign_in() {
 }
 
 #[test]
-fn admin_link_ends_instructor_codes() {
+fn linking_by_admin_invalidates_codes_from_instructors() {
     let mut campus = Campus::new();
     campus.issue_code("ines", "alma").unwrap();
     campus.link("alma", "", "a.smith").unwrap();
@@ -348,7 +350,7 @@ fn admin_link_ends_instructor_codes() {
 }
 
 #[test]
-fn admin_link_replaces_the_wrong_person() {
+fn linking_by_admin_replaces_wrongly_linked_person() {
     let mut campus = Campus::new();
     campus.sign_in_as("otto", person("otto", "4711")).unwrap();
     campus.link("alma", "", "alma").unwrap();
@@ -358,7 +360,7 @@ fn admin_link_replaces_the_wrong_person() {
 }
 
 #[test]
-fn two_links_refuse_sign_in() {
+fn rejects_sign_in_of_person_linked_to_two_accounts() {
     for (wrong, right) in [("alma", "otto"), ("otto", "alma")] {
         let mut campus = Campus::new();
         assert_eq!(campus.sign_in(person("otto", "4711")).unwrap(), "alma");
@@ -432,7 +434,7 @@ fn relink_moves_old_links_to_a_new_issuer() {
 }
 
 #[test]
-fn relinked_id_takes_no_admin_or_namesake() {
+fn id_alone_cannot_relink_an_admin_or_when_username_is_taken() {
     let events: [fn(&mut Campus); 2] =
         [|campus| campus.update("alma", promote()), |campus| campus.create("a.smith", "")];
     for event in events {
@@ -468,9 +470,9 @@ fn unlink_provider_works_in_batches() {
     assert_eq!(campus.sign_in(person("u0", "")).unwrap(), "u0");
 }
 
-/// Release 0.2.0 left the earlier holder signed in. Each of these events ends that.
+/// Release 0.2.0 left an account's previous holder signed in after linking. Each of these events signs that holder out.
 #[test]
-fn old_links_are_secured() {
+fn previous_holder_of_account_with_old_link_is_signed_out() {
     let events: [fn(&mut Campus); 3] = [
         |campus| drop(campus.sign_in(person("alma", "4711")).unwrap()),
         |campus| campus.update("alma", promote()),
@@ -511,7 +513,7 @@ fn old_link_fails_after_id_is_corrected() {
     campus.assert_refused(person("otto", "4711"));
 }
 
-/// LDAP reports no SIS id by default, so nothing tells employee 4711 from student 4711.
+/// LDAP reports no SIS id by default, so there is no way to distinguish employee 4711 from student 4711.
 #[test]
 fn old_link_without_id_needs_username() {
     let mut campus = Campus::new();
@@ -526,9 +528,9 @@ fn old_link_without_id_needs_username() {
     assert_eq!(campus.sign_in(person("a.smith", "")).unwrap(), "alma");
 }
 
-/// Release 0.2.0 did not record that an address came from the link.
+/// Release 0.2.0 did not record whether an account's email address came from a link.
 #[test]
-fn owner_replaces_address_of_wrong_old_link() {
+fn email_from_wrong_old_link_is_replaced_when_owner_signs_in() {
     let mut campus = Campus::new();
     campus.sign_in_at_level_9("otto", person("otto", "4711"));
     campus.unlink("alma").unwrap();

@@ -104,8 +104,8 @@ pub fn count_refused_addresses(store: &dyn Store) -> StoreResult<usize> {
     Ok(refused)
 }
 
-/// Records the emails that the leader has sent, and removes the marks (pending mail tasks) that it has finished. A mark
-/// is kept if it changed after the leader read it.
+/// Records the emails that the leader has sent, and removes the marks (pending mail tasks) that the leader has
+/// finished. A mark is kept if it changed after the leader read it.
 pub(crate) fn note_mail(tx: &mut Tx<'_, '_>, request: &NoteMail) -> Result<()> {
     if request.begins && mail::since_ms(&*tx.store)?.is_none() {
         let since_ms = tx.now_ms();

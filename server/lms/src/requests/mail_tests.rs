@@ -137,9 +137,9 @@ fn unread_staff_answer_causes_email() {
     assert_eq!(pending_emails(&class), []);
 }
 
-/// The mail's subject would name both students.
+/// The email's subject line would name both students in the similarity case.
 #[test]
-fn case_mail_needs_access() {
+fn email_about_similarity_case_requires_access_to_case() {
     let mut class = class();
     let case = v1::CreateThreadRequest {
         course: "cs101".into(),

@@ -1,7 +1,7 @@
 //! Course materials and the modules that group them. Staff create and edit both.
 //!
-//! Students can see a material once both its own release date and its module's have passed. Until then, it is left out
-//! of their lists and can't be looked up by name.
+//! Students can see a material once its own release date and its module's release date have both passed. Until then,
+//! the material is left out of their lists and can't be looked up by name.
 //!
 //! Modules and materials are sorted by position, then by age. Materials without a module come first.
 
@@ -381,8 +381,8 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, material: MaterialRecord) ->
     Ok(to_proto_with(view, access, material, SectionView::for_caller(view.store, access)?.as_ref())?)
 }
 
-/// Converts a material to its API form. If the caller can only see some sections, `sections` limits `opened_count` to
-/// their students.
+/// Converts a material to its API form. If the caller can only see some sections, `opened_count` only counts the
+/// students in `sections`.
 fn to_proto_with(
     view: &View<'_>,
     access: &CourseAccess,

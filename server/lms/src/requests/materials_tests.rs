@@ -199,7 +199,7 @@ fn only_empty_module_can_be_deleted() {
 }
 
 #[test]
-fn opened_count_counts_each_student_once() {
+fn student_who_reopens_material_is_counted_once() {
     let mut class = Class::new();
     create(&mut class, "a.pdf", |_| {}).unwrap();
     for who in ["ada", "ada", "bob", "tom"] {

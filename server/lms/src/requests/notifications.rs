@@ -208,7 +208,8 @@ fn student_notifications(
     Ok(found)
 }
 
-/// Returns what somebody of the staff was given to grade, problems of checkers, and whether the course's work is deleted soon.
+/// Returns a staff member's notifications: grading assigned to them, problems with checkers, and the upcoming deletion
+/// of the course's work.
 fn staff_notifications(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
     let (course_id, mut found) = (&access.course.course_id, Vec::new());
     for share in graders::assigned_students(view.store, course_id, view.actor.user_id())? {

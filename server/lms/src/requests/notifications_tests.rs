@@ -102,7 +102,7 @@ fn date_change_notifies_only_affected_students() {
 }
 
 #[test]
-fn mark_all_read_clears_every_notification_kind() {
+fn marking_all_as_read_clears_every_kind_of_notification() {
     let mut class = Class::new();
     let past = class.world.now_ms - HOUR_MS;
     class.assignment("hw1", 10, |it| (it.due_at_ms, it.lock_at_ms) = (Some(past), Some(past)));

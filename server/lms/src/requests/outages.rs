@@ -1,8 +1,9 @@
 //! Lists cluster outages, and extends the deadlines that an outage affected.
 //!
-//! The cluster records the periods when it had no leader (`rules/outage.rs`), and automatically moves deadlines in such
-//! a period to its end (`records/dates.rs`). An instructor can grant more time with an outage extension. It moves the
-//! dates that fell during the outage or soon after it, in both assignments and their overrides.
+//! The cluster records the periods when it had no leader (`rules/outage.rs`). A deadline within such a period
+//! automatically moves to the end of the period (`records/dates.rs`). An instructor can grant more time with an outage
+//! extension. The extension moves the dates that fell during the outage or soon after it, in both assignments and their
+//! overrides.
 //!
 //! The old and new value of each moved date are stored. As a result, repeating an extension changes nothing, a longer
 //! extension counts from the original date, and a date that was edited in the meantime is left alone.
@@ -110,7 +111,7 @@ struct DateChange {
     /// The override to change, or `None` to change the assignment's own dates.
     override_record: Option<OverrideRecord>,
     assignment: AssignmentRecord,
-    /// The original and new dates, stored for later extensions of the same outage.
+    /// The original and new dates, stored in case another extension is granted for the same outage.
     history: OutageExtensionRecord,
 }
 
@@ -246,8 +247,8 @@ impl Window {
     /// Computes the new values of the `own` dates, and the history record to store. Returns `None` if neither date
     /// moves.
     ///
-    /// `in_effect` is `own` with unset dates inherited from the assignment. `inherited_due_moves` is true if the due
-    /// date is inherited and the assignment's due date moves.
+    /// `in_effect` holds the `own` dates, with each unset date filled in from the assignment. `inherited_due_moves` is
+    /// true if the due date is inherited and the assignment's due date moves.
     fn move_dates(
         &self,
         store: &dyn Store,
@@ -318,8 +319,8 @@ impl DateChange {
         }
     }
 
-    /// Updates the assignment or override through the normal request handlers, so that it gets the same validation,
-    /// audit entries and events as an instructor's edit.
+    /// Updates the assignment or override through the normal request handlers, so that the change gets the same
+    /// validation, audit entries and events as an instructor's edit.
     fn apply(&self, tx: &mut Tx<'_, '_>, course_id: &str, reason: &str) -> Result<()> {
         let (course, assignment) = (course_id.to_owned(), self.summary.assignment_id.clone());
         let reason = reason.to_owned();

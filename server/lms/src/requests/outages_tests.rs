@@ -85,7 +85,7 @@ fn extension_matches_plan_and_is_idempotent() {
     let (mut class, noon) = class();
     let asked = extension(noon, 24, 2);
     let planned = plan(&class, "ines", asked.clone()).unwrap();
-    // A date during the outage first moves to one minute after the outage ends. The two extra hours are added to that.
+    // A date during the outage first moves to one minute after the outage ends. The two extra hours count from there.
     let expected = [assignment_change("hw1", 241, 300), assignment_change("hw2", 300, 300)];
     assert_eq!(moved(&planned.moved, noon), expected);
     let done = extend(&mut class, "ines", asked.clone(), &planned.digest).unwrap();
@@ -133,7 +133,7 @@ fn extension_moves_override_dates() {
     assert_eq!(extend(&mut class, "ines", extension(noon, 1, 4), "").unwrap(), []);
 }
 
-/// An override gets its own closing date if its due date moves past the inherited closing date.
+/// If an override's due date moves past its inherited closing date, the override gets its own closing date.
 #[test]
 fn closing_date_follows_extended_due_date() {
     let (mut class, noon) = class();

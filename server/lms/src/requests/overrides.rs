@@ -1,9 +1,9 @@
-//! Overrides (shown to users as extensions) give one student or section different dates or more attempts, or excuse a
-//! student from an assignment.
+//! Overrides, which users know as extensions. An override gives one student or section different dates or more
+//! attempts, or excuses a student from an assignment.
 //!
 //! Each date is overridden separately, and a date that is not set is inherited from the assignment. A student's
-//! override takes precedence over their section's. A team member's override applies to the whole team, except for being
-//! excused (`records/team_dates.rs`).
+//! override takes precedence over their section's override. A team member's override applies to the whole team, but
+//! excusing a member excuses only that member (`records/team_dates.rs`).
 //!
 //! Only students can be excused, and being excused takes precedence over all other settings: the assignment doesn't
 //! count towards their grade, is not marked missing, and no submission is expected. Only `dates.rs` computes the
@@ -33,7 +33,8 @@ const MAX_EXTRA_ATTEMPTS: u32 = 1_000;
 /// The maximum time that an override may add to a quiz (one week).
 const MAX_EXTRA_SECONDS: u32 = 7 * 24 * 60 * 60;
 
-/// Creates, changes or removes the override of a student or section. Empty settings remove it. Instructors only.
+/// Creates, changes or removes the override of a student or section. Empty settings remove the override. Instructors
+/// only.
 pub(crate) fn set_override(tx: &mut Tx<'_, '_>, request: &v1::SetOverrideRequest) -> Result<v1::SetOverrideResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let reason = validate::optional_line("reason", &request.reason)?;
@@ -266,9 +267,10 @@ fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: OverrideRe
     })
 }
 
-/// Returns a student's time limit with all extra time, or 0 if there is no student or no limit.
+/// Returns a student's quiz time limit, including all extra time. Returns 0 if `user_id` is empty or there is no limit.
 fn time_limit_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
-    // Responses are stored with their idempotency key, so they must not change below the level.
+    // Responses are stored with their idempotency key, so they must stay the same below feature level
+    // `EXTRA_TIME_ADDS_UP`.
     if user_id.is_empty() || !quiz::is_quiz(assignment) || store.feature_level()? < levels::EXTRA_TIME_ADDS_UP {
         return Ok(0);
     }

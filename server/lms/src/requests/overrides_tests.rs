@@ -68,7 +68,7 @@ fn cell(class: &Class, row: usize) -> v1::GradebookCell {
 }
 
 #[test]
-fn student_override_beats_section_per_date() {
+fn each_date_of_student_override_wins_over_section_override() {
     let mut class = class();
     let now_ms = class.world.now_ms;
     let later = OverrideSettings { due: Some(at(now_ms + 5 * HOUR_MS)), ..OverrideSettings::default() };
@@ -165,7 +165,7 @@ fn set_override_is_validated_and_audited() {
     assert_eq!(class.world.query("ada", |view| list_overrides(view, &request)).unwrap_err(), "WRONG_ROLE");
 }
 
-/// Override dates must stay in order with the dates inherited from the assignment.
+/// An override's dates must be in a valid order when combined with the dates inherited from the assignment.
 #[test]
 fn rejects_invalid_override_dates() {
     let mut class = class();

@@ -3,9 +3,9 @@
 //! The state stores each key's public key and a salt. Nodes derive the private key from the salt and the cluster
 //! secret, so stored, logged or backed-up data is not enough to sign a receipt.
 //!
-//! The newest key signs. The leader creates the first key. It also creates a new key if the state was restored from
-//! another cluster's backup, or if a node has left with the secret and the salt on its disk. Administrators can rotate
-//! the key.
+//! Receipts are signed with the newest key. The leader creates the first key. The leader also creates a new key if the
+//! state was restored from another cluster's backup, or if a node has left the cluster with the secret and the salt on
+//! its disk. Administrators can rotate the key.
 //!
 //! The salt must never leave the nodes, because other secrets are derived from it too.
 

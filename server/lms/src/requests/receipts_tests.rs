@@ -23,7 +23,7 @@ fn receipt(class: &Class, who: &str, user: &str) -> std::result::Result<ReceiptD
 }
 
 #[test]
-fn admin_key_rotation_keeps_old_keys() {
+fn old_keys_are_kept_when_admin_rotates_key() {
     let mut class = Class::new();
     assert_eq!(current_key(&class.world.store), Ok(None));
     set(&mut class, "", 1).unwrap();
@@ -57,7 +57,7 @@ fn oldest_key_is_evicted_at_limit() {
 }
 
 #[test]
-fn key_stores_departed_node_count() {
+fn number_of_departed_nodes_is_stored_with_key() {
     let mut class = Class::new();
     set(&mut class, "", 2).unwrap();
     assert_eq!(current_key(&class.world.store).unwrap().unwrap().departed_nodes, 7);

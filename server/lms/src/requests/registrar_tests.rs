@@ -14,7 +14,7 @@ fn export(class: &Class, username: &str, without_others: bool) -> std::result::R
     Ok((String::from_utf8(response.csv).unwrap(), response.others))
 }
 
-/// A student without an SIS id fails the export, unless the request asks to omit such students.
+/// The export fails if a student has no SIS id, unless the request asks to omit such students.
 #[test]
 fn exports_final_grades_by_sis_id() {
     let mut class = Class::new();
@@ -50,7 +50,7 @@ fn exports_final_grades_by_sis_id() {
 }
 
 #[test]
-fn unposted_anonymous_grades_block_export() {
+fn export_is_refused_while_anonymous_grades_are_unposted() {
     let mut class = Class::new();
     class.assignment("blind", 10, |settings| settings.anonymous_grading = true);
     class.submit("ada", "blind", "my work", "").unwrap();

@@ -1,9 +1,9 @@
 //! Regrade requests: a student asks the staff to review a posted grade, or one of its rubric criteria.
 //!
-//! A request is a private thread plus a decision (docs/decisions/0027). It uses the thread's messages and read markers,
-//! so its notifications can't get lost. It is routed to the person who graded the work or the criterion. It falls back
-//! to the course's instructors if there is no grader, if the grader leaves the staff, or if the grader can't see all
-//! affected students.
+//! A request is a private thread plus a decision (docs/decisions/0027). The request uses the thread's messages and read
+//! markers, so notifications about the request can't get lost. The request is assigned to the person who graded the
+//! work or the criterion. It goes to the course's instructors instead if there is no grader, if the grader leaves the
+//! staff, or if the grader can't see all affected students.
 //!
 //! A request is active until it is granted, denied or withdrawn. That outcome is final. A granted request shows the old
 //! and the new score.
@@ -235,14 +235,15 @@ fn set_score(
         base_revision: request.grade_revision,
         reason: String::new(),
         waive_late,
-        // A regrade of a team's common grade changes it for all of them.
+        // If the team shares the grade, the regrade changes it for all members.
         only_this_student: grade.own,
     };
     let reason = trail::regrade(&access.course.slug, &thread.number);
     grades::set_grade_with_reason(tx, &request, Some(&reason)).map(drop)
 }
 
-/// Returns the score to enter so that `score` remains after the late deduction, and whether to waive the deduction.
+/// Returns the score that must be entered to leave `score` after the late deduction. Also returns whether to waive the
+/// deduction.
 ///
 /// An existing waiver is kept. Otherwise the deduction is only waived if the score to enter would exceed the maximum.
 fn score_before_deduction(
@@ -300,8 +301,8 @@ pub(crate) fn route_regrade(
     Ok(v1::RouteRegradeResponse { thread: Some(threads::to_proto(&tx.view(), &access, &thread)?) })
 }
 
-/// Returns true if the caller is the request's assignee. If `routed_to` is empty or can no longer decide the request,
-/// every instructor is an assignee.
+/// Returns true if the caller is the request's assignee. If `routed_to` is empty, or names someone who can no longer
+/// decide the request, every instructor is an assignee.
 fn is_assignee<'u>(
     view: &View<'_>,
     access: &CourseAccess,
@@ -312,8 +313,8 @@ fn is_assignee<'u>(
     Ok(if is_routed { routed_to == view.actor.user_id() } else { access.is_instructor() })
 }
 
-/// Returns true if the user is an active staff member who can see all of the given students. A new score applies to all
-/// of them.
+/// Returns true if the user is an active staff member who can see all of the given students. This is required because a
+/// new score applies to all of those students.
 fn may_decide<'u>(
     store: &dyn Store,
     access: &CourseAccess,

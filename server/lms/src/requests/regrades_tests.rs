@@ -123,7 +123,7 @@ fn hw1_id(class: &Class) -> String {
 }
 
 #[test]
-fn every_reply_and_decision_notifies() {
+fn every_reply_and_decision_causes_a_notification() {
     let mut class = class();
     ask_for_regrade(&mut class, "ada", "").unwrap();
     assert_eq!((unread(&class, "ada"), unread(&class, "tom"), unread(&class, "ines")), (0, 1, 1));
@@ -224,7 +224,7 @@ fn outage_extends_regrade_deadline() {
 }
 
 #[test]
-fn grant_requires_new_score_and_current_revision() {
+fn granting_requires_new_score_and_current_revision() {
     let mut class = class();
     ask_for_regrade(&mut class, "ada", "").unwrap();
     assert_eq!(decide_with(&mut class, "tom", true, None, 0).unwrap_err(), "INVALID_ARGUMENT", "nothing changed");
@@ -286,7 +286,7 @@ fn student_can_withdraw_own_request() {
 }
 
 #[test]
-fn hiding_grade_hides_regrade_scores() {
+fn scores_in_request_are_hidden_when_grade_is_hidden() {
     let mut class = class();
     ask_for_regrade(&mut class, "ada", "").unwrap();
     decide(&mut class, "tom", Some(9)).unwrap();

@@ -102,7 +102,7 @@ fn describe_months(months: Option<u32>) -> Words {
     }
 }
 
-/// Starts a disk purge for an operator, as soon as running deletions have finished.
+/// Handles an operator's request to purge the disks. The purge starts as soon as running deletions have finished.
 pub(crate) fn purge_disks(tx: &mut Tx<'_, '_>, _: &PurgeDisks) -> Result<v1::PurgeDisksResponse> {
     disk_purge::run(tx)?;
     audit::write(tx, Entry { action: "cluster.purge", subject: &"all nodes", ..Entry::default() });

@@ -214,10 +214,10 @@ fn expired_work_is_deleted_again_after_restore() {
     assert_eq!(work_row_counts(&class), []);
 }
 
-/// Only administrators set the server-wide rule and its minimum. A changed rule deletes nothing until the notice period
-/// has passed.
+/// Only administrators set the server-wide rule and its minimum retention period. A changed rule deletes nothing until
+/// the notice period has passed.
 #[test]
-fn rule_changes_respect_minimum_and_notice_period() {
+fn changed_rule_respects_minimum_and_notice_period() {
     let mut class = class();
     set_state(&mut class, "ines", CourseState::Completed, false).unwrap();
     class.advance(300 * DAY_MS);

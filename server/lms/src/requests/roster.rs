@@ -1,10 +1,10 @@
 //! Imports people from CSV files in Canvas's SIS format: accounts from `users.csv`, and a course's roster from
 //! `enrollments.csv` with an optional `users.csv`.
 //!
-//! An import first builds a plan without writing anything, then applies it. A preview builds the plan in the same way,
-//! so it always matches the import. If any row is bad, both report all bad rows at once and nothing is imported. A
-//! partial import instead refuses only the bad rows. It also merges a person's rows for several sections into one
-//! enrolment.
+//! An import first builds a plan without writing anything, then applies the plan. A preview builds the plan in the same
+//! way, so the preview always matches the import. If any row is bad, the preview and the import report all bad rows at
+//! once, and nothing is imported. A partial import instead refuses only the bad rows. A partial import also merges a
+//! person's rows for several sections into one enrolment.
 //!
 //! People are matched by SIS id or login. A roster import invites new people only if `enrollments.csv` enrols them.
 
@@ -145,9 +145,11 @@ pub(crate) struct Member {
     pub(crate) account: Account,
     pub(crate) kind: EnrollmentType,
     pub(crate) state: EnrollmentState,
-    /// The sections that the person will be in. If empty, they keep their current sections or join the default section.
+    /// The sections that the person will be in. If this is empty, the person keeps their current sections or joins the
+    /// default section.
     pub(crate) sections: Vec<PlannedSection>,
-    /// The id of the section that the row names, if it exists. A row for a departure may apply to this section only.
+    /// The id of the section that the row names, if that section exists. If the row says that the person left, they may
+    /// be leaving only this section.
     pub(crate) left_section: Option<String>,
     /// Whether a TA is limited to their own sections. `None` if the row doesn't say, or isn't for a TA.
     pub(crate) limited: Option<bool>,
@@ -185,7 +187,8 @@ pub(crate) enum Account {
     Known(Box<UserRecord>),
     /// An account to create, given by its index among the rows of `users.csv`.
     New(usize),
-    /// A person without an account, under the name used in the row. Only allowed if the row says that they left.
+    /// A person without an account, identified by the name in the row. Only allowed if the row says that the person
+    /// left.
     Missing(String),
 }
 
@@ -210,7 +213,8 @@ impl Account {
 }
 
 impl Plan {
-    /// Returns the indexes of the `users.csv` rows whose new accounts will be enrolled, and so must be created.
+    /// Returns the indexes of the `users.csv` rows that describe new people whom the import enrols. Their accounts must
+    /// be created.
     fn invited(&self) -> BTreeSet<usize> {
         let created = self.members.iter().filter(|member| member.action == ImportAction::Create);
         created.filter_map(|member| if let Account::New(index) = member.account { Some(index) } else { None }).collect()
@@ -425,7 +429,8 @@ fn resolve_sections(
     Ok(ids)
 }
 
-/// Adds the member's further sections if the importing program knows only one section for each person.
+/// Adds the member's other existing sections to `ids`, if the importing client is too old to support more than one
+/// section per person.
 fn with_unknown_sections(tx: &Tx<'_, '_>, mut ids: Vec<String>, before: Option<&EnrollmentRecord>) -> Vec<String> {
     if let (Some(before), [only]) = (before, ids.as_slice())
         && unknown_fields::is_unknown(tx, "ImportRosterRequest.partial")
@@ -448,7 +453,7 @@ fn ensure_section(tx: &mut Tx<'_, '_>, course: &CourseRecord, section: &PlannedS
     let others = sections::all(&*tx.store, &course.course_id)?;
     let is_taken = others.iter().any(|other| other.name == section.name && other.section_id != id);
     let Some(mut record) = others.into_iter().find(|other| other.section_id == id) else { return Ok(id) };
-    // Only replace a name that is just the SIS id, so that a name chosen in Lectern is kept.
+    // Only replace a section name that is just the SIS id, so that a name chosen in Lectern is kept.
     if record.name == section.sis_id && !is_taken {
         record.name.clone_from(&section.name);
     }

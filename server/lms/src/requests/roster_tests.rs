@@ -152,7 +152,7 @@ fn departed_users_do_not_block_import() {
 }
 
 #[test]
-fn idempotency_key_only_replays_identical_import() {
+fn idempotency_key_can_be_reused_only_for_identical_import() {
     let mut world = world();
     let body = |users: &str| Body::ImportRoster(roster(ROSTER, users));
     let first = world.run_with_key("ines", "k", body(USERS));
@@ -412,8 +412,8 @@ fn gradebook_uses_imported_surnames() {
     assert!(csv(&world).contains("\"Márquez, Gabriel\""));
 }
 
-/// From `levels::PHRASES` on, the outcome stores the rows as phrases. Below that level, the response holds them as
-/// finished text.
+/// Since feature level `levels::PHRASES`, the command's outcome stores the rows as structured messages. Below that
+/// level, the response holds the rows as rendered text.
 #[test]
 fn stored_row_format_depends_on_feature_level() {
     for (level, is_text) in [(levels::PHRASES, false), (levels::FLOOR, true)] {

@@ -30,7 +30,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, decode, lookup, paging};
 const MAX_COURSES: usize = 200;
 /// The maximum number of a course's threads to scan, newest first, when looking up a thread by id.
 const MAX_THREADS: usize = 50_000;
-/// Roughly how many bytes of a thread's text to index. The latest messages are used.
+/// Roughly how many bytes of a thread's text to index. In a longer thread, only the latest messages are indexed.
 const MAX_THREAD_BYTES: usize = 1 << 20;
 /// The number of rows to read at a time.
 const BATCH_SIZE: usize = 50;
@@ -319,8 +319,8 @@ fn is_deleted(store: &dyn Store, course_id: &str) -> StoreResult<bool> {
     Ok(lookup::course(store, course_id)?.is_none_or(|course| course.state() == CourseState::Deleted))
 }
 
-/// Finds a thread by the id that events use. Threads are keyed by number, so this scans the course. It starts with the
-/// newest threads, which change most often.
+/// Finds a thread by the id that events use. Threads are keyed by number, so this scans the course's threads. The scan
+/// starts with the newest threads, which change most often.
 pub(crate) fn find_thread(store: &dyn Store, course_id: &str, thread_id: &str) -> StoreResult<Option<DocumentId>> {
     let (prefix, mut after) = (key1(course_id), None);
     for _ in 0..MAX_THREADS / BATCH_SIZE {
@@ -386,8 +386,8 @@ pub fn document_meta(store: &dyn Store, course_id: &str, document: &DocumentId) 
                     ThreadVisibility::Course => VisibleTo::ByCourse { from_ms: 0 },
                     _ => VisibleTo::ByPerson(it.author_user_id),
                 };
-                // Adding, approving, correcting or hiding a message updates `updated_at_ms`. That isn't enough on its
-                // own, because cluster time can stand still after a clock ran ahead.
+                // Adding, approving, correcting or hiding a message updates `updated_at_ms`. That timestamp alone can
+                // miss a change, because cluster time can stand still after a node's clock has run ahead.
                 let version = (it.message_count, it.updated_at_ms, it.held_answers, it.hidden_messages);
                 (it.title, visible_to, 0, digest(&format!("{version:?}")))
             })

@@ -5,7 +5,8 @@ use crate::fixture::{Class, HOUR_MS};
 
 use super::*;
 
-/// Returns the user's hits if every document in the course matched, as (kind, title, is a text match).
+/// Returns the hits that the user would get if every document in the course matched. Each hit is (kind, title, whether
+/// the text matched).
 fn found(class: &Class, who: &str) -> Vec<(SearchKind, String, bool)> {
     let hits = class.world.query(who, |view| check_candidates(view, candidates(class))).unwrap();
     hits.into_iter().map(|hit| (hit.kind(), hit.title, hit.page > 0)).collect()
@@ -87,7 +88,7 @@ fn drops_hits_in_text_edited_since_indexing() {
 
 /// Also checks that an extension can make an assignment's text searchable earlier for one student.
 #[test]
-fn search_scope_is_users_own_courses() {
+fn user_can_search_only_own_courses() {
     let mut class = Class::new();
     let scope = |class: &Class, who: &str, course: &str| class.world.query(who, |view| scope(view, course));
     assert_eq!(scope(&class, "ada", "").unwrap().member_of, [class.course_id.clone()]);
@@ -111,7 +112,7 @@ fn search_scope_is_users_own_courses() {
 }
 
 #[test]
-fn events_map_to_documents_to_reindex() {
+fn events_determine_which_documents_are_reindexed() {
     let mut class = Class::new();
     for number in 0..120 {
         create_thread(&mut class, "tom", &format!("Question {number}"), ThreadVisibility::Course);
@@ -136,7 +137,7 @@ fn events_map_to_documents_to_reindex() {
 }
 
 #[test]
-fn document_names_round_trip() {
+fn document_name_is_parsed_back_to_same_id() {
     let id = "01K4000000000000000000001A".to_owned();
     for document in [
         DocumentId::Material(id.clone()),
@@ -192,7 +193,7 @@ fn drops_stale_hits_in_edited_announcement() {
 }
 
 #[test]
-fn limits_hits_per_document() {
+fn hits_per_document_are_limited() {
     let hits = |kind: SearchKind| {
         let mut hits = Hits::default();
         hits.add((0..9).map(|page| v1::SearchHit { kind: kind.into(), page, ..v1::SearchHit::default() }).collect());

@@ -1,5 +1,5 @@
-//! Lists, creates and deletes a course's sections. Enrolling a person in a section that doesn't exist also creates it
-//! (see `enrollments::find_or_create_section`).
+//! Lists, creates and deletes a course's sections. Enrolling a person in a section that doesn't exist also creates the
+//! section (see `enrollments::find_or_create_section`).
 
 use std::collections::BTreeMap;
 

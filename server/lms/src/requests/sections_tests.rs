@@ -35,7 +35,7 @@ fn join(class: &mut Class, user: &str, section: &str, only: Option<&str>) {
 }
 
 #[test]
-fn students_join_section_created_in_advance() {
+fn students_can_join_a_section_created_in_advance() {
     let mut class = Class::new();
     assert_eq!(create(&mut class, "ines", "B").unwrap().students, 0);
     create(&mut class, "ines", "A").unwrap();

@@ -22,7 +22,7 @@ pub(crate) type Column = &'static [&'static str];
 pub(crate) struct Row {
     /// The line on which the row starts. The header is line 1.
     pub line: u64,
-    /// One trimmed cell for each requested column. A cell is empty if the file lacks it.
+    /// One trimmed cell for each requested column. A cell is empty if the file has no value for it.
     pub cells: Vec<String>,
     /// An error message if the row has more cells than the header.
     pub problem: Option<Words>,
@@ -73,8 +73,8 @@ pub(crate) fn preview_rows(rows: &[ImportedRow]) -> Vec<ImportRow> {
     rows.iter().map(|row| words::import_row(row, words::render)).collect()
 }
 
-/// Renders the rows for a command's response. From feature level [`levels::PHRASES`] on, this stores the rows in the
-/// command's outcome instead, and returns none.
+/// Renders the rows for a command's response. Since feature level [`levels::PHRASES`], this stores the rows in the
+/// command's outcome instead, and returns an empty list.
 pub(crate) fn response_rows(tx: &mut Tx<'_, '_>, rows: Vec<ImportedRow>) -> Vec<ImportRow> {
     if tx.context.feature_level >= levels::PHRASES {
         tx.rows = rows;
@@ -101,8 +101,8 @@ fn check_cell_limit(file: &dyn Value, bytes: &[u8]) -> Result<()> {
     if cells > max { Err(too_large(file, "cells", cells, max).into()) } else { Ok(()) }
 }
 
-/// Refuses a file with too many rows. Callers check the header first, so that users aren't told to split a file that
-/// has the wrong format anyway.
+/// Refuses a file with too many rows. Callers check the header first, so that users aren't told to split a file whose
+/// format is wrong anyway.
 fn check_row_limit(file: &dyn Value, lines: &[Line]) -> Result<()> {
     let max = limits::IMPORT_ROWS;
     if lines.len() > max + 1 { Err(too_large(file, "rows", max + 1, max).into()) } else { Ok(()) }
@@ -156,8 +156,8 @@ fn too_large(file: &dyn Value, unit: &str, actual: usize, limit: usize) -> Refus
     because::file_too_large(&file, &limit, &unit).with("limit", limit).with("actual", actual)
 }
 
-/// Decodes a file and strips any byte-order mark. Accepts UTF-8, or UTF-16 with a byte-order mark, which spreadsheets
-/// save as "Unicode text". The refusal for invalid UTF-8 names the line of the first bad byte.
+/// Decodes a file and strips any byte-order mark. Accepts UTF-8, or UTF-16 with a byte-order mark (the "Unicode text"
+/// format of spreadsheets). The refusal for invalid UTF-8 names the line of the first bad byte.
 fn decode_text<'a>(file: &dyn Value, bytes: &'a [u8]) -> Result<Cow<'a, str>> {
     let decode_utf16 = |from_bytes: fn([u8; 2]) -> u16| -> Option<String> {
         let pairs = bytes[2..].chunks(2).map(|pair| Some(from_bytes(pair.try_into().ok()?)));
@@ -252,7 +252,7 @@ mod tests {
 
     /// Line numbers must match those shown in a text editor.
     #[test]
-    fn line_numbers_count_blank_and_quoted_lines() {
+    fn line_numbers_include_blank_lines_and_quoted_newlines() {
         let text = "\n\nuser_id,login_id\r\ns1,ada\r\n\r\n,\r\n\"s\r\n2\",bob\r\ns3,eve";
         assert_eq!(rows(text).iter().map(|(line, _)| *line).collect::<Vec<_>>(), [4, 7, 9]);
     }

@@ -2,8 +2,8 @@
 //! error. Planning only reads the store, so a preview and the real import always agree.
 //!
 //! A row matches an account by `user_id` (the SIS id), or by `login_id` if the account has no SIS id. Existing accounts
-//! are never changed. If a row differs from its account, it is reported as unchanged, with a message that lists the
-//! differing fields.
+//! are never changed. If a row differs from its account, the row is reported as unchanged, with a message that lists
+//! the differing fields.
 
 use std::collections::BTreeMap;
 
@@ -38,7 +38,7 @@ const SORTABLE_NAME: Column = &["sortable_name"];
 pub(crate) enum AccountMatch {
     /// The row matches this account. The import leaves it unchanged.
     Existing(Box<UserRecord>),
-    /// No account matches. The import will create this one.
+    /// No account matches. The import will create an account for this user.
     New(Box<User>),
     /// No account matches, and none is created because the row's status is suspended or deleted.
     Skipped,

@@ -12,7 +12,7 @@ use crate::store::limits;
 use crate::store::refusal::Result;
 
 /// Returns the mean, median, quartiles and histogram of the current students' scores for an assignment. If the request
-/// names no assignment, uses their current course grades.
+/// names no assignment, uses the students' current course grades.
 pub fn get_statistics(view: &View<'_>, request: &v1::GetStatisticsRequest) -> Result<v1::GetStatisticsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;

@@ -42,7 +42,7 @@ fn statistics_for(
 }
 
 #[test]
-fn assignment_statistics_count_only_scored_students() {
+fn assignment_statistics_include_only_students_with_scores() {
     let class = class();
     let stats = statistics_for(&class, "tom", "hw1").unwrap();
     assert_eq!((stats.students, stats.count), (4, 3));

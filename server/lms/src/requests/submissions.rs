@@ -144,7 +144,8 @@ pub(crate) fn withdraw_pledge(
     Ok(v1::WithdrawPledgeResponse {})
 }
 
-/// Deletes a pledge that was submitted, withdrawn or has expired. The caller must clean up its upload session.
+/// Deletes a pledge that has been submitted or withdrawn, or has expired. The caller must clean up the pledge's upload
+/// session.
 pub(crate) fn delete_pledge(tx: &mut Tx<'_, '_>, pledge_id: &str) -> StoreResult<()> {
     let by_id = key1(pledge_id);
     let Some(key) = tx.store.get(Table::PledgesById, &by_id)? else {
@@ -268,7 +269,8 @@ fn check_work(
         return Ok((work, None));
     }
     let pledge = own_pledge(tx, &request.pledge_id)?;
-    // Expired pledges are deleted in the background. The student gets the same error before and after that.
+    // Expired pledges are deleted in the background. The student gets the same error whether or not the pledge has been
+    // deleted yet.
     let Some(pledge) = pledge.filter(|pledge| pledge.assignment_id == target.assignment.assignment_id) else {
         return refuse(because::submission_expired());
     };
@@ -281,7 +283,7 @@ fn check_work(
 }
 
 /// Refuses a non-empty text that doesn't match the pledged digest. The pledge's time becomes the submission time, so
-/// the text must not change afterwards.
+/// the text must not change after the pledge.
 fn require_pledged(field: &str, text: &str, pledged_digest: &[u8]) -> Result<()> {
     if text.is_empty() || blake3::hash(text.as_bytes()).as_bytes() == pledged_digest {
         return Ok(());

@@ -376,7 +376,7 @@ fn rejects_comment_changed_after_pledge() {
 }
 
 #[test]
-fn pending_upload_blocks_assignment_deletion() {
+fn assignment_with_pending_upload_cannot_be_deleted() {
     let mut class = class();
     class.pledge("ada", "hw1", &[("a", b"x")]).unwrap();
     let delete = v1::DeleteAssignmentRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };

@@ -1,7 +1,7 @@
 //! Academic terms and their dates. Administrators manage terms, and a course refers to its term by name.
 //!
 //! A renamed term keeps its former names, so courses that use an old name stay in the term and show the new name. If
-//! any terms exist, a course can only be assigned to one of them. If there are none, a course's term is free text.
+//! any terms are defined, a course's term must be one of them. If there are none, a course's term is free text.
 
 use lectern_proto::internal::v1::{TermRecord, Words};
 use lectern_proto::v1::{self, EventKind};

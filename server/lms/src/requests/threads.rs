@@ -4,17 +4,18 @@
 //! is visible to everyone in the course. For anyone else, a thread behaves as if it didn't exist, including in lists
 //! and counts.
 //!
-//! * An anonymous asker stays anonymous to peers in everything that leaves here: the thread's author and the author of
-//!   each of their messages are absent. The asker and the staff see the name. Events carry no names.
-//! * A staff message on an open thread makes it answered. A message of the asker on an answered or resolved thread
-//!   opens it again. Messages of peers change no state.
-//! * The asker and the staff may resolve a thread and open it again; only an answer makes it `ANSWERED`.
-//! * Writing counts as reading: the author's message and all before it are marked read.
-//! * A question to the tutor is private and waits for nobody else (`threads/tutor.rs`), until a staff member answers or
-//!   the asker hands it over.
+//! * An anonymous asker's name is never sent to other students. It is omitted from the thread and from each of the
+//!   asker's messages. The asker and the staff see the name. Events carry no names.
+//! * A staff message marks an open thread as answered. A message from the asker reopens an answered or resolved thread.
+//!   Messages from other students don't change the state.
+//! * The asker and the staff may resolve or reopen a thread. Only an answer can set the state to `ANSWERED`.
+//! * Posting a message marks that message and all earlier ones as read for its author.
+//! * A question to the tutor is private (`threads/tutor.rs`). It isn't listed as waiting for the staff until a staff
+//!   member answers or the asker hands the question over.
 //! * A similarity case is visible only to staff who see both students (`access/cases.rs`).
 //! * Staff can hide messages and threads from the course (`threads/moderation.rs`).
-//! * Staff can publish a question with its answer, for the tutor to show (`threads/published.rs`).
+//! * Staff can publish a question with its answer, so that the tutor can show the answer to students
+//!   (`threads/published.rs`).
 
 pub(crate) mod guarded;
 pub(crate) mod moderation;

@@ -1,8 +1,9 @@
 //! Corrects the cluster time after the nodes' clocks were wrong, and marks the submissions that got a wrong timestamp.
 //!
-//! A submission with a timestamp in the future was really made before the correction, so it gets the time of the
-//! correction. Dates that passed too early become upcoming again, and scores for work that was wrongly considered
-//! missing are removed. Other effects are not undone. For example, a quiz attempt that ended too early stays ended.
+//! A submission with a timestamp in the future was really made before the correction, so its timestamp is set to the
+//! time of the correction. Dates that passed too early become upcoming again. Scores for work that was wrongly
+//! considered missing are removed. Other effects are not undone. For example, a quiz attempt that ended too early stays
+//! ended.
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, CorrectTime, CourseRecord, MaterialRecord, ModuleRecord, ScheduleRecord, ScheduledTimeMark,
@@ -23,8 +24,8 @@ const SUBMISSIONS_PER_BATCH: usize = 500;
 /// The number of courses that one scheduled job processes.
 const COURSES_PER_BATCH: usize = 10;
 
-/// Sets the cluster time to this command's timestamp, even if that is earlier. If submissions may have wrong
-/// timestamps, schedules a background job to repair them.
+/// Sets the cluster time to this command's timestamp, even if that moves the time backwards. If submissions may have
+/// wrong timestamps, schedules a background job to repair them.
 pub(crate) fn correct_time(tx: &mut Tx<'_, '_>, command: &CorrectTime) -> Result<()> {
     let (before_ms, now_ms) = (lookup::cluster(tx.store)?.now_ms, tx.now_ms());
     outage::truncate_to_now(tx)?;
@@ -102,7 +103,7 @@ fn correct_submissions(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result
     Ok(count)
 }
 
-/// Reschedules the release and due date jobs for one batch of courses, for dates that are still in the future.
+/// For one batch of courses, reschedules the jobs for release dates and due dates that are still in the future.
 fn reschedule_courses(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
     let rows: Vec<(Vec<u8>, CourseRecord)> =
         tx.store.records(tables::Courses, &[], resume_key(entry), Order::Ascending, COURSES_PER_BATCH)?;

@@ -2,9 +2,9 @@
 //! account and registers its address under that account.
 //!
 //! Clients try the tutors in the listed order, moving on if one is unreachable or busy. Rendezvous hashing gives each
-//! user their own order, which spreads the load. It also sends all of a student's questions to one tutor, which then
-//! knows whether the student is already waiting. Adding or removing a tutor doesn't affect the students of the other
-//! tutors.
+//! user their own order, which spreads the load. The hashing also sends all of a student's questions to one tutor, so
+//! that tutor knows whether the student is already waiting for an answer. Adding or removing a tutor doesn't affect the
+//! students of the other tutors.
 
 use lectern_proto::internal::v1::TutorRecord;
 use lectern_proto::v1::{
@@ -46,8 +46,8 @@ pub(crate) fn register_tutor(tx: &mut Tx<'_, '_>, request: &RegisterTutorRequest
     Ok(RegisterTutorResponse {})
 }
 
-/// Unregisters the calling tutor, unless another process has registered under its account since. A restarted tutor can
-/// register before the old process has exited.
+/// Unregisters the calling tutor, unless another process has since registered under the same account. A restarted tutor
+/// can register before the old process has exited.
 pub(crate) fn leave_tutor(tx: &mut Tx<'_, '_>, request: &LeaveTutorRequest) -> Result<LeaveTutorResponse> {
     tx.actor.require_tutor()?;
     let key = key1(tx.actor.user_id());
@@ -74,8 +74,8 @@ pub fn list_tutors(view: &View<'_>, _request: &ListTutorsRequest) -> Result<List
     Ok(ListTutorsResponse { tutors, ..ListTutorsResponse::default() })
 }
 
-/// Returns the access that the caller delegates to a tutor: one thread or one material. Returns `None` if the request
-/// names no course.
+/// Returns the access that the caller delegates to a tutor, which covers one thread or one material. Returns `None` if
+/// the request names no course.
 pub fn delegation(view: &View<'_>, request: &ListTutorsRequest) -> Result<Option<Delegation>> {
     let ListTutorsRequest { course, number, material } = request;
     if course.is_empty() {
@@ -132,8 +132,8 @@ pub fn prepare_answer(view: &View<'_>, request: &PrepareAnswerRequest) -> Result
     })
 }
 
-/// Refuses a question about an assignment that has since been unpublished. The tutor would treat it as a question about
-/// the course material, and explain it in full.
+/// Refuses a question if its assignment was unpublished after it was asked. Otherwise the tutor would treat it as a
+/// question about the course material, and give a full explanation.
 fn require_not_unpublished(view: &View<'_>, access: &CourseAccess, number: u64) -> Result<()> {
     let thread = threads::visible_thread(view, access, number)?;
     match lookup::assignment(view.store, &access.course.course_id, &thread.assignment_id)? {

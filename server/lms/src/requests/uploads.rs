@@ -1,8 +1,8 @@
 //! Upload sessions. A client declares its files, uploads their chunks in any order, and then uses all the files in one
 //! command, such as a submission.
 //!
-//! * A session belongs to the user who opened it. It expires after [`limits::UPLOAD_WINDOW_MS`], but is extended while
-//!   chunks keep arriving.
+//! * A session belongs to the user who opened it. The session expires after [`limits::UPLOAD_WINDOW_MS`], but is
+//!   extended while chunks keep arriving.
 //! * Every chunk must be uploaded in full *to this session*. Knowing a digest is not enough, so a student can't claim
 //!   someone else's work with the digest from a receipt. Identical chunks are stored once, but clients can't observe
 //!   this.
@@ -119,7 +119,8 @@ pub(crate) fn own_session(tx: &Tx<'_, '_>, upload_id: &str) -> Result<UploadReco
     Ok(session)
 }
 
-/// Returns one of the caller's sessions. Refuses unless it was opened for this course's materials or attachments.
+/// Returns one of the caller's sessions. Refuses unless the session was opened for this course's materials or
+/// attachments.
 pub(crate) fn course_session(tx: &Tx<'_, '_>, course_id: &str, upload_id: &str) -> Result<UploadRecord> {
     let session = own_session(tx, upload_id)?;
     if session.purpose() == UploadPurpose::Course && session.course_id == course_id {
@@ -208,8 +209,8 @@ fn check_chunk(declaration: &FileDeclaration, request: &v1::PutChunkRequest, dig
 /// Extends a session and its pledge when a chunk arrives in the second half of the upload window. Extending on every
 /// chunk would rewrite the pledge each time.
 ///
-/// A session's total lifetime is limited to one window plus the time that the slowest supported connection needs for
-/// all the files.
+/// A session's total lifetime is limited. The limit is one upload window, plus the time needed to send all the files
+/// over the slowest supported connection.
 fn extend_session(tx: &mut Tx<'_, '_>, session: &mut UploadRecord) -> StoreResult<()> {
     let now_ms = tx.now_ms();
     if session.expires_at_ms - now_ms > limits::UPLOAD_WINDOW_MS / 2 {

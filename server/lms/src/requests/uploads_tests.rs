@@ -43,7 +43,7 @@ fn upload_tracks_missing_chunks() {
 }
 
 #[test]
-fn rejects_chunk_not_matching_declaration() {
+fn rejects_chunk_that_does_not_match_declared_file() {
     let mut class = class();
     let data = bytes(1, CHUNK_BYTES + 5);
     let upload = class.begin_upload("tom", &[("a", &data)]).unwrap();
@@ -70,12 +70,13 @@ fn rejects_chunk_not_matching_declaration() {
 }
 
 #[test]
-fn cannot_claim_foreign_chunk_by_digest() {
+fn cannot_claim_chunk_of_another_user_by_digest() {
     let mut class = class();
     let secret = bytes(7, CHUNK_BYTES + 100);
     let files: &[(&str, &[u8])] = &[("essay.txt", &secret)];
     class.submit_files("ada", "hw1", files).unwrap();
-    // Bob has read the digests on Ada's receipt and declares her file without having its content.
+    // Bob has read the digests on Ada's receipt. He declares a file with her digest in his own upload, although he
+    // doesn't have the content.
     let pledge = class.pledge("bob", "hw1", files).unwrap();
     let upload_id = pledge.upload.unwrap().upload_id;
     assert_eq!(missing_chunks(&class, "bob", &upload_id), Ok(vec![0, 1]), "presence does not show");
@@ -83,7 +84,7 @@ fn cannot_claim_foreign_chunk_by_digest() {
     let mut empty = chunk(&upload_id, 0, 0, &secret);
     empty.data = vec![0; CHUNK_BYTES].into();
     assert_eq!(class.put_chunk("bob", empty), Err("DIGEST_MISMATCH".into()));
-    // Bob also can't add chunks to Ada's upload session, or submit it.
+    // Bob also can't add chunks to Ada's upload session, or submit that session's files.
     let ada_pledge = class.pledge("ada", "hw1", files).unwrap();
     let ada_upload = ada_pledge.upload.unwrap().upload_id;
     assert_eq!(class.put_chunk("bob", chunk(&ada_upload, 0, 0, &secret)), Err("NOT_FOUND".into()));
@@ -219,7 +220,7 @@ fn outage_at_expiry_extends_upload_window() {
 
 /// Identical chunks are stored only once, even across files.
 #[test]
-fn shared_chunk_is_deleted_with_last_file() {
+fn shared_chunk_is_deleted_with_last_file_that_uses_it() {
     let mut class = class();
     let same = bytes(5, CHUNK_BYTES);
     let twice = [&*same, &*same].concat();

@@ -21,7 +21,7 @@ pub struct Entry<'a> {
     pub before: &'a dyn Value,
     /// The new value.
     pub after: &'a dyn Value,
-    /// The reason for the change: either the actor's own text or a predefined phrase.
+    /// The reason for the change: either the actor's own text or a predefined message.
     pub reason: &'a dyn Value,
 }
 
@@ -68,7 +68,7 @@ pub(crate) fn write_with_hidden_student(tx: &mut Tx<'_, '_>, entry: Entry<'_>, a
     tx.event(EventKind::Audit, entry.course_id, &audit_id, audience);
 }
 
-/// Returns the record with its stored phrases rendered as plain text.
+/// Returns the record with its stored message names and values rendered as plain text.
 pub(crate) fn render(record: AuditRecord) -> AuditRecord {
     AuditRecord {
         subject: words::render_stored(record.subject, record.subject_words.as_ref()),

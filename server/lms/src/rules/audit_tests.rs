@@ -82,8 +82,8 @@ fn time_filter_finds_out_of_order_entries() {
     let mut world = World::new();
     world.person("root", AccountRights { admin: true, ..AccountRights::default() });
     let begin = world.now_ms;
-    // Entries are listed by descending id. Ids follow the order of the requests, while times follow the order in which
-    // they were applied, so the two orders can differ.
+    // Entries are listed by descending id. Ids are assigned when requests are made, and times when requests are
+    // applied, so the two orders can differ.
     for (at_ms, subject) in [(begin + 1, "slow"), (begin + 3, "second"), (begin - 1, "before"), (begin + 4, "first")] {
         let audit_id = world.id();
         let record = AuditRecord { audit_id: audit_id.clone(), at_ms, subject: subject.into(), ..Default::default() };

@@ -24,7 +24,8 @@ use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The maximum number of students per batch.
 pub(crate) const BATCH: usize = 250;
-/// The maximum number of students plus attempts visited per batch. The last student's attempts may exceed it.
+/// The maximum number of students plus attempts visited per batch. A batch may exceed this limit to finish its last
+/// student.
 const MAX_WORK: usize = 1_000;
 /// If a date change affects more students than this, the whole course is swept. Two teams fit within the limit.
 const MAX_LISTED_STUDENTS: usize = 100;

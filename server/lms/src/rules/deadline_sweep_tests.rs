@@ -47,8 +47,8 @@ fn sweeps_many_attempts_in_batches() {
     assert_eq!(count_late(&class, &students), 0);
 }
 
-/// An extension granted just before the course is completed still takes effect. Work due after completion gets no score
-/// for being missing.
+/// An extension granted just before the course is completed still takes effect. Work that is due after the course is
+/// completed isn't scored as missing.
 #[test]
 fn completed_course_runs_only_pending_sweeps() {
     let mut class = Class::new();
@@ -74,7 +74,7 @@ fn completed_course_runs_only_pending_sweeps() {
 }
 
 #[test]
-fn extension_sweeps_only_affected_student() {
+fn extension_triggers_sweep_of_affected_student_only() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let (ada, bob) = (class.ada.clone(), class.bob.clone());

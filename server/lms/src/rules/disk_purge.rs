@@ -1,8 +1,8 @@
 //! Decides when nodes purge deleted data from their files.
 //!
 //! Deleting a row leaves its bytes in the Raft log and in RocksDB's files. A purge rewrites those files, which is slow,
-//! so all deletions of an hour share one. The state only records the log index of the latest purge. Each node compares
-//! it with the index of its own last purge, so a node that was down catches up by itself.
+//! so all deletions within an hour share one purge. The state only records the log index of the latest purge. Each node
+//! compares that index with the index of its own last purge, so a node that was down catches up by itself.
 
 use lectern_proto::internal::v1::{DiskPurgeRecord, ScheduleRecord, ScheduledDiskPurge, schedule_record::What};
 
@@ -14,14 +14,15 @@ use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels};
 
 /// The key of the one record in [`tables::DiskPurge`].
 const KEY: &[u8] = b"purge";
-/// The id of a purge in the schedule. Purges of the same time are one entry.
+/// The id of a purge in the schedule. Purges scheduled for the same time share one entry.
 const SCHEDULE_ID: &[u8] = b"disk purge";
-/// A purge starts at the next multiple of this time after a deletion.
+/// After a deletion, a purge starts at the next multiple of this interval.
 const INTERVAL_MS: i64 = 60 * 60 * 1000;
-/// Due entries that are read to find one that is not a purge.
+/// The number of due schedule entries to read when looking for a job other than a purge.
 const DUE_ENTRIES: usize = 4;
 
-/// Returns the log index of the latest purge, or 0 if there was none. Data deleted before it must leave all files.
+/// Returns the log index of the latest purge, or 0 if there was none. Data deleted before that index must be removed
+/// from all files.
 pub fn requested_index(store: &dyn Store) -> StoreResult<u64> {
     Ok(store.record(tables::DiskPurge, KEY)?.map_or(0, |record| record.index))
 }
@@ -33,7 +34,7 @@ pub(crate) fn schedule_next(tx: &mut Tx<'_, '_>) {
     }
 }
 
-/// Starts a purge. While other jobs are due it waits, because they may still be deleting rows and chunks.
+/// Starts a purge, or postpones it if other jobs are due, because those jobs may still be deleting rows and chunks.
 pub(crate) fn run(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     let until = key1(tx.now_ms().saturating_add(1));
     for (_, bytes) in tx.store.range(Table::Schedule, &[], Some(&until), Order::Ascending, DUE_ENTRIES)? {

@@ -138,7 +138,7 @@ fn build_record(
     new_grade: NewGrade<'_>,
     before: Option<&GradeRecord>,
 ) -> Result<GradeRecord> {
-    // The previous record, if this only recalculates it.
+    // The previous record, if the grade is only being recalculated.
     let original = before.filter(|_| !new_grade.may_post);
     let is_adjusted = original.is_some() || !new_grade.adjusted_by_user_id.is_empty();
     let (posted, posted_at_ms) = match original {

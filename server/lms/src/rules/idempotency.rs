@@ -83,7 +83,7 @@ pub fn record(
     };
     store.put(tables::Idempotency, key2(actor.user_id(), key), encode(&record));
     if levels::is_below_floor(context.feature_level) {
-        // The first release also indexed records by time, until it had raised a new cluster's feature level.
+        // Until it had raised a new cluster's feature level, the first release also indexed records by time.
         store.put(tables::IdempotencyByTime, key3(context.now_ms, actor.user_id(), key), Vec::new());
     }
     // Scanning costs more than deleting, so only sweep occasionally.
@@ -95,8 +95,8 @@ pub fn record(
 
 /// Scans the next batch of records and deletes those older than [`IDEMPOTENCY_MS`].
 ///
-/// A round scans the table from the first key to the last. The next round starts half of `IDEMPOTENCY_MS` after the
-/// previous one ends. Scanning each record a few times is cheaper than maintaining an index by time.
+/// A round scans the table from the first key to the last. Rounds are separated by a pause of half of `IDEMPOTENCY_MS`.
+/// Scanning each record a few times is cheaper than maintaining an index by time.
 pub fn delete_expired(store: &mut Overlay<'_>, now_ms: i64) -> Result<(), StoreError> {
     // Match the first release, which only ran rounds once the cluster had reached the `FLOOR` feature level.
     if levels::is_below_floor(store.feature_level()?) {

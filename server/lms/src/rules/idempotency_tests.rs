@@ -106,7 +106,7 @@ fn expiry_deletes_legacy_time_index_rows() {
     assert_eq!((world.store.len(Table::Idempotency), world.store.len(Table::IdempotencyByTime)), (64, 0));
 }
 
-/// The next round starts half of `IDEMPOTENCY_MS` after the previous one ends.
+/// Rounds are separated by a pause of half of `IDEMPOTENCY_MS`.
 #[test]
 fn sweep_round_scans_all_records_in_batches() {
     let mut world = world();

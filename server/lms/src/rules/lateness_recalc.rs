@@ -1,7 +1,7 @@
 //! Recalculates lateness after a due date is extended. Existing late submissions become less late, or on time.
 //!
-//! Lateness is only ever reduced. An earlier due date, or the removal of an extension, never makes a submission later
-//! than the student was told.
+//! Lateness is only ever reduced. Moving a due date earlier or removing an extension never increases the lateness that
+//! the student was shown.
 //!
 //! The consequences are applied immediately and recorded in the audit trail: a different attempt may count, late days
 //! are refunded, and the late deduction shrinks. The submission's record keeps its original due date and lateness,
@@ -64,7 +64,7 @@ pub(crate) fn reduce_lateness(
     Ok(visited)
 }
 
-/// Returns the attempt with its lateness recalculated for `dates`, or `None` if they don't make it less late.
+/// Returns the attempt with its lateness recalculated for `dates`, or `None` if the lateness wouldn't decrease.
 fn with_reduced_lateness(dates: &EffectiveDates, attempt: SubmissionRecord) -> Option<SubmissionRecord> {
     let current = lateness::status(&attempt);
     // If the due date was removed, the attempt is no longer late.

@@ -139,7 +139,7 @@ fn stricter_policy_never_increases_deduction() {
 
 /// An attempt that becomes on time starts to count, unless the student has chosen another attempt.
 #[test]
-fn newly_on_time_attempt_counts() {
+fn attempt_counts_once_it_is_no_longer_late() {
     for chosen in [false, true] {
         let mut class = class(0);
         class.submit("ada", "hw1", "first", "").unwrap();

@@ -1,8 +1,8 @@
-//! Marks the assignments and threads whose changes may trigger emails. Each gets one small record, however many
-//! recipients there are.
+//! Marks the assignments and threads whose changes may trigger emails. Each mark is one small record, regardless of the
+//! number of recipients.
 //!
-//! The leader works out the recipients (`requests/mail/emails.rs`), and removes a mark once all of them have been
-//! emailed.
+//! The leader works out the recipients (`requests/mail/emails.rs`), and removes a mark once all its recipients have
+//! been emailed.
 
 use std::collections::BTreeSet;
 

@@ -5,8 +5,8 @@
 //! (from an extension, an outage or a longer grace period) are checked again at that date. Students who join or rejoin
 //! the course after the due date get no score.
 //!
-//! The score is removed again if a date change, being excused or a move to another section means that the work wasn't
-//! missing. A score that a person has set in the meantime is kept.
+//! The score is removed again if the work turns out not to be missing, because a date changed or the student was
+//! excused or moved to another section. A score that a person has set in the meantime is kept.
 
 use lectern_grading::{late, points};
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, Words};
@@ -203,8 +203,8 @@ fn joined_after_due(
 
 /// Returns the time at which to recheck students who are taking a quiz.
 ///
-/// The time is rounded up so that they all share one sweep. With separate times, each student would start a sweep of
-/// the course, and each of those sweeps would start as many again.
+/// The time is rounded up so that these students share one sweep. With separate times, each student would trigger a
+/// sweep of the course, and each of those sweeps would again trigger one sweep per student.
 fn next_quiz_recheck(now_ms: i64) -> i64 {
     (now_ms / QUIZ_RECHECK_MS + 1) * QUIZ_RECHECK_MS
 }

@@ -75,7 +75,7 @@ fn skips_excused_or_extended_students() {
 
 /// A policy that is removed again before its sweep runs has no effect.
 #[test]
-fn new_policy_scores_already_missing_work() {
+fn new_policy_applies_to_work_that_is_already_missing() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();
@@ -119,7 +119,7 @@ fn grader_can_replace_automatic_score() {
 }
 
 #[test]
-fn large_course_scores_each_student_once() {
+fn each_student_in_large_course_is_scored_once() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let course_id = class.course_id.clone();
@@ -262,7 +262,7 @@ fn set_state(class: &mut Class, user: &str, state: v1::EnrollmentState) {
     class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
 }
 
-/// This includes students who rejoin, and holds even when the whole course is swept again.
+/// Students who rejoin are skipped too, even when the whole course is swept again.
 #[test]
 fn skips_students_enrolled_after_due_date() {
     let mut class = Class::new();
@@ -286,13 +286,13 @@ fn skips_students_enrolled_after_due_date() {
     let scores = [&ada, &bob, &eve].map(|user_id| grade(&class, &hw1, user_id).map(|grade| grade.entered_score));
     assert_eq!(scores, [Some(0), None, None]);
 
-    // Bob and Eve are also skipped if the due date moves to another time before they joined.
+    // Bob and Eve are still skipped if the new due date is also earlier than the time they joined.
     let (past, future) = (class.world.now_ms - 5 * HOUR_MS / 2, class.world.now_ms + HOUR_MS);
     class.postpone("hw1", past);
     assert_eq!([&bob, &eve].map(|user_id| grade(&class, &hw1, user_id)), [None, None]);
 
-    // Once the due date has been in the future while they were enrolled, they get the score, even if the date then
-    // moves to the past.
+    // Moving the due date into the future makes it apply to Bob and Eve. They then get the score, even if the date
+    // moves back into the past.
     class.postpone("hw1", future);
     class.postpone("hw1", past);
     assert!(grade(&class, &hw1, &bob).is_some() && grade(&class, &hw1, &eve).is_some());
@@ -316,7 +316,7 @@ fn skips_ta_who_became_student_later() {
 
 /// An extension doesn't remove a grade that a person has set, or the score for work that is still late.
 #[test]
-fn keeps_manual_and_still_late_scores() {
+fn keeps_manual_grades_and_scores_of_late_work() {
     let (mut class, hw1) = class_with_missing_work();
     let set = v1::SetGradeRequest {
         course: "cs101".into(),

@@ -32,8 +32,8 @@ pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, purge: &ScheduledPurge) -> StoreRes
     Ok(chunks)
 }
 
-/// Returns the key and file ids of the next material or assignment. One cursor serves both tables, because they never
-/// share an id.
+/// Returns the key and file ids of the next material or assignment. One cursor serves both tables, because a material
+/// and an assignment never have the same id.
 fn next(store: &dyn Store, purge: &ScheduledPurge) -> StoreResult<Option<(Vec<u8>, Vec<String>)>> {
     let (prefix, after) = (key1(&purge.course_id), Some(&*purge.after_key).filter(|key| !key.is_empty()));
     let materials = store.records(tables::Materials, &prefix, after, Order::Ascending, 1)?;

@@ -1,8 +1,8 @@
 //! Avoids storing long texts a second time in idempotency records.
 //!
-//! Many responses echo a text from the request, up to a megabyte long. A retry carries an identical request, which its
-//! hash verifies. So the idempotency record omits these texts, and the response to a retry copies them from the
-//! request.
+//! Many responses echo a text from the request, up to a megabyte long. A retry carries an identical request, as the
+//! stored request hash verifies. So the idempotency record omits these texts, and the response to a retry copies them
+//! from the request.
 //!
 //! Two other responses contain a student's work: the decision on a late-work request, and a runner's leases. That work
 //! is restored from the tables, where it never changes.

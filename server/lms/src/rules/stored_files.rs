@@ -1,6 +1,7 @@
 //! Creates files from finished uploads, and shares and deletes them.
 //!
-//! A file belongs to something such as a submission. It has the same readers and is deleted with it.
+//! A file belongs to an owner, such as a submission. The file has the same readers as its owner, and is deleted with
+//! the owner.
 //!
 //! A file is a list of chunk digests ([`FileRecord`]), and has a hold on each of its chunks ([`Table::ChunkHolds`]). A
 //! scheduled job deletes chunks that have no holds left.

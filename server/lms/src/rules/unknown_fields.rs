@@ -1,8 +1,8 @@
 //! Keeps the settings that an older client doesn't know.
 //!
-//! An update replaces a whole settings message, and an older client omits the fields that were added after it. The
-//! command lists those fields (see `lectern_proto::contract`). Handlers call [`keep`] before they validate the settings,
-//! so the usual checks and permissions apply to the result.
+//! An update replaces a whole settings message, and an older client omits the fields that were added after its release.
+//! The command lists those fields (see `lectern_proto::contract`). Handlers call [`keep`] before they validate the
+//! settings, so the usual checks and permissions apply to the result.
 //!
 //! A test fails if a request gains a field that no call of [`keep`] covers.
 
@@ -19,7 +19,8 @@ use crate::store::words::because;
 static POOL: LazyLock<DescriptorPool> =
     LazyLock::new(|| DescriptorPool::decode(lectern_proto::DESCRIPTORS).expect("the build wrote the descriptors"));
 
-/// Names of first fields that identify a list entry. An entry with another value there is another entry.
+/// Field names that identify a list entry when they are its first field. Entries with different values in that field
+/// are different entries.
 const ID_FIELDS: [&str; 3] = ["key", "criterion", "item"];
 
 /// Returns true if the command's sender doesn't know a field, given as `Message.field`.
@@ -27,7 +28,7 @@ pub(crate) fn is_unknown(tx: &Tx<'_, '_>, name: &str) -> bool {
     Unknown::of(tx).0.iter().any(|unknown| unknown == name)
 }
 
-/// Returns `sent` with the stored values of the fields that its sender doesn't know.
+/// Returns a copy of `sent` in which the fields that the sender doesn't know are filled in from `stored`.
 ///
 /// A value that was sent always wins. Clearing a known message or list entry also clears the unknown fields in it.
 pub(crate) fn keep<M: Name + Default + Clone>(tx: &Tx<'_, '_>, sent: &M, stored: Option<&M>) -> Result<M> {
@@ -86,7 +87,8 @@ impl<'a> Unknown<'a> {
 
     /// Merges each stored entry into the sent entry that replaces it, even if the list was reordered or edited.
     ///
-    /// Refuses the update if an entry with unknown settings may have been either edited or removed.
+    /// Refuses the update if an entry has unknown settings and it is unclear whether the sender edited or removed that
+    /// entry.
     fn merge_list(self, field: &FieldDescriptor, sent: &mut [Value], stored: &[Value]) -> Result<()> {
         let stored: Vec<Entry> = stored.iter().filter_map(|value| self.entry(value)).collect();
         if !stored.iter().any(|entry| entry.has_unknown) {
@@ -136,7 +138,7 @@ impl<'a> Unknown<'a> {
         })
     }
 
-    /// Returns true if the sender sees nothing of a field's value, and so can't have meant to clear it.
+    /// Returns true if the field's whole value is invisible to the sender, who therefore can't have meant to clear it.
     fn hides(self, field: &FieldDescriptor, value: &Value) -> bool {
         let contains = |owner: &str, name: &str| self.0.iter().any(|it| it.split_once('.') == Some((owner, name)));
         contains(field.parent_message().name(), field.name())
@@ -175,7 +177,7 @@ struct Entry {
     has_unknown: bool,
     /// The value of field 1, if set.
     first: Option<Value>,
-    /// Field 1 is set, and is one of [`ID_FIELDS`].
+    /// Whether field 1 is set and is one of [`ID_FIELDS`].
     has_id: bool,
 }
 

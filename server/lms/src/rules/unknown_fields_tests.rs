@@ -14,8 +14,8 @@ use crate::store::lookup;
 
 use super::*;
 
-/// The request fields that handlers pass through [`keep`]. This protects every field below them, at any depth.
-/// `handlers_keep_all_fields` tests each one.
+/// The request fields on which handlers call [`keep`]. The call also protects all nested fields, at any depth.
+/// `handlers_keep_all_fields` tests each listed field.
 const KEPT: [&str; 9] = [
     "SetCheckerRequest.settings",
     "SetOverrideRequest.settings",
@@ -28,7 +28,7 @@ const KEPT: [&str; 9] = [
     "UpdateUserRequest.rights",
 ];
 
-/// Requests whose absent `optional` fields leave the stored value alone.
+/// Requests in which omitting an `optional` field leaves its stored value unchanged.
 const PATCHES: [&str; 9] = [
     "SetCheckerRequest",
     "SetRetentionRequest",
@@ -66,7 +66,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("UpdateEnrollmentRequest.more_sections", "the handler asks `is_unknown`"),
 ];
 
-/// Collects the added fields of a message that nothing protects.
+/// Collects the fields that were added to a message and that an older client could erase by omitting them.
 fn unprotected(message: &MessageDescriptor, added: &[contract::AddedField], found: &mut BTreeSet<String>) {
     for field in message.fields() {
         let name = format!("{}.{}", message.name(), field.name());
@@ -103,7 +103,7 @@ fn added_fields_are_protected() {
     );
 }
 
-/// Makes later commands come from a client that knows no field below `Request.field`.
+/// Makes later commands come from a client that knows none of the fields nested in `kept`, given as `Request.field`.
 fn forget_all(class: &mut Class, kept: &str, tested: &mut Vec<String>) {
     let (request, field) = kept.split_once('.').unwrap();
     let request = POOL.get_message_by_name(&format!("lectern.v1.{request}")).unwrap();
@@ -113,7 +113,7 @@ fn forget_all(class: &mut Class, kept: &str, tested: &mut Vec<String>) {
     tested.push(kept.to_owned());
 }
 
-/// Makes later commands come from a program of release 0.1.0.
+/// Makes later commands come from a client running release 0.1.0.
 fn use_first_release(class: &mut Class, method: &str) {
     class.world.unknown_fields = contract::unknown_fields(&format!("/lectern.v1.{method}"), Some("0.1.0")).unwrap();
 }
@@ -235,7 +235,7 @@ fn only_unknown_fields_are_kept() {
 }
 
 #[test]
-fn unknown_enum_value() {
+fn unknown_enum_value_is_kept() {
     let mut class = Class::new();
     let essay = item(ItemKind::Essay);
     add_items(&mut class, vec![essay.clone()]).unwrap();
@@ -245,7 +245,7 @@ fn unknown_enum_value() {
 }
 
 #[test]
-fn further_sections_are_kept() {
+fn additional_sections_are_kept() {
     let mut class = Class::new();
     let more_sections = |class: &mut Class, section: Option<&str>, more: &[&str]| {
         let request = v1::UpdateEnrollmentRequest {
@@ -283,7 +283,7 @@ fn sent_value_wins() {
 }
 
 #[test]
-fn nested_message() {
+fn unknown_field_in_nested_message_is_kept() {
     let policy = |late: Option<(u32, u32)>| v1::GradingPolicy {
         late: late.map(|(deduct, floor)| v1::LatePolicy { deduct, floor, ..Default::default() }),
         ..Default::default()
@@ -300,7 +300,7 @@ fn nested_message() {
 }
 
 #[test]
-fn list_entries_with_keys() {
+fn list_entries_are_matched_by_key() {
     // Each criterion has one level, whose description is unknown.
     let rubric = |entries: &[(&str, i64, &str)]| {
         let criteria = entries.iter().map(|&(key, points, description)| Criterion {
@@ -318,7 +318,7 @@ fn list_entries_with_keys() {
 }
 
 #[test]
-fn list_entries_without_keys() {
+fn keyless_entries_are_matched_by_content_or_position() {
     let question = |options: &[&str]| {
         let options = options.iter().map(|&option| {
             let (text, feedback) = option.split_once(':').unwrap_or((option, ""));

@@ -6,8 +6,8 @@
 //! - Files declared by open upload sessions, so that an upload never exceeds the quota after it has started.
 //! - Text: submissions, late-work requests, their comments, draft revisions, messages, announcements and feedback.
 //!
-//! Uploads and text from staff count only towards the course. Descriptions and syllabuses don't count, because the
-//! number of assignments already limits them.
+//! Uploads and text from staff count only towards the course's quota. Descriptions and syllabuses don't count, because
+//! the limit on the number of assignments already bounds their total size.
 //!
 //! Posts are also limited per hour, so that a faulty program can't flood a course's threads.
 

@@ -11,9 +11,10 @@ use crate::rules::{checks, counts, gradebook_cells};
 use crate::store::keys::{key2, key3};
 use crate::store::{StoreExt, StoreResult, tables};
 
-/// Keeps the attempt that counts if its posted grade is protected from the new one. Returns None if it isn't.
+/// If the counted attempt has a posted grade that `new` must not replace, keeps that attempt counting and returns it.
+/// Otherwise returns `None`.
 ///
-/// The attempt is stored as a choice, so that a better check result doesn't replace it either.
+/// The kept attempt is stored as if it had been chosen, so that a better check result doesn't replace it either.
 pub(crate) fn hold_new(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -22,7 +23,7 @@ pub(crate) fn hold_new(
     new: &SubmissionRecord,
 ) -> StoreResult<Option<Counted>> {
     let Some(counted) = &before.submission else { return Ok(None) };
-    // Late work that an instructor accepts is never held.
+    // This protection never applies to late work that an instructor accepts.
     let actor = tx.actor.user_id();
     let is_by_student = actor == user_id || new.member_user_ids.iter().any(|member| member == actor);
     if !is_by_student || !attempt_lock::holds(&*tx.store, assignment, user_id, counted, new)? {
@@ -68,7 +69,7 @@ pub(crate) fn decide_for_new_attempt(
     Counted { because: effective_attempt::default_reason(counted).into(), ..before.counted }
 }
 
-/// Deletes the record of which attempt counted `before`, if there is one. Without a record, the latest attempt counts.
+/// Deletes the stored record of the counted attempt, if `before` has one. Without a record, the latest attempt counts.
 fn clear_counted(tx: &mut Tx<'_, '_>, key: Vec<u8>, before: &EffectiveAttempt) {
     if effective_attempt::is_stored(before) {
         tx.delete(tables::Counted, key);
@@ -99,7 +100,7 @@ pub(crate) fn set_counted(
 
 /// Decides again which attempt counts, after the student's attempts have become less late.
 ///
-/// Never overrides a student's own choice. Quizzes keep their attempt too, because they select it by score.
+/// Never overrides a student's own choice. Doesn't affect quizzes either, because they select the attempt by score.
 pub(crate) fn reevaluate(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<()> {
     let current = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
     if chosen_at_ms(&current.counted).is_none() && !quiz::is_quiz(assignment) {
@@ -149,7 +150,7 @@ fn switch_counted_attempt(
     counts::set_needs_grading(tx, assignment, user_id, !is_graded)
 }
 
-/// Makes `attempt` count, because the quiz keeps its score.
+/// Makes `attempt` count, because the quiz uses this attempt's score as the grade.
 pub(crate) fn keep_quiz_attempt(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,

@@ -1,10 +1,12 @@
-//! Feature levels: what apply does only once every node does it alike.
+//! Feature levels, which enable a new rule only once all nodes can apply it in the same way.
 //!
-//! A new rule asks [`Store::feature_level`] and begins at a level of its own. Commands that an older release cannot read are
-//! not proposed below their level ([`required_level`]), which the contract declares.
+//! Each new rule starts at a certain level, and checks [`Store::feature_level`]. A command that older releases can't
+//! read isn't proposed until the cluster reaches the command's level ([`required_level`]). The API contract declares
+//! that level.
 //!
-//! The first release founded its clusters at level 1 and raised them to [`FLOOR`] as soon as their nodes had met. Accounts and
-//! courses that were created before that replay as they were applied (`is_replayable`); anything in those courses does not.
+//! The first release created clusters at level 1, and raised them to [`FLOOR`] as soon as their nodes had contacted
+//! each other. Commands that created accounts and courses before then can be replayed with the same result
+//! (`is_replayable`). Commands that added anything to those courses can't.
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord};
@@ -23,7 +25,8 @@ pub const TYPED_ANSWERS: u32 = 9;
 pub const SECTIONS: u32 = 9;
 /// From this level, comments can refer to notebook cells, and students can get extra time on all quizzes of a course.
 pub const CELLS_AND_EXTRA_TIME: u32 = 9;
-/// From this level, refusals and audit entries are stored as phrase names with values, which each node renders as text.
+/// From this level, refusals and audit entries are stored as message names with values, which each node renders as
+/// text.
 pub const PHRASES: u32 = 9;
 /// From this level, students' programs can be checked automatically, and runner accounts can be created.
 pub const CHECKS: u32 = 9;
@@ -36,12 +39,13 @@ pub const BONUS_GROUPS: u32 = 9;
 /// From this level, students' work is deleted some time after its course is completed. Administrators can delete it
 /// too.
 pub const RETENTION: u32 = 9;
-/// From here on deletions cover every table and the recorded answers, and nodes purge deleted data from their files.
+/// From this level, deletions cover all tables and the recorded answers to commands. Nodes also purge deleted data from
+/// their files.
 pub const COMPLETE_DELETION: u32 = 10;
 /// From this level, users get email about answers, grades and due dates.
 pub const MAIL: u32 = 9;
-/// Administrators link and unlink accounts. A first sign-in through a provider checks id against username, and ends earlier
-/// sign-ins.
+/// From this level, administrators can link and unlink accounts. A user's first sign-in through an identity provider
+/// checks that the id and username match, and ends the user's earlier sessions.
 pub const ACCOUNT_LINKS: u32 = 10;
 /// From this level, users can add ssh keys and sign in through ssh gates.
 pub const SSH: u32 = 9;
@@ -49,17 +53,19 @@ pub const SSH: u32 = 9;
 pub const PUBLISHED_ANSWERS: u32 = 9;
 /// From this level, the hash chain covers a chunk's digest and length instead of its contents.
 pub const CHUNKS_BY_DIGEST: u32 = 9;
-/// From here on a checker has a fixed total, and instructors are notified when checks fail.
+/// From this level, a checker has a fixed total, and instructors are notified when checks fail.
 pub const CHECKER_TOTALS: u32 = 10;
-/// From here on an update keeps the settings that its sender doesn't know.
+/// From this level, an update keeps the settings that its sender doesn't know.
 pub const KEEP_UNKNOWN_FIELDS: u32 = 10;
-/// From here on staff can choose the attempt that counts. After closing or posting, students can't.
+/// From this level, staff can choose the attempt that counts. Students can't choose once the assignment has closed or
+/// their grade is posted.
 pub const ATTEMPT_LOCK: u32 = 10;
-/// From here on a student's extra time in a quiz is the sum of their own, their section's and their accommodation.
+/// From this level, a student's extra time in a quiz is the sum of their own extra time, their section's extra time and
+/// their accommodation.
 pub const EXTRA_TIME_ADDS_UP: u32 = 10;
-/// From here on a similarity case is visible only to staff who see both students.
+/// From this level, a similarity case is visible only to staff who can see both students.
 pub const PRIVATE_CASES: u32 = 10;
-/// From here on runners report their pauses.
+/// From this level, runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = 10;
@@ -71,8 +77,8 @@ pub fn required_level(body: &Body) -> u32 {
     body.rules().level.max(needed_by_fields(body))
 }
 
-/// Returns the level of the newest field that a command uses, for fields that are newer than their command. The first
-/// matching arm wins, so higher levels come first.
+/// Returns the feature level that a command's fields require. Only fields that were added after the command itself
+/// matter. The first matching arm wins, so higher levels come first.
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
@@ -148,7 +154,7 @@ fn has_cells_or_extra_time(body: &Body) -> bool {
     }
 }
 
-/// Returns whether a command makes an account a runner's.
+/// Returns true if the command turns an account into a runner account.
 fn grants_runner_right(body: &Body) -> bool {
     match body {
         Body::CreateUser(request) => request.rights.is_some_and(|rights| rights.runner),
@@ -195,7 +201,7 @@ pub(crate) fn is_below_floor(level: u32) -> bool {
 
 /// Returns true if this release applies the command to this state exactly as the first release did.
 ///
-/// This always holds from [`FLOOR`] upwards. Below that level, it holds only for accounts and empty courses.
+/// This is always true at [`FLOOR`] and above. Below that level, it is true only for accounts and empty courses.
 pub(crate) fn is_replayable(store: &dyn Store, body: &Body) -> StoreResult<bool> {
     if !is_below_floor(store.feature_level()?) || !has_courses(store)? {
         return Ok(true);
@@ -222,7 +228,8 @@ fn has_courses(store: &dyn Store) -> StoreResult<bool> {
 /// Returns true if the state is below [`FLOOR`] and has a course that is in use. This release can't run on such a
 /// state.
 ///
-/// A course is in use if it is no longer unpublished, has assignments, or has members other than active instructors.
+/// A course is in use if it has left the unpublished state, has assignments, or has members other than active
+/// instructors.
 pub fn is_too_old(store: &dyn Store) -> StoreResult<bool> {
     if !is_below_floor(store.feature_level()?) || !has_courses(store)? {
         return Ok(false);

@@ -48,7 +48,8 @@ pub const IDEMPOTENCY_MS: i64 = 7 * 24 * 60 * 60 * 1000;
 pub const IDEMPOTENCY_KEY_CHARS: usize = 100;
 /// The number of recent revisions kept for a draft.
 pub const DRAFT_REVISIONS: u64 = 50;
-/// Maximum number of older draft revisions that are also kept because no later revision was based on them.
+/// Maximum number of diverged draft revisions kept in addition to the recent ones. A revision has diverged if no later
+/// revision is based on it.
 pub const DIVERGED_REVISIONS: usize = 10;
 /// Maximum number of open upload sessions per user and course.
 pub const OPEN_UPLOADS: usize = 20;

@@ -42,10 +42,10 @@ pub fn user(store: &dyn Store, name_or_id: &str) -> Result<Option<UserRecord>, S
     }
 }
 
-/// The start of an anonymous number, which stands in for a username. No username has a `~`.
+/// The prefix of an anonymous number, which is shown instead of a username. Usernames never contain `~`.
 pub(crate) const ANONYMOUS_PREFIX: &str = "anon~";
 
-/// Returns the id of the student who has an anonymous number, such as `anon~4821`, in an assignment.
+/// Returns the id of the student who has the given anonymous number, such as `anon~4821`, in an assignment.
 pub(crate) fn anonymous_user(store: &dyn Store, assignment_id: &str, name: &str) -> Result<Option<String>, StoreError> {
     let Some(number) = name.strip_prefix(ANONYMOUS_PREFIX).and_then(|digits| digits.parse::<u32>().ok()) else {
         return Ok(None);

@@ -103,7 +103,8 @@ reasons! {
     StaleRevision = "STALE_REVISION", ABORTED;
 }
 
-/// Size limits for metadata values and phrase values. Both can quote user input, and both are sent in headers.
+/// Size limits for metadata values and for values inserted into messages. Both can quote user input, and both are sent
+/// in headers.
 const MAX_METADATA_BYTES: usize = 200;
 const MAX_VALUE_BYTES: usize = 500;
 
@@ -123,13 +124,13 @@ pub struct Refusal {
 impl Refusal {
     /// Creates a refusal with a free-form message.
     ///
-    /// Use this only for refusals that are never stored in the state. Commands must use those in
+    /// Use this only for refusals that are never stored in the state. Commands must use the predefined refusals in
     /// `store/words/because/`.
     pub fn new(reason: Reason, message: impl Into<String>) -> Self {
         Self::because(reason, message.into().to_words())
     }
 
-    /// Creates a refusal from a phrase, without metadata.
+    /// Creates a refusal from a predefined message, without metadata.
     pub(crate) fn because(reason: Reason, words: Words) -> Self {
         Self { reason, words, metadata: BTreeMap::new(), rows: Vec::new() }
     }
@@ -163,7 +164,8 @@ impl Refusal {
 
     /// Converts the refusal to the form that is stored in the idempotency record and returned to the waiting caller.
     ///
-    /// Below feature level `PHRASES`, the record contains the first release's sentences instead of phrases.
+    /// Below feature level `PHRASES`, the record contains the full text as the first release worded it, instead of a
+    /// message name with values.
     pub(crate) fn to_record(&self, feature_level: u32) -> internal::Refusal {
         if feature_level >= levels::PHRASES {
             return self.to_proto();

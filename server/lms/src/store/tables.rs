@@ -6,7 +6,8 @@
 //! Key parts that are secrets, or hashes of secrets, are marked here. Secret record fields are marked in the `.proto`
 //! files with `(lectern.v1.secret)`.
 //!
-//! A new table also needs a line in `leaks_tests/personal_data.rs`, which says how it is erased, deleted and exported.
+//! A new table also needs a line in `leaks_tests/personal_data.rs`. That line says how the table's rows are erased,
+//! deleted and exported.
 
 use lectern_proto::internal::v1 as records;
 
@@ -85,7 +86,8 @@ const COURSE: KeyPart = Id("course_id");
 const USER: KeyPart = Id("user_id");
 
 tables! {
-    /// This cluster's record is under the key `cluster`. Clusters that it was restored from are under their ids.
+    /// This cluster's record is under the key `cluster`. If it was restored from a backup, the records of the earlier
+    /// clusters are under their cluster ids.
     Cluster = 1: [Text("key")] => ClusterRecord,
     Users = 2: [USER] => UserRecord,
     /// Usernames are stored in lower case.
@@ -179,7 +181,7 @@ tables! {
     /// The last revision of a grade that was removed.
     RemovedGrades = 174: [ASSIGNMENT, USER] => Raw(U64),
     OpenRegrades = 175: [COURSE, U64("number")] => OpenRegradeRecord,
-    /// The user id is the student whose grade the request concerns.
+    /// The user id identifies the student whose grade the request concerns.
     RegradesByStudent = 176: [ASSIGNMENT, USER, U64("number")] => Raw(Nothing),
     GraderShares = 177: [COURSE, Id("grader_id"), ASSIGNMENT] => GraderShareRecord,
     /// A single record, under the key `round`.
@@ -219,7 +221,7 @@ tables! {
     CheckRunners = 187: [USER] => CheckRunnerRecord,
     /// A single record, under the key `rule`.
     Retention = 200: [Text("key")] => RetentionRecord,
-    /// One record, under `purge`; none before the first disk purge.
+    /// A single record, under the key `purge`. It is absent until the first disk purge.
     DiskPurge = 235: [Text("key")] => DiskPurgeRecord,
     /// Events that may trigger an email. The subject is `grade-` or `thread-` followed by an id.
     MailMarks = 201: [COURSE, Text("subject")] => MailMarkRecord,
@@ -233,7 +235,7 @@ tables! {
     Gates = 212: [Id("gate_id")] => GateRecord,
     /// Tokens issued through ssh gates.
     TokensByGate = 213: [Id("gate_id"), Id("connection_id"), Secret("token_id")] => Raw(Nothing),
-    /// The ids of accounts whose links wait for the person with this username at the provider.
+    /// Maps a username at an identity provider to the account that will be linked when that person signs in.
     PendingLinks = 220: [Digest("provider_and_username")] => Raw(Text),
     /// Finds a user by their identifier at an identity provider.
     UsersByIdentity = 195: [Digest("provider_and_subject")] => Raw(Text),

@@ -31,7 +31,8 @@ pub struct Answer {
     pub granted: bool,
     /// A sentence or two that says what will happen, or why the request was refused.
     pub text: String,
-    /// True if the leader is too new to know which nodes are healthy. Asking again shortly may give a different answer.
+    /// True if the leader was elected too recently to know which nodes are healthy. Asking again shortly may give a
+    /// different answer.
     pub provisional: bool,
 }
 
@@ -190,7 +191,8 @@ fn explain_refusal(view: &View, refusal: &Refusal) -> String {
     }
 }
 
-/// Tells the operator how to get a spare: wait for a particular node to become ready, or add a new node.
+/// Tells the operator how to get a spare (a learner that is ready to vote): wait for a particular node to become ready,
+/// or add a new node.
 fn spare_advice(view: &View) -> String {
     let is_responding =
         |node: &NodeId| view.observations.nodes.get(node).is_some_and(|observed| observed.silent_since.is_none());

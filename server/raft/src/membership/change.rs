@@ -33,7 +33,7 @@ pub enum Change {
         /// The node to add.
         node: NodeId,
     },
-    /// Promotes two spares to voters, or one if the number of voters is even.
+    /// Promotes two spare learners to voters, or only one if the current number of voters is even.
     Promote {
         /// The learners to promote.
         nodes: Vec<NodeId>,
@@ -45,7 +45,7 @@ pub enum Change {
         /// The spare that becomes a voter.
         into: NodeId,
     },
-    /// Drops two voters without replacing them, or one if the number of voters is even.
+    /// Drops two voters without replacing them, or only one if the current number of voters is even.
     Shrink {
         /// The nodes that lose their votes.
         out: Vec<OutgoingVoter>,

@@ -8,7 +8,7 @@ use crate::{
     mutation::{Mutation, mutated},
 };
 
-/// The reason why an unwanted voter can't be demoted.
+/// The reason why a voter that should lose its vote can't be demoted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Obstacle {
     /// No spare can replace the voter, and too few voters would remain without it.
@@ -97,7 +97,8 @@ pub(super) fn plan_demotion(view: &View, node: NodeId) -> Result<Change, Obstacl
     if let Some(into) = view.spares().first().copied() {
         return check_safe(view, Change::Swap { out, into });
     }
-    // There is no spare, so shrink. Keep the number of voters odd by dropping one if it is even, and two otherwise.
+    // There is no spare, so shrink. To end with an odd number of voters, drop one voter from an even number and two
+    // from an odd number.
     if voters.is_multiple_of(2) && voters > MIN_VOTERS {
         return check_safe(view, Change::Shrink { out: vec![out] });
     }

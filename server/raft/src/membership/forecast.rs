@@ -1,5 +1,5 @@
-//! Predicts the next membership change and its time, assuming that no node's health changes. It calls [`decide`] with
-//! future times, so the forecast always matches the real decision.
+//! Predicts the next membership change and its time, assuming that no node's health changes. The forecast calls
+//! [`decide`] with future times, so it always matches the real decision.
 
 use std::collections::BTreeMap;
 

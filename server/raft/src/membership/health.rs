@@ -19,7 +19,7 @@ pub(crate) struct InFlight {
 /// The health of one peer.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PeerHealth {
-    /// The time of the peer's last message. If there was none yet, the time when tracking began.
+    /// The time of the peer's last message. If it hasn't sent any, the time when tracking began.
     last_heard: u64,
     responding: bool,
     healthy_since: Option<u64>,
@@ -235,7 +235,8 @@ mod tests {
         let mut leader = Leader::new();
         leader.ticks(20, &[2, 3]);
         leader.now += 600_000;
-        // After the pause, node 2's message arrives first. Node 3 must not count as offline for ten minutes.
+        // After the pause, node 2's message arrives first. Node 3 must not be treated as having been offline for the
+        // whole ten-minute pause.
         leader.health.record_message(2, leader.now);
         leader.tick();
         assert_eq!(leader.health.peer_health(3), (Some(leader.now), None));

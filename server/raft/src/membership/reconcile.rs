@@ -89,8 +89,9 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Called for each committed entry. If the in-flight change was proposed at this index, checks whether it took
-    /// effect. raft-rs refuses a change by silently replacing it with an empty entry (trap 4 in `tests/README.md`).
+    /// Called for each committed entry. If the in-flight change was proposed at this index, checks whether the change
+    /// took effect. raft-rs refuses a change by silently replacing it with an empty entry (trap 4 in
+    /// `tests/README.md`).
     pub(crate) fn confirm_change(&mut self, index: u64, term: u64, kind: &CommittedKind) {
         let Some(proposed) = self.health.in_flight.take_if(|proposed| proposed.index == index) else { return };
         let done =
@@ -130,8 +131,8 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Returns true if no new change may start: one is in flight or has just failed, the roster is outdated, or the
-    /// clock isn't trusted.
+    /// Returns true if no new change may start. That is the case if a change is in flight or has just failed, if the
+    /// roster is outdated, or if the clock isn't trusted.
     fn busy(&self) -> bool {
         let raft = &self.raw.raft;
         if mutated(Mutation::ChangesTwice) {
@@ -139,7 +140,8 @@ impl<D: Disk> Replica<D> {
         }
         let backing_off = self.now < self.health.backoff_until;
         let in_flight = self.health.in_flight.is_some() || raft.has_pending_conf() || raft.lead_transferee.is_some();
-        // If the roster lacks a member, it is older than the configuration or the state machine doesn't keep a roster.
+        // If the roster lacks a member, either the roster is older than the configuration, or the state machine doesn't
+        // keep a roster.
         let outdated = || members(&self.conf_state).iter().any(|node| !self.roster.records().contains_key(node));
         backing_off || in_flight || outdated() || !self.clock_verdict().good
     }
@@ -171,7 +173,7 @@ mod tests {
         Replica::open(config, disk, applied, 1, &slog::Logger::root(slog::Discard, slog::o!()), 0)
     }
 
-    /// Immediately acknowledges every write and apply, until the replica has no more effects.
+    /// Immediately reports every `Persist` and `Apply` effect as complete, until the replica has no more effects.
     fn settle(replica: &mut Replica<SimDisk>, mut effects: Vec<Effect>) {
         while !effects.is_empty() {
             let mut inputs = Vec::new();
@@ -211,8 +213,8 @@ mod tests {
         replica.step([Input::Roster(roster())], 0);
         let (index, term) = (replica.raw.raft.raft_log.last_index() + 1, replica.raw.raft.term);
         replica.health.in_flight = Some(InFlight { index, term, change: Change::Admit { node: 4 } });
-        // An empty change asks to leave a joint configuration. There is none, so raft-rs appends an empty entry
-        // instead.
+        // An empty change asks to leave a joint configuration. The cluster isn't in one, so raft-rs appends an empty
+        // entry instead.
         let nothing = Input::Configure { id: 1, change: raft::eraftpb::ConfChangeV2::default() };
         let effects = replica.step([nothing], 0);
         assert!(replica.observations().busy, "one change at a time");

@@ -7,7 +7,7 @@
 //! roster.
 //!
 //! - *Node numbers* are assigned in log order by [`Roster::enrol`], and are never reused.
-//! - *Incarnations* of enrolled nodes are known to all nodes, even those that have never connected to them.
+//! - *Incarnations* of enrolled nodes are known to every node, even before the two nodes have connected.
 //! - *Desired states* set by operators survive leader changes.
 //! - *Metadata* belongs to the state machine and is opaque here. It includes a node's addresses and the digest of its
 //!   join token.
@@ -40,8 +40,8 @@ pub enum Stage {
 /// The roster's record of an enrolled, current or former member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
-    /// The incarnation (disk id) that the node enrolled with. `None` for initial voters, which exchange theirs in
-    /// handshakes.
+    /// The incarnation (disk id) that the node enrolled with. `None` for initial voters, which exchange their
+    /// incarnations in handshakes.
     pub incarnation: Option<String>,
     /// The node's membership stage.
     pub stage: Stage,
@@ -134,7 +134,8 @@ impl Roster {
     /// Updates the roster for a new Raft configuration. Nodes new to the configuration become members, and members
     /// missing from it are marked as removed.
     ///
-    /// Call this for the bootstrap configuration, and for each applied configuration in the batch that applies it.
+    /// Call this for the bootstrap configuration. Also call it for each later configuration, in the same batch that
+    /// applies the configuration.
     pub fn apply_conf_state(&mut self, conf_state: &ConfState) {
         let members = members(conf_state);
         for node in &members {

@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn validation_names_the_invalid_setting() {
+    fn invalid_setting_is_named_in_error() {
         let problem = |settings: Settings| settings.validation_error().unwrap_or_default();
         assert_eq!(problem(Settings::default()), "");
         assert!(problem(Settings { target_voters: 4, ..Settings::default() }).contains("target_voters is 4"));

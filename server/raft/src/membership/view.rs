@@ -1,4 +1,5 @@
-//! Queries over the leader's observations, such as which nodes are healthy, spare or unwanted.
+//! Queries over the leader's observations, such as which nodes are healthy, are ready to vote, or should lose their
+//! vote.
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
@@ -86,8 +87,8 @@ impl View<'_> {
 
     /// Picks a second voter to demote along with `node`, to keep the number of voters odd.
     ///
-    /// Prefers another unwanted voter. If there is none and an operator is removing `node`, picks any other follower,
-    /// preferably an unhealthy one.
+    /// Prefers another voter that should lose its vote. If there is none and an operator is removing `node`, picks any
+    /// other follower, preferably an unhealthy one.
     pub(super) fn demotion_partner(&self, node: NodeId) -> Option<NodeId> {
         let unwanted = self.unwanted().into_iter().find(|other| *other != node);
         let anyone = || {
@@ -100,7 +101,8 @@ impl View<'_> {
         unwanted.or_else(|| (self.observations.desired(node) == DesiredState::Leave).then(anyone).flatten())
     }
 
-    /// Picks the next leader: the healthy voter with the longest log that is neither drained nor leaving.
+    /// Picks the next leader. Among the healthy voters that are neither drained nor leaving, this is the one with the
+    /// longest log.
     pub(super) fn successor(&self) -> Option<NodeId> {
         let eligible = |node: &NodeId| {
             *node != self.observations.leader

@@ -56,7 +56,8 @@ pub(crate) fn ensure(holds: bool, message: impl FnOnce() -> String) -> Outcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct FirstEntry {
     contents: u64,
-    /// The term of the previous entry. Used to check that logs that share an entry also share all earlier ones.
+    /// The term of the previous entry. Used to check that if two logs share an entry, they also share all earlier
+    /// entries.
     before: Option<u64>,
 }
 
@@ -131,8 +132,8 @@ impl Checks {
         })
     }
 
-    /// Checks that a write truncates no applied entry, and that logs with the same index and term are identical up to
-    /// that entry.
+    /// Checks that a write doesn't truncate any applied entry. Also checks that if two logs have an entry with the same
+    /// index and term, they are identical up to that entry.
     fn check_write(&mut self, node: NodeId, persist: &Persist, leads: impl Fn(NodeId, u64) -> bool) -> Outcome {
         let log = self.logs.entry(node).or_default();
         if let Some(from) = persist.truncate_from {
@@ -155,8 +156,8 @@ impl Checks {
                 let may_write_first = leader.is_some_and(|leader| *leader == node || !leads(*leader, entry.term));
                 self.members.check_change_written(node, (entry.index, entry.term), may_write_first, log, committed)?;
             }
-            // A sole voter may lose a term that never became durable. That is harmless, since no other node has seen
-            // it.
+            // A sole voter may forget a term that never became durable. That is harmless, since no other node has seen
+            // the term.
             if self.members.is_sole_voter(node) {
                 continue;
             }

@@ -96,8 +96,8 @@ impl<M: Machine> World<M> {
         self.order(Request::Join, RosterOp::Enrol { disk, metadata })
     }
 
-    /// Checks a request with the leader, and proposes `order` if it is granted. Occasionally proposes a refused request
-    /// too.
+    /// Asks the leader to check `request`, and proposes `order` if the request is granted. Occasionally proposes
+    /// `order` even after a refusal.
     fn order(&mut self, request: Request, order: RosterOp) -> Outcome {
         let Some(leader) = self.ready_leader() else { return Ok(()) };
         let answer = self.nodes[&leader].replica.as_ref().and_then(|replica| replica.check_request(request).ok());
@@ -212,7 +212,7 @@ impl<M: Machine> World<M> {
         self.start(id)
     }
 
-    /// Checks that any configuration change that a leader is about to write is safe.
+    /// If a leader is about to write a configuration change, checks that the change is safe.
     pub(crate) fn check_changes(&self, id: NodeId, effect: &Effect) -> Outcome {
         let (Effect::Persist(persist), Some(churn)) = (effect, &self.plan.churn) else { return Ok(()) };
         let node = &self.nodes[&id];

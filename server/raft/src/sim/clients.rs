@@ -34,7 +34,7 @@ struct PendingRead {
     term: u64,
     /// The log index and request number of the last write acknowledged before this read began.
     last_write: (u64, u64),
-    /// The highest applied index that any read had seen before this read began.
+    /// The highest applied index seen by earlier reads, as of the start of this read.
     max_read_index: u64,
 }
 

@@ -19,10 +19,11 @@ pub(crate) const MAX_CLOCK_ERROR_MS: i64 = 1_500;
 /// The clock errors to inject. They model a barely noticeable error, a small slip, a wrong time zone and a dead
 /// battery.
 const FAULTS_MS: &[i64] = &[2_500, -2_500, 5_000, 3_600_000, -3_600_000, 30 * 86_400_000, -400 * 86_400_000];
-/// The number of small errors at the start of `FAULTS_MS`. Only these are used if no majority can outvote a wrong
-/// clock, because the state machine then has to accept the wrong time.
+/// The number of small errors at the start of `FAULTS_MS`. If there are too few clocks to outvote a wrong one, the
+/// state machine has to accept the wrong time, so only small errors are injected.
 const SMALL_FAULTS: usize = 3;
-/// Each clock fault in a run is enlarged by this much more than the previous one, so that no two are equal.
+/// Each clock fault in a run is enlarged by this amount times the number of earlier clock faults, so that no two are
+/// equal.
 const FAULT_SPACING_MS: i64 = 10_000;
 /// An idle leader advances cluster time at least this often.
 const IDLE_MS: i64 = 5_000;
@@ -37,8 +38,8 @@ pub(crate) fn true_time(now: u64) -> i64 {
 impl<M: Machine> World<M> {
     /// Picks the error for a clock fault, in milliseconds.
     ///
-    /// Never returns the same error twice. A wrong clock could otherwise agree with the last reading of another wrong
-    /// clock, and the cluster would correctly accept their time.
+    /// Never returns the same error twice. Otherwise, a wrong clock could agree with the last reading of another wrong
+    /// clock, and the cluster would have good reason to accept their time.
     pub(crate) fn draw_clock_fault(&mut self) -> i64 {
         let faults = if self.has_too_few_clocks() { &FAULTS_MS[..SMALL_FAULTS] } else { FAULTS_MS };
         let error_ms = *self.rng.pick(faults).expect("there are faults");

@@ -77,8 +77,8 @@ impl<M: Machine> World<M> {
         Ok(())
     }
 
-    /// Checks that node `id` had a valid reason to reject the hello from `peer`. One of the two must have lost its
-    /// disk, been removed or not be a member yet.
+    /// Checks that node `id` had a valid reason to reject the hello from `peer`. The rejection is valid if one of the
+    /// two nodes has lost its disk, has been removed, or isn't a member yet.
     fn check_rejection(&mut self, id: NodeId, peer: NodeId, rejection: &HelloRejection) -> Outcome {
         let counters = &mut self.checks.counters;
         counters.hellos_turned_away += 1;
@@ -91,18 +91,18 @@ impl<M: Machine> World<M> {
         let justified = if rejection.removed {
             gone(&peer) || outside(&peer)
         } else {
-            // A joining node may have been admitted since it was rejected. Also, a node's report of its applied index
-            // may overtake its earlier hello. That stale hello is then rejected once.
+            // A joining node may have been admitted after this rejection. Also, a node's report of its applied index
+            // may arrive before a hello that the node sent earlier. That stale hello is then rejected once.
             let overtaken = rejection.reason.contains("comes back with a log that ends");
             overtaken || [id, peer].iter().any(|node| self.nodes[node].wiped || gone(node)) || self.nodes[&peer].joined
         };
         ensure(justified, || format!("node {id} turns node {peer} away: {rejection:?}"))
     }
 
-    /// Records that node `id` has stepped messages from the given peers.
+    /// Records that node `id` has processed messages from the given peers.
     ///
-    /// Also checks that the node ignores a peer that it knows to have lost its disk. Messages that the peer sent before
-    /// losing the disk may still arrive.
+    /// Also checks that the node ignores a peer once it knows that the peer has lost its disk. Messages that the peer
+    /// sent before losing the disk may still arrive.
     pub(crate) fn record_messages(&mut self, id: NodeId, from: &[NodeId]) -> Outcome {
         let now = self.now;
         for peer in from {

@@ -120,8 +120,8 @@ impl SimDisk {
         self.0.borrow_mut().faults.write_fails = true;
     }
 
-    /// Makes the next sync fail. The pending writes will never become durable, because an operating system forgets that
-    /// a page was dirty after failing to write it.
+    /// Makes the next sync fail. The pending writes will never become durable, because an operating system marks a page
+    /// as clean even if writing the page failed.
     pub(crate) fn fail_sync(&self) {
         self.0.borrow_mut().faults.sync_fails = true;
     }
@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn crash_loses_suffix_of_unsynced_writes() {
+    fn latest_unsynced_writes_are_lost_in_a_crash() {
         let mut lost = BTreeSet::new();
         for seed in 0..20 {
             let disk = SimDisk::new();
@@ -319,7 +319,7 @@ mod tests {
 
     /// Until it is rewritten, a damaged record either returns an error or appears to be missing.
     #[test]
-    fn rewriting_repairs_damaged_record() {
+    fn damaged_record_is_repaired_when_rewritten() {
         let count_errors_and_missing = |seed| {
             let disk = SimDisk::new();
             put(&disk, "m/last").unwrap();

@@ -45,7 +45,7 @@ impl<M: Machine> World<M> {
             Effect::Apply(entries) => self.queue_apply(id, entries, feedback),
             Effect::FetchEntries { fetch, low, high } => {
                 self.checks.counters.fetches += 1;
-                // Occasionally take so long that the entries may be compacted before the fetch runs.
+                // Occasionally delay the fetch for so long that the entries may be compacted before it runs.
                 let max_delay_ms = if self.rng.chance(100) { 500 } else { 10 };
                 let delay = self.rng.below(max_delay_ms);
                 self.schedule(delay, Event::Fetch { node: id, generation, fetch, low, high });

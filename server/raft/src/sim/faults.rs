@@ -61,7 +61,8 @@ impl<M: Machine> World<M> {
             Fault::RestartWiped(node) => {
                 self.checks.counters.disks_lost += 1;
                 self.log_event(|| format!("node {node} starts again with an empty disk"));
-                // The only initial voter would bootstrap a second cluster, so it restarts as a joining node instead.
+                // If the cluster's only initial voter restarted as an initial voter, it would bootstrap a second
+                // cluster. It restarts as a joining node instead.
                 let initial_voters: Vec<NodeId> = (1..=self.plan.nodes).filter(|_| self.plan.nodes > 1).collect();
                 self.node(node).wipe(&initial_voters);
                 self.start(node)
@@ -224,7 +225,7 @@ impl<M: Machine> World<M> {
             self.kill(id, &format!("stops ({reason})"));
             self.node(id).retired = true;
             if self.rng.chance(500) {
-                // Simulate an operator who empties the node's directory and joins it again.
+                // Simulate an operator who empties the node's directory and adds the node to the cluster again.
                 self.schedule(300, Event::MemberChange(MemberChange::Join));
             }
             return Err(Halt::Died);

@@ -64,15 +64,15 @@ impl<M: Machine> World<M> {
         self.log_event(|| format!("all but node {node}, which {how} from now on"));
     }
 
-    /// Returns true if all healthy members have applied a write made after the healing, along with all earlier writes.
-    /// Earlier requests must also have been answered, and the membership must be stable.
+    /// Returns true if all healthy members have applied a write made after the faults were healed, along with all
+    /// earlier writes. Earlier requests must also have been answered, and the membership must be stable.
     pub(crate) fn has_recovered(&self) -> bool {
         let Some(last) = self.clients.write_after_healing else { return false };
         let caught_up = !self.healthy_members().any(|node| node.state.applied.index < last);
         caught_up && self.clients.all_answered() && self.is_membership_stable()
     }
 
-    /// Returns the lowest last log index among the healthy members.
+    /// Returns the last index of the shortest log among the healthy members.
     pub(crate) fn shortest_log(&self) -> u64 {
         let logs =
             self.healthy_members().map(|node| node.replica.as_ref().map_or(0, |replica| replica.status().last_index));
@@ -91,7 +91,8 @@ impl<M: Machine> World<M> {
         self.isolated_node != Some(id) && self.nodes.get(&id).is_some_and(|node| !gone(node))
     }
 
-    /// Runs the final checks. Every healthy member must hold all acknowledged writes, and only writes that took effect.
+    /// Runs the final checks. Every healthy member must hold all acknowledged writes, and must not hold any write that
+    /// didn't take effect.
     pub(crate) fn audit(&self) -> Outcome {
         let falsely_removed = self.checks.members.find_false_removal_notice();
         ensure(falsely_removed.is_none(), || {

@@ -27,8 +27,8 @@ pub(crate) struct Members {
     changes: BTreeSet<(u64, u64)>,
     /// Nodes that a configuration change has removed.
     removed: BTreeSet<NodeId>,
-    /// Nodes that were told they were removed. A peer may say so once it has dispatched the removal for applying,
-    /// before any node has applied it.
+    /// Nodes that were told they were removed. A peer may send this notice as soon as it has passed the removal to its
+    /// state machine, even if no node has applied the removal yet.
     told_removed: BTreeSet<NodeId>,
     /// The disk (incarnation) that each node number was assigned to.
     numbers: BTreeMap<NodeId, String>,
@@ -88,7 +88,7 @@ impl Members {
         Self { previous: current.clone(), current, roster, ..Self::default() }
     }
 
-    /// Resets the membership after a recovery. Any history that the surviving node didn't have is forgotten.
+    /// Resets the membership after a recovery. Discards any history that the surviving node didn't have.
     pub(crate) fn apply_recovery(&mut self, conf_state: &ConfState, roster: &Roster) {
         let numbers = roster.records().iter().filter_map(|(node, record)| Some((*node, record.incarnation.clone()?)));
         *self = Self {
@@ -100,8 +100,8 @@ impl Members {
         };
     }
 
-    /// Returns true if enough voters hold an entry that every future leader must have it. `durable` returns true for
-    /// the nodes that hold the entry.
+    /// Returns true if an entry is on enough voters to guarantee that every future leader has it. `durable` returns
+    /// true for the nodes that hold the entry.
     pub(crate) fn is_quorum(&self, durable: impl Fn(NodeId) -> bool) -> bool {
         let majority = |voters: &[NodeId]| {
             voters.is_empty() || voters.iter().filter(|voter| durable(**voter)).count() > voters.len() / 2

@@ -15,13 +15,13 @@
 //!
 //! These invariants are checked after each step:
 //!
-//! - Each term has at most one leader, which has every entry applied before that term.
+//! - Each term has at most one leader. That leader has every entry that was applied before its term.
 //! - If two logs have an entry with the same index and term, they are identical up to that entry.
 //! - All nodes apply the same entry at each index, and never truncate it. An entry is durable locally and on a majority
 //!   before it is applied.
 //! - All nodes have the same hash chain at each index.
 //! - A request takes effect once, at one index, and every retry gets the same response.
-//! - A read sees all writes that were acknowledged or read before it began.
+//! - A read sees every write that was acknowledged, or seen by another read, before the read began.
 //! - Membership changes happen one at a time. The leader must have waited `settle_ms`, and be in contact with
 //!   majorities of the old and new voters.
 //! - Node numbers are never reused, and messages from wiped or removed nodes are ignored.

@@ -69,7 +69,7 @@ pub(crate) struct Node<M> {
     /// True while the node is stepping its replica and executing the effects.
     pub(crate) stepping: bool,
     pub(crate) role: RoleChange,
-    /// The last term in which this node proposed a leader's start-of-term command.
+    /// The last term in which this node, as leader, proposed the start-of-term command.
     pub(crate) opened_term: u64,
     /// The failpoint at which the node will crash, and the number of hits until it does.
     pub(crate) armed_failpoint: Option<(Failpoint, u64)>,
@@ -83,7 +83,8 @@ pub(crate) struct Node<M> {
     pub(crate) directories: BTreeMap<String, State<M>>,
     pub(crate) directory: String,
     pub(crate) checkpoints: BTreeMap<String, State<M>>,
-    /// True if the node has lost its disk, including its votes and acknowledged entries. Peers must no longer trust it.
+    /// True if the node has lost its disk, including its votes and acknowledged entries. Peers must no longer trust the
+    /// node.
     pub(crate) wiped: bool,
     /// True if a disk fault was injected. The node is then allowed to stop, or to refuse to start, with an error
     /// message.

@@ -311,7 +311,7 @@ impl Settings {
 mod tests {
     use super::*;
 
-    /// Every plan has at least three kinds of faults, and a single node never gets a fault that needs two.
+    /// Every plan has at least three kinds of faults. A single-node cluster never gets a fault that needs two nodes.
     #[test]
     fn every_plan_has_enough_applicable_faults() {
         for seed in 0..500 {

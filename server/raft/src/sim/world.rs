@@ -35,7 +35,7 @@ const FIRST_EPOCH: u64 = 1;
 
 /// The minimum number of faults to inject before healing.
 const MIN_FAULTS: u64 = 3;
-/// The fault phase is extended by this much at a time while it has had too few faults or steps.
+/// The fault phase is extended in increments of this length until it has had enough faults and steps.
 const PHASE_EXTENSION_MS: u64 = 2_000;
 /// The healing timeout is multiplied by this factor in runs with membership changes.
 const CHURN_TIMEOUT_FACTOR: u64 = 2;
@@ -249,8 +249,8 @@ impl<M: Machine> World<M> {
         self.audit()
     }
 
-    /// Returns true if the fault phase has had enough faults and steps. A single node that is often down may need extra
-    /// time to get there.
+    /// Returns true if the fault phase has had enough faults and steps. A single-node cluster that is often down may
+    /// need extra time to reach these counts.
     fn has_enough_activity(&self) -> bool {
         let counters = &self.checks.counters;
         counters.faults >= MIN_FAULTS && counters.steps >= self.options.ticks
@@ -406,8 +406,8 @@ impl<M: Machine> World<M> {
         self.deliver(id, Delivery::Input(input))
     }
 
-    /// Adds a delivery to a node's inbox. A synchronous node processes it immediately unless paused, and a threaded
-    /// node after a short random delay.
+    /// Adds a delivery to a node's inbox. A synchronous node processes the delivery immediately, unless the node is
+    /// paused. A threaded node processes it after a short random delay.
     pub(crate) fn deliver(&mut self, id: NodeId, delivery: Delivery) -> Outcome {
         let (now, jitter) = (self.now, self.rng.below(3));
         let node = self.node(id);

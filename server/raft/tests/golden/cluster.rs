@@ -57,7 +57,8 @@ pub struct Cluster {
     pub partitioned: BTreeSet<NodeId>,
     /// If true, writes only complete on the script's `persist` command.
     pub manual_writes: bool,
-    /// Nodes with slow disks. Their writes wait for `persist`, or until the script makes the disk quick again.
+    /// Nodes with slow disks. Their writes only complete on the `persist` command, or when the script makes the disk
+    /// fast again.
     pub slow: BTreeSet<NodeId>,
     /// If true, snapshots are silently dropped in transit.
     pub lose_snapshots: bool,
@@ -376,7 +377,8 @@ impl Cluster {
         self.print(format!("n{id} {line}"));
     }
 
-    /// Delivers the queued messages for which `matches` returns true, including new ones, until none are left.
+    /// Delivers the queued messages for which `matches` returns true, until none are left. This includes messages that
+    /// are queued during the call.
     pub fn deliver(&mut self, matches: impl Fn(NodeId, NodeId, &str) -> bool) {
         let (mut at, mut delivered) = (0, 0);
         while at < self.queue.len() {

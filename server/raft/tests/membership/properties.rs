@@ -91,8 +91,8 @@ fn check_change(observed: &Observations, settings: &Settings, now: u64, change: 
     Ok(())
 }
 
-/// Checks that an online voter that should stay keeps its vote. The one exception: when an operator removes another
-/// voter, one such voter may be demoted to keep the number of voters odd.
+/// Checks that an online voter keeps its vote if it is meant to stay. There is one exception: when an operator removes
+/// a voter, one other voter may be demoted to keep the number of voters odd.
 fn check_demotions(
     observed: &Observations,
     settings: &Settings,
@@ -302,7 +302,7 @@ proptest! {
         }
     }
 
-    /// The forecast change happens at the forecast time, and no change happens earlier.
+    /// The predicted change happens at the predicted time, and no change happens earlier.
     #[test]
     fn forecast_matches_next_decision(observed in clusters(), settings in settings()) {
         let announced = forecast(&observed, &settings, NOW).next;

@@ -320,7 +320,7 @@ fn answers_explain_outcome_or_refusal() {
 }
 
 #[test]
-fn forecast_describes_next_step_per_node() {
+fn forecast_describes_next_step_for_each_node() {
     let rows = [
         ("v1* v2 v3 e4", 4, "becomes a learner now"),
         ("v1* v2 v3 v4 v5 l6 l7 l8 l9 e10", 10, "waits: there are 9 members, the most there may be"),

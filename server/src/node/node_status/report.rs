@@ -116,8 +116,8 @@ fn own_notices(state: &BoardState, client_address: &str, disk: DiskSpace) -> Vec
     [disk.notice()].into_iter().chain(unreachable).collect()
 }
 
-/// Explains why one of the cluster's initial members doesn't vote yet. A rejected handshake is reported in preference
-/// to a missing node.
+/// Explains why this node, an initial member of the cluster, doesn't vote yet. If a handshake was rejected, reports
+/// that rather than a missing node.
 fn unmet_notice(state: &BoardState) -> String {
     let unmet = &state.replica.unmet;
     let refusal = |node: &NodeId| Some((*node, state.peers.get(node)?.notice.strip_prefix(REFUSED_PREFIX)?));
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn unreachable_when_most_peers_report_failure() {
+    fn node_is_unreachable_when_most_peers_report_failure() {
         let board = StatusBoard::new("c".into(), 1, Member { client_address: "n1:7600".into(), ..Member::default() });
         for peer in 2..=4 {
             board.peer_introduced(peer, Member::default());

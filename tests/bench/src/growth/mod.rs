@@ -26,7 +26,8 @@ use crate::{BenchResult, load, machine, print_line};
 
 /// How many times each workload runs on each cluster.
 const TURNS: u32 = 4;
-/// The number of clients. It is kept low so that latencies measure the cluster rather than queueing.
+/// The number of clients. It is kept low so that latencies reflect the cluster's speed rather than time spent in
+/// queues.
 const CLIENTS: usize = 4;
 /// The number of writers used to trigger RocksDB compactions.
 const BULK_WRITERS: usize = 32;
@@ -67,7 +68,7 @@ struct FilledCluster {
     compactions: usize,
     /// The disk's sync latencies, measured by this program during the compactions.
     syncs: Stats,
-    /// Bytes written to disk by all nodes per byte submitted, during the compactions.
+    /// The bytes that all nodes wrote to disk during the compactions, divided by the bytes submitted.
     write_amplification: f64,
     restart: Duration,
     catch_up: Duration,

@@ -1,8 +1,8 @@
 //! Measures the time to draw the table and editor widgets, and the cost of keys that change which rows are shown.
 //!
 //! Drawing only visits the visible rows, so a table with 100 times as many rows should take no longer. Likewise, a text
-//! of 100 KB should draw as fast as a short one, whether it has one line or 1,100. The goal is 2 ms per frame. Typing a
-//! filter character, sorting and reloading each visit every row once.
+//! of 100 KB should draw as fast as a short text, whether the 100 KB are on one line or on 1,100. The goal is 2 ms per
+//! frame. Three operations visit every row once: typing a filter character, sorting and reloading.
 
 use std::hint::black_box;
 use std::time::{Duration, Instant};

@@ -21,10 +21,11 @@ use crate::system::NODES;
 
 /// The number of submissions that are read concurrently.
 const CONCURRENT_READS: usize = 64;
-/// The sample of receipts to verify: those acknowledged closest to the leader's kill, plus an evenly spaced selection.
+/// How many receipts are verified from around the time when the leader was killed. An evenly spaced sample of all
+/// receipts is verified too.
 const RECEIPTS_NEAR_KILL: usize = 50;
 const RECEIPTS_EVENLY_SPACED: usize = 150;
-/// The allowed difference between cluster time and this machine's clock, which cluster time follows.
+/// The allowed difference between cluster time and this machine's clock. Cluster time follows that clock.
 const MAX_CLOCK_SKEW_MS: i64 = 250;
 
 /// The results of verifying submissions and receipts.
@@ -134,7 +135,7 @@ impl Findings {
         self.late += usize::from(submission.late);
     }
 
-    /// Checks that stamps never decrease in log order, even across a leader change.
+    /// Checks that the submissions' timestamps never decrease in log order, even across a leader change.
     fn check_stamp_order(&mut self, submitted: &[AckedSubmission]) {
         let mut stamps: Vec<_> =
             submitted.iter().map(|it| (it.submission.index, it.submission.stamped_at_ms)).collect();
@@ -233,7 +234,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_stamps_going_backwards() {
+    fn detects_timestamps_going_backwards() {
         let mut findings = Findings::default();
         findings.check_stamp_order(&[sent(2, 900), sent(1, 800), sent(3, 900)]);
         assert_eq!(findings.wrong_stamp, 0);

@@ -1,6 +1,6 @@
-//! Simulates a deadline storm, in which all students submit within a minute and the rate rises until the deadline.
-//! Meanwhile graders read submissions and runners check them. The leader is killed once half of the students have
-//! started.
+//! Simulates a deadline storm: all students submit within a minute, at a rate that rises until the deadline. Meanwhile,
+//! graders read the submissions and runners check them. The leader is killed once half of the students have started to
+//! submit.
 //!
 //! Like `lectern-student submit`, each student uses the client library with separate connections, and retries until the
 //! submission is acknowledged. Afterwards, every submission is read back through the followers and compared with the
@@ -33,7 +33,7 @@ use crate::{BenchResult, pause, print_line};
 
 /// The delay between creating the assignment and the first submission.
 const START_DELAY: Duration = Duration::from_secs(2);
-/// Waits longer than this are reported, because a student would start to worry.
+/// A submission that takes longer than this is reported, because the student would start to worry.
 const LONG_WAIT: Duration = Duration::from_secs(1);
 /// The maximum number of error messages to print.
 const MAX_ERRORS_SHOWN: usize = 10;
@@ -64,7 +64,8 @@ struct Observations {
     reads: Stats,
     /// The status of the checks after the last student got a response. `None` if there were no runners.
     checks: Option<Checks>,
-    /// The latencies of this program's own syncs to the nodes' disk. No write to the cluster can be faster.
+    /// The latencies of this program's own syncs to the disk that the nodes use. No write to the cluster can be faster
+    /// than such a sync.
     syncs: Stats,
 }
 
@@ -78,7 +79,7 @@ impl Storm {
         class.cluster.await_caught_up();
         let findings =
             runtime.block_on(check::read_back(&mut class.cluster, &observed.submitted, observed.killed_at))?;
-        // The remaining checks need no cluster.
+        // The rest of the verification doesn't need the cluster.
         drop(class);
         Ok(self.report(&observed, &findings.verify_receipts()))
     }
@@ -196,7 +197,8 @@ impl Observations {
         pause::longest_gap(&answered, self.killed_at).as_secs_f64() * 1_000.0
     }
 
-    /// Describes how many waits were long and when they started. This shows whether killing the leader caused them.
+    /// Describes how many submissions took longer than `LONG_WAIT`, and when they started. This shows whether killing
+    /// the leader caused the delays.
     fn long_waits(&self) -> Option<String> {
         let start_after_kill = |it: &AckedSubmission| {
             let after = it.answered.saturating_duration_since(self.killed_at).as_secs_f64();

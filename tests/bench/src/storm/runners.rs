@@ -13,7 +13,8 @@ use crate::caller::{ASSIGNMENT, COURSE};
 
 /// The maximum score of the tests.
 const MAX_SCORE: i64 = 100;
-/// The test script. Each submitted text starts with the student's username, and its last two digits become the score.
+/// The test script. Each submitted text starts with the student's username, and the username's last two digits become
+/// the score.
 const PROGRAM: &str = r#"#!/bin/bash
 IFS=- read -r name _ < submission/submission.txt
 echo "{\"tests\": [{\"name\": \"name\", \"score\": $((10#${name: -2})), \"max_score\": 100}]}" > results/results.json
@@ -60,7 +61,7 @@ impl RunnerPool {
         Ok(Self { processes, _account: account })
     }
 
-    /// Installs the test script as the assignment's checker. Its scores become grades.
+    /// Installs the test script as the assignment's checker. The script's scores become grades.
     pub fn set_tests(class: &Class) {
         class.file("tests/run_autograder", PROGRAM);
         let tests = class.cluster.path("tests").display().to_string();

@@ -1,7 +1,7 @@
 //! Checks the guarantees of idempotency keys.
 //!
 //! A request repeated with the same key must take effect once and always get the same response, regardless of client
-//! and node. A different request with that key must be refused because the key is taken.
+//! and node. A different request with that key must be refused, because the key is already in use.
 
 use super::finding::{Finding, Row};
 use super::history::Nanos;
@@ -69,7 +69,7 @@ impl KeyHistory {
         self.calls.iter().map(row).collect()
     }
 
-    /// Returns true if the request for `value` lost the key to another request, so that it can never take effect.
+    /// Returns true if a different request used the key first, so that the request for `value` can never take effect.
     pub fn is_preempted(&self, value: u64) -> bool {
         let asked = self.calls.iter().any(|call| call.value == value);
         asked
@@ -84,8 +84,8 @@ impl KeyHistory {
     }
 }
 
-/// Checks the responses for one key. Returns a finding unless they are consistent with a single request taking effect
-/// once.
+/// Checks the responses for one key. Returns a finding unless the responses are consistent with one request having
+/// taken effect once.
 pub fn check_key(key: &str, history: &KeyHistory) -> Option<Finding> {
     let message = find_violation(history)?;
     Some(Finding::new(key, message, history.rows()))

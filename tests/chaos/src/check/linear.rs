@@ -3,9 +3,9 @@
 //! The search orders the operations one at a time. A remaining operation may come next if it was invoked before the
 //! earliest response among the remaining operations.
 //!
-//! Two paths that reach the same state with the same set of operations can continue in the same ways, so each such pair
-//! is explored only once. A read that matches the current state is taken immediately, without trying alternatives. It
-//! changes nothing, so taking it first can't rule out a valid order.
+//! Two paths that reach the same state with the same set of operations can continue in the same ways, so each
+//! (operation set, state) pair is explored only once. A read that matches the current state is ordered next, without
+//! trying alternatives. A read changes nothing, so putting it first can't rule out a valid order.
 
 use std::collections::HashSet;
 use std::fmt;
@@ -38,13 +38,13 @@ pub trait Model: Clone {
     /// Returns true if `op` never changes the state.
     fn is_read(op: &Self::Op) -> bool;
 
-    /// Speeds up the search by inferring the outcome of unanswered operations from the rest of the history. The result
-    /// must be linearizable if and only if the input is.
+    /// Speeds up the search by inferring the outcome of unanswered operations from the rest of the history. The
+    /// returned history must be linearizable if and only if the input is.
     fn infer_outcomes(&self, history: History<Self>) -> (Self, History<Self>) {
         (self.clone(), history)
     }
 
-    /// Removes the operation at an index, and all operations that observed it, in order to shrink a history. A
+    /// Shrinks a history by removing the operation at an index, along with all operations that observed its effect. A
     /// linearizable history must stay linearizable. Returns `None` if the operation can't be removed.
     fn without(_history: &[Entry<Self::Op, Self::Ret>], _index: usize) -> Option<History<Self>> {
         None

@@ -46,7 +46,8 @@ pub struct ListHistory {
     pub adds: Vec<Add>,
     /// The successful reads.
     pub reads: Vec<ListRead>,
-    /// The calls made for each value. They are shown in the report if a value that should be absent is in the list.
+    /// The calls made for each value. If the list contains a value that should be absent, the report shows that value's
+    /// calls.
     pub calls_by_value: BTreeMap<u64, Vec<Row>>,
 }
 

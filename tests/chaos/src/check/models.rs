@@ -223,8 +223,9 @@ impl Model for Versioned {
         *op == VersionedOp::Read
     }
 
-    /// If an unanswered write's value was read, the read reveals the write's response and bounds its time. Also
-    /// collects the revisions whose writer is known, since no other write can have created them.
+    /// If an unanswered write's value was read, the read reveals the write's response, and the latest time at which the
+    /// write took effect. Also collects the revisions whose writer is known, since no other write can have created
+    /// them.
     fn infer_outcomes(&self, history: History<Self>) -> (Self, History<Self>) {
         let mut first_reads: BTreeMap<u64, (Nanos, Version)> = BTreeMap::new();
         let mut claimed = BTreeSet::new();

@@ -1,5 +1,5 @@
-//! Verifies the outcomes of checks. Each piece of work must get exactly one outcome per checker version. That outcome
-//! must be correct and must never change.
+//! Verifies the outcomes of automatic checks. Each piece of work must get exactly one outcome per checker version. That
+//! outcome must be correct and must never change.
 //!
 //! The checker's program prints the submitted value, its own version and a random UUID. This exposes a result that came
 //! from other work, from another version or from a second run.
@@ -32,7 +32,7 @@ printf '{{"tests": [{{"name": "sum", "score": %d, "max_score": {POINTS}, "output
     )
 }
 
-/// Identifies a text submitted to an assignment. Submissions with equal work share their outcomes.
+/// Identifies a text submitted to an assignment. Submissions with the same `Work` share their outcomes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Work {
     /// The number of the assignment.
@@ -102,7 +102,7 @@ impl Outcomes {
         self.submitted.entry(work).or_insert(at);
     }
 
-    /// Records the start of a runner fault, which can cost each check one try. Returns the number to pass to
+    /// Records the start of a runner fault. The fault can use up one try of each check. Returns the number to pass to
     /// `end_fault`.
     pub fn begin_fault(&mut self) -> usize {
         self.fault_ends.push(Nanos::MAX);
@@ -140,7 +140,7 @@ impl Outcomes {
         finding
     }
 
-    /// Describes the error if the observed outcome is wrong.
+    /// Returns a description of the error if the observed outcome is wrong.
     fn find_error(&self, observed: &Observation) -> Option<String> {
         let (value, version) = (observed.work.value, observed.version);
         let should_fail = value.is_multiple_of(FAIL_DIVISOR);
@@ -221,7 +221,7 @@ mod tests {
         assert_eq!(violations(20, vec![result(2, "value 20, version 2, run a")]).len(), 1);
     }
 
-    /// Only faults that ended after the work was submitted count.
+    /// A fault only counts if it ended after the work was submitted.
     #[test]
     fn failed_check_requires_three_runner_faults() {
         let after = |ends: &[Nanos], reason: &str| {

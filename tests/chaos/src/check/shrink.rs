@@ -4,8 +4,8 @@ use super::finding::{Finding, Row};
 use super::history::{Entry, Nanos};
 use super::linear::{History, Model, Verdict, check};
 
-/// Checks the history of one key. Returns a finding with the shrunk history if it is not linearizable, and a flag that
-/// is true if the search gave up.
+/// Checks the history of one key, and returns two values. The first is a finding with the shrunk history, if the
+/// history is not linearizable. The second is true if the search gave up.
 pub fn check_and_shrink<M: Model>(key: &str, model: &M, history: &[Entry<M::Op, M::Ret>]) -> (Option<Finding>, bool) {
     match check(model, history) {
         Verdict::Linearizable => (None, false),

@@ -1,4 +1,4 @@
-//! The requests that students and the instructor send in the course that tests checkers.
+//! The requests that students and the instructor send in the course used for testing automatic checks.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -143,7 +143,8 @@ impl Course {
         Ok(v1::SetCheckerRequest { course, assignment, settings, base_version, ..Default::default() })
     }
 
-    /// Submits `work` as `student`. Creates the assignment first if it is the next new one.
+    /// Submits `work` as `student`. If the work is for the next assignment, which doesn't exist yet, creates that
+    /// assignment first.
     pub async fn submit(&self, student: u32, work: Work) -> Result<Submitted, ClientError> {
         if work.assignment == self.assignments() {
             self.add_assignment(work.assignment).await?;
@@ -160,8 +161,8 @@ impl Course {
         self.instructor.call(v1::GetCheckerRequest { course: COURSE.into(), assignment: slug(assignment) }).await
     }
 
-    /// Performs the instructor's next step in this cycle: set a new checker version, start a rerun, apply it, and
-    /// sometimes undo it.
+    /// Performs the instructor's next step in this cycle: set a new checker version, start a rerun, apply the rerun,
+    /// and sometimes undo it.
     pub async fn step(&self, assignment: u32, dice: &mut Dice) -> Result<(), ClientError> {
         let found = self.checker(assignment).await?;
         let version = found.checker.unwrap_or_default().version;

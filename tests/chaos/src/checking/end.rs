@@ -9,8 +9,8 @@ use super::{CheckStats, CheckWorkload};
 use crate::round::lock;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-/// The queue counts as stuck after this long without a new outcome. A lost runner's lease expires sooner, even after an
-/// outage.
+/// The queue counts as stuck after this long without a new outcome. The lease of an unresponsive runner expires within
+/// this time, even after an outage.
 const STUCK_TIMEOUT: Duration = Duration::from_mins(4);
 /// How long to wait for a node to return an outcome.
 const OUTCOME_TIMEOUT: Duration = Duration::from_secs(30);

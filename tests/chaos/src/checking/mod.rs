@@ -61,7 +61,7 @@ pub struct CheckStats {
     pub faults: BTreeMap<&'static str, u64>,
 }
 
-/// The workload that tests checks. It owns the course, the runners and the observed outcomes.
+/// The workload that tests automatic checks. It owns the course, the runners and the observed outcomes.
 pub struct CheckWorkload {
     world: Arc<World<School>>,
     nodes: Nodes,
@@ -97,7 +97,8 @@ impl CheckWorkload {
         self.world.add_finding(Finding::new(key, message, Vec::new()));
     }
 
-    /// Submits texts in a loop, retrying each until it is acknowledged. About a fifth duplicate a recent text.
+    /// Submits texts in a loop, retrying each until it is acknowledged. About a fifth of the texts are copies of a
+    /// recent one.
     async fn submit_loop(self: Arc<Self>, mut dice: Dice) {
         for number in 0.. {
             if self.world.is_stopped() {

@@ -11,7 +11,7 @@ use crate::network::kernel::run;
 use crate::round::lock;
 use crate::service::Service;
 
-/// How long to wait for a new node to become a member that is ready to vote, or for an old node to leave.
+/// How long to wait for a new node to join and be ready to vote, or for an old node to leave.
 const MEMBERSHIP_TIMEOUT: Duration = Duration::from_mins(1);
 
 impl<S: Service> Nemesis<S> {
@@ -19,7 +19,7 @@ impl<S: Service> Nemesis<S> {
         let operator = lock(&self.cluster).operator()?;
         for _ in 0..self.nodes.count() {
             if let Err(why) = self.replace_oldest(&operator).await {
-                // This is a violation: with no other fault active, the replacement must succeed.
+                // A failed replacement is a violation, because no other fault is active.
                 let oldest = self.addresses.member_id(1);
                 self.world.add_finding(Finding::new(
                     &format!("the replacement of node {oldest}"),
@@ -62,7 +62,8 @@ impl<S: Service> Nemesis<S> {
         Ok(())
     }
 
-    /// Waits until the leader's membership includes `member_id` (if `wanted` is true) or no longer includes it.
+    /// Waits until the leader lists `member_id` as a member. If `wanted` is false, waits until the leader no longer
+    /// lists it.
     async fn await_member(&self, member_id: u64, wanted: bool) -> Result<(), String> {
         let begun = Instant::now();
         while begun.elapsed() < MEMBERSHIP_TIMEOUT {

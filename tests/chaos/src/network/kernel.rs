@@ -53,7 +53,8 @@ impl Kernel {
 
 fn setup_script(addresses: &Addresses) -> String {
     let net = &addresses.net;
-    // The order of these commands matters. While lo still has 127.0.0.0/8, it swallows the packets meant for the links.
+    // The order of these commands matters. As long as `lo` has 127.0.0.0/8, packets meant for the links go to `lo`
+    // instead.
     let mut script = format!(
         "mount -t tmpfs none /run
          localnet='net.ipv4.conf.all.route_localnet=1 net.ipv4.conf.default.route_localnet=1'
@@ -145,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn one_way_cut_only_adds_rule_to_sender() {
+    fn one_way_cut_adds_a_rule_only_at_the_sender() {
         let cuts = Cuts::from([(1, 2)]);
         let sender = rules(&addresses(), 1, &cuts, &[]);
         assert!(sender.contains("ip daddr { 127.77.0.112, 127.77.0.2 } drop"), "{sender}");
@@ -154,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn packet_loss_spares_client_traffic() {
+    fn packet_loss_does_not_affect_client_traffic() {
         let lossy = rules(&addresses(), 3, &Cuts::new(), &[(3, 20)]);
         let hosts = "127.77.0.1, 127.77.0.131, 127.77.0.132, 127.77.0.2";
         assert!(lossy.contains(&format!("ip daddr {{ {hosts} }} numgen random mod 100 < 20 drop")), "{lossy}");
@@ -162,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn run_error_includes_stderr() {
+    fn error_of_failed_program_includes_stderr() {
         let error = run("sh", &["-c", "echo no such luck >&2; exit 3"]).unwrap_err();
         assert!(error.contains("no such luck"), "{error}");
         assert!(run("no-such-program", &[]).is_err());

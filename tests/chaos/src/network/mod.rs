@@ -3,9 +3,9 @@
 //! Node I reaches node J through a proxy that listens on an address reserved for the pair (I, J). J sees the connection
 //! as coming from the address of the pair (J, I).
 //!
-//! With namespaces, partitions are nftables rules (see `kernel.rs`). They drop I's packets to the pair's address, and
-//! also to J's own address, which forwarded client calls use. Such a partition is silent on both sides and can be
-//! one-way.
+//! With namespaces, partitions are nftables rules (see `kernel.rs`). The rules drop node I's packets to the pair's
+//! address. They also drop its packets to node J's own address, because forwarded client calls go there. Neither side
+//! gets an error, and a partition can be one-way.
 //!
 //! Without namespaces, the proxies hold back their traffic instead. This partitions the replicas, but doesn't affect
 //! forwarded client calls.
@@ -94,7 +94,7 @@ impl Addresses {
         format!("{}:{PEER_PORT}", self.host(slot))
     }
 
-    /// Returns the IP address under which slot `from` sees slot `to`.
+    /// Returns the IP address that slot `from` uses for slot `to`.
     pub fn pair_host(&self, from: u32, to: u32) -> String {
         format!("{}.{}", self.net, 100 + 10 * from + to)
     }

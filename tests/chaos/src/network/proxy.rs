@@ -100,8 +100,8 @@ async fn serve(
     }
 }
 
-/// Proxies one connection. If the target is unreachable, closes the incoming connection, since a direct one would have
-/// failed too.
+/// Proxies one connection. If the target is unreachable, closes the incoming connection, since a direct connection
+/// would have failed too.
 async fn proxy_connection(
     inbound: TcpStream,
     source: SocketAddr,
@@ -155,7 +155,8 @@ async fn pump(mut from: OwnedReadHalf, to: OwnedWriteHalf, mut link: watch::Rece
         }
     }
     drop(sender);
-    // Wait until the bytes read so far are delivered. Any failure shows up in the other direction.
+    // Wait until the bytes read so far are delivered. A failed delivery is noticed in the other direction of the
+    // connection.
     let _ = writer.await;
 }
 

@@ -1,7 +1,7 @@
 //! Runs `feedback upload`, which saves the scores, comments and files in a grading folder.
 //!
-//! Unchanged feedback is skipped. The server first previews the rest, and if it would refuse any student's feedback,
-//! nothing is saved. Running the command again saves only the newer changes.
+//! Unchanged feedback is skipped, and the server previews the changed feedback first. If the server would refuse any
+//! student's feedback, nothing is saved. Running the command again saves only the newer changes.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +34,8 @@ pub async fn run(command: FeedbackCommand, session: &Session) -> Result<()> {
     }
     let saved = save(&args, edited, previewed, session).await?;
     if let Some(folder) = &mut folder {
-        // Record unchanged feedback too, because an interrupted upload may have saved it without recording it.
+        // Record the state of unchanged feedback too. An interrupted upload may have saved that feedback on the server
+        // without recording it in the folder.
         for (username, change) in &saved {
             let grade = change.after.clone().unwrap_or_default();
             FetchedState { attempt: grade.attempt, revision: grade.revision }.save(username, folder)?;
@@ -178,7 +179,7 @@ fn show(changes: &[v1::FeedbackChange], preview: bool, session: &Session) -> Res
     })
 }
 
-/// Returns notes on a new score: whether it is for a different attempt than before, and any late deduction.
+/// Returns notes on a new score. They mention a change of the graded attempt and any late deduction.
 fn remarks(before: Option<&v1::Grade>, after: &v1::Grade) -> String {
     let earlier = before.map(|grade| grade.attempt).filter(|attempt| ![0, after.attempt].contains(attempt));
     let moved = earlier.map(|earlier| format!("for attempt {} instead of {earlier}", after.attempt));

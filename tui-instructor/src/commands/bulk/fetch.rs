@@ -20,7 +20,7 @@ use crate::commands::submission::summaries;
 /// The maximum number of submissions to request concurrently.
 const MAX_CONCURRENT_REQUESTS: usize = 4;
 
-/// Saves each student's attempt that counts. Running it again adds new work and removes work that no longer counts.
+/// Saves the attempt that counts for each student. Fetching again adds new work and removes work that no longer counts.
 /// Files that were edited locally are kept.
 pub async fn fetch_all(
     assignment: &AssignmentRef,
@@ -105,8 +105,8 @@ fn submission_files(submission: &v1::Submission, layout: &Layout) -> Vec<MirrorF
     files
 }
 
-/// Returns `name`, or a numbered variant such as `answer-2.txt` if it is taken (ignoring case). Adds the result to
-/// `taken`.
+/// Returns `name`, or a numbered variant such as `answer-2.txt` if `name` is already in `taken` (ignoring case). Adds
+/// the result to `taken`.
 fn unique_name(name: &str, taken: &mut BTreeSet<String>) -> String {
     let (stem, extension) =
         name.rsplit_once('.').map_or((name, String::new()), |(stem, extension)| (stem, format!(".{extension}")));
@@ -149,8 +149,8 @@ fn record_fetched_state(row: &v1::SubmissionSummary, folder: &mut MirrorDir) -> 
     FetchedState::current(row).save(&username, folder)
 }
 
-/// Returns warnings about changes since the last fetch: a new attempt, or a new grade that is missing from the sheet
-/// because the grader edited that row.
+/// Returns warnings about changes since the last fetch. It reports a new attempt, and a new grade that wasn't written
+/// to the sheet because the grader had edited that row.
 fn change_warnings(row: &v1::SubmissionSummary, before: FetchedState, baseline: Option<&Baseline>) -> Vec<String> {
     let now = FetchedState::current(row);
     let resubmitted = (before.attempt != now.attempt && before.attempt > 0).then(|| {

@@ -51,8 +51,8 @@ impl Layout {
         }
     }
 
-    /// Returns the name of this assignment's part of the `MirrorDir`. It is empty in the plain layout, which holds one
-    /// assignment.
+    /// Returns the name under which the `MirrorDir` tracks this assignment. The name is empty in the plain layout,
+    /// which holds only one assignment.
     fn part_name(&self) -> String {
         match self {
             Self::Plain => String::new(),

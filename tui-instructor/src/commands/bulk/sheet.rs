@@ -1,4 +1,4 @@
-//! Reads and writes `grades.csv`, which holds each student's score and comment, and which graders edit in a
+//! Reads and writes `grades.csv`, which holds each student's score and comment. Graders edit this file in a
 //! spreadsheet.
 //!
 //! Columns may be in any order, and extra columns are preserved. Text that a spreadsheet would treat as a formula is
@@ -17,8 +17,8 @@ use serde_json::json;
 const USERNAME: &[&str] = &["username", "student_id", "login_id"];
 const SCORE: &[&str] = &["score"];
 const FEEDBACK_TEXT: &[&str] = &["feedback", "comment"];
-/// nbgrader's score before its late penalty. It is preferred to `score`, because the course's own policy decides late
-/// deductions.
+/// The column with nbgrader's score before nbgrader's late penalty. This column is preferred to `score`, because the
+/// course's own policy decides late deductions.
 const RAW_SCORE: &str = "raw_score";
 const ASSIGNMENT: &str = "assignment";
 const POSSIBLE: &str = "max_score";
@@ -131,8 +131,8 @@ impl Sheet {
         column.map(|column| unescape_cell(row.cell(column).trim())).unwrap_or_default()
     }
 
-    /// Writes a student's current grade to their row, adding the row if it is missing. If an existing row differs from
-    /// `baseline`, the grader has edited it, so it is left alone. Returns true if the row was written.
+    /// Writes a student's current grade to their row, adding the row if it is missing. A row that differs from
+    /// `baseline` was edited by the grader and is left alone. Returns true if the row was written.
     pub fn update_row(&mut self, person: &v1::PersonRef, current: &Baseline, baseline: Option<&Baseline>) -> bool {
         let (username, name) = (self.column(USERNAME), self.column(&["name"]));
         let (score, feedback) = (self.column(SCORE), self.column(FEEDBACK_TEXT));
@@ -291,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn invalid_sheet_errors_locate_the_problem() {
+    fn error_for_invalid_sheet_says_where_the_problem_is() {
         for (text, expected) in [
             ("name,score\nAda,1\n", "no column `username`"),
             ("username,score\nada,1\n\nADA,2\n", "line 4: ada occurs twice"),
@@ -319,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn update_skips_edited_rows() {
+    fn edited_rows_are_not_updated() {
         let mut sheet = Sheet::parse(b"username,score,feedback,mine\nada,9,Good.,x\nbob,,,y\n").unwrap();
         assert!(
             !sheet.update_row(&person("ada", "Ada"), &baseline("5", ""), Some(&baseline("", ""))),

@@ -19,7 +19,7 @@ const PSEUDONYM_PREFIX: &str = "anon~";
 /// The feedback found in a grading folder.
 pub(super) struct FolderFeedback {
     pub(super) edited: Vec<EditedFeedback>,
-    /// Students whose feedback in the folder the grader hasn't edited.
+    /// Students whose feedback the grader hasn't edited.
     pub(super) untouched: Vec<v1::FeedbackChange>,
 }
 
@@ -72,7 +72,7 @@ pub(super) async fn read_feedback(
 }
 
 /// Maps the names used in the folder to students. Work that was fetched during anonymous grading keeps its pseudonyms
-/// after the names are revealed, so those are looked up on the server.
+/// after the names are revealed, so pseudonyms are looked up on the server.
 async fn resolve_names<'a>(
     args: &UploadFeedbackArgs,
     rows: &'a [v1::SubmissionSummary],
@@ -117,7 +117,8 @@ impl EditedFeedback {
     }
 }
 
-/// Returns the grader's edits since the sheet was written, and the attempt and grade revision that they are based on.
+/// Returns the edits that the grader made since the sheet was written. Also returns the attempt and grade revision that
+/// the edits are based on.
 ///
 /// If neither the score nor the comment was edited, the attempt is taken from the existing grade. Feedback files alone
 /// don't move a grade to another attempt.
@@ -135,7 +136,7 @@ fn edits_since_fetch(
     }
 }
 
-/// Warns if the feedback is for a different attempt than the one that needs grading.
+/// Warns if the feedback is not for the attempt that needs grading.
 fn warn_if_other_attempt(row: &v1::SubmissionSummary, attempt: u32) {
     let waiting = FetchedState::current(row).attempt;
     if attempt > 0 && attempt != waiting && row.state() == v1::WorkflowState::Submitted {
@@ -182,8 +183,8 @@ fn feedback_files(row: &v1::SubmissionSummary, folder: &Path, layout: &Layout) -
     Ok((has_saved_files || !files.is_empty()).then_some(files))
 }
 
-/// Returns an error if the folder has feedback for somebody who isn't a student in the course, so that a mistyped name
-/// doesn't lose feedback. Former students only cause a warning, so they don't block the upload.
+/// Returns an error if the folder has feedback for somebody who isn't a student in the course. Otherwise, feedback
+/// under a mistyped name would be lost. Former students only cause a warning, so they don't block the upload.
 fn reject_unknown_students<'a>(
     feedback: &Path,
     known: &[String],

@@ -33,8 +33,8 @@ const LANGUAGES: [(&str, &[&str]); 13] = [
 ];
 /// The JPlag language to use if no file has a known extension.
 const FALLBACK_LANGUAGE: &str = "text";
-/// The minimum number of lines of starter code to pass to JPlag. JPlag rejects less, which would be too short to match
-/// anyway.
+/// The minimum number of lines of starter code to pass to JPlag. JPlag rejects shorter starter code, which would be too
+/// short to match anyway.
 const MIN_STARTER_LINES: usize = 15;
 
 pub async fn run(args: &ExportSimilarArgs, session: &Session) -> Result<()> {

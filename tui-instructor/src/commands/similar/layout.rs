@@ -58,8 +58,8 @@ pub struct ComparedSubmission {
 }
 
 impl ComparedSubmission {
-    /// Parses `ada`, `submissions/ada` or `cs101-f25_hw1/grace`. JPlag includes the parent folder if it compared
-    /// several.
+    /// Parses `ada`, `submissions/ada` or `cs101-f25_hw1/grace`. JPlag includes the parent folder in the name if it
+    /// compared several parent folders.
     pub fn parse(name: &str) -> Self {
         let name = name.replace('\\', "/");
         let (outer, folder) = name.rsplit_once('/').unwrap_or(("", &name));
@@ -92,9 +92,9 @@ mod tests {
         }
     }
 
-    /// Folders are numbered instead of named if names are left out.
+    /// With `without_names`, folders are numbered instead of named.
     #[test]
-    fn one_folder_per_student_or_team() {
+    fn each_student_or_team_gets_one_folder() {
         let not_submitted = v1::SubmissionSummary { attempts: 0, ..row("eve", 0, None) };
         let rows = [row("ada", 3, None), row("bob", 2, Some("t")), row("cyd", 2, Some("t")), not_submitted];
         let names = |without: bool| folders(&rows, without).into_iter().map(|(name, _)| name).collect::<Vec<_>>();

@@ -26,7 +26,7 @@ pub struct Report<R> {
     zip: ZipArchive<R>,
     mappings: Mappings,
     pairs: Vec<TopComparison>,
-    /// The lines of the files read so far, by name. A file can have thousands of matches.
+    /// Caches the lines of each file read so far, by file name, because a file can have thousands of matches.
     files: BTreeMap<String, Vec<String>>,
 }
 

@@ -31,7 +31,7 @@ fn files() -> Vec<(&'static str, String)> {
         "firstSubmissionId": "submissions_ada", "secondSubmissionId": "submissions_bob", "similarities": similarities,
         "matches": [matched], "firstSimilarity": 0.9, "secondSimilarity": 0.6,
     });
-    // This lists the pair in the opposite order from its comparison file.
+    // The two submissions are listed here in the opposite order from the comparison file.
     let top = json!([{"firstSubmission": "submissions_bob", "secondSubmission": "submissions_ada", "similarities": similarities}]);
     vec![
         (TOP, top.to_string()),
@@ -88,7 +88,7 @@ fn passages_follow_order_of_pair_names() {
 }
 
 #[test]
-fn invalid_report_errors_name_the_cause() {
+fn error_for_invalid_report_explains_the_cause() {
     let reversed_range = files()[2].1.replace("\"line\":3", "\"line\":1");
     for (bytes, expected) in [
         (b"no zip file".to_vec(), "cannot be used"),

@@ -72,7 +72,8 @@ pub async fn case(result: &Path, assignment: &AssignmentRef, number: u32, note: 
     if note.trim().is_empty() {
         return Err(Error::usage("the note is empty. Say what you saw in the passages"));
     }
-    // This call fails unless the caller is a grader. Otherwise a student could create an ordinary private thread here.
+    // This call fails unless the caller is a grader. Without this check, a student could create an ordinary private
+    // thread here.
     summaries(assignment, false, session).await?;
     let (pair, people, passages) = read_pair(result, assignment, number, session).await?;
     let (share, count) = (percent(pair.average), text::count(passages.len(), "passage", "passages"));

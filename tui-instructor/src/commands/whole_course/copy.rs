@@ -21,7 +21,7 @@ pub struct CopyOptions {
     pub from: String,
     /// The slug of the new course.
     pub to: String,
-    /// The day to move the course's earliest date to, such as `2027-04-12`. All other dates move with it.
+    /// The new day for the course's earliest date, such as `2027-04-12`. All other dates move by the same amount.
     pub start: Option<String>,
     /// How far to move all dates, such as `26w`. Only used if `start` is `None`.
     pub shift: Option<String>,
@@ -33,7 +33,7 @@ pub struct CopyOptions {
     pub instructor: String,
     /// Whether announcements are copied.
     pub announcements: bool,
-    /// Whether to add the missing parts to an existing course with this slug.
+    /// Whether to add the missing parts if a course with the new slug already exists.
     pub add: bool,
 }
 
@@ -93,7 +93,8 @@ pub async fn preview(options: &CopyOptions, session: &Session) -> Result<Vec<(St
 
 /// Creates the copy as an unpublished course. Keeps anything that an interrupted run already created.
 pub async fn copy(options: &CopyOptions, progress: OnProgress<'_>, session: &Session) -> Result<()> {
-    // Discard the notes. They concern adding to an existing course and permissions, and the course screen shows both.
+    // Discard the notes. They are about permissions and about adding to an existing course, and the course screen shows
+    // both.
     copy_with_listener(options, Listener { note: &|_| {}, progress }, session).await.map(|_| ())
 }
 
@@ -115,8 +116,8 @@ async fn copy_with_listener(
     Ok((due_dates(&before, &after), zone, made))
 }
 
-/// Returns the string that identifies this copy when resuming it. It includes the start date and shift, because the
-/// parts created so far already have their dates.
+/// Returns the string that identifies this copy, so that an interrupted run can be resumed. The string includes the
+/// start date and shift, because parts that were already created have dates based on them.
 fn seed(found: &FetchedCourse, options: &CopyOptions) -> String {
     format!("copy of {}, {:?}, {:?}", found.raw_course.course_id, options.start, options.shift)
 }
@@ -131,7 +132,7 @@ fn make_options<'a>(options: &'a CopyOptions, seed: &'a str, listener: Listener<
     }
 }
 
-/// Returns the course with its dates shifted and the other options applied, and the course's time zone.
+/// Shifts the course's dates and applies the other options. Returns the changed course and its time zone.
 fn apply_options(options: &CopyOptions, mut course: Course) -> Result<(Course, TimeZone)> {
     let zone = dates::zone(&course.about.time_zone)?;
     let days = match (&options.start, &options.shift) {

@@ -20,9 +20,11 @@ pub struct Journal {
 pub enum ExistingCourse {
     /// The caller can't see any course with this slug.
     Nothing,
-    /// An earlier run created the course, as far as the journal can tell without retrying the call.
+    /// According to the journal, an earlier run created the course. The create call has not been retried to confirm
+    /// this.
     Ours,
-    /// The course is unrelated, or has been published since. It is only added to if the user asks.
+    /// The course is unrelated, or was published after an earlier run created it. Content is only added to it if the
+    /// user asks.
     Other,
 }
 
@@ -57,7 +59,7 @@ impl Journal {
                 return Ok(Some(existing));
             }
             // The response to an earlier create call may have been lost. Retrying with the same idempotency key returns
-            // it again.
+            // that response again.
             let Some(key) = key.filter(|_| course_id.is_none()) else { return Ok(None) };
             let result = session.client().call_with_key(&key, request).await;
             if !was_created_by_us(result, &existing)? {
@@ -83,7 +85,7 @@ impl Journal {
     /// Returns the idempotency key and course id that the last run saved, if that run had the same seed.
     fn read(&self) -> Result<(Option<String>, Option<String>)> {
         let Some(text) = private_file::read(&self.path)? else { return Ok((None, None)) };
-        // Treat a journal that doesn't parse as empty: it was truncated.
+        // A journal that doesn't parse was truncated, so treat it as empty.
         let saved: Value = serde_json::from_str(&text).unwrap_or_default();
         let field = |name: &str| saved[name].as_str().filter(|text| !text.is_empty()).map(str::to_owned);
         if field("seed").as_ref() == Some(&self.seed) {
@@ -98,8 +100,8 @@ impl Journal {
     }
 }
 
-/// Returns true if `result` shows that our create call made the `existing` course. A final refusal means that it
-/// didn't. Any other error is inconclusive and is returned.
+/// Returns true if `result` shows that our create call made the `existing` course. Returns false if the call was
+/// definitely refused. Any other error is inconclusive and is returned to the caller.
 fn was_created_by_us(result: Result<v1::CreateCourseResponse>, existing: &v1::Course) -> Result<bool> {
     match result {
         Ok(created) => Ok(created.course.is_some_and(|created| created.course_id == existing.course_id)),

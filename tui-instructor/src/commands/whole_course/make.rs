@@ -66,8 +66,8 @@ fn summarize(before: ExistingCourse, missing: &Course) -> CreatedSummary {
     course.into_iter().chain(diff::describe_contents(missing)).collect()
 }
 
-/// Checks that the course can be created or added to, without changing anything. Returns which course, if any, already
-/// has the slug.
+/// Checks that the course can be created, or that content can be added to it. Changes nothing. Returns which course, if
+/// any, already has the slug.
 async fn check(options: &CreateOptions<'_>, session: &Session, wanted: &Course) -> Result<ExistingCourse> {
     let existing = Journal::new(options.slug, options.seed, session).check_existing(options.slug, session).await?;
     if existing == ExistingCourse::Other && !options.add {
@@ -129,7 +129,7 @@ pub async fn create_course(options: &CreateOptions<'_>, session: &Session, wante
         ..Default::default()
     };
     session.call(settings).await?;
-    // Set the quotas in a separate call, so that the other settings are kept if this one is refused.
+    // Set the quotas in a separate call, so that the other settings are kept if the quotas are refused.
     let quotas = v1::UpdateCourseRequest {
         course: options.slug.into(),
         student_quota_bytes: about.student_quota_bytes,

@@ -7,9 +7,9 @@
 //! course export A       export.rs ◄── read.rs ────┘
 //! ```
 //!
-//! All sources share the same code for creating a course. It creates missing parts and leaves existing ones alone, so
-//! repeating an interrupted command resumes it. A command only resumes automatically if it created the course itself
-//! (see [`journal`]).
+//! All sources share the same code for creating a course. This code creates missing parts and leaves existing ones
+//! alone, so running an interrupted command again continues where it stopped. A command only resumes automatically if
+//! it created the course itself (see [`journal`]).
 
 mod copy;
 mod diff;

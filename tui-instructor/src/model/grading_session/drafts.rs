@@ -21,8 +21,8 @@ impl GradingSession {
         self.draft_files.get(hw).is_some_and(|file| !file.failed)
     }
 
-    /// Restores an assignment's drafts from disk as typed input, unless there is newer input. Does nothing if they were
-    /// already restored. Returns the effects that resend the line comments.
+    /// Restores an assignment's drafts from disk as typed input, unless there is newer input. Does nothing if the
+    /// drafts were already restored. Returns the effects that resend the line comments.
     pub fn restore_drafts(&mut self, hw: &AssignmentRef, drafts: Drafts) -> Vec<Effect> {
         let mut comments = Vec::new();
         if self.draft_files.contains_key(hw) {

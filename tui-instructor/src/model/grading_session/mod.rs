@@ -3,10 +3,11 @@
 //! Invariants:
 //! - Typed input is never lost, however fast the grader moves on. It stays in a [`GradeInput`] until it moves into a
 //!   [`Save`], and moves back if the save is refused.
-//! - At most one save per student is in flight. A later save waits for it, and then sends the newest input.
-//! - All retries of a save use the same idempotency key, so it is applied exactly once.
-//! - A save is based on the grade revision from when the grader began typing, so it never silently overwrites another
-//!   grader's change.
+//! - At most one save per student is in flight. A later save waits for that save to finish, and then sends the newest
+//!   input.
+//! - All retries of a save use the same idempotency key, so the save is applied exactly once.
+//! - A save is based on the revision that the grade had when the grader began typing. So a save never silently
+//!   overwrites another grader's change.
 
 mod drafts;
 mod saving;
@@ -65,7 +66,7 @@ pub struct GradingSession {
     sheets: BTreeMap<WorkRef, Sheet>,
     /// The keys of the criteria that have a score, according to the submission list.
     scored_criteria: BTreeMap<WorkRef, Vec<String>>,
-    /// The students for whom the user was notified of a refused grade.
+    /// The students whose grade the cluster refused, if the user has been told about the refusal.
     pub refused: BTreeSet<WorkRef>,
     /// Line comments that the cluster hasn't saved yet.
     pub pending_comments: PendingComments,
@@ -99,8 +100,8 @@ impl GradingSession {
         self.saves.values().filter(|save| save.is_in_flight()).count() + marks
     }
 
-    /// Stores an assignment's rubric. If it has criteria, feedback typed before it arrived is kept, but overall scores
-    /// are discarded.
+    /// Stores an assignment's rubric. If the rubric has criteria, overall scores typed before the rubric arrived are
+    /// discarded. Typed feedback is kept.
     pub fn set_rubric(&mut self, hw: &AssignmentRef, rubric: v1::Rubric) {
         if !rubric.criteria.is_empty() {
             let typed: Vec<WorkRef> = self.inputs.keys().filter(|work_ref| work_ref.hw == *hw).cloned().collect();
@@ -169,8 +170,8 @@ impl GradingSession {
         }
     }
 
-    /// Forgets a student's grade when the cluster reports none, since it may have been removed. Keeps the grade if this
-    /// session has saved or is saving one, because the response may predate that save.
+    /// Forgets a student's grade when the cluster reports no grade, since the grade may have been removed. Keeps the
+    /// grade if this session has saved it or is saving it, because the cluster's response may be older than that save.
     fn forget_grade(&mut self, work_ref: &WorkRef) {
         if matches!(self.save_state(work_ref), None | Some(SaveState::Failed(_))) {
             self.grades.remove(work_ref);

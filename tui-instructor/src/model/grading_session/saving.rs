@@ -12,8 +12,8 @@ use crate::model::{AssignmentRef, WorkRef};
 impl GradingSession {
     /// Validates a student's typed grade, and returns the effect that saves it.
     ///
-    /// Returns `None` if nothing was typed, the grade is unchanged, or it was queued behind a save in flight. If the
-    /// input can't be saved, it is kept and an error message for the user is returned.
+    /// Returns `None` if nothing was typed, the grade is unchanged, or the grade was queued behind a save in flight. If
+    /// the input can't be saved, keeps the input and returns an error message for the user.
     pub fn start_save(&mut self, work_ref: &WorkRef) -> Result<Option<Effect>, String> {
         if let Some(rubric) = self.rubric_of(work_ref) {
             let (rubric, attempt) = (rubric.clone(), self.shown_attempt(work_ref));
@@ -100,7 +100,8 @@ impl GradingSession {
             Ok(grade) => {
                 save.state = SaveState::Saved;
                 let next = save.next.take();
-                // Input typed while this save was in flight builds on it, so advance its base revision.
+                // Input typed while this save was in flight builds on the saved grade, so advance the input's base
+                // revision.
                 if let Some(input) = self.inputs.get_mut(work_ref) {
                     input.seen = input.seen.max(Some(grade.revision));
                 }
@@ -115,7 +116,8 @@ impl GradingSession {
                 save.state = SaveState::Failed(failure);
                 let input = self.inputs.entry(work_ref.clone()).or_default();
                 input.restore(refused);
-                // If the student has submitted since, the next save applies to the attempt shown at that time.
+                // If the student has submitted again, the next save applies to whichever attempt is shown when that
+                // save starts.
                 input.attempt.take_if(|_| attempt_required);
                 input.seen = base_revision;
                 None

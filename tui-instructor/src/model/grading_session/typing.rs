@@ -11,9 +11,9 @@ use crate::model::sheet::Sheet;
 impl GradingSession {
     /// Returns empty input that records the attempt shown and the current revision.
     ///
-    /// Without a rubric, this is the grade's revision. With a rubric, it is the revision of `criterion`, or the overall
-    /// revision if `criterion` is `None`. The revision is left unset while a save is in flight, because new input
-    /// builds on that save's result.
+    /// Without a rubric, the recorded revision is the grade's revision. With a rubric, it is the revision of
+    /// `criterion`, or the overall revision if `criterion` is `None`. The revision is left unset while a save is in
+    /// flight, because new input builds on that save's result.
     pub fn empty_input(&self, work_ref: &WorkRef, criterion: Option<&str>) -> GradeInput {
         let attempt = self.shown_attempt(work_ref);
         let is_settled = !self.save_state(work_ref).is_some_and(SaveState::is_in_flight);
@@ -55,7 +55,8 @@ impl GradingSession {
         self.input_mut(work_ref).waived = Some(waived);
     }
 
-    /// Sets the typed feedback. `initial` holds the attempt and revision from when the grader began typing.
+    /// Sets the typed feedback. `initial` holds the attempt and revision that were current when the grader began
+    /// typing.
     pub fn type_feedback(&mut self, work_ref: &WorkRef, feedback: String, initial: &GradeInput) {
         if feedback == self.feedback(work_ref) {
             return;
@@ -104,7 +105,7 @@ impl GradingSession {
         }
     }
 
-    /// Returns the score to display in lists. Unlike `score`, a saved score includes the late deduction.
+    /// Returns the score to display in lists. Unlike `score`, this method applies the late deduction to a saved score.
     pub fn list_score(&self, work_ref: &WorkRef) -> String {
         let is_unsaved = self.is_typed(work_ref) || self.save_state(work_ref).is_some_and(SaveState::is_in_flight);
         match self.grades.get(work_ref) {

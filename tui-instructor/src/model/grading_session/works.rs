@@ -1,4 +1,4 @@
-//! Caches submissions, which are prefetched for the grader and evicted oldest first.
+//! Caches submissions and prefetches them for the grader. The oldest submissions are evicted first.
 
 use lectern_proto::v1;
 use lectern_tui_kit::remote::{Failure, Remote, RequestId};
@@ -22,7 +22,7 @@ impl GradingSession {
         self.works.get(work_ref)
     }
 
-    /// Replaces the line comments of a cached submission, if it is the given attempt.
+    /// Replaces the line comments of a cached submission, but only if the cached attempt is `attempt`.
     pub fn set_line_comments(&mut self, work_ref: &WorkRef, attempt: u32, comments: Vec<v1::LineComment>) {
         let work = self.works.get_mut(work_ref).and_then(Remote::value_mut);
         if let Some(work) = work.filter(|work| work.submission.attempt == attempt) {
@@ -70,8 +70,8 @@ impl GradingSession {
         if let Some(grade) = result.as_ref().ok().and_then(|work| work.submission.grade.as_ref()) {
             self.update_grade(work_ref, grade);
         }
-        // Each request gets two responses: one when the submission arrives, and one after its files. Only use the first
-        // response to the latest request, since an earlier request could bring back an older attempt.
+        // Each request gets two responses: one when the submission arrives, and one after its files have loaded. Only
+        // use the first response to the latest request, since an earlier request could bring back an older attempt.
         let is_current = self.works.get_mut(work_ref).is_some_and(|work| work.finish(request, result));
         if let Some(marking) = marking.filter(|_| is_current) {
             let is_quiz = marking.of_answers;

@@ -47,7 +47,7 @@ impl Default for Pages {
 }
 
 impl Pages {
-    /// Marks all pages as stale. A page that already needs a more urgent reload keeps it.
+    /// Marks all pages as stale. A page that already needs a more urgent reload keeps that urgency.
     pub fn expire(&mut self, reload: Reload) {
         for page in &mut self.0 {
             page.reload = page.reload.max(reload);
@@ -106,7 +106,8 @@ impl Pages {
         begin..end
     }
 
-    /// Drops all pages but the first, for when the columns have changed. Returns the range of all rows loaded so far.
+    /// Drops all pages but the first. Called when the columns have changed. Returns the range of all rows loaded so
+    /// far.
     pub fn reset(&mut self) -> Range<usize> {
         let all: usize = self.0.iter().map(Page::len).sum();
         self.0.truncate(1);

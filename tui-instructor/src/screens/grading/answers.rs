@@ -34,8 +34,8 @@ impl GradingScreen {
         lines
     }
 
-    /// Returns the 1-based line where the selected question's answer starts. It is returned only once per selection, so
-    /// that the view scrolls there only once.
+    /// Returns the 1-based line where the answer to the selected question starts. The line is returned only once per
+    /// selection, so that the view scrolls there only once.
     pub(super) fn take_answer_line(&self, body: &str, model: &Model) -> Option<usize> {
         let question = self.question(model).filter(|_| self.scroll_to_answer.take())?;
         find_answer_line(body, question.question)

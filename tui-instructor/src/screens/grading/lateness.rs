@@ -58,8 +58,8 @@ impl GradingScreen {
         }
     }
 
-    /// Returns the late deduction, if any. A saved grade has a recorded deduction. For an unsaved score, it is
-    /// calculated from the late policy.
+    /// Returns the late deduction, if any. A saved grade has a recorded deduction. For an unsaved score, the deduction
+    /// is calculated from the late policy.
     fn late_deduction(&self, model: &Model, work_ref: &WorkRef, entered: i64) -> Option<i64> {
         let is_saved = |grade: &&v1::Grade| grade.score + grade.points_deducted == entered;
         if let Some(grade) = model.grading.grade(work_ref).filter(is_saved)

@@ -14,7 +14,7 @@ use crate::model::line_comments::LineRef;
 use crate::model::{Model, WorkRef};
 use crate::program::Cx;
 
-/// The number of lines that page up and page down move the selection.
+/// The number of lines by which the Page Up and Page Down keys move the selection.
 const PAGE_LINES: usize = 10;
 
 impl GradingScreen {

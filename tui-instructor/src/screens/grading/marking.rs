@@ -9,11 +9,11 @@ use crate::effects::{Effect, Read};
 use crate::model::{Model, WorkRef};
 use crate::program::Cx;
 
-/// A key press renews the grading hold once it is this old. This is half of the hold's lifetime on the server.
+/// The age after which a key press renews the grading hold. This is half of the hold's lifetime on the server.
 const RENEW_HOLD_AFTER_MS: i64 = 5 * 60 * 1000;
 
-/// The rubric row that receives digit keys. Criteria are identified by key, because others may edit the rubric during
-/// grading.
+/// The rubric row that receives digit keys. Criteria are identified by their `key` field rather than by position,
+/// because others may edit the rubric during grading.
 #[derive(Debug, Default)]
 pub enum Focus {
     /// The first criterion. The rubric may still be loading.
@@ -108,8 +108,8 @@ impl GradingScreen {
         rubric.criteria.iter().map(|criterion| &criterion.key).find(|key| !sheet.mark(key).given).cloned()
     }
 
-    /// Returns true if the student has a submission to grade. Also returns true if submissions aren't loaded yet or
-    /// nobody has submitted, as in a paper exam.
+    /// Returns true if the student has a submission to grade. Also returns true if submissions aren't loaded yet, or if
+    /// nobody has submitted anything (as in a paper exam).
     pub(super) fn is_submitted(&self, index: usize, model: &Model) -> bool {
         let Some(work_ref) = self.work_ref_at(index) else { return false };
         let Some(rows) = model.cache.submissions.get(&self.hw) else { return true };

@@ -1,7 +1,7 @@
 //! The grading screen, which shows a submission next to its score and feedback.
 //!
-//! The grader doesn't have to wait for the network. Upcoming submissions are prefetched, and input is stored in the
-//! model's grading session, which sends it to the server in the background.
+//! The grader doesn't have to wait for the network. Upcoming submissions are prefetched. The model's grading session
+//! stores the grader's input and sends it to the server in the background.
 
 mod answers;
 mod attempts;
@@ -160,7 +160,7 @@ impl GradingScreen {
         self.load_marks(cx);
     }
 
-    /// Resets the view to the top of the first part, for showing another submission or attempt.
+    /// Resets the view to the top of the first part. Called when another submission or attempt is shown.
     fn reset_view(&mut self) {
         self.part = 0;
         self.selected_line = None;
@@ -208,7 +208,7 @@ impl GradingScreen {
         cx.model.grading.type_score(&work_ref, score);
     }
 
-    /// Starts editing the comment on the criterion `comment_on`, or the overall feedback if it is `None`.
+    /// Starts editing the comment on the criterion `comment_on`. If `comment_on` is `None`, edits the overall feedback.
     fn start_writing(&mut self, comment_on: Option<String>, cx: &Cx<'_>) {
         if self.writing {
             return;
@@ -229,7 +229,7 @@ impl GradingScreen {
 
     fn sync_feedback(&mut self, cx: &mut Cx<'_>) {
         let revision = self.feedback.revision();
-        // Don't record unedited text as input, because someone else may have changed it since.
+        // Don't record unedited text as input, because someone else may have changed the saved text in the meantime.
         if self.synced_revision == revision {
             return;
         }
@@ -356,8 +356,8 @@ impl Screen<Instructor> for GradingScreen {
         self.course_id = cx.model.course_id(&self.hw.course).map(ToOwned::to_owned);
         cx.run(Effect::LoadDrafts { username: cx.model.account.username.clone(), hw: self.hw.clone() });
         cx.run(Effect::Read(Read::Rubric(self.hw.clone())));
-        // The submission list has already loaded the submissions and the policy. When opened from the gradebook, they
-        // may be missing.
+        // If this screen was opened from the submission list, the submissions and the policy are already cached. If it
+        // was opened from the gradebook, they may be missing.
         if !cx.model.cache.submissions.contains_key(&self.hw) {
             self.load_submissions(cx);
         }

@@ -72,7 +72,7 @@ pub struct RowCache {
 impl RowCache {
     /// Returns the wrapped rows of `body`. They are rebuilt only if the name, body length, comments or width changed.
     ///
-    /// `name` identifies the text. It must end with the file name, which selects the syntax highlighting.
+    /// `name` identifies the text. The name must end with the file name, which selects the syntax highlighting.
     pub fn rows(&self, name: &str, body: &str, notes: Vec<Note>, width: usize) -> Rc<Vec<Row>> {
         let key = CacheKey { name: name.to_owned(), bytes: body.len(), width, notes };
         let mut cached = self.rows.borrow_mut();
@@ -105,7 +105,7 @@ impl RowCache {
 }
 
 fn build_rows(name: &str, body: &str, notes: &[Note], width: usize) -> Vec<Row> {
-    // `text::wrap` expands tabs. Doing it first keeps each row a substring of its line.
+    // `text::wrap` expands tabs. Expanding them beforehand ensures that each row is a substring of its line.
     let body = text::clean_body(body).replace('\t', "    ");
     let body = body.trim_end();
     let pieces = code::language(name).map(|language| code::tokenize(language, body)).unwrap_or_default();
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn highlighting_spans_wrapped_rows() {
+    fn highlighting_continues_across_wrapped_rows() {
         let rows = RowCache::default().rows("a/b.py", "if 'a b'", Vec::new(), 5);
         let keyword = (Some(Kind::Keyword), "if".to_owned());
         let expected = vec![
@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn long_line_with_tabs() {
+    fn wraps_and_highlights_long_line_with_tabs() {
         let rows = build_rows("a.py", &"é\t1\t".repeat(50_000), &[], 20);
         assert_eq!(rows.len(), 25_000);
         let Row::Text(_, _, parts) = &rows[20_000] else { panic!("no text") };

@@ -22,7 +22,7 @@ impl GradingScreen {
     pub(super) fn rubric_height(&self, model: &Model, width: u16, ctx: &RenderContext) -> Option<u16> {
         let rubric = self.rubric(model)?;
         let levels = self.criterion(model).map_or(0, |criterion| criterion.levels.len());
-        // Always reserve a row for the save status, so that the layout doesn't jump when it appears.
+        // Always reserve a row for the save status, so that the layout doesn't jump when the status appears.
         let status_rows = self.rubric_status_lines(model, &self.work_ref(), width, ctx).len().max(1);
         // Three more rows: the total, the adjustment, and a comment or hint.
         u16::try_from(rubric.criteria.len() + levels + status_rows + 3).ok()

@@ -153,7 +153,8 @@ pub fn score_label(grading: &GradingSession, work_ref: &WorkRef) -> String {
     }
 }
 
-/// Returns the symbol for a grade status. The status is also spelled out next to it or on the student's grading screen.
+/// Returns the symbol for a grade status. The status is also shown in words, either next to the symbol or on the
+/// student's grading screen.
 pub fn status_symbol(status: GradeState, ctx: &RenderContext) -> Line<'static> {
     let symbol = match status {
         GradeState::Blank => "",
@@ -192,7 +193,7 @@ pub fn status_style(status: GradeState, ctx: &RenderContext) -> ratatui::style::
     }
 }
 
-/// Renders the number of grades in each status on one line.
+/// Renders one line that shows how many grades have each status.
 pub fn status_counts_line(
     grading: &GradingSession,
     hw: &AssignmentRef,

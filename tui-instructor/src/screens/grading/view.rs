@@ -186,7 +186,7 @@ impl GradingScreen {
         self.scroll.view(rows.len(), line, area, canvas);
     }
 
-    /// Returns a warning if a different attempt counts now than when the user started typing. The input still applies
+    /// Returns a warning if the attempt that counts has changed since the user started typing. The input still applies
     /// to the attempt it was typed for.
     fn attempt_changed_warning(&self, model: &Model) -> Option<String> {
         let counted = self.work(model)?.submission.attempt;

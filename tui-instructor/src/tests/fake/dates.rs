@@ -19,7 +19,7 @@ pub fn calendar() -> Vec<v1::CalendarDate> {
     vec![due("hw2", "Sorting a list", NOW + 5 * HOUR), due("hw3", "Linked lists", NOW + 7 * DAY)]
 }
 
-/// Returns a four-hour outage and a two-second one, about as long as a leader election.
+/// Returns two outages. One lasts four hours. The other lasts two seconds, about as long as a leader election.
 pub fn outages() -> Vec<v1::Outage> {
     vec![
         v1::Outage { started_at_ms: NOW - 6 * HOUR, ended_at_ms: NOW - 2 * HOUR },

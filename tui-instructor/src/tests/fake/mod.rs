@@ -53,7 +53,7 @@ pub struct Fake {
     pub students: usize,
     /// The grade requests received, in order, each with its idempotency key.
     pub grades: Vec<(String, v1::SetGradeRequest)>,
-    /// The changes received other than single grades, in order.
+    /// The changes received, in order. Requests to set a single grade are not included.
     pub changes: Vec<Change>,
     /// The assignment's rubric and the rubric scores given so far.
     pub rubric: Rubrics,
@@ -61,7 +61,7 @@ pub struct Fake {
     pub team: Option<v1::Team>,
     /// Whether every submission is late.
     pub late: bool,
-    /// The number of attempts of each student who submitted. The last attempt counts.
+    /// The number of attempts made by each student who submitted. The last attempt is the one that counts.
     pub attempts: u32,
     /// The unsaved grading input stored on the user's machine.
     pub drafts: Drafts,

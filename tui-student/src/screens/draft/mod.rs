@@ -332,7 +332,7 @@ impl Screen<Student> for Draft {
         }
     }
 
-    /// Warns guests if the server save failed, because an ssh gate keeps no local draft.
+    /// Warns a guest if saving to the server failed, because guests have no local draft after they disconnect.
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
         (lectern_cli::guest::is_on() && self.remote.failure.is_some()).then(|| Unsaved::Typed("your draft".into()))
     }
@@ -342,7 +342,8 @@ impl Screen<Student> for Draft {
             // The draft hasn't loaded yet, so there are no edits to save.
             return;
         }
-        // A write in flight may miss the last keystrokes. If so, stop waiting for it and write again.
+        // A write in flight may not include the last keystrokes. If so, stop waiting for that write and start a new
+        // one.
         let revision = self.editor.revision();
         self.local.saving.take_if(|write| write.revision != revision);
         self.save_local(cx);

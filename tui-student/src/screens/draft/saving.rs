@@ -38,7 +38,7 @@ pub(super) struct Remote {
     /// Whether the server has switched to a different draft since the last save, for example because the student joined
     /// a team.
     pub(super) start_over: bool,
-    /// The editor revision whose text the server has.
+    /// The editor revision whose text is saved on the server.
     pub(super) saved_revision: Option<u64>,
     pub(super) saving: Option<Saving>,
     /// The transient error that is delaying the save in flight.
@@ -48,8 +48,8 @@ pub(super) struct Remote {
     /// Another version that the student can view. It was saved concurrently by another device, or written before the
     /// student joined a team.
     pub(super) other: Option<OtherVersion>,
-    /// The team's draft on a cluster that was restored from a backup. It replaces the editor's text once that text has
-    /// been saved as a separate revision.
+    /// The team's draft from a cluster that was restored from a backup. The editor's text is first saved as a separate
+    /// revision, and is then replaced by this draft.
     pub(super) restored: Option<v1::DraftRevision>,
 }
 
@@ -184,8 +184,8 @@ impl Draft {
         let latest = draft.as_ref().map_or(0, |draft| draft.revision);
         let start_over = latest < self.remote.base;
         if start_over && self.remote.needs_reload {
-            // The lower revision may just mean that this response predates our last save. Reload before treating it as
-            // a different draft.
+            // The server's revision is lower than ours, but this response may just predate our last save. Reload before
+            // concluding that the server has switched to a different draft.
             return self.reload_if_needed(cx);
         }
         let first = !std::mem::replace(&mut self.remote.loaded, true);
@@ -227,14 +227,14 @@ impl Draft {
         let before = std::mem::replace(&mut self.remote.base, draft.revision);
         let had_text = !self.editor.is_empty();
         if draft.revision < before {
-            // Use an undoable replace, because the editor has the only copy of the text written before joining the
-            // team.
+            // Make the replacement undoable, because the editor has the only copy of the text that the student wrote
+            // before joining the team.
             self.editor.replace(&draft.text);
             cx.toast(Tone::Bad, "This is your team's draft. Press alt-u to get back what you wrote.");
         } else {
             self.editor.set_text(&draft.text);
             if draft.base_revision < before || draft.apart_revisions.contains(&before) {
-                // The new revision isn't based on ours, so offer ours as the other version.
+                // The new revision isn't based on our revision, so let the student view ours as the other version.
                 self.remote.other = Some(OtherVersion::Revision(before));
             }
             if !first || had_text {

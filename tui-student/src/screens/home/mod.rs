@@ -47,7 +47,7 @@ use crate::screens::quiz::view::timer_changes_at;
 use tables::{courses_table, grades_table, unread_table};
 use task::Task;
 
-/// The step that moves the focus back by one section, since steps wrap around.
+/// The number of forward steps that moves the focus back by one section. This works because the focus wraps around.
 const STEP_BACK: usize = Section::ALL.len() - 1;
 
 /// A section of the home screen.
@@ -76,7 +76,7 @@ impl Section {
 #[expect(clippy::struct_field_names, reason = "the home as the server tells it is one of its parts")]
 pub struct Home {
     home: LiveQuery<v1::GetHomeResponse>,
-    /// The time of the displayed data, if it came from the local cache.
+    /// The timestamp of the displayed data, if that data came from the local cache.
     cached_at_ms: Option<i64>,
     due: Table<Task>,
     courses: Table<CourseRow>,
@@ -123,7 +123,7 @@ impl Home {
         self.home.load(cx, Effect::Home);
     }
 
-    /// Fills the tables from the loaded data. Moves the focus on if the focused section is now hidden.
+    /// Fills the tables from the loaded data. If the focused section is now hidden, moves the focus to another section.
     fn update_tables(&mut self, cx: &Cx<'_, Student>) {
         let home = self.home.value().cloned().unwrap_or_default();
         self.courses.set_rows(courses::rows(&home, self.show_past_courses));
@@ -147,7 +147,7 @@ impl Home {
         }
     }
 
-    /// Requests the progress of each quiz in progress whose attempt isn't loaded yet.
+    /// Requests the attempt for each quiz in progress, unless that attempt is already loaded.
     fn load_running_quizzes(&self, cx: &mut Cx<'_, Student>) {
         let running = self.due.rows().iter().filter(|task| task.item.under_way && task.attempt.is_none());
         for task in running {
@@ -278,13 +278,13 @@ impl Home {
         home: Result<v1::GetHomeResponse, Failure>,
         cx: &mut Cx<'_, Student>,
     ) {
-        // A failed request leaves the previous response in place. Using its time would turn the clock back.
+        // A failed request leaves the previous response in place. Using that response's time would turn the clock back.
         let is_new = home.is_ok();
         if !self.home.finish(request, home) {
             return;
         }
-        // If the user hasn't moved in the cached data, select the first row again. The new data may have a different
-        // first row.
+        // If the user hasn't moved the selection while viewing cached data, select the first row again. The new data
+        // may have a different first row.
         let is_untouched =
             is_new && self.cached_at_ms.is_some() && self.focus == Section::Due && self.due.position() == 0;
         if let Some(home) = self.home.value().filter(|_| is_new) {
@@ -364,7 +364,7 @@ impl Home {
         }
     }
 
-    /// Draws the time of the cached data on the bottom row, and returns the area above it.
+    /// Draws the cached data's timestamp on the bottom row, and returns the area above that row.
     fn view_cache_notice(&self, cached_at_ms: i64, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         let (theme, time) = (canvas.ctx.theme, canvas.ctx.time(cached_at_ms));
         let (message, style) = if self.home.remote().failure().is_some() {
@@ -491,7 +491,7 @@ impl Screen<Student> for Home {
         let at = Position::new(event.column, event.row);
         let hit = self.areas.get().iter().position(|area| area.contains(at));
         let Some(section) = hit.map(|at| Section::ALL[at]) else { return };
-        // The first click on a section only focuses it. Opening a row takes a click on the already selected row.
+        // The first click on a section only focuses the section. To open a row, the user clicks it once it is selected.
         let had_focus = section == self.focus;
         if had_focus || matches!(event.kind, MouseEventKind::Down(_)) {
             self.focus = section;
@@ -574,8 +574,8 @@ impl Screen<Student> for Home {
     }
 }
 
-/// Opens an unread item. Threads, grades and assignments have their own screens. Announcements and materials open the
-/// course's list.
+/// Opens an unread item. Threads, grades and assignments have their own screens. For an announcement or a material,
+/// opens the matching tab of the course screen.
 fn open_unread(item: &v1::UnreadItem, cx: &mut Cx<'_, Student>) {
     let assignment_ref = AssignmentRef::new(&item.course_slug, &item.assignment_slug);
     match item.kind() {

@@ -19,7 +19,7 @@ pub type RunningAttempts = BTreeMap<AssignmentRef, v1::QuizAttempt>;
 /// How soon a task needs the student's attention. Tasks are listed in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Urgency {
-    /// The task is a quiz in progress, is due within a day, is overdue, or hasn't reached the server yet.
+    /// The task is a quiz in progress, is due within a day, is overdue, or has work that hasn't reached the server yet.
     Now,
     /// The task isn't due soon, or hasn't opened yet.
     Next,

@@ -86,8 +86,8 @@ impl QuizScreen {
         }
     }
 
-    /// Asks for confirmation before starting an attempt. Starting can't be undone, and it uses the same key that opened
-    /// this screen.
+    /// Asks for confirmation before starting an attempt. Starting can't be undone, and the key that starts an attempt
+    /// is also the key that opens this screen.
     fn confirm_start(&mut self, cx: &mut Cx<'_, Student>) {
         let limit = self.quiz().map_or(0, |quiz| quiz.time_limit_seconds);
         let warning = match limit {

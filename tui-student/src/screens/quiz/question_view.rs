@@ -125,7 +125,7 @@ impl QuestionView<'_> {
 
 /// Wraps a question's text and highlights the code between backticks. No other markup is interpreted.
 ///
-/// The backticks are removed, unless they are unbalanced or plain mode is on, where styles aren't visible.
+/// The backticks are removed, except if they are unbalanced or in plain mode, which can't show highlighting.
 pub(super) fn wrap_with_code(source: &str, width: usize, style: Style, ctx: &RenderContext) -> Vec<Line<'static>> {
     let source = text::clean_body(source);
     let (fences, others): (Vec<&str>, Vec<&str>) = source.lines().partition(|line| is_fence(line));
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn code_in_option_keeps_indentation() {
+    fn code_in_an_option_keeps_its_indentation() {
         let options = vec!["```\nfor x in y:\n    print(x)\n```".into()];
         let question = v1::Question { kind: ItemKind::Choice.into(), options, ..Default::default() };
         let question_view = QuestionView {

@@ -1,4 +1,4 @@
-//! Tracks the answers of a quiz attempt that the student has entered but the cluster hasn't saved yet.
+//! Tracks the answers that the student has entered in a quiz attempt, until the cluster has saved them.
 
 use std::collections::BTreeMap;
 
@@ -114,8 +114,8 @@ impl Sheet {
 
     /// Restores an unsaved answer from disk, unless the student has answered the question again.
     ///
-    /// Returns the save request to send. It is identical to the original request, because the cluster may already have
-    /// applied it.
+    /// Returns the save request to send. This request is identical to the original one, because the cluster may already
+    /// have applied the original.
     pub fn restore(&mut self, stored: PendingAnswer) -> Option<AnswerRequest> {
         let PendingAnswer { sent, last } = stored;
         if self.pending.contains_key(&sent.number) {
@@ -187,8 +187,8 @@ impl Sheet {
     }
 }
 
-/// Copies newer answers from `known` into a freshly loaded attempt. An answer may have been saved while the attempt was
-/// loading.
+/// Copies newer answers from `known` into a freshly loaded attempt. This is needed because an answer may have been
+/// saved while the attempt was loading.
 pub fn with_newer_answers(mut attempt: v1::QuizAttempt, known: &[v1::Question]) -> v1::QuizAttempt {
     for question in &mut attempt.questions {
         if let Some(newer) = known.iter().find(|it| it.number == question.number && it.revision > question.revision) {
@@ -216,8 +216,8 @@ pub fn is_typed(question: &v1::Question) -> bool {
 
 /// Returns the answer after the student picks option `number`.
 ///
-/// A single-choice question replaces its answer, and a multiple-choice question toggles the option. An ordering
-/// question appends the option, or removes it if it was already picked.
+/// For a single-choice question, the option replaces the answer. For a multiple-choice question, the option is toggled.
+/// For an ordering question, the option is appended, or removed if it was already picked.
 pub fn pick_option(question: &v1::Question, before: Option<&Answer>, number: u32) -> Answer {
     let mut chosen = before.map(|answer| answer.chosen.clone()).unwrap_or_default();
     match (question.kind(), chosen.iter().position(|it| *it == number)) {
@@ -236,7 +236,7 @@ pub fn pick_option(question: &v1::Question, before: Option<&Answer>, number: u32
     Answer { chosen, text: String::new() }
 }
 
-/// Returns true if the answer can be saved. An ordering must contain either all options or none.
+/// Returns true if the answer can be saved. An answer to an ordering question must contain all options or none.
 pub fn is_complete(question: &v1::Question, answer: &Answer) -> bool {
     question.kind() != ItemKind::Ordering || answer.chosen.is_empty() || answer.chosen.len() == question.options.len()
 }
@@ -266,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn picking_option_depends_on_question_kind() {
+    fn effect_of_picking_an_option_depends_on_question_kind() {
         let (one, several, order) =
             (question(ItemKind::Choice), question(ItemKind::Choices), question(ItemKind::Ordering));
         assert_eq!(pick_option(&one, Some(&chosen(&[1])), 2), chosen(&[2]));

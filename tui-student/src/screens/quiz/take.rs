@@ -146,7 +146,7 @@ impl QuizAttemptScreen {
             self.partial_order = None;
             self.set_answer(answer, cx);
         } else {
-            // Clear the saved answer, so that an order that is no longer on screen can't be graded.
+            // Clear the saved answer. Otherwise the cluster could grade an ordering that is no longer on screen.
             self.partial_order = Some(answer);
             self.set_answer(Answer::default(), cx);
         }
@@ -360,8 +360,8 @@ impl Screen<Student> for QuizAttemptScreen {
         self.input.as_mut().map(|field| field as &mut dyn Part)
     }
 
-    /// Passes the key to the input field. An unbound character key or Backspace first opens the field if the question
-    /// takes a typed answer.
+    /// Passes the key to the input field. If the question takes a typed answer, Backspace or any character without a
+    /// key binding opens the field first.
     fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
         if Chord::of(&key).is_character() || key.code == KeyCode::Backspace {
             self.open_input_if_needed();
@@ -412,8 +412,8 @@ impl Screen<Student> for QuizAttemptScreen {
             Message::WaitingAnswers(stored) => {
                 for waiting in stored {
                     let number = waiting.sent.number;
-                    // This screen now sends the queued answer, so drop the copy that the previous screen left when it
-                    // closed.
+                    // The previous screen left a copy of the queued answer when it closed. Drop that copy, because this
+                    // screen now sends the answer.
                     cx.model.next_answers.retain(|_, next| !self.is_save_for(number, next));
                     let to_send = self.sheet.restore(waiting);
                     self.send(to_send, cx);
@@ -461,7 +461,8 @@ impl Screen<Student> for QuizAttemptScreen {
 
     fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
         use v1::EventKind::{Assignment, Grade, Quiz};
-        // Ignore quiz events while saving. Our own save triggers one, and its response already has the new data.
+        // Ignore quiz events while saving. Our own save triggers such an event, and the save's response already has the
+        // new data.
         let kinds: &[_] = if self.sheet.all_saved() { &[Assignment, Grade, Quiz] } else { &[Assignment, Grade] };
         if program::concerns(change, None, kinds) {
             self.load(cx);

@@ -15,12 +15,13 @@ use super::sheet::{SaveState, is_answered, is_open};
 use super::take::QuizAttemptScreen;
 use crate::screens::header;
 
-/// The timer shows seconds once no more than this much time is left.
+/// The timer shows seconds when the remaining time is at most this long.
 const SHOW_SECONDS_MS: i64 = 5 * 60_000;
 /// The width of a question's status mark, including the space after it.
 const MARK_WIDTH: usize = 2;
 
-/// Returns when the timer's text next changes. It changes every minute, and every second near the end.
+/// Returns the time of the next change to the timer's text. The text changes every minute, and every second near the
+/// end.
 pub fn timer_changes_at(end_ms: i64, now_ms: i64) -> i64 {
     let left = end_ms - now_ms;
     let step = if left > SHOW_SECONDS_MS { 60_000 } else { 1_000 };
@@ -64,7 +65,8 @@ fn header_lines(
     first.extend(attempt.exam.then(|| Span::styled("exam", theme.warn)));
     let second = if is_open(attempt) {
         let left = match attempt.ends_at_ms {
-            // Time lost to an outage is added back, and only the cluster knows whether there was an outage.
+            // The cluster extends the attempt by any time lost to an outage. Only the cluster knows whether there was
+            // one.
             Some(end) if end < ctx.now_ms && screen.save_error.is_some() => {
                 "time is over, unless the server was away".into()
             }
@@ -143,8 +145,8 @@ fn status_mark(screen: &QuizAttemptScreen, question: &v1::Question, ctx: &Render
     }
 }
 
-/// Returns a line with the status marks of as many questions as fit, always including the current question. In plain
-/// mode, the marks are numbered for screen readers: `1ok 2 3..`.
+/// Returns a line with as many of the questions' status marks as fit. The current question's mark is always included.
+/// In plain mode, the marks are numbered for screen readers: `1ok 2 3..`.
 fn status_marks(
     screen: &QuizAttemptScreen,
     attempt: &v1::QuizAttempt,

@@ -21,7 +21,8 @@ use crate::{placeholders, text};
 pub struct BrowserSignIn {
     /// The form for pasting the URL that the browser was redirected to.
     form: AccountForm,
-    /// Whether the previous session ended and its screens are still open below.
+    /// Whether the user is signing in again after a session ended. That session's screens are still open below this
+    /// one.
     is_reauth: bool,
     /// The request that starts the sign-in and waits for it to finish.
     sign_in_request: RequestId,
@@ -127,7 +128,7 @@ impl<P: SharedScreens> Screen<P> for BrowserSignIn {
         let has_code = !started.user_code.is_empty();
         let open = if has_code { "Open" } else { "If no browser opens, open" };
         lines.extend(wrap(&format!("{open} this page on any device. Press ctrl-y to copy the link."), theme.dim));
-        // Draw the link across full rows without a border, so that the user can select it.
+        // Draw the link at full width and without a border, so that the user can select it.
         lines.push(Line::default());
         let link: Vec<char> = text::clean(&started.url).chars().collect();
         lines.extend(link.chunks(area.width.max(1).into()).map(|row| Line::styled(String::from_iter(row), theme.info)));

@@ -29,7 +29,7 @@ impl AccountForm {
         Self { fields: Fields::new(fields), sending: Mutation::default() }
     }
 
-    /// Returns a reason to disable `SEND` while a request is in flight. Allows empty fields.
+    /// Returns a reason to disable `SEND` while a request is in flight. Empty fields don't disable `SEND`.
     pub(super) fn disabled_while_sending(&self, action: &Action) -> Option<String> {
         (*action == SEND && self.sending.is_under_way()).then(|| "It is being sent.".into())
     }

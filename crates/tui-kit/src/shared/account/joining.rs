@@ -82,7 +82,8 @@ impl InvitationPrompt {
         self.pending_confirmation = Some((cx.confirm(question), (course.slug.clone(), accept)));
     }
 
-    /// Sends the user's answer if `request` is this prompt's confirmation. Ignores other confirmations.
+    /// Sends the user's answer if `request` is the id of this prompt's confirmation dialog. Ignores other
+    /// confirmations.
     pub fn confirmed<P: SharedScreens>(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
         if let Some((_, answer)) = self.pending_confirmation.take_if(|(asked, _)| *asked == request) {
             let key = self.sending.key(&answer);

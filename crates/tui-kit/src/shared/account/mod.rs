@@ -1,8 +1,8 @@
 //! The account screens: connecting to a cluster, signing in and activating an account from an invitation.
 //!
-//! A program's first screen calls [`require_sign_in`] when it opens, which switches to these screens if no user is
-//! signed in. If the session ends later, the sign-in screen opens on top of the existing screens and leaves them
-//! intact.
+//! A program's first screen calls [`require_sign_in`] when it opens. If no user is signed in, that function switches to
+//! the account screens. If the session ends later, the sign-in screen opens on top of the existing screens and leaves
+//! them intact.
 
 mod browser;
 mod fields;
@@ -242,8 +242,8 @@ impl State {
         Self { connected: true, signed_in: true, username: username.into(), ..Self::default() }
     }
 
-    /// Creates a connected state that still needs a sign-in. `username` is the previous user, or empty if there was
-    /// none.
+    /// Creates the state of a client that is connected but not signed in. `username` is the previous user, or empty if
+    /// there was none.
     pub fn signed_out(username: &str) -> Self {
         Self { signed_in: false, ..Self::signed_in(username) }
     }
@@ -357,8 +357,8 @@ async fn connect(session: &Session, address: &str) -> Result<(), ClientError> {
     Ok(())
 }
 
-/// Starts a browser sign-in, shows its page and waits for the result. If this machine has no browser, asks for a short
-/// code, which is easier to type on another device than a link.
+/// Starts a browser sign-in, shows its page and waits for the result. If this machine has no browser, requests a short
+/// code from the server. A code is easier than a link to type on another device.
 async fn sign_in_with_browser<P: SharedScreens>(
     session: &Session,
     reply: &Reply<P>,
@@ -373,8 +373,8 @@ async fn sign_in_with_browser<P: SharedScreens>(
     waiting.wait(session, &session.device_label()).await.map_err(unknown_as_unreachable)
 }
 
-/// Reports a sign-in with an unknown outcome as an unreachable server. The outcome doesn't matter to the user, who can
-/// simply sign in again.
+/// Converts a sign-in's "outcome unknown" error into a "server unreachable" error. The outcome doesn't matter to the
+/// user, who can simply sign in again.
 fn unknown_as_unreachable(error: ClientError) -> ClientError {
     match error {
         ClientError::OutcomeUnknown { message, .. } => ClientError::unavailable("UNREACHABLE", message),
@@ -419,7 +419,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lost_sign_in_response_reports_unreachable() {
+    fn lost_sign_in_response_is_reported_as_unreachable_server() {
         let lost = ClientError::outcome_unknown(None, "no answer in time");
         assert_eq!(unknown_as_unreachable(lost).to_string(), "cannot reach the server: no answer in time");
     }

@@ -100,7 +100,7 @@ fn is_one_time_code(text: &str) -> bool {
 /// The sign-in screen.
 pub struct SignIn {
     form: AccountForm,
-    /// Whether the previous session ended and its screens are still open below.
+    /// Whether the previous session ended and its screens are still open underneath this one.
     is_reauth: bool,
     /// The address of the server; empty if it is not known.
     server: String,
@@ -151,7 +151,7 @@ impl<P: SharedScreens> Screen<P> for SignIn {
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_, P>) {
-        // Close this screen if the user signed in with a code or a browser on the screen above.
+        // Close this screen if the user has just signed in on another screen, with a code or a browser.
         if self.is_reauth && P::account(cx.model).signed_in {
             cx.pop();
         }

@@ -16,7 +16,7 @@ pub struct Zone {
 }
 
 impl Zone {
-    /// Creates the screen, prefilled with the account's time zone from the last home response.
+    /// Creates the screen, prefilled with the account's time zone from the last `GetHomeResponse`.
     pub fn new(home: Option<&v1::GetHomeResponse>) -> Self {
         let user = home.and_then(|home| home.user.as_ref());
         let zone = user.map(|user| user.time_zone.as_str()).unwrap_or_default();

@@ -170,7 +170,8 @@ fn row_style(it: &v1::Announcement, ctx: &RenderContext) -> Style {
     if it.unread { ctx.theme.title } else { ctx.theme.text }
 }
 
-/// The screen that shows one announcement. The list already holds the full text, so opening it needs no extra read.
+/// The screen that shows one announcement. The announcement list has already loaded the full text, so opening this
+/// screen needs no extra request.
 pub struct AnnouncementScreen<P> {
     announcement: LiveQuery<v1::Announcement>,
     role: Role,

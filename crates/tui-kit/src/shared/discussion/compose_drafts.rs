@@ -1,8 +1,8 @@
 //! Local drafts of questions, answers, corrections and announcements.
 //!
-//! A draft is saved on this machine when the text is sent or the program is terminated, and deleted once the cluster
-//! has accepted it. If the cluster refuses the text or can't be reached, the draft is restored the next time its screen
-//! opens.
+//! A draft is saved on this machine when its text is sent or the program is terminated. The draft is deleted once the
+//! cluster has accepted the text. If the cluster refuses the text or can't be reached, the draft is restored the next
+//! time its screen opens.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -31,7 +31,7 @@ pub(super) struct ComposeDraft {
 }
 
 impl ComposeDraft {
-    /// Requests any saved draft that has the same subject as `about`.
+    /// Asks to load the saved draft, if any, for the subject of the change `about` (such as the thread being answered).
     pub(super) fn load<P: SharedScreens>(about: Change, cx: &mut Cx<'_, P>) -> RequestId {
         let username = P::account(cx.model).username.clone();
         cx.request_discussion(Effect::LoadDraft { username, about })
@@ -53,7 +53,7 @@ impl ComposeDraft {
         self.saved = self.sending.sent().map(|(_, change)| (key, change.clone()));
     }
 
-    /// Handles a response. Returns its result if it answers the pending request and reports success.
+    /// Handles a response. Returns the result only if the response belongs to the pending request and reports success.
     pub(super) fn finish(&mut self, request: RequestId, result: Result<ChangeResult, Failure>) -> Option<ChangeResult> {
         let outcome = self.sending.finish(request, result)?;
         self.saved = None;
@@ -72,13 +72,13 @@ impl ComposeDraft {
         self.sending.failure()
     }
 
-    /// Returns the unsaved state of the `current` text if its screen closed now. `description` names the text for the
-    /// user.
+    /// Returns how the `current` text would be left unsaved if its screen closed now. `description` names the text for
+    /// the user.
     pub(super) fn unsaved(&self, description: &str, current: &Change) -> Option<Unsaved> {
         let is_saved = self.saved.as_ref().is_some_and(|(_, saved)| saved == current);
         match (is_saved, self.is_under_way()) {
             (true, true) => None,
-            // An ssh gate deletes its files when the connection ends, so the draft would be lost.
+            // An SSH gate deletes the guest's files when the connection ends, so the draft would be lost.
             (true, false) if lectern_cli::guest::is_on() => Some(Unsaved::Typed(description.into())),
             (true, false) => Some(Unsaved::SavedLocally(description.into())),
             (false, _) => Some(self.sending.unsaved(description)),
@@ -137,8 +137,8 @@ pub struct Unsent {
 }
 
 impl Unsent {
-    /// Returns the subject and the draft for a change, or `None` if the change contains no text. Announcement edits
-    /// also return `None`, because an edit only applies to the version that was loaded.
+    /// Returns the subject and the draft for a change, or `None` if the change contains no text. Also returns `None`
+    /// for an edit of an announcement, because an edit only applies to the version that was loaded.
     fn from_change(key: &str, change: &Change) -> Option<(String, Self)> {
         let text = |title: &str, body: &str| Self {
             key: key.into(),
@@ -172,8 +172,8 @@ impl Unsent {
     }
 }
 
-/// Returns the path of the user's draft file for the subject of `change`, or `None` if this kind of change has no
-/// drafts.
+/// Returns the path of the file that holds the user's drafts on the subject of `change`. Returns `None` if this kind of
+/// change has no drafts.
 pub(super) fn file(session: &Session, username: &str, change: &Change) -> Option<PathBuf> {
     let (about, _) = Unsent::from_change("", change)?;
     Some(local_drafts::file(session, username, "unsent", &about))
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn drafts_load_only_when_not_in_flight() {
+    async fn draft_is_not_loaded_while_being_sent() {
         let folder = std::env::temp_dir().join(format!("lectern-unsent-{}", lectern_client::new_key()));
         let file = folder.join("question.json");
         let [first, second] = ["01A", "01B"];
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn endorsement_has_draft_only_with_correction() {
+    fn endorsement_is_saved_as_draft_only_if_it_has_a_correction() {
         let endorse = |body: &str| {
             let request = v1::EndorseAnswerRequest { number: 3, message: 2, body: body.into(), ..Default::default() };
             Unsent::from_change("K", &Change::Endorse(request)).map(|(about, unsent)| (about, unsent.body))

@@ -1,5 +1,5 @@
-//! Screens for listing, reading and writing threads and announcements. Students and staff use the same screens.
-//! Staff-only actions are either in separate action groups or tell students that they are for staff.
+//! Screens for listing, reading and writing threads and announcements. Students and staff use the same screens. A
+//! staff-only action either belongs to a separate action group or tells students that only staff can use it.
 
 mod announcements;
 mod compose_drafts;
@@ -33,7 +33,7 @@ use crate::program::Reply;
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Cx, Tone};
 
-/// The scope of [`Threads`] as a standalone screen. A program that shows it in a tab passes a different scope.
+/// The scope of [`Threads`] as a standalone screen. A program that shows the list in a tab passes a different scope.
 pub const THREADS_SCOPE: Scope = Scope { name: "threads", title: "Threads", groups: &[&THREADS, &LIST] };
 /// The scope of [`ThreadScreen`].
 pub const THREAD_SCOPE: Scope = Scope { name: "thread", title: "Thread", groups: &[&THREAD, &EDITING, &READER_MOVES] };
@@ -106,7 +106,7 @@ pub enum Effect {
         id: String,
     },
     /// Mark a thread or announcement as read. This is best effort: if the request is lost, the item is marked the next
-    /// time it is read.
+    /// time the user reads it.
     MarkRead(v1::MarkReadRequest),
     /// Load an unsent draft from this machine.
     LoadDraft {
@@ -197,7 +197,7 @@ pub enum Message {
     Marked(Result<(), Failure>),
     /// The draft found on this machine, if any.
     DraftLoaded(Option<Unsent>),
-    /// The text being sent was saved on this machine as a draft with this idempotency key.
+    /// Reports that the outgoing text was saved on this machine as a draft. Holds the draft's idempotency key.
     DraftSaved(String),
     /// The result of sending a change.
     Changed(Result<ChangeResult, Failure>),
@@ -374,8 +374,8 @@ async fn send<P: SharedScreens>(
     save_draft(&file, key, change, reply).await;
     let result = reply.retry_if_closed(attempt).await;
     let is_undecided = result.as_ref().is_err_and(|failure| failure.transient);
-    // The cluster remembers a refusal by its idempotency key, so a refused draft needs a new key before it is sent
-    // again.
+    // The cluster remembers the idempotency keys of refused requests, so a refused draft needs a new key before it is
+    // sent again.
     if !is_undecided && (result.is_ok() || save_draft(&file, &new_key(), change, reply).await) {
         compose_drafts::delete(&file, key).await;
     }

@@ -1,4 +1,5 @@
-//! Shows a colleague's conflicting edit of an announcement below the user's own text, for comparing and copying.
+//! Shows a colleague's conflicting edit of an announcement below the user's own text, so that the user can compare the
+//! two and copy text.
 
 use lectern_proto::v1;
 use ratatui::layout::Rect;
@@ -7,7 +8,7 @@ use crate::render_context::Canvas;
 use crate::text;
 use crate::widgets::editor::Editor;
 
-/// The announcement as a colleague saved it while the user was editing it.
+/// The version of the announcement that a colleague saved while the user was editing.
 pub(super) struct TheirVersion {
     editor_name: String,
     /// A read-only view of the colleague's title and body.

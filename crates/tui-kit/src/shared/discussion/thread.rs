@@ -71,7 +71,7 @@ pub struct ThreadScreen<P> {
     /// Tracks a request to endorse an answer, to correct it, or to pass the question from the tutor to the staff.
     review: ComposeDraft,
     tutor: PendingAnswer,
-    /// The open external editor's request, and the tutor's answer as it was when the editor opened.
+    /// The request that opened the external editor, and the tutor's answer as it was at that moment.
     correcting: Option<(RequestId, v1::ThreadMessage)>,
     /// A correction that the cluster hasn't accepted yet, as (message number, text). The editor reopens with this text.
     unsent_correction: Option<(u32, String)>,
@@ -503,7 +503,7 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             Some(shared::Message::Discussion(Message::Thread(result))) => {
                 let is_first_load = self.conversation.value().is_none();
                 if self.conversation.finish(request, result) {
-                    // A question without answers is read from its beginning, however long it is.
+                    // If the question has no answers yet, show it from the beginning, however long it is.
                     if is_first_load && self.conversation.value().is_some_and(|loaded| loaded.messages.len() == 1) {
                         self.scroll.to_start();
                     }
@@ -574,7 +574,7 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             && let Some(conversation) = self.conversation.value()
         {
             let mut lines = messages::lines(conversation, self.role, content_area.width, canvas.ctx);
-            // Only show the tutor's progress or error while a question is waiting for the tutor. Both are obsolete once
+            // Only show the tutor's progress or error while a question is waiting for the tutor. Neither matters once
             // the question is answered or passed to the staff.
             if tutor::open_question(conversation).is_some() {
                 lines.extend(self.tutor.lines(content_area.width, canvas.ctx));

@@ -1,4 +1,4 @@
-//! The tutor's part of the thread screen: its actions, and its answer as it streams in below the messages.
+//! The tutor's part of the thread screen: the tutor-related actions, and the answer that streams in below the messages.
 
 use lectern_cli::tutor::answer_labels;
 use lectern_client::{citation_label, merge_citations};
@@ -63,8 +63,8 @@ pub(super) struct PendingAnswer {
 impl PendingAnswer {
     /// Returns the effect that asks the tutor to answer the open question.
     ///
-    /// Returns `None` if no question is open or a request is in flight. Each question is asked only once, unless
-    /// `retry` is set.
+    /// Returns `None` if no question is open or if a request is already in flight. Each question is asked only once,
+    /// unless `retry` is set.
     pub fn ask(&mut self, conversation: &Conversation, retry: bool) -> Option<Effect> {
         let thread = &conversation.thread;
         let question = open_question(conversation)?;
@@ -76,13 +76,13 @@ impl PendingAnswer {
         Some(Effect::AskTutor { course: thread.course_slug.clone(), number: thread.number })
     }
 
-    /// Records the request whose updates to accept.
+    /// Records the active request. Only updates from this request are accepted.
     pub fn start(&mut self, request: RequestId) {
         self.active_request = Some(request);
     }
 
-    /// Applies an update, ignoring those from other requests. Returns true once the answer is complete and saved in the
-    /// thread.
+    /// Applies an update, unless it comes from a request other than the active one. Returns true once the answer is
+    /// complete and saved in the thread.
     pub fn apply(&mut self, request: RequestId, update: TutorUpdate) -> bool {
         if self.active_request != Some(request) {
             return false;
@@ -179,7 +179,8 @@ fn place(citation: &v1::Citation) -> String {
     text::clean(&format!("  {}", citation_label(&citation.material_title, &citation.pages)))
 }
 
-/// Renders the labels after an author's name, which say, for example, that the answer was endorsed or corrected.
+/// Renders the labels that follow an author's name. A label says, for example, that the answer was endorsed or
+/// corrected.
 pub(super) fn mark(message: &v1::ThreadMessage, ctx: &RenderContext) -> Vec<Span<'static>> {
     let marks = answer_labels(message);
     if marks.is_empty() {
@@ -224,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn key_hint_depends_on_citation_count() {
+    fn key_hint_depends_on_number_of_citations() {
         let mut answered = conversation(v1::AskedOf::Instructor, 1, true);
         let ctx = RenderContext::new(crate::theme::ThemeName::Mono, false);
         let mut hint_for = |pages: &[u32]| {

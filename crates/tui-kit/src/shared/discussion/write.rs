@@ -54,7 +54,7 @@ pub const WRITE: Group = Group {
 
 /// The maximum size of the body, in bytes.
 const MAX_BODY_BYTES: usize = 64 * 1024;
-/// The refusal reason when someone else changed the announcement after the user loaded it.
+/// The reason code that the server returns if someone else changed the announcement after the user loaded it.
 const STALE_REVISION: &str = "STALE_REVISION";
 
 #[derive(Clone, Debug, PartialEq)]
@@ -70,7 +70,7 @@ enum Kind {
     Publication {
         from: u64,
         assignment: String,
-        /// The student who asked. Set to `None` after warning the user that the text names this student.
+        /// The student who asked. Set to `None` once the user has been warned that the text names this student.
         asker: Option<v1::PersonRef>,
     },
     Announcement,
@@ -270,8 +270,8 @@ impl<P: SharedScreens> WriteScreen<P> {
         }
     }
 
-    /// Shows the colleague's conflicting version. The user's text is kept, and sending it again overwrites that
-    /// version.
+    /// Shows the colleague's conflicting version. The user's text is kept. If the user sends it again, it overwrites
+    /// the colleague's version.
     fn show_their_version(&mut self, theirs: Result<v1::Announcement, Failure>, cx: &mut Cx<'_, P>) {
         match (theirs, &mut self.kind) {
             (Ok(theirs), Kind::Edit { revision, .. }) => {

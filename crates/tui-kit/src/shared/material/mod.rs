@@ -21,7 +21,8 @@ use crate::files;
 use crate::program::Reply;
 use crate::remote::Failure;
 
-/// The scope of [`MaterialsScreen`] as a standalone screen. A program that shows it in a tab passes a different scope.
+/// The scope of [`MaterialsScreen`] as a standalone screen. A program that shows the list in a tab passes a different
+/// scope.
 pub const MATERIALS_SCOPE: Scope = Scope { name: "materials", title: "Materials", groups: &[&FILES, &LIST] };
 /// The scope of [`ReaderScreen`].
 pub const READER_SCOPE: Scope = Scope { name: "material", title: "Material", groups: &[&TEXT, &FILES, &READER] };
@@ -195,8 +196,8 @@ fn resolve_save_path(path: &Path, name: &str) -> PathBuf {
     if path.is_dir() { path.join(transfer::local_name(name)) } else { path }
 }
 
-/// Returns the download path for an external viewer. It includes the digest, so each version of a file gets its own
-/// path.
+/// Returns the path to which a file is downloaded for an external viewer. The path includes the file's digest, so each
+/// version of a file gets its own path.
 fn viewer_path(session: &Session, file: &v1::FileRef) -> PathBuf {
     let digest = lectern_cli::text::hex(&file.digest);
     let name = transfer::local_name(&file.name);

@@ -179,7 +179,8 @@ impl<P: SharedScreens> ReaderScreen<P> {
         }
     }
 
-    /// Handles the outcome of a key in the page number prompt. Enter jumps to the page, and leaving the prompt cancels.
+    /// Handles the outcome of a key press in the prompt for a page number. Enter jumps to the page, and leaving the
+    /// prompt cancels the jump.
     fn on_page_input(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
         if !matches!(outcome, Outcome::Chosen | Outcome::Left) {
             return;

@@ -52,7 +52,7 @@ pub struct Saver {
 impl Saver {
     /// Asks where to save a file.
     pub fn ask<P: SharedScreens>(&mut self, file: &v1::FileRef, cx: &mut Cx<'_, P>) {
-        // Pressing Enter on a file also gets here, bypassing the kit's guest check for `SAVE`.
+        // Pressing Enter on a file also calls this method, and skips the kit's check that disables `SAVE` for guests.
         if let Some(refusal) = crate::guest::disabled_reason::<P>(&SAVE) {
             return cx.toast(Tone::Bad, refusal);
         }
@@ -96,7 +96,7 @@ impl Saver {
         true
     }
 
-    /// Handles the outcome of a key in the path prompt, and starts the download on Enter. Call this from
+    /// Handles the outcome of a key press in the path prompt, and starts the download on Enter. Call this from
     /// [`crate::screen::Screen::on_outcome`]. Returns false if the prompt isn't open.
     pub fn on_outcome<P: SharedScreens>(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) -> bool {
         if outcome == Outcome::Chosen

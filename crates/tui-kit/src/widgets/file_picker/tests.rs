@@ -79,7 +79,7 @@ fn pasted_path_replaces_prefilled_directory() {
 }
 
 #[test]
-fn open_enters_directory_or_chooses_file() {
+fn open_action_enters_a_directory_or_chooses_a_file() {
     let mut picker = at_home();
     assert_eq!(picker.chosen(), Vec::<PathBuf>::new(), "a directory is not chosen");
     assert!(picker.act(&OPEN));
@@ -188,7 +188,7 @@ fn tab_completes_typed_path() {
 }
 
 #[test]
-fn dropped_file_fills_path_input() {
+fn dropping_a_file_fills_in_its_path() {
     let mut picker = at_home();
     picker.paste("'/home/ada/notes.txt' ");
     assert!(picker.text_focus());

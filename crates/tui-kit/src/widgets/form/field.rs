@@ -110,8 +110,8 @@ impl Field {
         Self::line(name, label, LineKind::Points).hint("such as 10 or 12.5")
     }
 
-    /// Creates a field for space-separated file paths. A path that contains spaces must be quoted, as terminals do when
-    /// they insert one.
+    /// Creates a field for space-separated file paths. A path that contains spaces must be quoted. Terminals add these
+    /// quotes when they insert such a path.
     pub fn paths(name: impl Into<String>, label: impl Into<String>) -> Self {
         Self::line(name, label, LineKind::Paths)
     }
@@ -226,8 +226,9 @@ impl Field {
 
     /// Copies the user's edit from `old`, an earlier version of this field.
     ///
-    /// Returns true on a conflict: the edit would replace a value that someone else has changed, or the hint, which may
-    /// describe that value, has changed. A single-line field shows the other person's value as its error.
+    /// Returns true on a conflict, which means that the edit would replace a value that someone else has changed. A
+    /// changed hint also counts as a conflict, because the hint may describe the value. A single-line field shows the
+    /// other person's value as its error.
     pub(super) fn merge_edit(&mut self, old: &Self) -> bool {
         self.set(&old.raw());
         let is_changed_by_others = self.is_dirty() && self.initial != old.initial;

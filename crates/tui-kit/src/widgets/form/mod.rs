@@ -20,8 +20,8 @@
 //!
 //! To use a form in a screen:
 //!
-//! - Make the form the screen's [`Part`]. In a text field, keys type text. On a choice or a toggle, all of the screen's
-//!   actions work.
+//! - Make the form the screen's [`Part`]. While a text field has the focus, keys type text. While a choice or a toggle
+//!   has the focus, all of the screen's actions work.
 //! - On [`crate::action::SEND`], or when a key returns [`Outcome::Chosen`] (Enter in the last field), call
 //!   [`Form::check`]. Then read the values by name, send them and call [`Form::set_busy`].
 //! - Clear the busy state when the response arrives. If the server refuses a field, show the error with
@@ -50,7 +50,7 @@ use super::{Outcome, Part};
 use crate::action::{Action, NEXT_FIELD, PREVIOUS_FIELD};
 use crate::render_context::RenderContext;
 
-/// A validation error. It names the first invalid field, which now has the focus and shows its error message.
+/// A validation error that names the first invalid field. That field now has the focus and shows its error message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the field `{field}` will not do")]
 pub struct Invalid {
@@ -165,7 +165,7 @@ impl Form {
     /// Copies the user's unsaved edits from `old`, an earlier version of this form. Fields that the user didn't edit
     /// keep their new values.
     ///
-    /// Returns the labels of conflicting fields, which both the user and someone else have changed.
+    /// Returns the labels of the fields that both the user and someone else have changed.
     pub fn merge_edits(&mut self, old: &Self) -> Vec<String> {
         let mut conflicts = Vec::new();
         for edited in old.fields.iter().filter(|field| field.is_dirty()) {

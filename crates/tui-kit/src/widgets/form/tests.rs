@@ -79,7 +79,7 @@ fn reads_typed_values_by_field_name() {
 }
 
 #[test]
-fn check_focuses_first_invalid_field() {
+fn validation_moves_focus_to_first_invalid_field() {
     let mut form = form();
     form.set("title", "x");
     form.set("due", "tomorrow");
@@ -109,7 +109,7 @@ fn shows_server_error_without_clearing_input() {
 }
 
 #[test]
-fn merging_edits_reports_conflicts() {
+fn conflicts_are_reported_when_edits_are_merged() {
     let form_with = |title: &str, score: &str, code: &str| {
         Form::new([
             Field::text("title", "Title").value(title),
@@ -130,7 +130,7 @@ fn merging_edits_reports_conflicts() {
 }
 
 #[test]
-fn enter_advances_then_submits_in_last_field() {
+fn enter_moves_to_next_field_and_submits_in_the_last() {
     let mut form = form();
     assert_eq!((press(&mut form, "enter"), form.focused()), (Outcome::Changed, "statement"));
     press(&mut form, "enter");
@@ -159,7 +159,8 @@ fn date_field_shows_live_preview() {
     assert!(render_form(&form, 40, 30).contains("Tue 24 Nov 22:30 UTC, in 30 min"));
 }
 
-/// A date without a time means the start of the day in a start date field, and the end of the day otherwise.
+/// In a `start_date` field, a date without a time means the start of the day. In other date fields, it means the end of
+/// the day.
 #[test]
 fn default_time_depends_on_field_kind() {
     let mut form = Form::new([Field::start_date("opens", "Opens"), Field::date("due", "Due")]);

@@ -16,7 +16,7 @@ use crate::text;
 const MIN_SIDE_BY_SIDE_WIDTH: u16 = 64;
 /// The maximum width of the label column.
 const MAX_LABEL_WIDTH: usize = 24;
-/// The width reserved left of the labels for the pointer that marks the focused field.
+/// The width of the pointer that marks the focused field. This space is reserved to the left of the labels.
 const POINTER_WIDTH: u16 = 2;
 /// The maximum width of a single-line input.
 const MAX_INPUT_WIDTH: u16 = 60;
@@ -24,7 +24,7 @@ const MAX_INPUT_WIDTH: u16 = 60;
 const SHORT_INPUT_WIDTH: u16 = 22;
 /// The gap between a date input and its preview.
 const PREVIEW_GAP: u16 = 2;
-/// The width of the vertical bar left of a multi-line field, including one space.
+/// The width of the vertical bar to the left of a multi-line field, including one space.
 const BAR_WIDTH: u16 = 2;
 /// The width of the `( )` marker before each option of a choice, including one space.
 const OPTION_MARK_WIDTH: usize = 4;
@@ -197,7 +197,8 @@ impl Form {
         let end = block.end().min(start + height);
         let lowest = end.saturating_sub(height);
         let first = self.first_row.get().min(total.saturating_sub(height)).clamp(lowest, start.max(lowest));
-        // If the top row of a one-row field has scrolled off the screen, scroll past the rest of that field too.
+        // If a field with a one-row input is partly scrolled off the top of the screen, scroll past the rest of that
+        // field too.
         let orphan = blocks.iter().find(|block| block.input_rows == 1 && (block.top + 1..block.end()).contains(&first));
         let first = orphan.map_or(first, Block::end).min(start.max(lowest));
         self.first_row.set(first);
@@ -289,8 +290,8 @@ fn block(field: &Field, top: usize, height: usize, columns: Columns, with_hint: 
     Block { top, label_rows, input_rows, notes }
 }
 
-/// Returns the lines shown below an input: the date preview if it doesn't fit beside the input, and the error. If there
-/// is neither, returns the hint.
+/// Returns the lines shown below an input. These are the date preview (if it doesn't fit beside the input) and the
+/// error. If there is neither, returns the hint.
 fn notes(field: &Field, width: u16, with_hint: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
     let dim = ctx.theme.dim;
     let preview = field.parsed_date(ctx).map(|ms| date_preview(ms, ctx)).filter(|note| !fits_beside(note, width));

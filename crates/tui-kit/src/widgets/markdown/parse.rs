@@ -11,7 +11,8 @@ use crate::widgets::reading::ink::{Run, TextStyle, Tone};
 
 /// The maximum nesting depth of quotes and lists. Deeper levels get no extra indentation.
 const MAX_DEPTH: usize = 12;
-/// The maximum width of a footnote's name. Each block of the footnote has a copy of it.
+/// The maximum width of a footnote's name. The limit matters because each block of the footnote stores a copy of the
+/// name.
 const MAX_FOOTNOTE_WIDTH: usize = 40;
 
 /// A block-level element, such as a paragraph, a heading or a table.
@@ -25,7 +26,8 @@ pub struct Block {
     pub containers: Vec<Container>,
     /// The kind of block.
     pub kind: Kind,
-    /// Set if a blank row precedes the block. The value is the number of containers shared with the previous block.
+    /// Set if a blank row precedes the block. The value is the number of containers that enclose both this block and
+    /// the previous one.
     pub gap: Option<usize>,
 }
 
@@ -99,7 +101,7 @@ pub enum Breaks {
 /// Parses Markdown into blocks.
 pub fn blocks(markdown: &str, breaks: Breaks) -> Vec<Block> {
     let has_huge_table = table::exceeds_limits(markdown);
-    // A table that is drawn as text keeps its rows.
+    // A huge table is drawn as plain text, so keep the line breaks between its rows.
     let breaks = if has_huge_table { Breaks::Lines } else { breaks };
     let mut options = Options::ENABLE_STRIKETHROUGH
         | Options::ENABLE_TASKLISTS
@@ -128,7 +130,7 @@ struct Builder {
     lists: Vec<Option<u64>>,
     /// True if the next item is the first item of a top-level list.
     list_begins: bool,
-    /// For each open emphasis, its style combined with those around it.
+    /// The style of each open emphasis, combined with the styles of any enclosing emphasis.
     emphasis: Vec<Modifier>,
     /// The open links, each with its URL and the offset where its text starts.
     links: Vec<(String, usize)>,
@@ -167,8 +169,8 @@ impl Builder {
         }
     }
 
-    /// Adds a line break and the indentation of `line`, the text after the break. Inside lists and quotes the
-    /// indentation is Markdown syntax, so it is dropped.
+    /// Adds a line break, followed by the indentation of `line` (the text after the break). Inside lists and quotes,
+    /// the indentation is Markdown syntax and is dropped.
     fn next_line(&mut self, line: &str) {
         let indentation = line.len() - line.trim_start_matches([' ', '\t']).len();
         let indent = if self.containers.is_empty() { &line[..indentation] } else { "" };
@@ -289,12 +291,12 @@ impl Builder {
         }
     }
 
-    /// Replaces the image's alt text, which has already been added to the block, with a placeholder.
+    /// Replaces the image's alt text with a placeholder. The alt text has already been added to the block.
     fn end_image(&mut self) {
         let (Some((address, start)), Some(block)) = (self.images.pop(), &mut self.open) else {
             return;
         };
-        // An image within an image only adds its description.
+        // An image nested in another image contributes only its alt text.
         if !self.images.is_empty() {
             return;
         }
@@ -314,7 +316,7 @@ impl Builder {
         self.containers.pop();
     }
 
-    /// Opens a block if none is open. Items of a tight list have text without a paragraph tag.
+    /// Opens a block if none is open. This is needed because the text of a tight list's items has no paragraph tag.
     fn ensure_open(&mut self) {
         if self.open.is_none() {
             let begins = std::mem::take(&mut self.list_begins);

@@ -12,17 +12,18 @@ use crate::widgets::reading::wrap;
 const GAP: usize = 2;
 /// Columns never shrink below this width.
 const MIN_COLUMN_WIDTH: usize = 6;
-/// The bytes of a name that are kept for each column of the screen.
+/// When a table column's name is truncated, at most this many bytes are kept per screen column of available width.
 const MAX_BYTES_PER_COLUMN: usize = 16;
 /// The maximum number of columns.
 const MAX_COLUMNS: usize = 100;
-/// The number of cells that any document may have. A longer one may have a cell for every two bytes.
+/// The number of table cells that a document may have, however short it is. A long document may have more: one cell for
+/// every two bytes.
 const MIN_CELL_BUDGET: usize = 4_096;
 
 /// Returns true if the tables of a document have too many columns or cells to be drawn as tables.
 ///
-/// This must be known before parsing: the parser fills short rows with empty cells, so 6 KB can have 250,000 cells.
-/// Counts every line after a delimiter row as a row, up to the next blank line.
+/// This check must run before parsing, because the parser fills short rows with empty cells. A 6 KB document can then
+/// produce 250,000 cells. Every line between a delimiter row and the next blank line counts as a row.
 pub fn exceeds_limits(markdown: &str) -> bool {
     let budget = MIN_CELL_BUDGET.max(markdown.len() / 2);
     let (mut columns, mut cells) = (0, 0);
@@ -64,7 +65,7 @@ fn widths(text: &str, table: &Table, max_width: usize) -> Option<Vec<usize>> {
     if min_total > max_width {
         return None;
     }
-    // Binary search for the largest cap on column widths at which the table fits.
+    // Use binary search to find the largest limit on column width that still lets the table fit.
     let total = |cap: usize| widths.iter().map(|width| (*width).min(cap)).sum::<usize>();
     let (mut fits, mut too_wide) = (MIN_COLUMN_WIDTH, max_width + 1);
     while fits + 1 < too_wide {
@@ -129,7 +130,7 @@ fn records(text: &str, table: &Table, max_width: usize) -> Vec<Row> {
         let cells = header.iter().flat_map(|cell| cell_lines(text, Some(cell), max_width));
         return cells.map(|line| Row(vec![Piece::Text(line)])).collect();
     }
-    // Each row repeats the names, so they are cut to the width once.
+    // The column names are repeated for every row, so truncate them once here.
     let names: Vec<String> = header.iter().map(|name| column_name(&text[name.clone()], max_width)).collect();
     let mut rows = Vec::new();
     for (index, cells) in body.iter().enumerate() {
@@ -143,7 +144,8 @@ fn records(text: &str, table: &Table, max_width: usize) -> Vec<Row> {
     rows
 }
 
-/// Returns a column's name on one line. Bytes are limited too, because combining marks have no width.
+/// Returns a column's name on one line, truncated to the width `room`. The length in bytes is limited too, because
+/// combining marks have no width.
 fn column_name(name: &str, room: usize) -> String {
     let name = &name[..name.floor_char_boundary(room * MAX_BYTES_PER_COLUMN)];
     text::fit(&name.replace('\n', " "), room, "")

@@ -62,7 +62,7 @@ fn press(view: &mut MarkdownView, keys: &str) {
 }
 
 #[test]
-fn list_items_use_hanging_indent() {
+fn list_items_have_a_hanging_indent() {
     let markdown = "1. one two three\n   - four five six\n2. seven\n\n   eight\n9. nine\n10. ten";
     assert_eq!(
         text_lines(markdown, 12, false),
@@ -96,7 +96,7 @@ fn quote_bar_is_on_every_row() {
 }
 
 #[test]
-fn link_shows_url_unless_same_as_text() {
+fn url_is_shown_unless_it_equals_the_link_text() {
     assert_eq!(text_lines("[a](https://x.y)", 40, false), ["a <https://x.y>"]);
     assert_eq!(text_lines("<https://x.y> [b]() <a@b.c>", 40, false), ["https://x.y b a@b.c"]);
 }
@@ -111,7 +111,7 @@ fn renders_images_and_html_as_text() {
 }
 
 #[test]
-fn code_block_marks_wrapped_lines() {
+fn wrapped_lines_in_code_block_are_marked() {
     assert_eq!(text_lines("```\nif  a {\n\n    b1234567\n```", 12, false), ["  if  a {", "  ", "      b12345", "↳ 67"]);
     assert_eq!(text_lines("    x\n\ty", 12, true), ["  x", "  y"]);
 }
@@ -254,7 +254,7 @@ fn huge_tables_are_drawn_as_text() {
         let lines = message_lines(&table_of(columns, "|b", rows));
         assert!(lines.len() < rows + 30 && lines.last().unwrap() == "|b", "{columns} columns: {}", lines.len());
     }
-    // Small tables share one budget.
+    // All tables in a document count towards one limit on cells, so many small tables can exceed it.
     assert!(table::exceeds_limits(&(table_of(50, "|b", 50) + "\n").repeat(10)));
     assert!(table::exceeds_limits(&table_of(90, "|b", 500).replace('\n', "\r")));
 }
@@ -271,9 +271,9 @@ fn nested_images_are_one_picture() {
     assert_eq!(message_lines(&markdown), ["[picture: a <c>]"]);
 }
 
-/// Scanning all styles for each image would take 10 billion steps here.
+/// Guards against quadratic time: scanning all styles again for each image would take 10 billion steps.
 #[test]
-fn many_images_keep_earlier_styles() {
+fn earlier_styles_are_kept_with_many_images() {
     let blocks = parse::blocks(&"*a*![*b*](c)".repeat(100_000), Breaks::Lines);
     assert_eq!(blocks[0].runs.len(), 200_000);
 }

@@ -87,7 +87,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn matches_are_ordered_and_on_char_boundaries(text in "[aAİßé \n]{0,30}", query in "[aiİse ]{1,3}") {
+        fn matches_are_ordered_and_lie_on_char_boundaries(text in "[aAİßé \n]{0,30}", query in "[aiİse ]{1,3}") {
             let mut end = 0;
             for range in Query::new(&query).matches(&text) {
                 proptest::prop_assert!(range.start >= end && range.end > range.start);

@@ -2,12 +2,12 @@
 
 use crate::text::width;
 
-/// Lines are only joined if the page's longest line is at least this wide. Narrower pages are probably lists or title
-/// pages.
+/// Lines are only joined if the page's longest line is at least this wide. A narrower page is probably a list or a
+/// title page.
 const MIN_PAGE_WIDTH: usize = 40;
 
-/// Joins hard-wrapped lines into paragraphs. Keeps breaks that look deliberate: after a short line, or before a blank
-/// line, an indented line or a list item.
+/// Joins hard-wrapped lines into paragraphs. Keeps line breaks that look deliberate: those after a short line, and
+/// those before a blank line, an indented line or a list item.
 pub fn paragraphs(page: &str) -> String {
     let longest = page.lines().map(width).max().unwrap_or(0);
     let mut text = String::with_capacity(page.len());

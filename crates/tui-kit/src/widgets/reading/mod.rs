@@ -151,7 +151,7 @@ impl ReadingState {
         RowPosition { row: position.row - count, ..position }
     }
 
-    /// Returns the row at the top of the screen, which is the scroll position clamped to the scroll limit.
+    /// Returns the row at the top of the screen. This is the scroll position, clamped to the scroll limit.
     fn top(&self, source: &impl Source) -> RowPosition {
         let Some(last_section) = source.section_count().checked_sub(1) else {
             return RowPosition::default();
@@ -211,7 +211,7 @@ impl ReadingState {
             BOTTOM => self.position.set(RowPosition { section: usize::MAX, row: usize::MAX }),
             FIND => {
                 if !self.typing {
-                    // Start with an empty query. Pressing Enter on it repeats the previous search.
+                    // Start with an empty query. Pressing Enter while the query is empty repeats the previous search.
                     self.last_query = self.query.text().to_owned();
                     self.query.set("");
                 }
@@ -321,7 +321,7 @@ impl ReadingState {
         self.search(source);
     }
 
-    /// Clears the layout cache. Call this when a change affects the layout of other sections.
+    /// Clears the layout cache. Call this when a change affects the layout of more than one section.
     pub fn invalidate_layout(&mut self) {
         self.laid_out.borrow_mut().clear();
     }

@@ -33,8 +33,8 @@ pub fn ranges(text: &str, max_width: usize) -> Vec<Range<usize>> {
     ranges
 }
 
-/// Wraps code by breaking a line only when it is full, which preserves all spaces. Returns each line's byte range, and
-/// whether it continues the previous line.
+/// Wraps code without dropping any spaces: a line breaks only when it is full. Returns each line's byte range, and
+/// whether the line continues the previous one.
 pub fn hard_wrap(text: &str, max_width: usize) -> Vec<(Range<usize>, bool)> {
     let mut lines = Vec::new();
     let mut start = 0;
@@ -65,12 +65,13 @@ fn pieces(paragraph: &str, width: usize) -> Vec<Word<'_>> {
     pieces
 }
 
-/// Adds a piece and the spaces after it. A piece that is wider than a line is cut, and starts on a new line.
+/// Adds a piece of text and the spaces after it. A piece that is wider than a line starts on a new line and is cut into
+/// parts.
 fn push_piece<'a>(pieces: &mut Vec<Word<'a>>, mut word: &'a str, whitespace: &'a str, width: usize) {
     if text::width(word) > width {
         let mut parts = cut_line(word, width);
         let last = parts.pop().unwrap_or_default();
-        // These parts count as overfull, so that each gets its own line.
+        // Mark these parts as wider than a line, so that each gets its own line.
         pieces.extend(parts.into_iter().map(|part| Word {
             word: &word[part],
             whitespace: "",

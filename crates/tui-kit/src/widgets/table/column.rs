@@ -8,7 +8,7 @@ use ratatui::text::{Line, Span};
 use crate::render_context::RenderContext;
 use crate::text;
 
-/// The preferred width of a column. Space that its content doesn't need goes to truncated columns.
+/// The preferred width of a column. If the column's content needs less space, the rest goes to truncated columns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Width {
     /// A fixed width. The column only grows beyond it if there is spare space.
@@ -17,7 +17,7 @@ pub enum Width {
     Fill(u16),
 }
 
-/// The default minimum width of a `Fill` column. Other columns are dropped to provide it.
+/// The default minimum width of a `Fill` column. Other columns are dropped to make room for this width.
 const MIN_FILL_WIDTH: u16 = 8;
 /// The gap between two columns.
 pub(super) const GAP: u16 = 2;
@@ -32,19 +32,20 @@ pub struct Column<R> {
     pub(super) title: &'static str,
     pub(super) width: Width,
     pub(super) align_right: bool,
-    /// The minimum width of a `Fill` column. Other columns are dropped to provide it.
+    /// The minimum width of a `Fill` column. Other columns are dropped to make room for this width.
     pub(super) min_width: u16,
-    /// If the table is too narrow, columns with higher numbers are dropped first. A column with 0 is never dropped.
+    /// If the table is too narrow, the columns with the highest `drop_order` are dropped first. 0 means never drop.
     pub(super) drop_order: u8,
     pub(super) cell: CellFn<R>,
     pub(super) order: Option<CompareFn<R>>,
-    /// The width of the widest cell drawn so far, including the title. It never shrinks, so that columns don't jump
-    /// while scrolling.
+    /// The width of the widest cell drawn so far, including the title. This value never shrinks, so that columns don't
+    /// jump while scrolling.
     widest: Cell<u16>,
 }
 
 impl<R> Column<R> {
-    /// Creates a column that is never dropped by default. Control characters are removed from its cells before drawing.
+    /// Creates a column. By default, the column is never dropped. Control characters are removed from its cells before
+    /// drawing.
     pub fn new(
         title: &'static str,
         width: Width,
@@ -70,7 +71,8 @@ impl<R> Column<R> {
         self
     }
 
-    /// Sets the minimum width of a `Fill` column. It only holds as long as other columns can be dropped to make space.
+    /// Sets the minimum width of a `Fill` column. The minimum applies only while other columns can be dropped to make
+    /// room.
     #[must_use]
     pub fn min_width(mut self, cells: u16) -> Self {
         self.min_width = cells;
@@ -100,8 +102,8 @@ impl<R> Column<R> {
         line
     }
 
-    /// Returns the width to reserve for this column. Unless `use_min_width` is set, all `Fill` columns get
-    /// `MIN_FILL_WIDTH`.
+    /// Returns the width to reserve for this column. A `Fill` column gets its own minimum width if `use_min_width` is
+    /// set, and `MIN_FILL_WIDTH` otherwise.
     fn planned_width(&self, use_min_width: bool) -> u16 {
         match self.width {
             Width::Fixed(cells) => cells,

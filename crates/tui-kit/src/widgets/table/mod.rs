@@ -180,8 +180,8 @@ impl<R> Table<R> {
         }
     }
 
-    /// Caches each row's text as the last frame would display it, so that typing a filter doesn't rebuild it on every
-    /// key.
+    /// Caches each row's text, rendered with the last frame's context. This avoids rebuilding the text on every
+    /// keystroke in the filter.
     fn cache_filter_texts(&mut self) {
         if self.filter_texts.len() == self.rows.len() {
             return;
@@ -195,7 +195,7 @@ impl<R> Table<R> {
     }
 
     /// Switches to the next sort order. Each sortable column is sorted ascending, then descending. After the last
-    /// column, the original order returns.
+    /// column, the rows return to their original order.
     fn sort_next(&mut self) {
         let sortable: Vec<usize> = (0..self.columns.len()).filter(|at| self.columns[*at].order.is_some()).collect();
         self.sorting = match self.sorting {

@@ -106,7 +106,7 @@ fn sort_cycles_back_to_original_order() {
 }
 
 #[test]
-fn sort_arrow_shows_when_title_fills_column() {
+fn sort_arrow_is_visible_when_title_fills_column() {
     let mut table = table(ROWS);
     table.act(&SORT);
     table.act(&SORT);
@@ -138,7 +138,7 @@ fn filter_ignores_accents_and_searches_extra_text() {
 }
 
 #[test]
-fn filter_applies_while_typing_and_esc_clears() {
+fn filter_applies_while_typing_and_esc_clears_it() {
     let mut table = table(ROWS);
     table.act(&FILTER);
     assert!(table.text_focus());
@@ -153,7 +153,7 @@ fn filter_applies_while_typing_and_esc_clears() {
 }
 
 #[test]
-fn first_click_selects_and_second_opens() {
+fn first_click_selects_row_and_second_opens_it() {
     let mut table = table(ROWS);
     render_table(&table, 40, 5);
     let click = |row| MouseEvent {

@@ -30,7 +30,7 @@ pub(crate) fn settings(version: &CheckerVersionRecord) -> CheckerSettings {
     version.settings.clone().unwrap_or_default()
 }
 
-/// Returns the ids of a checker version's files, which may have been uploaded with an earlier version.
+/// Returns the ids of a checker version's files. The files may have been uploaded with an earlier version.
 pub(crate) fn file_ids(
     store: &dyn Store,
     assignment_id: &str,

@@ -1,8 +1,8 @@
 //! The check queue: picks the next check to run, and calculates queue positions.
 //!
 //! Courses are served round-robin. Within a course, each student has one slot for their newest attempt, and keeps that
-//! position when they submit again. Older attempts run after everyone's newest attempt, with no student getting a
-//! second turn before all others have had their first. Reruns only run when no other checks are waiting.
+//! position when they submit again. Older attempts run after everyone's newest attempt. No student gets a second turn
+//! until all others have had their first. Reruns only run when no other checks are waiting.
 
 use lectern_proto::internal::v1::CheckRecord;
 use lectern_proto::v1::CheckState;
@@ -46,8 +46,8 @@ pub(crate) enum Next {
     HeldBack(CheckRecord),
 }
 
-/// Returns the next check, passing over those that `skip` leaves to other runners. Reads at most `row_budget` rows, and
-/// subtracts the rows read from it.
+/// Returns the next check. Checks for which `skip` returns true are left for other runners. Reads at most `row_budget`
+/// rows, and reduces the budget by the number of rows read.
 pub(crate) fn next(
     store: &dyn Store,
     skip: impl Fn(&CheckRecord) -> bool,

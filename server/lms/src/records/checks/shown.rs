@@ -36,7 +36,8 @@ impl Reader {
     ) -> Result<Self> {
         let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
         let is_grader = access.is_staff();
-        // An upload that started in time can still be finished or withdrawn. Hidden results must not inform that choice.
+        // An upload that started in time can still be finished or withdrawn. Keep results hidden until the student has
+        // done either.
         let is_uploading = submission::is_uploading(view, &assignment.assignment_id, user_id)?;
         Ok(Self {
             is_grader,
@@ -55,12 +56,13 @@ impl Reader {
             }
     }
 
-    /// Removes the tests that this reader may not see, and returns their number.
+    /// Removes the tests that this reader may not see, and returns how many were removed.
     ///
-    /// A reader who sees all tests gets the score out of `total`. Others get the sum of the remaining tests.
+    /// If the reader can see all tests, the score is out of `total`. Otherwise, the score is the sum of the visible
+    /// tests.
     pub(crate) fn redact(self, report: &mut CheckReport, total: i64) -> u32 {
         let all = report.tests.len();
-        // Release 0.2 dropped the tests over the limit, and they may have been hidden.
+        // Release 0.2 dropped any tests beyond the limit. The dropped tests may have been hidden ones.
         let is_cut = all == limits::TESTS_PER_REPORT
             && (report.tests.iter().map(|test| test.max_score).sum::<i64>() < report.max_score
                 || report.tests.iter().map(|test| test.score).sum::<i64>() < report.score);

@@ -1,7 +1,7 @@
 //! A checker's total: the score that earns all of an assignment's points.
 //!
-//! A result's own maximum can't be used for this, because it shrinks when tests fail to load. Each result stores the
-//! total that applied when it arrived, so only a rerun changes existing grades.
+//! A result's own maximum score can't serve as the total, because that maximum shrinks when tests fail to load. Each
+//! result stores the total that applied when the result arrived, so only a rerun changes existing grades.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +12,7 @@ use crate::records::checks::{check, checker};
 use crate::store::keys::key1;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// The maximum number of attempts that are searched for results from before totals.
+/// The maximum number of attempts to search for old results, from before totals were recorded.
 const MAX_ATTEMPTS_SEARCHED: usize = 20_000;
 
 /// Returns the total that a result's score is out of.
@@ -28,12 +28,13 @@ pub(crate) fn source(version: &CheckerVersionRecord) -> TotalSource {
     }
 }
 
-/// Returns a version's total, given the largest maximum that its tests have reported. Returns 0 if it isn't known yet.
+/// Returns a version's total, or 0 if the total isn't known yet. `largest_max_score` is the highest maximum score that
+/// the version's tests have reported.
 pub(crate) fn of_version(version: &CheckerVersionRecord, largest_max_score: i64) -> i64 {
     if source(version) == TotalSource::Reports { version.total.max(largest_max_score) } else { version.total }
 }
 
-/// Returns the largest maximum that a version's files have reported.
+/// Returns the highest maximum score reported by any check that used this version's files.
 pub(crate) fn largest_max_score(
     store: &dyn Store,
     assignment_id: &str,
@@ -42,7 +43,7 @@ pub(crate) fn largest_max_score(
     if let Some(largest) = checker::version(store, assignment_id, version.bundle)?.largest_max_score {
         return Ok(largest);
     }
-    // Results from below feature level 10 didn't record it.
+    // Below feature level 10, this value wasn't recorded, so search the results for it.
     let prefix = key1(assignment_id);
     let versions = store.records(tables::CheckerVersions, &prefix, None, Order::Ascending, usize::MAX)?;
     let same_files: BTreeSet<u32> =

@@ -1,7 +1,8 @@
 //! The model's constants.
 //!
-//! They were tuned on folds 2 to 5 of the `ASSISTments` 2009 data set. Each fold was predicted both from the other
-//! three and without prior data. Fold 1 was used once, for the final evaluation (see `tutor/README.md`).
+//! The constants were tuned on folds 2 to 5 of the `ASSISTments` 2009 data set. Each fold was predicted twice: once
+//! after training on the other three, and once without training. Fold 1 was used only once, for the final evaluation
+//! (see `tutor/README.md`).
 //!
 //! The state machine uses these constants, so changing one changes the result of applying existing answers.
 
@@ -30,7 +31,7 @@ pub(super) const RECENT_RATE: f64 = 0.114_58;
 pub(super) const RECENT_WEIGHT: f64 = 1.459_73;
 /// The update rate of the moving average of a student's recent performance in one topic.
 pub(super) const TOPIC_RECENT_RATE: f64 = 0.896_86;
-/// The weight of a student's recent performance in one topic in the logit.
+/// The logit's weight for a student's recent performance in one topic.
 pub(super) const TOPIC_RECENT_WEIGHT: f64 = 0.240_63;
 /// The effect of practice that all topics share.
 pub(super) const PRACTICE_WEIGHT: f64 = 0.541_76;

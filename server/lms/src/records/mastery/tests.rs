@@ -104,7 +104,7 @@ proptest! {
     }
 
     #[test]
-    fn student_only_update_preserves_items_and_topics(events in events()) {
+    fn updating_only_the_student_preserves_items_and_topics(events in events()) {
         let mut course = course_after(&events);
         let before = course.clone();
         course.answer((1, 3, true, None), UpdateScope::StudentOnly);
@@ -179,7 +179,7 @@ fn many_answers_outweigh_difficulty_tag() {
 }
 
 #[test]
-fn next_item_prefers_unseen_near_target() {
+fn next_item_prefers_unseen_question_near_target() {
     let choice = SelectionParams::new(1_000);
     let all = [candidate("easy", 950_000), candidate("hard", 300_000), candidate("right", 760_000)];
     assert_eq!(next_item(&choice, all), Some("right"));

@@ -36,8 +36,8 @@ impl Draw {
         Ok(Self { numbers: hasher.finalize_xof() })
     }
 
-    /// Returns a random number below `bound`, which must not be 0. It is scaled down from 64 bits, with a bias below
-    /// one in 2³².
+    /// Returns a random number below `bound`. `bound` must not be 0. The number is scaled down from 64 random bits,
+    /// with a bias below one in 2³².
     pub(crate) fn below(&mut self, bound: usize) -> usize {
         let mut bytes = [0; 8];
         self.numbers.fill(&mut bytes);

@@ -42,7 +42,7 @@ pub(crate) fn read(store: &dyn Store, assignment: &AssignmentRecord) -> StoreRes
 }
 
 /// A cache of a course's question bank, for a quiz's pools to draw from. The bank is read at most once, even if several
-/// pools need all of it. This matters because a whole class starts an exam within a minute.
+/// pools need the whole bank. Speed matters here, because a whole class starts an exam within a minute.
 pub(crate) struct Bank<'a> {
     pub(crate) store: &'a dyn Store,
     pub(crate) course_id: &'a str,

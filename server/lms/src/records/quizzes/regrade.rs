@@ -16,7 +16,7 @@ pub(crate) fn of_question(
 ) -> StoreResult<Vec<ItemRegrade>> {
     let mut regrades: Vec<ItemRegrade> = quiz::regrades_of(quiz, question.item).into_iter().cloned().collect();
     for regrade in &mut regrades {
-        // A regrade with version 0 predates versioned regrades, so its positions are used unchanged.
+        // A regrade with version 0 was made before regrades recorded a version, so its positions are used unchanged.
         if regrade.version != 0 && regrade.version != question.version {
             let regraded_content = bank::version(store, &question.item_id, regrade.version)?;
             regrade.options = regrade

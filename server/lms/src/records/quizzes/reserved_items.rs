@@ -1,5 +1,5 @@
-//! Questions that a quiz may still ask. Students who practised them, or got their answers from the tutor, would have an
-//! advantage.
+//! Questions that a quiz may still ask. Students would have an advantage if they could practise these questions, or get
+//! the answers from the tutor.
 
 use std::collections::BTreeMap;
 
@@ -48,8 +48,8 @@ impl ReservedItems {
         Ok(reserved)
     }
 
-    /// Returns the slug of a quiz that may still ask the question. Prefers the newest quiz that uses it directly over
-    /// quizzes that have it in a pool.
+    /// Returns the slug of a quiz that may still ask the question. Prefers the newest quiz that uses the question
+    /// directly. If there is none, returns a quiz that has the question in a pool.
     pub(crate) fn reserved_by(&self, item: &ItemRecord) -> Option<&str> {
         let direct = self.singles.get(&item.number).and_then(|quizzes| quizzes.last());
         direct.map(String::as_str).or_else(|| self.quizzes(item).next())

@@ -89,7 +89,7 @@ fn completing_course_closes_open_ended_quiz() {
 }
 
 #[test]
-fn manual_posting_hides_results_until_posted() {
+fn results_are_hidden_until_posted_by_hand() {
     let mut exam = Exam::new();
     exam.change_assignment(|it| it.post_manually = true);
     exam.take("ada", &[chosen(&[2])]);
@@ -99,7 +99,7 @@ fn manual_posting_hides_results_until_posted() {
 }
 
 #[test]
-fn hiding_grade_hides_attempt_results() {
+fn hiding_a_grade_hides_results_of_attempt() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!(visible_parts(&exam), (true, true, true));
@@ -129,7 +129,7 @@ fn feedback_differs_for_right_and_wrong_answers() {
 }
 
 #[test]
-fn results_use_displayed_option_numbers() {
+fn results_show_option_numbers_as_displayed() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[1]), chosen(&[3, 1]), typed("3"), typed("ada lovelace")]);
     let attempt = exam.attempt("ada", "", 1).unwrap();

@@ -52,8 +52,8 @@ pub(crate) fn guard(
     Ok(guarded)
 }
 
-/// Adds a question's right answers and feedback to the fingerprint. For an ordering question it only adds the feedback,
-/// because the answer consists of options that the student already sees.
+/// Adds a question's right answers and feedback to the fingerprint. For an ordering question, only the feedback is
+/// added, because the answer consists of options that the student already sees.
 fn add(fingerprint: &mut Fingerprint, content: &ItemContent) {
     if content.kind() != ItemKind::Ordering {
         let options = content.options.iter().filter(|option| option.right).map(|option| &option.text);

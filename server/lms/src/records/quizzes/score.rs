@@ -120,7 +120,8 @@ fn earned_fraction(
             chosen.len() == 1 && chosen.iter().all(|position| is_right(*position) || is_also_right(position)),
         ),
         ItemKind::Choices => {
-            // An option that a regrade also accepts is optional. Choosing it or skipping it makes no difference.
+            // If a regrade accepts an additional option, that option is ignored. Choosing it or skipping it makes no
+            // difference.
             let counted = chosen.iter().filter(|position| !is_also_right(position) || is_right(**position));
             let (good, bad): (Vec<u32>, Vec<u32>) = counted.copied().partition(|position| is_right(*position));
             let all = item.options.iter().filter(|option| option.right).count();

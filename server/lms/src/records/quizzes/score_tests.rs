@@ -114,7 +114,7 @@ fn wildcards_match_only_if_enabled() {
 }
 
 #[test]
-fn ordering_scores_each_correct_position() {
+fn ordering_question_gives_credit_per_correct_position() {
     for (answer, score) in [(&[1_u32, 2, 3, 4][..], 30_000), (&[1, 2, 4, 3], 15_000), (&[4, 3, 2, 1], 0), (&[], 0)] {
         assert_eq!(score_answer(ItemKind::Ordering, &chosen(answer), &[]), (score, score == 30_000), "{answer:?}");
     }

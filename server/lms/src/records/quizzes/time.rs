@@ -8,8 +8,8 @@ use crate::records::extension;
 use crate::records::quizzes::quiz;
 use crate::store::{Store, StoreResult};
 
-/// Returns when an attempt ends, or `None` if it has no deadline. The end is the time limit or the closing date,
-/// whichever comes first, extended for extra time and outages.
+/// Returns when an attempt ends, or `None` if it has no deadline. The attempt ends at the time limit or the closing
+/// date, whichever comes first. Extra time and outages postpone the end.
 pub(crate) fn ends_at(
     store: &dyn Store,
     course: &CourseRecord,
@@ -48,8 +48,8 @@ fn limit_seconds(store: &dyn Store, assignment: &AssignmentRecord, attempt: &Qui
 
 /// Returns the end of an attempt that has no deadline of its own.
 ///
-/// Nobody can submit in a completed course, so there the attempt ends at its last saved answer. It stays open if ending
-/// it could lower the score from earlier attempts.
+/// Nobody can submit in a completed course. In such a course, the attempt ends at the time of its last saved answer.
+/// However, the attempt stays open if ending it could lower the score that the student got from earlier attempts.
 fn end_if_course_completed(
     store: &dyn Store,
     course: &CourseRecord,
@@ -89,8 +89,8 @@ pub(crate) fn dates_for_lateness(
     Ok(EffectiveDates { due_at_ms: due_with_extra.max(due), ..usual })
 }
 
-/// Extends a deadline that falls during an attempt by the student's extra time. If the attempt has a time limit, also
-/// adds the time lost to outages.
+/// If a deadline falls during an attempt, extends the deadline by the student's extra time. If the attempt has a time
+/// limit, also adds the time lost to outages.
 fn extend_deadline(
     store: &dyn Store,
     attempt: &QuizAttemptRecord,

@@ -199,8 +199,8 @@ impl Reader<'_> {
         (columns, found)
     }
 
-    /// Checks that the "Points Possible" row matches each assignment's current points, since the file's scores are
-    /// relative to that row.
+    /// Checks that the "Points Possible" row matches each assignment's current maximum points, because the file's
+    /// scores are relative to that row.
     fn check_points_possible(&mut self, possible: &Line, columns: &Columns, assignments: &[AssignmentRecord]) {
         for (at, assignment) in &columns.scores {
             let (assignment, cell) = (&assignments[*assignment], possible.cells.get(*at).map_or("", String::as_str));
@@ -219,7 +219,7 @@ impl Reader<'_> {
         let has_scores =
             columns.scores.iter().any(|(at, _)| read_row.cells.get(*at).is_some_and(|cell| !cell.is_empty()));
         if !has_scores && anonymous_assignment(plan).is_some() {
-            // Skip rows without scores. For anonymous assignments, the export only contains student names.
+            // Skip rows without scores. For an anonymous assignment, the export has student names but no scores.
             return Ok(());
         }
         let mut errors = Vec::new();
@@ -411,8 +411,9 @@ fn anonymous_assignment(plan: &Plan) -> Option<&AssignmentRecord> {
 
 /// Returns the assignments that match a column header.
 ///
-/// A slug takes precedence and matches one assignment: `hw1`, or `Homework 1 (hw1)` in Lectern's export. A title can
-/// match several: `Homework 1`, or `Homework 1 (5381)` in Canvas's export, which appends its own id.
+/// A match by slug takes precedence, and finds one assignment. Such a header is `hw1`, or `Homework 1 (hw1)` in
+/// Lectern's export. A match by title can find several assignments. Such a header is `Homework 1`, or
+/// `Homework 1 (5381)` in Canvas's export, which appends Canvas's id.
 fn matching_assignments<'a>(head: &str, assignments: &'a [AssignmentRecord]) -> Vec<&'a AssignmentRecord> {
     let head = without_quote(head);
     let (before, in_brackets) = head.strip_suffix(')').and_then(|rest| rest.rsplit_once('(')).unwrap_or((head, ""));

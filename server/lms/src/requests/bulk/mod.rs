@@ -1,9 +1,9 @@
 //! Bulk grade changes: importing a file (`import.rs`), applying a rule (`rule.rs`) and undoing an earlier change
 //! (`undo.rs`).
 //!
-//! Each operation first builds a `Plan` without writing anything, and then applies it. A preview builds the same plan
-//! and stops there, so it can't differ from the real change. The preview also returns the plan's digest. If the digest
-//! no longer matches when the change is applied, because someone has graded in the meantime, the change is refused.
+//! Each operation first builds a `Plan` without writing anything, and then applies the plan. A preview builds the same
+//! plan and stops there, so the preview can't differ from the real change. The preview also returns the plan's digest.
+//! If someone grades after the preview and the digest no longer matches, the change is refused.
 //!
 //! The replaced grades are saved, so that a single command can undo the change. See `teams.rs` for the effect on team
 //! grades.
@@ -51,8 +51,8 @@ pub(crate) struct Change {
 
 /// The new state of a grade.
 pub(crate) enum NewGrade {
-    /// Sets the grade to this record. The time, author and revision are filled in when it's written. If the record
-    /// already names a grader, that grader is kept. An automatic grade for missing work has no grader.
+    /// Sets the grade to this record. The time, author and revision are filled in when the grade is written. If the
+    /// record already names a grader, that grader is kept. An automatic grade for missing work has no grader.
     Grade(Box<GradeRecord>),
     /// Restores the grade from before an undone change, including its original grader and time.
     Restored(Box<GradeRecord>),
@@ -60,7 +60,7 @@ pub(crate) enum NewGrade {
     Removed,
 }
 
-/// A grade that the request concerns but leaves unchanged. The preview lists it with the reason.
+/// A grade that the request covers but leaves unchanged. The preview lists the grade and why it was skipped.
 pub(crate) struct SkippedGrade {
     pub(crate) student: PersonRef,
     pub(crate) assignment: usize,
@@ -270,7 +270,7 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
         };
         anonymity::write_audit(tx, assignment, &change.user_id, entry)?;
     }
-    // Replace the events emitted for each grade with one per student who can see a change, plus a few for the staff.
+    // Replace the per-grade events. Emit one event per student who can see a change, plus a few events for the staff.
     tx.events.truncate(prior_event_count);
     for (assignment_id, user_id) in to_notify {
         tx.event(EventKind::Grade, &course_id, &assignment_id, Audience::User(user_id));

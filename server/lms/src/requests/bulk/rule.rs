@@ -136,7 +136,7 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         }
         grade::check_score(&assignment, score)?;
         // The rule applies to the final score, so the late deduction is preserved. An automatic score for missing work
-        // stays automatic, so it's still removed if the work is no longer missing.
+        // stays automatic, so that the score is still removed if the work stops being missing.
         let automatic = before.automatic && before.attempt == 0;
         let grade = GradeRecord { entered_score: score + before.points_deducted, automatic, ..before.clone() };
         add_change(view, plan, user_id, Some(before), grade)?;

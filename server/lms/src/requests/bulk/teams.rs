@@ -1,11 +1,11 @@
 //! Handles team grades in bulk changes.
 //!
-//! An imported row applies to a single student, and a rule with named students applies to each of them individually. A
-//! course-wide rule keeps a team's grade shared, even if it skips an excused member.
+//! An imported row applies to a single student. A rule that names students applies to each of them individually. A
+//! course-wide rule keeps a team's grade shared, even if the rule skips an excused member.
 //!
-//! If everyone who submitted together gets the same score, it remains the team's grade, and regrading the team replaces
-//! it for all members. Otherwise, it becomes an individual grade, which later team grades don't change. The preview
-//! lists team members that the file or rule leaves out.
+//! If everyone who submitted together gets the same score, that score remains the team's grade, and regrading the team
+//! replaces it for all members. Otherwise, each score becomes an individual grade, which later team grades don't
+//! change. The preview lists the team members that the file or rule leaves out.
 
 use std::collections::{BTreeMap, BTreeSet};
 

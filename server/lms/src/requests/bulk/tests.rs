@@ -224,7 +224,7 @@ fn import_stops_early_at_change_limit() {
 
 /// Also checks that a Canvas export, which names assignments by title, can be imported.
 #[test]
-fn header_matches_slug_before_title() {
+fn header_is_matched_by_slug_before_title() {
     let mut class = Class::new();
     class.assignment("first", 10, |settings| settings.title = "hw1".into());
     class.assignment("hw1", 10, |settings| settings.title = "Sets (and maps)".into());
@@ -449,7 +449,7 @@ fn undoes_several_changes_in_reverse_order() {
 }
 
 #[test]
-fn missing_rule_only_scores_missing_work() {
+fn rule_for_missing_work_leaves_other_work_alone() {
     let mut class = class();
     let hw1 = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap().assignment_id;
     let ada = class.ada.clone();

@@ -1,7 +1,7 @@
 //! Undoes a bulk grade change.
 //!
 //! Grades that someone has edited since the change are skipped. Automatic updates to the late deduction don't count as
-//! edits. Neither do other undos, so several changes can be undone in sequence.
+//! edits. Other undos don't count as edits either, so several changes can be undone in sequence.
 
 use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, GradeRecord};
 
@@ -77,8 +77,8 @@ fn plan_restore(
             }
             before.points_deducted =
                 lateness::recalculated_deduction(view.store, &plan.assignments[assignment_index], &before)?;
-            // Late days may have reduced the deduction since the change. Keep the reduction, even if the preceding
-            // change is undone too.
+            // Late days may have reduced the late deduction since the bulk change. Keep the smaller deduction, even if
+            // the bulk change before this one is also undone.
             if let Some(now) = current.as_ref().filter(|now| now.given_revision.is_some()) {
                 before.points_deducted = before.points_deducted.min(now.points_deducted);
                 before.given_revision = before.given_revision.or(Some(before.revision));

@@ -20,7 +20,8 @@ fn anonymous() -> CheckFixture {
     checked
 }
 
-/// Returns the only check as staff get it, from the list and by the student's number.
+/// Returns the class's only check as staff see it in two ways: in the list, and looked up by the student's anonymous
+/// number.
 fn seen_by_staff(checked: &CheckFixture) -> [v1::Check; 2] {
     let request = v1::ListChecksRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
     let listed = checked.class.world.query("ines", |view| list_checks(view, &request)).unwrap().checks.remove(0);
@@ -29,7 +30,7 @@ fn seen_by_staff(checked: &CheckFixture) -> [v1::Check; 2] {
 }
 
 #[test]
-fn report_omits_anonymous_name() {
+fn report_omits_name_of_anonymous_student() {
     let mut checked = anonymous();
     let text = || TRACEBACK.to_owned();
     let visible = test("", 0, TestVisibility::Visible);
@@ -45,7 +46,7 @@ fn report_omits_anonymous_name() {
 }
 
 #[test]
-fn labels_lose_only_file_names() {
+fn only_file_names_are_anonymized_in_test_labels() {
     let mut checked = anonymous();
     let labels = ["test_ada_syntax", "test_ada_hw1", "test_ada_syntax[Ada_hw1.py]"];
     let tests = labels.iter().map(|label| test(label, 0, TestVisibility::Visible)).collect();
@@ -58,7 +59,7 @@ fn labels_lose_only_file_names() {
 }
 
 #[test]
-fn failure_omits_anonymous_name() {
+fn failure_omits_name_of_anonymous_student() {
     let mut checked = anonymous();
     for _ in 0..3 {
         let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);

@@ -23,7 +23,8 @@ fn names(files: &[v1::FileRef]) -> Vec<&str> {
     files.iter().map(|file| &*file.name).collect()
 }
 
-/// Students only get the public tests while the assignment is open. Runners only get the other files.
+/// Students get only the public tests, and only while the assignment is open. Runners get only the checker's other
+/// files.
 #[test]
 fn students_can_only_read_public_tests() {
     let mut checked = CheckFixture::without_checker();

@@ -27,7 +27,7 @@ const MAX_TAGS: usize = 10;
 /// The maximum size of a runner's failure message.
 const MAX_REASON_BYTES: usize = 500;
 
-/// Refuses a report larger than `MAX_REPORT_BYTES`. Reports should be passed through `shorten` first.
+/// Refuses a report larger than `MAX_REPORT_BYTES`. Call `shorten` on the report first.
 pub(crate) fn check_size(report: &CheckReport) -> Result<()> {
     if report.encoded_len() > MAX_REPORT_BYTES {
         return refuse(because::report_too_large(&MAX_REPORT_BYTES));
@@ -64,7 +64,7 @@ pub fn shorten(request: &mut ReportCheckRequest) {
     }
 }
 
-/// Replaces the tests over the limit by one test for each visibility, so that hidden points stay hidden.
+/// Merges the tests beyond the limit into one test per visibility, so that the points of hidden tests stay hidden.
 fn merge_excess(tests: &mut Vec<TestResult>) {
     if tests.len() <= limits::TESTS_PER_REPORT {
         return;
@@ -98,7 +98,7 @@ fn truncate(text: &mut String, max_len: usize) {
     text.truncate(text.floor_char_boundary(max_len));
 }
 
-/// Returns the per-text length limit at which texts of the given lengths fit in `MAX_TOTAL_TEXT_BYTES` together.
+/// Returns the length to which each text must be truncated, so that all texts together fit in `MAX_TOTAL_TEXT_BYTES`.
 fn max_text_len(mut lengths: Vec<usize>) -> usize {
     lengths.sort_unstable();
     let (mut budget, mut remaining) = (MAX_TOTAL_TEXT_BYTES, lengths.len());

@@ -65,8 +65,8 @@ fn find_rerun(assignment: &AssignmentRecord, record: &CheckerRecord, rerun_id: &
     Ok(found.ok_or_else(|| because::no_rerun(&assignment.slug))?)
 }
 
-/// Performs `action` on a rerun. Returns the updated rerun (`None` if dropped), the audit log text, and the walk over
-/// the attempts to start, if any.
+/// Performs `action` on a rerun. Returns the updated rerun (`None` if dropped), the audit log text, and the kind of
+/// background walk over the attempts that the caller must start, if any.
 fn apply_action(rerun: RerunRecord, action: RerunAction) -> Result<(Option<RerunRecord>, Words, Option<CheckWalk>)> {
     if rerun.busy {
         return refuse(because::rerun_is_busy());

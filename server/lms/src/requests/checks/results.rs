@@ -79,8 +79,8 @@ fn summary(
         attempt,
         student: Some(anonymous::person(view, assignment, user_id)?),
         queued_at_ms: row.queued_at_ms,
-        // Identical submissions share a check, so it may have ended before this attempt was queued. An earlier end time
-        // would reveal that to the student.
+        // Identical submissions share a check, so the check may have ended before this attempt was queued. Showing that
+        // earlier end time would tell the student that an identical submission exists.
         ended_at_ms: check.ended_at_ms.map(|ended_at_ms| ended_at_ms.max(row.queued_at_ms)),
         report: is_scored.then(|| CheckReport { score, max_score, ..CheckReport::default() }),
         failure: last_try.map(|last| reason(&last.reason)).unwrap_or_default(),

@@ -30,9 +30,9 @@ fn retry_does_not_wait_for_lost_runner() {
     assert_eq!(checked.lease("robin", 1).len(), 1);
 }
 
-/// Only the process's own runner account can report that the process has ended.
+/// Only the account that a runner process uses can report that the process has ended.
 #[test]
-fn ended_process_releases_leases_immediately() {
+fn leases_of_ended_process_are_released_immediately() {
     let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "7");
     let mut ask = |runner: &str, process: &str, ended: &[&str]| {
@@ -85,7 +85,7 @@ fn retries_do_not_wait_for_paused_runner() {
 }
 
 #[test]
-fn pause_needs_level_10() {
+fn pausing_requires_feature_level_10() {
     assert_eq!(levels::required_level(&pause_request("rita")), 10);
     assert_eq!(levels::required_level(&Body::LeaseChecks(v1::LeaseChecksRequest::default())), 9);
 }

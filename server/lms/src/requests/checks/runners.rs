@@ -27,12 +27,13 @@ const MAX_LEASES_PER_ACCOUNT: usize = 256;
 const MAX_ROWS_SCANNED: usize = 200;
 /// The maximum number of runner accounts read when listing runner processes.
 const MAX_RUNNERS: usize = 1_000;
-/// How often a polling process's last-seen time is updated. Polls in between can skip the Raft log if there is no work.
+/// How often a polling process's last-seen time is updated. Between updates, a poll that finds no work can skip the
+/// Raft log.
 const LAST_SEEN_REFRESH_MS: i64 = leases::REASSIGN_AFTER_MS / 2;
 /// How long an idle runner waits before it asks for work again.
 const POLL_INTERVAL_MS: u32 = 1_000;
 
-/// Limits a runner's account to the commands that the contract marks with `runner: true`.
+/// Limits a runner's account to the commands that the API definition marks with `runner: true`.
 pub(crate) fn restrict_runner(actor: &Actor, body: &Body) -> Result<()> {
     if body.rules().runner || !actor.rights().runner {
         return Ok(());
@@ -45,8 +46,9 @@ pub fn no_work() -> v1::LeaseChecksResponse {
     v1::LeaseChecksResponse { leases: Vec::new(), wait_ms: POLL_INTERVAL_MS }
 }
 
-/// Returns whether a request for work has to go through the log: there is some, the process is not known, its pause has
-/// begun or ended, others have ended, or the request was answered before.
+/// Returns true if a lease request must be written to the Raft log. That is the case if there is work to lease, if the
+/// process hasn't been seen recently, or if its pause has begun or ended. It is also the case if the request reports
+/// ended processes, or was answered before.
 pub fn lease_needs_write(view: &View<'_>, request: &v1::LeaseChecksRequest, idempotency_key: &str) -> Result<bool> {
     view.actor.require_runner()?;
     let user_id = view.actor.user_id();
@@ -119,14 +121,14 @@ fn lease(tx: &mut Tx<'_, '_>, check: &CheckRecord, process: &str) -> Result<Chec
     Ok(lease)
 }
 
-/// Returns true if `process` should leave the check to another process, because it has already failed the check and
-/// some process in `alive` has not tried it yet.
+/// Returns true if `process` should leave the check to another process. That is the case if `process` has already tried
+/// the check without success, and some process in `alive` hasn't tried it yet.
 fn should_leave_to_others(check: &CheckRecord, process: &str, alive: &[String]) -> bool {
     let has_tried = |process: &str| check.tries.iter().any(|it| it.process == process);
     has_tried(process) && !alive.iter().all(|other| has_tried(other))
 }
 
-/// Returns the processes that have asked for work after a time and are not paused.
+/// Returns the runner processes that have asked for work since `after_ms` and are not paused.
 fn processes_seen_since(store: &dyn Store, after_ms: i64) -> StoreResult<Vec<String>> {
     let runners: Vec<(_, CheckRunnerRecord)> =
         store.records(tables::CheckRunners, &[], None, Order::Ascending, MAX_RUNNERS)?;
@@ -140,7 +142,7 @@ pub(crate) fn active_process_count(view: &View<'_>) -> StoreResult<u32> {
         .unwrap_or(u32::MAX))
 }
 
-/// Returns the paused processes that have reported lately.
+/// Returns the paused runner processes that have been seen recently.
 pub(crate) fn paused(view: &View<'_>) -> StoreResult<Vec<v1::PausedRunner>> {
     let runners: Vec<(_, CheckRunnerRecord)> =
         view.store.records(tables::CheckRunners, &[], None, Order::Ascending, MAX_RUNNERS)?;
@@ -186,8 +188,7 @@ pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest
     Ok(v1::ReportCheckResponse { accepted: true })
 }
 
-/// Returns true if the file belongs to a check that the calling runner has leased, as a checker file or a submitted
-/// file.
+/// Returns true if the file is a checker file or a submitted file of a check that the calling runner has leased.
 pub(crate) fn is_leased_file(view: &View<'_>, file: &FileRecord) -> Result<bool> {
     let runner = view.store.record(tables::CheckRunners, &key1(view.actor.user_id()))?.unwrap_or_default();
     for check_id in &runner.check_ids {

@@ -25,7 +25,8 @@ use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables, validate
 /// The maximum number of tests (given by name, number or tag) that one rubric criterion can list.
 const MAX_TESTS_PER_CRITERION: usize = 200;
 
-/// Changes an assignment's checker: creates a new version, approves its `setup.sh`, or stops, starts or removes it.
+/// Changes an assignment's checker: creates a new version, approves its `setup.sh`, or stops, starts or removes the
+/// checker.
 pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) -> Result<v1::SetCheckerResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
@@ -206,8 +207,7 @@ fn file_digests(store: &dyn Store, file_ids: &[String]) -> StoreResult<BTreeSet<
     Ok(files.map(|file| (file.name, file.digest)).collect())
 }
 
-/// Returns true if one of the files is named `setup.sh`. This doesn't look inside zip files, which is left to the
-/// client programs.
+/// Returns true if one of the files is named `setup.sh`. Looking inside zip files is left to the clients.
 fn has_setup(store: &dyn Store, file_ids: &[String]) -> StoreResult<bool> {
     let files = file::file_refs(store, file_ids)?;
     Ok(files.iter().any(|file| file.name.rsplit('/').next() == Some("setup.sh")))

@@ -51,7 +51,7 @@ fn check_fails_after_three_tries() {
     checked.class.advance(LEASE_EXPIRY_MS);
     assert_eq!(checked.counts(), [1, 0, 0, 0]);
     assert!(!checked.report("robin", &lost, report(10)), "its lease has ended");
-    // Robin has failed this check, so it is left to Rita while she is polling.
+    // Robin's try at this check failed, so the check is left to Rita as long as she is polling.
     checked.lease("rita", 0);
     assert!(checked.lease("robin", 1).is_empty());
     let second = checked.lease("rita", 1).remove(0);
@@ -136,7 +136,7 @@ fn queue_is_fair_to_courses_and_students() {
 
 /// Students see no results at all while the checker is stopped.
 #[test]
-fn results_respect_test_visibility() {
+fn results_respect_visibility_of_each_test() {
     let mut checked = CheckFixture::new(CheckerSettings::default());
     let lock = checked.class.world.now_ms + 2 * HOUR_MS;
     checked.class.change_settings("hw1", |settings| settings.lock_at_ms = Some(lock));
@@ -248,7 +248,7 @@ fn checker_does_not_overwrite_manual_grade() {
 }
 
 #[test]
-fn tests_score_criteria_without_manual_scores() {
+fn checker_scores_only_criteria_without_manual_score() {
     let mut checked = CheckFixture::without_checker();
     let ada = checked.class.ada.clone();
     let rubric = v1::SetRubricRequest {
@@ -332,7 +332,7 @@ fn rerun_can_be_previewed_applied_and_undone() {
 }
 
 #[test]
-fn best_result_counts_unless_chosen() {
+fn best_result_counts_unless_an_attempt_is_chosen() {
     let mut checked = CheckFixture::new(CheckerSettings { best_counts: true, ..graded() });
     let ada = checked.class.ada.clone();
     for (text, counts) in [("5", (5, 1)), ("8", (8, 2)), ("3", (8, 2))] {
@@ -439,7 +439,7 @@ fn check_is_deleted_with_its_last_submission() {
     assert_eq!(checked.check("bob", "").unwrap().report.unwrap().score, 7 * POINT);
 }
 
-/// The lease is granted while the cluster time is wrongly far in the future.
+/// The lease is granted while the cluster time is wrong and far in the future.
 #[test]
 fn lease_expires_after_time_correction() {
     let mut checked = CheckFixture::new(graded());
@@ -495,7 +495,7 @@ fn runner_can_only_read_leased_files() {
 }
 
 #[test]
-fn checks_team_work_and_accepted_late_work() {
+fn team_work_and_accepted_late_work_are_checked() {
     let mut checked = CheckFixture::without_checker();
     checked.class.team_up();
     checked.class.submit_as_team("lab");

@@ -1,4 +1,4 @@
-//! Tests for checkers' totals, and for the notifications that instructors get.
+//! Tests a checker's total (the test score that earns full points), and the notifications that instructors get.
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
@@ -21,7 +21,8 @@ fn scored(name: &str, score: i64, max_score: i64) -> TestResult {
 }
 
 impl CheckFixture {
-    /// Sets new files, with an optional total and an optional maximum of the solution.
+    /// Sets the checker with new test files. Optionally sets its total, and the maximum score reported for the
+    /// solution.
     fn set_total(
         &mut self,
         settings: CheckerSettings,
@@ -91,12 +92,12 @@ fn missing_tests_earn_nothing() {
 }
 
 #[test]
-fn score_without_maximum() {
+fn score_without_maximum_is_graded() {
     assert_eq!(CheckFixture::new(graded()).grade_for(vec![scored("all", 7, 0)]), Some(7));
 }
 
 #[test]
-fn total_precedence() {
+fn total_comes_from_instructor_then_solution_then_assignment() {
     let mut checked = CheckFixture::without_checker();
     for (total, solution, expected) in [
         (None, None, (10, TotalSource::Assignment)),
@@ -108,7 +109,7 @@ fn total_precedence() {
         let saved = checked.set_total(graded(), total, solution).unwrap();
         assert_eq!((saved.total / POINT, saved.total_source()), expected);
     }
-    // Released programs send no total.
+    // Clients from earlier releases send no total.
     assert_eq!(checked.change("ines", graded()).unwrap().total, 50 * POINT);
     assert_eq!(checked.grade_for(vec![scored("some", 15, 15)]), Some(3));
     for total in [0, -1, 1_000_001] {
@@ -117,23 +118,24 @@ fn total_precedence() {
 }
 
 #[test]
-fn total_outlasts_changed_points() {
+fn total_is_kept_when_assignment_points_change() {
     let mut checked = CheckFixture::new(graded());
     checked.class.change_settings("hw1", |settings| settings.points_possible = 20 * POINT);
     assert_eq!(checked.grade_for(vec![scored("all", 5, 10)]), Some(10));
 }
 
 #[test]
-fn best_attempt_uses_total() {
+fn best_attempt_is_chosen_using_total() {
     let mut checked = CheckFixture::new(CheckerSettings { best_counts: true, ..graded() });
     checked.grade_for(vec![scored("all", 8, 10)]);
     checked.grade_for(vec![scored("exists", 1, 1)]);
     assert_eq!(checked.score(&checked.class.ada), Some((8, 1)));
 }
 
-/// Without a total, 50 of 100 would be the highest possible grade of a 10-point assignment.
+/// Without a checker total, a test score of 50 out of 100 would earn the highest possible grade on a 10-point
+/// assignment.
 #[test]
-fn other_scale_waits_for_total() {
+fn grade_on_different_scale_is_withheld_until_total_is_set() {
     let mut checked = CheckFixture::new(graded());
     assert_eq!(checked.grade_for(vec![scored("all", 50, 100)]), None);
     assert!(checked.is_notified("ines", NotificationKind::CheckerTotal));
@@ -148,14 +150,14 @@ fn other_scale_waits_for_total() {
 }
 
 #[test]
-fn other_scale_applies_to_later_results() {
+fn different_scale_also_withholds_later_grades() {
     for (good, broken) in
         [(scored("all", 90, 100), scored("some", 10, 10)), (scored("all", 90, 0), scored("all", 15, 0))]
     {
         let mut checked = CheckFixture::new(graded());
         assert_eq!(checked.grade_for(vec![good]), None);
 
-        // A new version clears the notification. The next withheld grade brings it back.
+        // A new checker version clears the notification. The notification returns when the next grade is withheld.
         checked.change("ines", graded()).unwrap();
         assert!(!checked.is_notified("ines", NotificationKind::CheckerTotal));
         assert_eq!(checked.grade_for(vec![broken]), None);
@@ -164,7 +166,7 @@ fn other_scale_applies_to_later_results() {
 }
 
 #[test]
-fn existing_checker_keeps_largest_maximum() {
+fn old_checker_uses_largest_reported_maximum_as_total() {
     let mut checked = CheckFixture::without_checker();
     checked.class.world.set_feature_level(CHECKER_TOTALS - 1);
     let saved = checked.set_total(graded(), None, Some(7)).unwrap();
@@ -181,7 +183,7 @@ fn existing_checker_keeps_largest_maximum() {
 }
 
 #[test]
-fn set_and_rerun_repair_old_total() {
+fn saving_and_rerunning_old_checker_repairs_its_grades() {
     let mut checked = CheckFixture::without_checker();
     checked.class.world.set_feature_level(CHECKER_TOTALS - 1);
     checked.set(graded()).unwrap();
@@ -198,7 +200,7 @@ fn set_and_rerun_repair_old_total() {
 }
 
 #[test]
-fn new_tests_drop_reported_total() {
+fn uploading_new_tests_discards_reported_total() {
     let mut checked = CheckFixture::without_checker();
     checked.class.world.set_feature_level(CHECKER_TOTALS - 1);
     checked.set(graded()).unwrap();

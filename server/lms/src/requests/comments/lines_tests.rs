@@ -8,7 +8,7 @@ use super::*;
 
 type Outcome<T> = std::result::Result<T, String>;
 
-/// Creates a class in which Ada has submitted two lines of text that aren't graded yet.
+/// Creates a class in which Ada has submitted a two-line text that isn't graded yet.
 fn class() -> Class {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});

@@ -71,7 +71,7 @@ fn completed_students_get_a_grader() {
 }
 
 #[test]
-fn former_graders_students_become_unassigned() {
+fn students_of_former_grader_become_unassigned() {
     let mut class = class();
     assign(&mut class, "ines", request(&["tom", "ines"])).unwrap();
     set_state(&mut class, "tom", v1::EnrollmentState::Inactive);
@@ -130,7 +130,7 @@ fn only_instructors_assign_staff_as_graders() {
 }
 
 #[test]
-fn progress_counts_graded_and_waiting_work() {
+fn progress_includes_graded_and_waiting_work() {
     let mut class = class();
     let hw1 = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap().assignment_id;
     let (ada, bob) = (class.ada.clone(), class.bob.clone());

@@ -98,7 +98,7 @@ fn student_sees_grade_only_while_posted() {
 }
 
 #[test]
-fn grade_conflict_names_the_other_grader() {
+fn conflict_error_identifies_the_other_grader() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     set(&mut class, "tom", grade_request("ada", 9, 0)).unwrap();
@@ -112,7 +112,7 @@ fn grade_conflict_names_the_other_grader() {
 }
 
 #[test]
-fn audit_records_changes_without_feedback_text() {
+fn changes_are_audited_without_feedback_text() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     set(&mut class, "tom", grade_request("ada", 9, 0)).unwrap();
@@ -130,7 +130,7 @@ fn audit_records_changes_without_feedback_text() {
 
 /// Also checks that a resubmission marks the grade as outdated.
 #[test]
-fn grading_latest_attempt_clears_needs_grading() {
+fn grading_latest_attempt_removes_it_from_queue() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();
@@ -161,7 +161,8 @@ fn grading_older_attempt_requeues_latest() {
     assert_eq!(class.world.store.len(Table::NeedsGrading), 1, "attempt 2 has no grade any more");
 }
 
-/// If the student has submitted, the grader must name the attempt. This prevents grading work that nobody has seen.
+/// If the student has submitted, the grader must specify the attempt. Otherwise the grade could apply to work that
+/// nobody has seen.
 #[test]
 fn grading_a_submission_requires_attempt_number() {
     let mut class = Class::new();
@@ -178,7 +179,7 @@ fn grading_a_submission_requires_attempt_number() {
 }
 
 #[test]
-fn posts_automatically_unless_manually_hidden() {
+fn grade_is_posted_automatically_unless_manually_hidden() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.post_manually = false);
     let ada = class.ada.clone();
@@ -291,7 +292,7 @@ fn my_grades_are_paged() {
 }
 
 #[test]
-fn assignment_counts_track_grade_changes() {
+fn counts_of_assignment_are_updated_when_grades_change() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let counted = |class: &Class| {

@@ -1,7 +1,8 @@
 //! Finds the account of a person who signs in through a provider for the first time.
 //!
-//! A pending link decides first, then the SIS id, then the username. E-mail addresses never count, because people choose them.
-//! If the evidence conflicts, the sign-in is refused and an administrator links the account.
+//! The account is matched first by a pending link, then by SIS id, then by username. Email addresses are never used,
+//! because people can choose their own. If the matches conflict, the sign-in is refused and an administrator must link
+//! the account.
 
 use lectern_proto::internal::v1::{SignInWithClaims, UserRecord};
 use lectern_proto::v1::User;
@@ -15,7 +16,8 @@ use crate::store::words::because;
 pub(super) fn find(store: &dyn Store, claims: &SignInWithClaims) -> Result<Option<UserRecord>> {
     let username = link::provider_username(&claims.username);
     if let Some(record) = link::by_pending_username(store, &claims.provider, &username)? {
-        // A relinked username may have been given to somebody else since its last sign-in.
+        // After a relink, the username may be outdated: the provider may have given it to somebody else since the
+        // account's last sign-in.
         let is_relinked = link::find(&record, &claims.provider).is_some_and(link::was_used);
         if !is_relinked || !(ids_conflict(&user(&record), claims) || is_blocked(&record, claims)) {
             return Ok(Some(record));
@@ -53,7 +55,7 @@ fn by_id_or_username(store: &dyn Store, claims: &SignInWithClaims, username: &st
     Ok(Some(record))
 }
 
-/// Like [`find`], with the rules below feature level 10: a matching SIS id always wins.
+/// Like [`find`], but uses the rules from before feature level 10: a matching SIS id always wins.
 pub(super) fn find_at_level_9(store: &dyn Store, claims: &SignInWithClaims) -> Result<Option<UserRecord>> {
     let by_id = if claims.sis_user_id.is_empty() { None } else { account::by_sis_id(store, &claims.sis_user_id)? };
     let record = if let Some(record) = by_id {
@@ -69,20 +71,23 @@ pub(super) fn find_at_level_9(store: &dyn Store, claims: &SignInWithClaims) -> R
     Ok(Some(record))
 }
 
-/// Refuses a person who is linked to `record` while an administrator's link to another account waits for their username.
+/// Refuses the sign-in of a person who is linked to `record`, if an administrator has also created a pending link from
+/// their username to another account.
 ///
 /// `account link` can't detect this conflict, because completed links are not indexed by username.
 pub(super) fn check_pending_link(store: &dyn Store, record: &UserRecord, claims: &SignInWithClaims) -> Result<()> {
     let username = link::provider_username(&claims.username);
     let Some(other) = link::by_pending_username(store, &claims.provider, &username)? else { return Ok(()) };
-    // A relinked account only waits for an earlier holder of the username.
+    // If a relink made the other account's link pending, that link is meant for an earlier holder of the username, so
+    // there is no conflict.
     if link::find(&other, &claims.provider).is_some_and(link::was_used) {
         return Ok(());
     }
     refuse(because::linked_twice(&user(record).username, &user(&other).username))
 }
 
-/// Refuses a link from release 0.2.0 unless the person's SIS id or username matches the account. A missing id matches nothing.
+/// Refuses a sign-in through a link made by release 0.2.0, unless the person's SIS id or username matches the account.
+/// A missing SIS id never matches.
 pub(super) fn check_old_link(record: &UserRecord, claims: &SignInWithClaims) -> Result<()> {
     let is_unchecked =
         link::find(record, &claims.provider).is_some_and(|link| link.linked_at_ms == 0 && link.username.is_empty());
@@ -104,14 +109,15 @@ fn require_username_suffices(user: &User, claims: &SignInWithClaims) -> Result<(
     Ok(())
 }
 
-/// Compares with the usernames of the account's links, or with its own if no link has one. A second provider therefore cannot
-/// let a second person in.
+/// Returns true if `username` matches a username in the account's links. If no link has a username, compares with the
+/// account's own username. A different person therefore can't get into the account through a second provider.
 fn username_agrees(record: &UserRecord, username: &str) -> bool {
     let mut linked = record.identities.iter().map(|link| &link.username).filter(|name| !name.is_empty()).peekable();
     if linked.peek().is_none() { user(record).username == username } else { linked.any(|name| name == username) }
 }
 
-/// Returns true if an administrator relinked a link that has no username. Its SIS id is then all that identifies the owner.
+/// Returns true if an administrator's relink left a pending link without a username. Only the account's SIS id then
+/// identifies the owner.
 fn is_relinked_by_id(record: &UserRecord, provider: &str) -> bool {
     link::find(record, provider)
         .is_some_and(|link| link.subject.is_empty() && link.username.is_empty() && !link.by_admin)

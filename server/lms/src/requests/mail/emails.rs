@@ -20,7 +20,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup};
 
 /// How long before the due date a reminder is sent.
 const REMINDER_MS: i64 = 24 * 60 * 60 * 1000;
-/// Events older than this cause no email. This matters if the cluster hasn't sent mail for months.
+/// No email is sent for events older than this. The limit matters if the cluster hasn't sent mail for months.
 const MAX_EVENT_AGE_MS: i64 = 14 * 24 * 60 * 60 * 1000;
 /// The number of mail tasks to read per query.
 const TASK_BATCH_SIZE: usize = 100;

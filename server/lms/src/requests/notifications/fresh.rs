@@ -29,8 +29,8 @@ fn since_ms(view: &View<'_>, access: &CourseAccess) -> Option<i64> {
 
 /// Returns when an assignment became available to the caller, or `None` if the assignment is not new to them.
 ///
-/// This is the time it was published. If it has opened since then, the opening time is used, because the student can't
-/// read the instructions earlier.
+/// This is the time when the assignment was published. If it opened later, the opening time is used instead, because
+/// the student can't read the instructions before then.
 pub(crate) fn assignment_available_at_ms(
     view: &View<'_>,
     access: &CourseAccess,

@@ -20,7 +20,7 @@ impl Record {
         self.field(name, Some(Value::Text(text.into())))
     }
 
-    /// Adds an enum value by its name in the contract, without the prefix and in lower case.
+    /// Adds an enum value as text, using its name in the API definition in lower case and without `prefix`.
     pub(super) fn variant(self, name: &str, variant: &str, prefix: &str) -> Self {
         self.text(name, variant.trim_start_matches(prefix).to_lowercase())
     }

@@ -1,8 +1,8 @@
 //! Lists everything that is stored about the caller, for `own-data`.
 //!
-//! The listing reads the tables directly. So it also finds work that no screen shows any more: in courses that the person
-//! has left, in unpublished courses and assignments, and from before a change of role. It withholds only what the staff
-//! has not released, such as unposted grades.
+//! The listing reads the tables directly, so it also finds work that no screen shows any more. This includes work in
+//! courses that the caller has left, work in unpublished courses and assignments, and work from before a change of
+//! role. The listing omits only data that the staff haven't released, such as unposted grades.
 
 mod fields;
 mod rows;
@@ -22,12 +22,12 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt};
 
-/// Rows that one page reads at most.
+/// The maximum number of rows scanned for one page.
 const SCANNED_ROWS: usize = 20_000;
-/// Rows read at a time. Some hold a long text.
+/// The number of rows to read at a time. It is small because some rows hold a long text.
 const BATCH: usize = 20;
 
-/// Tables whose keys begin with the person.
+/// Tables whose keys begin with a user id.
 pub(crate) const BY_PERSON: &[Table] = &[
     Table::Users,
     Table::MailPeople,
@@ -37,7 +37,7 @@ pub(crate) const BY_PERSON: &[Table] = &[
     Table::ThreadReads,
     Table::ItemsSeen,
 ];
-/// Tables whose keys begin with a course and the person.
+/// Tables whose keys begin with a course id and a user id.
 pub(crate) const BY_COURSE_AND_PERSON: &[Table] = &[
     Table::Enrollments,
     Table::FinalGrades,
@@ -47,10 +47,10 @@ pub(crate) const BY_COURSE_AND_PERSON: &[Table] = &[
     Table::Practice,
     Table::SavedComments,
 ];
-/// Tables whose keys begin with a course. All of the course's rows are read to find the person's.
+/// Tables whose keys begin with a course id. All of the course's rows are scanned to find the caller's rows.
 pub(crate) const BY_COURSE: &[Table] =
     &[Table::MaterialsOpened, Table::Accesses, Table::ExtensionRequests, Table::Announcements, Table::TeamSets];
-/// Tables whose keys begin with an assignment and the person.
+/// Tables whose keys begin with an assignment id and a user id.
 pub(crate) const BY_ASSIGNMENT_AND_PERSON: &[Table] = &[
     Table::Submissions,
     Table::Pledges,
@@ -78,10 +78,10 @@ enum Owner {
     Thread(u64),
 }
 
-/// The account or one course. A page never spans two scopes.
+/// One part of the listing: either the caller's account or one course. A page never spans two scopes.
 #[derive(Default)]
 struct Scope {
-    /// Empty for the account.
+    /// Empty if the scope is the caller's account.
     course: CourseRecord,
     assignments: Vec<AssignmentRecord>,
     sources: Vec<Source>,
@@ -89,7 +89,8 @@ struct Scope {
 
 /// Returns a page of the caller's records.
 ///
-/// A page token is the id of a scope. Within a scope, a table's number and the last key follow.
+/// A page token starts with the id of a scope. If the page continues that scope, the token also holds a table number
+/// and the last key read.
 pub fn list_own_records(view: &View<'_>, request: &v1::ListOwnRecordsRequest) -> Result<v1::ListOwnRecordsResponse> {
     let user_id = &view.actor.user()?.user_id;
     let mut scope_ids = vec![NO_ID.to_owned()];
@@ -109,7 +110,8 @@ pub fn list_own_records(view: &View<'_>, request: &v1::ListOwnRecordsRequest) ->
     Ok(v1::ListOwnRecordsResponse { records, next_page_token: to_hex(&next) })
 }
 
-/// Returns true if the thread is a similarity case that the caller may not read. Its author can lose access too.
+/// Returns true if the thread is a similarity case that the caller may not read. Even the thread's author can lose
+/// access.
 fn is_hidden_case(view: &View<'_>, thread: &ThreadRecord) -> Result<bool> {
     Ok(cases::may_read(view.store, thread, view.actor.user_id(), view.actor.rights().admin)? == Some(false))
 }
@@ -123,7 +125,7 @@ impl Scope {
         }
         scope.course = view.store.record(tables::Courses, &key1(id))?.unwrap_or_default();
         if scope.course.state() == CourseState::Deleted {
-            // Everything else is gone, or about to be.
+            // In a deleted course, all data except the enrolment has been deleted or soon will be.
             scope.add(&[Table::Enrollments], &key2(id, user_id), Owner::None);
             return Ok(scope);
         }
@@ -140,7 +142,7 @@ impl Scope {
             let (assignment_id, owner) = (&assignment.assignment_id, Owner::Assignment(scope.assignments.len()));
             scope.add(BY_ASSIGNMENT_AND_PERSON, &key2(assignment_id, user_id), owner);
             if let Some(set_id) = team::set_of(view.store, assignment_id)? {
-                // The person may have written in the drafts of teams that they have left.
+                // The caller may have contributed to the drafts of teams that they have since left.
                 for (key, _) in view.store.prefix(tables::Teams, &key1(&set_id), None, Order::Ascending, usize::MAX)? {
                     scope.add(&[Table::DraftRevisions], &key2(assignment_id, &key[ID_BYTES..]), owner);
                 }
@@ -174,7 +176,8 @@ impl Scope {
                         records.push(record);
                     }
                     scanned += 1;
-                    // A cursor shows its key to the caller, and these keys name other people.
+                    // Don't end a page in these tables. The cursor would show the caller a key that identifies another
+                    // person.
                     let may_end = !matches!(source.table, Table::Accesses | Table::MaterialsOpened);
                     if may_end && (bytes >= PAGE_BYTES || scanned >= SCANNED_ROWS) {
                         return Ok((records, Some([&[source.table as u8], &*key].concat())));

@@ -18,10 +18,10 @@ use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{StoreExt, decode};
 
-/// The offset of the student in an access's key. The course, the day and the reader come first.
+/// The offset of the student's id in a key of the `Accesses` table. The course, the day and the reader come first.
 const STUDENT_OF_ACCESS: usize = 2 * ID_BYTES + size_of::<i64>();
 
-/// Returns the records for a row. A row about somebody else has none.
+/// Returns the exported records for a row. Returns no records if the row is about somebody else.
 pub(super) fn export(
     view: &View<'_>,
     scope: &Scope,
@@ -53,7 +53,7 @@ pub(super) fn export(
     Ok(records.into_iter().map(located).collect())
 }
 
-/// Reads a value that is a time.
+/// Decodes a row's value as a timestamp.
 fn time_of(value: &[u8]) -> Option<i64> {
     value.try_into().ok().map(i64::from_be_bytes)
 }
@@ -138,7 +138,7 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
         Table::Accesses if is_caller_at(STUDENT_OF_ACCESS) => {
             let (access, id) = (decode::<AccessRecord>(table, value)?, &key[STUDENT_OF_ACCESS + ID_BYTES..]);
             let record = Record::new("read_by_staff").text("assignment", slug(id)).time("at", access.first_at_ms);
-            // The access log hides anonymous assignments from everybody.
+            // The access log hides its entries for anonymously graded assignments from everybody.
             Some(record).filter(|_| !assignment(id).is_some_and(anonymous::is_active))
         }
         Table::ExtensionRequests => {
@@ -258,7 +258,8 @@ fn of_assignment(
     })
 }
 
-/// Returns an attempt and its answers. Questions and scores follow the quiz's own rules, so they are left out.
+/// Returns a quiz attempt and its answers. Questions and scores are left out, because the quiz's settings decide when
+/// they are shown.
 fn quiz_attempt(it: QuizAttemptRecord) -> Vec<Record> {
     let attempt = Record::new("quiz_attempt")
         .number("attempt", it.attempt)
@@ -273,7 +274,7 @@ fn quiz_attempt(it: QuizAttemptRecord) -> Vec<Record> {
     [attempt].into_iter().chain(answers).collect()
 }
 
-/// Returns a grade with its feedback, rubric scores and line comments, if it is posted.
+/// Returns a grade with its feedback, rubric scores and line comments, if the grade is posted.
 fn posted_grade(view: &View<'_>, assignment: &AssignmentRecord, stored: &GradeRecord) -> Result<Vec<Record>> {
     if !stored.posted || !assignment::is_published(assignment) {
         return Ok(Vec::new());

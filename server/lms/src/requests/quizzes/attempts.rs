@@ -1,7 +1,7 @@
 //! Quiz attempts: starting one, saving answers, submitting it, and reading attempts.
 //!
-//! Attempts are timed by cluster time only. An attempt ends when the student submits it, or when its time runs out, in
-//! which case the saved answers are submitted (`closing.rs`). This doesn't depend on the client staying connected.
+//! Attempts are timed by cluster time only. An attempt ends when the student submits it, or when its time runs out. In
+//! the second case, the saved answers are submitted (`closing.rs`), even if the client has disconnected.
 
 use lectern_proto::internal::v1::{AssignmentRecord, AttemptQuestionRecord, QuizAttemptRecord, QuizRecord};
 use lectern_proto::v1::{self, EventKind, ItemKind, QuizAttemptState};
@@ -131,8 +131,8 @@ pub fn get_quiz_attempt(view: &View<'_>, request: &v1::GetQuizAttemptRequest) ->
     Ok(v1::GetQuizAttemptResponse { attempt, now_ms: view.now_ms })
 }
 
-/// Lists attempts by student, without their questions. Staff get the attempts of the students they oversee, and
-/// students get their own.
+/// Lists attempts, ordered by student and without their questions. Staff get the attempts of the students they oversee,
+/// and students get their own.
 pub fn list_quiz_attempts(
     view: &View<'_>,
     request: &v1::ListQuizAttemptsRequest,

@@ -60,7 +60,7 @@ fn rejects_invalid_answers() {
 }
 
 #[test]
-fn override_raises_attempt_limit() {
+fn attempt_limit_is_raised_by_override() {
     let mut exam = Exam::new();
     for attempt in 1..=2 {
         assert_eq!(exam.take("ada", &[]).attempt, attempt);
@@ -95,7 +95,7 @@ fn attempt_keeps_original_question_version() {
 }
 
 #[test]
-fn pool_draws_random_questions_without_duplicates() {
+fn questions_from_pool_are_random_and_distinct() {
     let mut exam = Exam::new();
     let many = (0..20).map(|at| ItemContent { prompt: format!("Of the pool: {at}"), ..item(v1::ItemKind::Choice) });
     add_items(&mut exam.class, many.collect()).unwrap();
@@ -136,7 +136,7 @@ impl Store for CountingStore<'_> {
 }
 
 #[test]
-fn multiple_pools_scan_question_bank_once() {
+fn question_bank_is_scanned_once_for_multiple_pools() {
     let mut exam = Exam::new();
     let pool = ItemPool { draw: 1, topic: "loops".into(), ..ItemPool::default() };
     let entry = QuizEntry { pool: Some(pool), points: POINT, ..QuizEntry::default() };
@@ -188,7 +188,7 @@ fn only_new_attempt_requires_access_code() {
 }
 
 #[test]
-fn quiz_rejects_submit_and_choose_attempt() {
+fn cannot_submit_directly_or_choose_attempt_for_quiz() {
     let mut exam = Exam::new();
     let submit = v1::SubmitRequest {
         course: "cs101".into(),

@@ -33,7 +33,7 @@ pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest
             course_id: access.course.course_id.clone(),
             number,
             created_at_ms: tx.now_ms(),
-            // A draft stays archived until a staff member approves it.
+            // A question drafted by a language model stays archived until a staff member approves it.
             archived: request.drafted,
             drafted: request.drafted,
             ..ItemRecord::default()
@@ -78,8 +78,8 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
     Ok(v1::UpdateItemResponse { version: put_version(tx, item, content) })
 }
 
-/// Archives or restores a question. For a draft written by a language model, archiving declines it and restoring
-/// approves it.
+/// Archives or restores a question. If a language model drafted the question, archiving declines the draft and
+/// restoring approves it.
 pub(crate) fn archive_item(tx: &mut Tx<'_, '_>, request: &v1::ArchiveItemRequest) -> Result<v1::ArchiveItemResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let mut item = bank::open(&*tx.store, &access, request.number)?;

@@ -73,7 +73,7 @@ fn archives_and_restores_question() {
 
 /// If any question is invalid, the valid ones are not added either.
 #[test]
-fn create_reports_all_invalid_questions() {
+fn creating_questions_reports_every_invalid_one() {
     let mut class = class();
     let no_correct_option = ItemContent {
         options: vec![

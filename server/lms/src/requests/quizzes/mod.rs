@@ -16,8 +16,8 @@
 //!                         regrade.rs scores again what was handed in
 //! ```
 //!
-//! * An attempt's questions are fixed by the log entry that starts it. Later edits to the questions don't affect the
-//!   attempt.
+//! * An attempt's questions are determined by the log entry that starts the attempt. Later edits to the questions don't
+//!   affect the attempt.
 //! * Attempts are timed by cluster time. A client disconnect, a node failure or an election doesn't change the saved
 //!   attempt.
 //! * Correct answers are exposed only by `records/quizzes/results.rs` and by the staff-only question bank requests.

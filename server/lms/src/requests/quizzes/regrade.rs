@@ -27,7 +27,7 @@ use crate::store::{Order, StoreExt, lookup, tables, validate};
 const BATCH_SIZE: usize = 200;
 /// The maximum number of changed scores listed in one audit log entry.
 const MAX_AUDITED_CHANGES: usize = 200;
-/// The maximum number of options that one regrade may accept as also correct.
+/// The maximum number of additional options that one regrade may accept as correct.
 const MAX_ALSO_RIGHT: usize = 50;
 
 /// Changes how a question is scored and rescores the first batch of attempts. Instructors only.

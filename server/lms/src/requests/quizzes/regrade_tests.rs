@@ -43,7 +43,7 @@ fn scores(exam: &Exam) -> [i64; 2] {
 }
 
 #[test]
-fn regrade_rules_apply_and_revert() {
+fn regrade_rules_can_be_applied_and_reverted() {
     let mut exam = exam();
     assert_eq!(scores(&exam), [2, 4]);
     for (rule, options, changed, after) in [
@@ -71,7 +71,7 @@ fn regrade_follows_option_across_versions() {
 }
 
 #[test]
-fn options_match_by_text_then_position() {
+fn options_are_matched_by_text_then_by_position() {
     let version = |texts: [&str; 3]| {
         let option = |text: &str| v1::ItemOption { text: text.into(), ..v1::ItemOption::default() };
         ItemContent { options: texts.map(option).into(), ..ItemContent::default() }
@@ -92,7 +92,7 @@ fn regrade_applies_to_attempt_in_progress() {
 
 /// A regrade doesn't change curved grades. Undoing the curve then gives the regraded scores.
 #[test]
-fn regrade_flags_curved_grades_for_review() {
+fn curved_grades_are_flagged_for_review_after_regrade() {
     let mut exam = exam();
     let waiting = |exam: &Exam| assignment_counts::of(&exam.class.world.store, &exam.id).unwrap().needs_grading;
     let curve = exam.class.curve("q1", 1);
@@ -104,7 +104,7 @@ fn regrade_flags_curved_grades_for_review() {
 }
 
 #[test]
-fn audit_log_records_regrade_and_changed_scores() {
+fn regrade_and_changed_scores_are_audited() {
     let mut exam = exam();
     regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap();
     let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };

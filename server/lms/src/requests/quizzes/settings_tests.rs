@@ -70,7 +70,7 @@ fn quiz_settings_are_hidden_from_students() {
 }
 
 #[test]
-fn quiz_reports_callers_closing_date() {
+fn quiz_includes_closing_date_of_caller() {
     let mut exam = Exam::new();
     let closes = exam.quiz("bob").lock_at_ms;
     assert!(closes.is_some());
@@ -80,7 +80,7 @@ fn quiz_reports_callers_closing_date() {
 }
 
 #[test]
-fn quiz_reports_callers_allowed_attempts() {
+fn quiz_includes_attempt_limit_of_caller() {
     let mut exam = Exam::new();
     exam.set_override("ada", v1::OverrideSettings { extra_attempts: 1, ..v1::OverrideSettings::default() });
     assert_eq!((exam.quiz("ada").allowed_attempts, exam.quiz("bob").allowed_attempts), (3, 2));

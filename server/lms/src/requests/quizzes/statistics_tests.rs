@@ -11,7 +11,7 @@ fn statistics(exam: &Exam) -> v1::GetItemStatisticsResponse {
 
 /// Choices are counted in the question's original option order.
 #[test]
-fn statistics_count_only_first_attempts() {
+fn statistics_include_only_first_attempts() {
     let mut exam = Exam::new();
     let course_id = exam.class.course_id.clone();
     let cyd = exam.class.world.person("cyd", v1::AccountRights::default());

@@ -118,7 +118,8 @@ fn blank_or_regraded_essay_needs_no_grading() {
     assert!(needs_grading(&exam), "it is for a person again");
 }
 
-/// Every attempt that can affect the grade must be scored. The keep policy decides which attempts those are.
+/// Every attempt that can affect the grade must be scored. The quiz's `KeepScore` setting decides which attempts those
+/// are.
 #[test]
 fn grade_waits_for_all_relevant_attempts() {
     for (keep, first, score) in [(KeepScore::Highest, 1, 4), (KeepScore::Latest, 2, 2), (KeepScore::Average, 1, 3)] {

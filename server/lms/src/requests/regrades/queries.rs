@@ -104,7 +104,7 @@ pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRe
     }))
 }
 
-/// Returns the requester's teammates that the request affects, omitting any that the caller can't see.
+/// Returns the requester's teammates who are affected by the request. Omits teammates whom the caller can't see.
 fn visible_teammates(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> Result<Vec<PersonRef>> {
     let mut team = Vec::new();
     for user_id in affected_students(thread).skip(1) {

@@ -124,8 +124,8 @@ impl<'a> Planner<'a> {
 
     /// Returns the enrolment state for a user that the file lists as active.
     ///
-    /// Ignores a suspension, which applies to the account rather than the enrolment. The user then finds the course as
-    /// imported once the suspension ends.
+    /// Ignores a suspension, which applies to the account rather than the enrolment. Once the suspension ends, the user
+    /// has the enrolment that was imported.
     fn current_state(record: &UserRecord) -> Result<EnrollmentState> {
         let mut record = record.clone();
         let unsuspended_state = if record.ever_activated { UserState::Active } else { UserState::Invited };
@@ -218,9 +218,11 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Merges a person's rows for the winning role into the first such row, and skips their rows for other roles.
+    /// Picks one role for a person, and merges their rows with that role into the first such row. Skips their rows with
+    /// other roles.
     ///
-    /// The person's existing role wins if a row has it. Otherwise the order is instructor, student, TA.
+    /// The person's existing role is picked if a row has it. Otherwise the order of preference is instructor, student,
+    /// TA.
     fn merge_sections(&self, members: &mut [Member], row_indexes: &[usize]) {
         let has_role = |kind: &EnrollmentType| row_indexes.iter().any(|index| members[*index].kind == *kind);
         let existing =
@@ -254,7 +256,8 @@ impl<'a> Planner<'a> {
         self.decide_action(&mut members[first]);
     }
 
-    /// Handles a person whose rows all say that they left. They stay in any sections that those rows don't name.
+    /// Handles a person whose rows all say that the person left. The person stays in any sections that those rows don't
+    /// name.
     fn leave_sections(&self, members: &mut [Member], row_indexes: &[usize]) {
         let Some(winner) =
             row_indexes.iter().copied().min_by_key(|index| (i32::from(members[*index].state), members[*index].line))

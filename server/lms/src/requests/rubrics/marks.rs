@@ -230,8 +230,8 @@ fn check_overall(marking: &MarkingRecord, overall: &v1::OverallChange) -> Result
     validate::body("feedback", &overall.feedback, limits::BODY_BYTES)
 }
 
-/// Returns the overall feedback. It is stored in the marking until the marks become a grade, and in the grade after
-/// that.
+/// Returns the overall feedback. The feedback is stored in the marking until the marks become a grade. After that, it
+/// is stored in the grade.
 fn overall_feedback(marking: &MarkingRecord, grade: Option<&GradeRecord>) -> String {
     match grade {
         Some(grade) if score::is_from_marking(Some(grade), marking) => grade.feedback.clone(),
@@ -250,9 +250,10 @@ fn describe_marks(marking: &MarkingRecord, changes: &[MarkChange]) -> String {
 }
 
 /// Updates the marking after a bulk change (an import, a curve or an undo) has set a rubric-based grade. The difference
-/// between the grade and the sum of the marks becomes the adjustment, so the grade keeps following the marks.
+/// between the grade and the sum of the marks is stored as the adjustment, so that later changes to the marks still
+/// update the grade.
 ///
-/// Returns false if a criterion is still unmarked, so the submission still needs grading.
+/// Returns false if a criterion is still unmarked. The submission then still needs grading.
 pub(crate) fn adjust_to_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<bool> {
     if !assignment.rubric || !grade.by_rubric {
         return Ok(true);

@@ -32,7 +32,7 @@ fn complete_marks_become_a_grade() {
 }
 
 #[test]
-fn graders_conflict_only_on_same_criterion() {
+fn graders_can_conflict_only_on_the_same_criterion() {
     let mut fixture = RubricFixture::new();
     fixture.mark("tom", "ada", &[mark("right", 0, &["l3"])]).unwrap();
     fixture.mark("ines", "ada", &[mark("tests", 0, &["l1"])]).unwrap();
@@ -77,7 +77,7 @@ fn feedback_and_adjustment_carry_over_to_grade() {
 }
 
 #[test]
-fn total_score_becomes_adjustment_to_complete_marks() {
+fn total_score_becomes_adjustment_if_marks_are_complete() {
     let mut fixture = RubricFixture::new();
     let set_total = |user: &str, score: i64, base_revision| {
         Body::SetGrade(v1::SetGradeRequest {
@@ -94,8 +94,8 @@ fn total_score_becomes_adjustment_to_complete_marks() {
     fixture.mark_all("ada");
     let grade = fixture.class.world.run::<v1::SetGradeResponse>("ines", set_total("ada", 7, 1)).unwrap().grade.unwrap();
     assert_eq!((grade.score, grade.adjustment, grade.marks.len()), (7 * POINT, -3 * POINT, 3));
-    // While the marks are incomplete, the total score is the grade. Complete marks replace that score but keep its
-    // feedback.
+    // While the marks are incomplete, the total score is the grade. Once the marks are complete, they replace that
+    // score, but the feedback is kept.
     let grade = fixture.class.world.run::<v1::SetGradeResponse>("ines", set_total("bob", 7, 0)).unwrap().grade.unwrap();
     assert_eq!((grade.score, grade.adjustment, grade.marks.len()), (7 * POINT, 0, 0));
     let grade = fixture.mark_all("bob");
@@ -154,7 +154,7 @@ fn rejects_invalid_marks_with_explanation() {
     assert_eq!(fixture.mark("tom", "ada", &[]).unwrap_err(), "INVALID_ARGUMENT");
 }
 
-/// Older releases check in this order, and all nodes must give the same refusal.
+/// Older releases validate the request before they look up the student, and all nodes must give the same refusal.
 #[test]
 fn validates_request_before_student_lookup() {
     let mut fixture = RubricFixture::new();
@@ -169,7 +169,7 @@ fn validates_request_before_student_lookup() {
 }
 
 #[test]
-fn audit_trail_records_mark_changes() {
+fn changes_to_marks_are_audited() {
     let mut fixture = RubricFixture::new();
     fixture.mark("tom", "ada", &[mark("right", 0, &["l3"])]).unwrap();
     fixture.mark("ines", "ada", &[mark("right", 1, &["l5"]), mark("style", 0, &[])]).unwrap();
@@ -194,7 +194,7 @@ fn grade_summary(fixture: &RubricFixture, user: &str) -> (i64, i64, usize) {
 
 /// A curve or a CSV import changes the adjustment. Undoing the change leaves the marks intact.
 #[test]
-fn bulk_changes_preserve_marks() {
+fn marks_are_preserved_by_bulk_changes() {
     use v1::change_grades_request::What;
     let mut fixture = RubricFixture::new();
     fixture.mark_all("ada");
@@ -206,8 +206,8 @@ fn bulk_changes_preserve_marks() {
     assert_eq!(grade_summary(&fixture, "ada"), (10, 0, 3));
     let imported = fixture.class.change_grades("hw1", What::Csv(b"username,hw1\nada,7\nbob,6\n".to_vec()));
     assert_eq!((grade_summary(&fixture, "ada"), grade_summary(&fixture, "bob")), ((7, -3, 3), (6, 0, 0)));
-    // Ada's grade still follows her marks and keeps the adjustment. Bob's marks replace his imported score once they
-    // are complete.
+    // Changing Ada's marks still updates her grade, and the adjustment is kept. Once Bob's marks are complete, they
+    // replace his imported score.
     fixture.mark("tom", "ada", &[mark("style", 1, &["l1"])]).unwrap();
     fixture.mark("tom", "bob", &[mark("tests", 0, &["l1"]), mark("style", 0, &[])]).unwrap();
     assert_eq!((grade_summary(&fixture, "ada"), grade_summary(&fixture, "bob")), ((6, -3, 3), (6, 0, 3)));

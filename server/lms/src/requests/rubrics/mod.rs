@@ -8,13 +8,14 @@
 //! ```
 //!
 //! * Marks belong to one attempt. They only become a grade once every criterion is marked. So students never see a
-//!   partial score, and several graders can split the criteria of one submission. Marks for an attempt that doesn't
-//!   count never replace the grade of the attempt that counts.
-//! * After that, the grade is recalculated whenever the marks or the rubric change. A criterion that is added later
-//!   earns no points until it is marked, and the submission returns to the grading queue.
+//!   partial score, and several graders can split the criteria of one submission. Only one attempt counts, and marks
+//!   for other attempts never replace its grade.
+//! * Once the marks have become a grade, the grade is recalculated whenever the marks or the rubric change. A criterion
+//!   that is added later earns no points until it is marked, and the submission returns to the grading queue.
 //! * Marks refer to criteria and levels by key. If a selected level is removed, the mark keeps its points as if they
 //!   were entered manually. If a criterion is removed, its mark is kept but no longer counts.
-//! * If a grader sets a total score when the marks are complete, the difference is stored as an adjustment.
+//! * If a grader sets a total score when the marks are complete, the difference between that score and the sum of the
+//!   marks is stored as an adjustment.
 
 #[cfg(test)]
 pub(crate) mod fixture;

@@ -12,7 +12,7 @@ fn rubric(fixture: &RubricFixture, who: &str) -> std::result::Result<v1::Rubric,
 }
 
 #[test]
-fn enrolled_students_read_rubric_once_open() {
+fn enrolled_students_can_read_rubric_once_assignment_opens() {
     let mut fixture = RubricFixture::new();
     assert_eq!(rubric(&fixture, "ada").unwrap().criteria, criteria());
     assert_eq!(rubric(&fixture, "eve").unwrap_err(), "NOT_FOUND");
@@ -52,7 +52,7 @@ fn rubric_determines_points_possible() {
 
 /// TAs can change the rubric until the first mark is given. After that, only instructors can.
 #[test]
-fn rubric_update_checks_revision_and_role() {
+fn updating_rubric_requires_current_revision_and_role() {
     let mut fixture = RubricFixture::new();
     assert_eq!(fixture.set("ada", criteria(), 1).unwrap_err(), "WRONG_ROLE");
     fixture.set("tom", criteria(), 1).unwrap();

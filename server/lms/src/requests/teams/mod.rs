@@ -4,11 +4,11 @@
 //! (`rules/team_work.rs`), so the gradebook, the grading queue, the late policy and other per-student code don't need
 //! to know about teams. The members' attempts share their number, time and files, and the text is stored once.
 //!
-//! An attempt and its grade belong to the students who were members when it was submitted. New members only get later
-//! submissions, and members who leave keep the earlier ones. A student without a team submits alone.
+//! An attempt and its grade belong to the students who were members when the attempt was submitted. New members only
+//! get later submissions, and members who leave keep the earlier ones. A student without a team submits alone.
 //!
-//! `records/team.rs` reads team membership, `sets.rs` changes it, and `records/team_dates.rs` calculates a team's
-//! dates.
+//! `records/team.rs` reads team membership, and `sets.rs` changes the membership. `records/team_dates.rs` calculates a
+//! team's dates.
 
 pub(crate) mod import;
 pub(crate) mod sets;

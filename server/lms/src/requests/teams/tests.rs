@@ -124,7 +124,8 @@ fn submission_is_shared_with_all_members() {
     assert_eq!(class.world.query("carl", |view| files::open_file(view, file)).unwrap_err(), "NOT_FOUND");
 }
 
-/// The pledged files arrive last, but the teammate's submission has the later submission time.
+/// The pledged files arrive after a teammate has submitted. The pledge is older, so the teammate's submission is still
+/// the newer one.
 #[test]
 fn older_pledge_does_not_replace_newer_submission() {
     let mut class = class();
@@ -160,7 +161,7 @@ fn team_grade_can_be_overridden_per_member() {
 }
 
 #[test]
-fn members_share_rubric_scores_and_comments() {
+fn rubric_scores_and_comments_are_shared_by_members() {
     let mut class = class();
     let criterion = v1::Criterion { key: "all".into(), title: "All".into(), points: 10 * POINT, ..Default::default() };
     let rubric = v1::SetRubricRequest {
@@ -272,7 +273,7 @@ fn extend(class: &mut Class, user: &str) {
 }
 
 #[test]
-fn team_shares_extensions_but_not_late_days() {
+fn extensions_are_shared_by_team_but_late_days_are_not() {
     let mut class = class();
     let policy = v1::GradingPolicy {
         late: Some(v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 }),
@@ -312,7 +313,8 @@ fn team_extension_excludes_earlier_solo_work() {
     assert_eq!(["ada", "bob", "carl"].map(is_late), [false, false, true]);
 }
 
-/// After the due date, an assignment is over for all members once one has submitted, unless one has an extension.
+/// After the due date, an assignment is over for the whole team as soon as any member has submitted. This doesn't apply
+/// if a member has an extension.
 #[test]
 fn late_submission_ends_assignment_for_whole_team() {
     let mut class = class();
@@ -351,7 +353,7 @@ fn accept(class: &mut Class, request_id: String) {
 }
 
 #[test]
-fn late_work_goes_to_members_at_request_time() {
+fn late_work_belongs_to_members_as_of_the_request() {
     let mut class = class_after_closing();
     let request_ids = ["carl", "ada"].map(|who| request_late_work(&mut class, who));
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
@@ -495,7 +497,7 @@ fn inactive_student_cannot_read_team_draft() {
     assert_eq!((revisions("ada").len(), revisions("bob").len()), (2, 0));
 }
 
-/// Otherwise, saving an outdated member list would remove a student who has just joined.
+/// Without the revision check, saving an outdated member list would remove a student who has just joined.
 #[test]
 fn set_team_rejects_stale_revision() {
     let mut class = class();
@@ -565,7 +567,7 @@ fn import_matches_preview() {
 
 /// A TA who is limited to some sections can only grade the members in those sections, and can't edit teams.
 #[test]
-fn section_ta_grades_only_visible_members() {
+fn ta_limited_to_sections_can_grade_only_visible_members() {
     let mut class = class();
     submit(&mut class, "ada", "our words").unwrap();
     let change = |user: &str, section: Option<&str>, only: Option<&str>| {

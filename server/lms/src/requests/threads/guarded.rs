@@ -1,8 +1,8 @@
 //! Gives the tutor the data it needs to avoid leaking solutions.
 //!
-//! The tutor can only read what the asker can read, so it doesn't know the correct answers. For each question it gets
-//! two extra inputs. The first is the list of assignments that the question quotes, so that the tutor can recognize
-//! graded work even if the asker doesn't name it. The second is digests of the correct answers.
+//! The tutor can only read what the asker can read, so the tutor doesn't know the correct answers. For each question,
+//! the tutor gets two extra inputs. The first is the list of assignments that the question quotes, so that the tutor
+//! can recognize graded work even if the asker doesn't name it. The second is a set of digests of the correct answers.
 
 use std::collections::BTreeSet;
 
@@ -22,16 +22,16 @@ use crate::store::{Order, StoreExt, limits, lookup, paging, tables};
 
 /// The number of most recent messages that are searched for quotes.
 const MAX_SCANNED_MESSAGES: usize = 50;
-/// The maximum number of bytes searched for quotes. This is more than the model is shown, but small enough to index
-/// every word sequence.
+/// The maximum number of bytes searched for quotes. This is more text than the language model receives, but little
+/// enough that every word sequence can be indexed.
 const MAX_SCANNED_BYTES: usize = 2 * limits::BODY_BYTES;
 
 /// Returns the assignments that a question quotes, and digests of the correct answers that the tutor must not reveal.
 pub fn guard_answer(view: &View<'_>, request: &v1::GuardAnswerRequest) -> Result<v1::GuardAnswerResponse> {
     view.actor.require_tutor()?;
     let (course, thread) = thread_for_tutor(view.store, &request.course, request.number)?;
-    // Check for a running exam now. The answer is streamed to the student, so refusing it when it is saved would be too
-    // late.
+    // Check for a running exam now. The answer is streamed to the student before it is saved, so a check at saving time
+    // would be too late.
     exams::require_no_running_exam(view.store, &thread.author_user_id)?;
     if request.key.is_empty() {
         return Ok(v1::GuardAnswerResponse::default());
@@ -64,8 +64,8 @@ fn question_text(view: &View<'_>, thread: &ThreadRecord) -> Result<String> {
     Ok(texts.join("\n"))
 }
 
-/// Returns the slugs of the assignments whose description is quoted or that are listed in `quizzes`. Unpublished
-/// assignments are left out, because students don't know about them.
+/// Returns the slugs of the assignments that are listed in `quizzes`, or whose description the question quotes.
+/// Unpublished assignments are left out, because students don't know about them.
 fn quoted_assignments(
     view: &View<'_>,
     course: &CourseRecord,

@@ -1,7 +1,7 @@
 //! Lets staff hide content from the course, such as a posted solution.
 //!
-//! * A hidden message is only visible to its author and to the staff who can see that author. For everyone else, it is
-//!   left out of the thread, unread counts and search results. Staff can unhide it.
+//! * A hidden message is only visible to its author and to the staff who can see that author. For everyone else, the
+//!   message is left out of the thread, unread counts and search results. Staff can unhide the message.
 //! * If staff make a thread private, only the asker and the staff can see its title and messages. This can't be undone,
 //!   so later replies are never exposed to the course by mistake.
 //! * Hiding the tutor's answer reopens the question and passes it to the staff.
@@ -116,7 +116,7 @@ pub(crate) fn may_read(
     if message.hidden_by_user_id.is_empty() || message.author_user_id == view.actor.user_id() {
         return Ok(true);
     }
-    // The tutor isn't in any section, so use the asker's sections for its answers.
+    // The tutor isn't in any section, so for a tutor answer, check the asker's sections.
     let owner_id = if message.tutor.is_some() { &thread.author_user_id } else { &message.author_user_id };
     access.oversees(view.store, owner_id)
 }

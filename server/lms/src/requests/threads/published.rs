@@ -1,9 +1,9 @@
 //! Published answers: questions that the staff have reworded and answered, so that the tutor can reuse the answer.
 //!
-//! * A published answer is a separate thread started by a staff member. It holds the question, followed by the endorsed
-//!   answer. It doesn't refer to the student who originally asked.
-//! * The tutor can use the answer as long as it is endorsed and the whole course can read both messages. Staff withdraw
-//!   it by hiding a message, making the thread private or removing the endorsement.
+//! * A published answer is a separate thread started by a staff member. The thread holds the question, followed by the
+//!   endorsed answer. It doesn't refer to the student who originally asked.
+//! * The tutor can use the answer as long as the answer is endorsed and the whole course can read both messages. Staff
+//!   withdraw the answer by hiding a message, making the thread private or removing the endorsement.
 //! * A tutor answer is only attributed to the staff if it contains the current text of the published answer.
 
 use lectern_proto::internal::v1::{CourseRecord, ThreadMessageRecord, ThreadRecord};
@@ -28,7 +28,8 @@ const MAX_OFFERED: usize = 500;
 /// The maximum total size of the published answers sent to the tutor with one question.
 const MAX_OFFERED_BYTES: usize = 1024 * 1024;
 
-/// Returns true if the request publishes an answer. Refuses it if the caller isn't staff or the answer is invalid.
+/// Returns true if the request publishes an answer. Refuses the request if the caller isn't staff or the answer is
+/// invalid.
 pub(super) fn is_requested(tx: &mut Tx<'_, '_>, request: &v1::CreateThreadRequest) -> Result<bool> {
     if request.answer.is_empty() || tx.context.feature_level < PUBLISHED_ANSWERS {
         return Ok(false);
@@ -52,7 +53,7 @@ pub(super) fn check_answer(answer: &str) -> Result<()> {
     check_message(answer)
 }
 
-/// Adds the course's newest thread to its list of published answers.
+/// Adds the course's newest thread to the course's list of published answers.
 pub(super) fn register_last_thread(course: &mut CourseRecord) {
     course.published_threads.insert(0, course.last_thread_number);
     course.published_threads.truncate(MAX_OFFERED);
@@ -87,7 +88,8 @@ pub(crate) fn answers_for_tutor(view: &View<'_>, access: &CourseAccess) -> Resul
             "" => String::new(),
             id => match lookup::assignment(view.store, course_id, id)?.filter(assignment::is_published) {
                 Some(assignment) => assignment.slug,
-                // Skip the answer. Without its assignment, it could be mistaken for an answer about a different one.
+                // The answer's assignment is deleted or unpublished, so skip the answer. It could be mistaken for an
+                // answer about another assignment.
                 None => continue,
             },
         };
@@ -98,7 +100,7 @@ pub(crate) fn answers_for_tutor(view: &View<'_>, access: &CourseAccess) -> Resul
     Ok(answers)
 }
 
-/// Refuses a tutor answer that claims to reuse a published answer but doesn't contain its text.
+/// Refuses a tutor answer that claims to reuse a published answer but doesn't contain the published text.
 pub(super) fn check_reuse(
     tx: &Tx<'_, '_>,
     course: &CourseRecord,

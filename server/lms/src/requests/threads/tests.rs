@@ -90,7 +90,7 @@ fn only_asker_and_staff_see_private_thread() {
 
 /// A staff reply marks the thread as answered, and a reply from the asker reopens it.
 #[test]
-fn replies_update_thread_state() {
+fn state_of_thread_is_updated_by_replies() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
     let state = |response: v1::ReplyThreadResponse| response.thread.unwrap().state();

@@ -1,14 +1,14 @@
 //! Handles questions to the tutor, and its answers.
 //!
 //! The tutor is a service outside the cluster. It reads with a token delegated by the asker, so it only sees what the
-//! asker can see. In a thread, its own account can only answer the last message, and only if the thread is addressed to
-//! the tutor. The state machine enforces these rules:
+//! asker can see. The tutor's own account can only answer a thread's last message, and only if the thread is addressed
+//! to the tutor. The state machine enforces these rules:
 //!
 //! * The tutor can answer a message only once, and only if nobody has posted since.
 //! * When a staff member replies, the staff take over the thread and further tutor answers are refused.
-//! * If the course reviews tutor answers, each answer is held. The asker can't read it until a staff member endorses
-//!   it, possibly after correcting the text.
-//! * The asker can hand the thread over to the staff with [`ask_instructor`], which also reopens it.
+//! * If the course reviews tutor answers, each answer is held for approval. The asker can't read the answer until a
+//!   staff member endorses it, possibly after correcting the text.
+//! * The asker can hand the thread over to the staff with [`ask_instructor`], which also reopens the thread.
 
 use lectern_proto::internal::v1::{CourseRecord, ThreadMessageRecord, ThreadRecord};
 use lectern_proto::v1::{self, AskedOf, CourseState, ThreadState, ThreadVisibility, TutorAnswer, TutorEnd, TutorMode};
@@ -56,8 +56,8 @@ pub(crate) fn take_over(thread: &mut ThreadRecord) {
     thread.held_answers = 0;
 }
 
-/// Redacts an answer that is held for approval. The asker only learns that it exists, its help level, the attempt count
-/// and how it ended.
+/// Redacts an answer that is held for approval. The asker only learns that the answer exists, and sees its help level,
+/// the attempt count and how the answer ended.
 pub(crate) fn redact_held_answer(message: &mut ThreadMessageRecord) {
     message.body.clear();
     let answer = message.tutor.take().unwrap_or_default();
@@ -89,7 +89,7 @@ pub(crate) fn ask_instructor(
 /// Endorses a tutor answer, a student's answer or a published answer, or withdraws the endorsement. Endorsing a
 /// student's answer marks an open thread as answered.
 ///
-/// If the request has a body, it replaces the answer's text. Staff can't correct a student's answer.
+/// If the request has a body, that body replaces the answer's text. Staff can't correct a student's answer.
 pub(crate) fn endorse_answer(
     tx: &mut Tx<'_, '_>,
     request: &v1::EndorseAnswerRequest,

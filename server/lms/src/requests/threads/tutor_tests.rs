@@ -86,7 +86,7 @@ fn question_to_tutor_is_private() {
 
 /// Also checks that no other account can answer as the tutor.
 #[test]
-fn tutor_answers_last_message_only_once() {
+fn tutor_can_answer_last_message_only_once() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     for who in ["ada", "bob", "tom", "ines", "root"] {
@@ -125,7 +125,7 @@ fn question_stays_open_if_tutor_finds_nothing() {
 }
 
 #[test]
-fn staff_reply_takes_thread_from_tutor() {
+fn staff_take_over_thread_from_tutor_by_replying() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
@@ -326,7 +326,8 @@ fn hiding_tutor_answer_reopens_question_for_staff() {
     assert_eq!(answer(&mut class, "owl", request(2, TutorEnd::Answered)).unwrap_err(), "NOT_FOUND");
 }
 
-/// Below the feature level that introduced phrases, refusals must be recorded with the first release's exact text.
+/// Below the feature level that introduced structured messages (phrases), refusals must be recorded with the first
+/// release's exact text.
 #[test]
 fn old_feature_level_keeps_original_refusal_text() {
     let mut class = class();

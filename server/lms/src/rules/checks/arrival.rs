@@ -74,8 +74,8 @@ fn earlier_waiting_checks(
 
 /// Gives the student's queue position to their newest check.
 ///
-/// The check that held the position moves behind every student's newest check, unless it is also another student's
-/// newest check.
+/// The check that held the position gets a lower priority than all students' newest checks. It keeps its priority if it
+/// is another student's newest check.
 fn take_queue_position(tx: &mut Tx<'_, '_>, check: &mut CheckRecord, earlier: &[CheckRecord]) {
     if earlier.first().is_some_and(|it| it.check_id == check.check_id) {
         return;

@@ -54,7 +54,7 @@ pub(crate) fn record_poll(
     Ok(runner)
 }
 
-/// Removes the actor's runner processes that have exited. Each check that they were running counts as a failed try.
+/// Removes the actor's runner processes that have exited. Records a failed try for each check that they were running.
 pub(crate) fn forget_processes(tx: &mut Tx<'_, '_>, ended: &[String]) -> StoreResult<()> {
     if ended.is_empty() {
         return Ok(());

@@ -64,7 +64,7 @@ pub(crate) fn update_grade(
     }
     marks::fill(tx, &work, &BTreeMap::new())?;
     let Some(result) = result_for(CheckScores::Grade) else { return set_grade(tx, &work, None, false) };
-    // Results from before totals keep the grades that they had.
+    // Results recorded before checkers had fixed totals keep their existing grades.
     let has_total = result.total > 0;
     let is_other_scale = version.total_source() == TotalSource::Assignment && result.total > version.total;
     if has_total && (assignment.rubric || is_other_scale) {
@@ -75,8 +75,8 @@ pub(crate) fn update_grade(
     set_grade(tx, &work, score.map(|score| score.min(grade::max_score(assignment))), is_partial)
 }
 
-/// Returns the attempt that counts. If the best result counts, or did until now, this first selects the attempt again
-/// and stores the selection.
+/// Returns the attempt that counts. If the checker is set to count the best result, or was until now, first selects the
+/// attempt again and stores the selection.
 fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
     let assignment_id = &*assignment.assignment_id;
     let current = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
@@ -93,7 +93,8 @@ fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: 
     Ok(what_counts::set_counted(tx, assignment, user_id, record)?.1.counted.attempt)
 }
 
-/// Returns the points that tests give for the criteria that they fill. If tests are missing, a person has to score them.
+/// Returns the points for each rubric criterion that is scored by tests. If a criterion's tests are missing from the
+/// result, a person has to score that criterion.
 fn criterion_points(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -120,7 +121,7 @@ fn criterion_points(
         let meant = tests.iter().filter(|test| mapping.tests.iter().any(|name| is_named(test, name)));
         let (score, possible) =
             meant.fold((0, 0), |(score, possible), test| (score + test.score, possible + test.max_score));
-        // Nobody has said what all tests are worth, so the ones that ran are never scaled up.
+        // The total value of the tests is unknown, so never scale up the scores of the tests that ran.
         let possible = if is_default_total && possible > 0 { criterion.points.max(possible) } else { possible };
         let points = points::share(score, possible, criterion.points);
         given.extend(points.map(|points| (criterion.key.clone(), points.min(criterion.points))));

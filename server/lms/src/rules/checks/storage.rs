@@ -37,8 +37,8 @@ fn queue_key(check: &CheckRecord) -> Option<Vec<u8>> {
     (queue::is_waiting(check) && !check.parked).then(|| queue::key(check))
 }
 
-/// Links a submission to the check of its work by this checker version, and returns the check. Identical work shares
-/// one check, so a new check is only queued if none exists yet.
+/// Links a submission to the check that runs this checker version on its work, and returns the check. Identical work
+/// shares one check, so a new check is only queued if none exists yet.
 pub(crate) fn find_or_create(
     tx: &mut Tx<'_, '_>,
     version: &CheckerVersionRecord,
@@ -82,7 +82,7 @@ pub(crate) fn change_checker(
     Ok(())
 }
 
-/// Changes the checker of a check in a way that instructors get a notification about.
+/// Applies `change` to the record of the check's checker, and notifies the instructors.
 pub(crate) fn notify_instructors(
     tx: &mut Tx<'_, '_>,
     check: &CheckRecord,

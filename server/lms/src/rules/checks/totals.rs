@@ -1,4 +1,4 @@
-//! Chooses the total of a checker's version, and of each result.
+//! Chooses the total (the maximum score) for each checker version and each check result.
 
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckerVersionRecord};
@@ -14,7 +14,8 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{StoreResult, limits, lookup, tables};
 
-/// Returns the total of a new version, and its source. `previous` is the version that it replaces.
+/// Returns the total for a new checker version, and where that total comes from. `previous` is the version being
+/// replaced.
 pub(crate) fn for_version(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -40,7 +41,7 @@ pub(crate) fn for_version(
     if let Some(previous) = previous {
         let largest = total::largest_max_score(&*tx.store, &assignment.assignment_id, previous)?;
         let (total, source) = (total::of_version(previous, largest), total::source(previous));
-        // A reported maximum says nothing about other tests.
+        // A maximum score taken from reports is only valid for the same test files.
         let is_reported = source == TotalSource::Reports && has_same_files && total > 0;
         if !has_upload || is_reported || source == TotalSource::Solution {
             return Ok((total, source));
@@ -52,7 +53,7 @@ pub(crate) fn for_version(
     })
 }
 
-/// Records the maximum of a new result, and returns the total that its score is out of.
+/// Records the maximum score of a new result. Returns the total that the result's score is out of.
 pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<i64> {
     if tx.context.feature_level < CHECKER_TOTALS {
         return Ok(0);
@@ -75,8 +76,9 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     let is_graded = checker::settings(&version).scores() == CheckScores::Grade;
     match source {
         TotalSource::Assignment if is_graded && largest > total => {
-            // A grade can be twice the assignment's points. Tests that are worth more use another scale, even in a
-            // result where most of them failed to load. Instructors are notified of each grade that is withheld.
+            // A grade can be at most twice the assignment's points. Tests that are worth more than that must be using a
+            // different scale, so the grade is withheld, even if most of the tests failed to load this time.
+            // Instructors are notified of each withheld grade.
             let fits = largest <= total.saturating_mul(2);
             notify_exceeded(tx, check, !fits || largest > largest_before)?;
             Ok(if fits { total } else { largest })

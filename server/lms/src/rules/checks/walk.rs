@@ -1,5 +1,5 @@
-//! Walks apply a checker operation, such as a rerun, to all students of an assignment in batches. The first batch runs
-//! immediately, and the rest run as scheduled jobs.
+//! A *walk* applies a checker operation, such as a rerun, to all students of an assignment in batches. The first batch
+//! runs immediately, and the rest run as scheduled jobs.
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, AttemptRerunRecord, CheckRecord, CheckWalk, CheckedAttemptRecord, CheckerRecord, CourseRecord,
@@ -105,7 +105,8 @@ fn queue_rerun(
     Ok(())
 }
 
-/// Runs a resume, apply or undo walk on one attempt, then updates the student's grade.
+/// Processes one attempt for a walk that resumes checking, applies a rerun or undoes one. Then updates the student's
+/// grade.
 fn update_attempt(
     tx: &mut Tx<'_, '_>,
     (course, assignment): (&CourseRecord, &AssignmentRecord),

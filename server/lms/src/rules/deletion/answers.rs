@@ -1,14 +1,17 @@
-//! Redacts recorded answers after an erasure or the deletion of a course.
+//! Redacts the recorded answers to commands after a person is erased or a course is deleted.
 //!
-//! The answer to each keyed command is recorded for some days (`idempotency.rs`), and can quote names and work. Redaction
-//! replaces the answer with a refusal. The key stays, so a repeated request is still not executed twice.
+//! The answer to each command with an idempotency key is recorded for some days (`idempotency.rs`), and can quote names
+//! and work. Redaction replaces the answer with a refusal. The key stays, so a repeated request is still not executed
+//! twice.
 //!
-//! A client that gets this refusal for a pledge or a submission starts again with new keys. It would lose the submission
-//! time, or submit twice. So those answers are refused only if their caller is erased or their course is deleted.
+//! A client that gets this refusal for a pledge or a submission starts again with new keys. It would then lose the
+//! submission time, or submit twice. Answers to pledges and submissions are therefore only replaced if the caller is
+//! erased or the course is deleted.
 //!
 //! One scan of the table serves all pending deletions. Deletions that happen during a scan share the next one.
 //!
-//! Retention needs no redaction: it deletes work at least four weeks after the course's last change.
+//! Deletions under the retention rule need no redaction, because they happen at least four weeks after the course's
+//! last change.
 
 use lectern_proto::internal::v1::{
     IdempotencyRecord, Outcome, RedactionSubjects, ScheduleRecord, ScheduledRedaction, outcome, schedule_record::What,
@@ -28,11 +31,13 @@ use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The number of records that one step reads.
 const BATCH: usize = 1_000;
-/// The id of the scan in the schedule. It must sort before the cleanup's id: an `Advance` reads its entries up front, so
-/// a scan that ran after the cleanup would overwrite the subjects that the cleanup added.
+/// The scan's id in the schedule. It must sort before the cleanup job's id, so that the scan runs first. An `Advance`
+/// reads its schedule entries up front, so a scan that ran second would overwrite the people and courses that the
+/// cleanup had added.
 const SCHEDULE_ID: &[u8] = b"answers";
 
-/// Schedules the redaction of answers about a person in their courses. If `user_id` is empty, the courses were deleted.
+/// Schedules the redaction of answers about a person in the given courses. An empty `user_id` means that the courses
+/// themselves were deleted.
 ///
 /// `index` is the log index of the erasure or deletion.
 pub(crate) fn begin(tx: &mut Tx<'_, '_>, user_id: &str, course_ids: Vec<String>, index: u64) -> StoreResult<()> {
@@ -127,7 +132,7 @@ fn classify(
     {
         return Ok(Action::Refuse);
     }
-    // A record doesn't store its command, so the steps of a submission are recognised by their answers.
+    // A record doesn't store its command, so recognise the commands of a submission by their answers.
     match Outcome::decode(&*record.outcome).unwrap_or_default().result {
         Some(outcome::Result::Refusal(refusal)) if refusal.reason == Reason::ChunksMissing.as_str() => {
             return Ok(Action::Keep);
@@ -145,7 +150,7 @@ fn classify(
     Ok(if may_quote(store, subjects, caller_id, record)? { Action::Refuse } else { Action::Keep })
 }
 
-/// Returns true if the bytes are the response to a pledge. It names nobody.
+/// Returns true if the bytes are the response to a pledge. Such a response contains no names.
 fn is_pledge(bytes: &[u8]) -> bool {
     let pledge = v1::PledgeResponse::decode(bytes).ok().and_then(|response| response.pledge);
     pledge.is_some_and(|it| is_id(&it.pledge_id) && it.upload.is_some_and(|upload| is_id(&upload.upload_id)))
@@ -163,7 +168,8 @@ fn decode_submit(bytes: &[u8], caller_id: &str) -> Option<(String, v1::SubmitRes
     is_own.then_some((assignment_id, response))
 }
 
-/// Refuses the response to a submission if its course is deleted. Otherwise only removes erased teammates and graders.
+/// Replaces the response to a submission with a refusal if the course is deleted. Otherwise only removes erased
+/// teammates and graders from the response.
 fn classify_submit(
     store: &dyn Store,
     subjects: &RedactionSubjects,
@@ -199,7 +205,8 @@ fn may_quote(
     if words.flat_map(|word| word.windows(ID_BYTES)).any(|id| has_id(&subjects.user_ids, id)) {
         return Ok(true);
     }
-    // Refusals and records from before feature level 10 have no course id. They may be about any of the caller's courses.
+    // Refusals have no course id, and neither do records from before feature level 10. Both may be about any of the
+    // caller's courses.
     let course_ids = if record.course_id.is_empty() {
         enrollment::courses_of(store, caller_id, usize::MAX)?
     } else if has_id(&subjects.user_course_ids, record.course_id.as_bytes()) {
@@ -207,7 +214,8 @@ fn may_quote(
     } else {
         return Ok(false);
     };
-    // Answers to the staff can hold a student's work without their id, as in anonymous grading and imports.
+    // Answers to staff can contain a student's work without the student's id, for example in anonymous grading and
+    // imports.
     let caller = store.record(tables::Users, &key1(caller_id))?.and_then(|record| record.user);
     let rights = caller.and_then(|user| user.rights).unwrap_or_default();
     if rights.admin || rights.tutor {

@@ -1,7 +1,7 @@
-//! Repeats the deletions of earlier releases once, when the cluster reaches feature level 10.
+//! Redoes the deletions that earlier releases left incomplete. Runs once, when the cluster reaches feature level 10.
 //!
-//! Those releases kept the threads and drafts of deleted courses, and an erased person's attempts from before they joined
-//! a team. They also never purged the disks.
+//! Those releases kept the threads and drafts of deleted courses. They kept the attempts that an erased person made
+//! before joining a team. They also never purged the disks.
 
 use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord, ScheduledCleanup, schedule_record::What};
 use lectern_proto::v1::CourseState;
@@ -16,7 +16,7 @@ use crate::store::limits::IDEMPOTENCY_MS;
 use crate::store::words::trail;
 use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
 
-/// Courses or audit entries that one step reads.
+/// The number of courses or audit entries that one step reads.
 const BATCH: usize = 200;
 
 /// Starts the cleanup.
@@ -28,7 +28,7 @@ fn reschedule(tx: &mut Tx<'_, '_>, job: ScheduledCleanup) {
     schedule::at(tx, schedule::LOW_PRIORITY, b"cleanup", ScheduleRecord { what: Some(What::Cleanup(job)) });
 }
 
-/// Repeats the deletions of the next batch of courses or audit entries. Returns the work.
+/// Redoes the deletions found in the next batch of courses or audit entries. Returns the amount of work done.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, job: &ScheduledCleanup) -> StoreResult<usize> {
     let after = Some(&*job.after_key).filter(|key| !key.is_empty());
     let mut keys = if job.in_audit { erasures(tx, after)? } else { courses(tx, after)? };
@@ -41,7 +41,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, job: &ScheduledCleanup) -> StoreResult<us
     Ok(count)
 }
 
-/// Repeats the deletions among the next courses. Returns the keys that it read.
+/// Redoes the deletions found in the next batch of courses. Returns the keys of the rows read.
 fn courses(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>>> {
     let rows = tx.store.records(tables::Courses, &[], after, Order::Ascending, BATCH)?;
     for (_, course) in &rows {
@@ -58,11 +58,11 @@ fn courses(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>
     Ok(rows.into_iter().map(|(key, _)| key).collect())
 }
 
-/// Repeats the erasures among the next entries of the installation's audit log. Returns the keys that it read.
+/// Redoes the erasures found in the next batch of cluster-wide audit entries. Returns the keys of the rows read.
 fn erasures(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>>> {
     let rows = tx.store.records(tables::Audit, &key1(NO_ID), after, Order::Ascending, BATCH)?;
     for (_, entry) in rows.iter().filter(|(_, entry)| entry.action == "account.erase") {
-        // The subject is the pseudonym.
+        // The entry's subject is the erased user's pseudonym.
         let Some(user) = lookup::user(&*tx.store, &entry.subject)?.and_then(|record| record.user) else { continue };
         let enrollments = enrollment::of_user(&*tx.store, &user.user_id)?;
         let course_ids: Vec<String> = enrollments.into_iter().map(|enrollment| enrollment.course_id).collect();
@@ -79,7 +79,7 @@ fn erasures(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8
     Ok(rows.into_iter().map(|(key, _)| key).collect())
 }
 
-/// Returns true if answers from the time of this entry may still be recorded.
+/// Returns true if the audit entry is so recent that answers to commands from that time may still be stored.
 fn is_recent(tx: &Tx<'_, '_>, entry: &AuditRecord) -> bool {
     entry.at_ms > tx.now_ms() - 2 * IDEMPOTENCY_MS
 }

@@ -1,7 +1,7 @@
 //! Deletes the work of one student or of a whole course, table by table in bounded batches.
 //!
-//! Grades stay, without their feedback; they go only with the course itself. Work that a team submitted belongs to its other
-//! members, too, and stays when one of them is deleted.
+//! Grades are kept, but lose their feedback. They are only deleted when the course itself is deleted. A team's
+//! submission belongs to all members, so it is kept when one member's work is deleted.
 //!
 //! `leaks_tests/personal_data.rs` lists what happens to each table.
 
@@ -60,7 +60,8 @@ const COURSE_TABLES: &[Table] = &[
     Table::BulkChanges,
     Table::Usage,
 ];
-/// More tables whose keys begin with an assignment. They go with their course, from [`levels::COMPLETE_DELETION`] on.
+/// More tables whose keys start with an assignment id. Since [`levels::COMPLETE_DELETION`], their rows are deleted with
+/// the course.
 const MORE_OF_ASSIGNMENT: &[Table] = &[
     Table::Overrides,
     Table::RemovedGrades,
@@ -69,7 +70,8 @@ const MORE_OF_ASSIGNMENT: &[Table] = &[
     Table::GradersOf,
     Table::GradingHolds,
 ];
-/// More tables whose keys begin with a course. They go with it, from [`levels::COMPLETE_DELETION`] on.
+/// More tables whose keys start with a course id. Since [`levels::COMPLETE_DELETION`], their rows are deleted with the
+/// course.
 const MORE_OF_COURSE: &[Table] =
     &[Table::Announcements, Table::SavedComments, Table::GraderShares, Table::OutageExtensions, Table::TeamSets];
 /// Tables whose keys start with a user id.
@@ -122,7 +124,7 @@ fn start(tx: &mut Tx<'_, '_>, whose: &Scope<'_>, repeated: bool) {
 }
 
 fn schedule_batch(tx: &mut Tx<'_, '_>, deletion: ScheduledDeletion) {
-    // Use distinct job ids, because a course can be deleted while a deletion of its work is still running.
+    // Use distinct job ids, because a course can be deleted while an earlier job is still deleting its students' work.
     let kind: &[u8] = if deletion.with_grades { b"all work " } else { b"work " };
     let id = [kind, deletion.course_id.as_bytes(), b" ", deletion.user_id.as_bytes()].concat();
     schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::Deletion(deletion)) });
@@ -208,7 +210,8 @@ fn next_assignment(tx: &mut Tx<'_, '_>, at: &mut ScheduledDeletion) -> Result<us
     Ok(0)
 }
 
-/// Returns true if the person's latest attempt is a team's. Below [`levels::COMPLETE_DELETION`] all their attempts stay then.
+/// Returns true if the person's latest attempt was submitted by a team. In that case, feature levels below
+/// [`levels::COMPLETE_DELETION`] keep all of the person's attempts.
 fn is_team_work(tx: &Tx<'_, '_>, cursor: &ScheduledDeletion) -> StoreResult<bool> {
     if cursor.user_id.is_empty() {
         return Ok(false);

@@ -99,7 +99,7 @@ pub(super) fn delete(
         Table::Threads => return threads::delete_thread(tx, cursor, key, decode(table, value)?),
         Table::Accesses if !matches_user(cursor, key, ACCESS_STUDENT_OFFSET) => return Ok(0),
         Table::MaterialsOpened if !matches_user(cursor, key, 2 * ID_BYTES) => return Ok(0),
-        // With the grades before the change.
+        // Also delete the saved grades from before the bulk change.
         Table::BulkChanges => delete_prefix(tx, Table::BulkGrades, &key[ID_BYTES..])?,
         Table::TeamSets => return Ok(teams(tx, key, decode(table, value)?)?),
         Table::Enrollments if cursor.with_grades && is_complete(tx) => {
@@ -128,7 +128,7 @@ fn is_team_work(tx: &Tx<'_, '_>, at: &ScheduledDeletion, table: Table, key: &[u8
             let counted: CountedRecord = decode(table, value)?;
             tx.store.record(tables::Submissions, &key2(key, counted.attempt))?
         }
-        // The person's own attempts are gone by now.
+        // The person's individual attempts have already been deleted, so any remaining attempt is a team's.
         Table::NeedsGrading | Table::RegradesByStudent => {
             submission::latest(&*tx.store, &at.assignment_id, &at.user_id)?
         }
@@ -137,7 +137,7 @@ fn is_team_work(tx: &Tx<'_, '_>, at: &ScheduledDeletion, table: Table, key: &[u8
     Ok(submission.is_some_and(|submission| submission.member_user_ids.len() > 1))
 }
 
-/// Deletes the draft of the erased person's team if they are its only member. Returns the work.
+/// Deletes the draft of the erased person's team if they are its only member. Returns the amount of work done.
 pub(super) fn draft_of_solo_team(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion) -> StoreResult<usize> {
     if at.user_id.is_empty() {
         return Ok(0);
@@ -159,7 +159,8 @@ pub(super) fn draft_of_solo_team(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion) ->
     Ok(work)
 }
 
-/// Expires the open uploads of the course or person now, so that their chunks go before the disk purge. Returns the work.
+/// Expires the course's or person's open uploads now, so that their chunks are deleted before the disk purge. Returns
+/// the amount of work done.
 pub(super) fn expire_uploads(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion) -> StoreResult<usize> {
     let uploads = tx.store.records(tables::Uploads, &[], None, Order::Ascending, usize::MAX)?;
     let work = uploads.len() / 10;
@@ -183,7 +184,7 @@ fn teams(tx: &mut Tx<'_, '_>, key: &[u8], set: TeamSetRecord) -> StoreResult<usi
     Ok(work)
 }
 
-/// Deletes the marks for the course's announcements that a person has read.
+/// Deletes the records of which announcements a person has read in the course.
 fn announcement_reads(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> StoreResult<usize> {
     let reads = tx.store.prefix(tables::AnnouncementReads, &key1(user_id), None, Order::Ascending, usize::MAX)?;
     let work = reads.len() / 10;
@@ -268,8 +269,8 @@ fn delete_late_work_request(
     Ok(1 + work)
 }
 
-/// Deletes a user's read markers: the course's questions that they have seen, their read positions in deleted threads,
-/// and the records of notifications and emails about the course's assignments or deleted threads.
+/// Deletes a user's read markers for a course. These record which questions the user has seen, how far they read in
+/// deleted threads, and which notifications and emails they got about assignments or deleted threads.
 fn delete_read_markers(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> StoreResult<usize> {
     let seen = tx.store.prefix(tables::ItemsSeen, &key1(user_id), None, Order::Ascending, usize::MAX)?;
     let read = tx.store.prefix(tables::ThreadReads, &key1(user_id), None, Order::Ascending, usize::MAX)?;
@@ -292,7 +293,7 @@ fn delete_read_markers(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> S
     }
     for table in [Table::NotificationReads, Table::MailSent] {
         for (key, _) in tx.store.prefix(table, &key1(user_id), None, Order::Ascending, usize::MAX)? {
-            // These keys end with the name of a kind, followed by the id of the assignment or thread.
+            // These keys end with a kind, such as `thread-`, followed by the id of the assignment or thread.
             let subject_id = &key[key.len().saturating_sub(ID_BYTES)..];
             let is_course_assignment = tx.store.contains(tables::Assignments, &key2(course_id, subject_id))?;
             let is_thread = key[ID_BYTES..].starts_with(b"thread-");

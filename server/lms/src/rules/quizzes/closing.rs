@@ -1,10 +1,10 @@
 //! Closes quiz attempts automatically when their time runs out.
 //!
 //! An attempt ends at its time limit or at the student's closing date, whichever comes first. Extra time from an
-//! extension is added to both. An end that falls within an outage is postponed like any other date (`dates.rs`), and
-//! time lost to outages is added back to the time limit. The end is always calculated from the current dates and limit,
-//! so time added during an attempt takes effect. An attempt with neither a time limit nor a closing date ends when the
-//! course is completed.
+//! extension is added to both. If the end falls within an outage, it is postponed like any other date (`dates.rs`).
+//! Time lost to outages is also added back to the time limit. The end is always calculated from the current dates and
+//! limit, so time added during an attempt takes effect. An attempt with neither a time limit nor a closing date ends
+//! when the course is completed.
 //!
 //! A scheduled job runs at the expected end. It either closes the attempt with the saved answers or reschedules itself.
 //! When the dates change for a whole quiz, a separate job reschedules the quiz's open attempts in bounded batches.

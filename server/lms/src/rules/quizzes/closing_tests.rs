@@ -60,7 +60,7 @@ fn rejects_late_answer_before_close_job_runs() {
 }
 
 #[test]
-fn closing_date_shortens_late_started_attempt() {
+fn attempt_started_late_ends_at_closing_date() {
     let mut exam = Exam::new();
     exam.advance_time(LIMIT_MS + LIMIT_MS / 2);
     let begun = exam.start("ada").unwrap();
@@ -154,7 +154,7 @@ fn set_time_limit(exam: &mut Exam, limit_ms: i64) -> Option<i64> {
 }
 
 #[test]
-fn only_longer_limit_affects_running_attempt() {
+fn time_limit_of_running_attempt_can_only_grow() {
     const MORE_MS: i64 = 60_000;
     let mut exam = Exam::new();
     let begun = exam.start("ada").unwrap();
@@ -222,7 +222,7 @@ fn outage_emits_one_event_per_active_quiz() {
 }
 
 #[test]
-fn end_during_outage_is_postponed() {
+fn end_of_attempt_is_postponed_if_within_outage() {
     let mut exam = Exam::new();
     let begun = exam.start("ada").unwrap();
     let ends = begun.ends_at_ms.unwrap();

@@ -186,8 +186,8 @@ fn enter(
     // Calculate the deduction after selecting the attempt, because late days are only spent on the counted attempt.
     let points_deducted = grade::late_deduction(&*tx.store, assignment, user_id, kept.attempt, kept.waived, score)?;
     let auto_post = grade::posts_automatically(assignment) && quiz_settings.scores() == ResultsWhen::AfterAttempt;
-    // An automatic score for missing work may be posted even if the quiz hides its scores. Don't inherit its posted
-    // state in that case.
+    // An automatic score for missing work may be posted even if the quiz hides its scores. The new grade must not
+    // inherit that posted state.
     let inherits_posted_state = |before: &&GradeRecord| auto_post || before.attempt > 0;
     let (posted, posted_at_ms) =
         grade::posting_state(auto_post, before.as_ref().filter(inherits_posted_state), tx.now_ms());
@@ -245,8 +245,8 @@ pub(crate) fn raise_grade(
     grade::grade(&*tx.store, &assignment.assignment_id, &before.user_id)
 }
 
-/// Returns an earlier quiz grade, updated to match the student's attempts, which may have been rescored since. Stores
-/// nothing.
+/// Returns `grade`, updated to match the student's quiz attempts, which may have been rescored since the grade was
+/// entered. Stores nothing.
 pub(crate) fn refreshed_grade(
     store: &dyn Store,
     assignment: &AssignmentRecord,

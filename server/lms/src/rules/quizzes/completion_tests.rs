@@ -64,7 +64,7 @@ fn keeps_highest_latest_or_average_score() {
 }
 
 #[test]
-fn hidden_scores_also_hide_best_attempt() {
+fn best_attempt_is_not_revealed_while_scores_are_hidden() {
     for (answers, better) in [([2, 1], 1), ([1, 2], 2)] {
         let mut exam = Exam::new();
         let never = ResultsWhen::Never.into();
@@ -187,7 +187,7 @@ fn undoing_curve_restores_original_late_deduction() {
 }
 
 #[test]
-fn using_extra_time_is_not_late() {
+fn attempt_finished_in_extra_time_is_not_late() {
     let mut exam = Exam::new();
     // Start so late that the normal time limit ends exactly when the quiz is due and closes.
     exam.advance_time(LIMIT_MS);
@@ -270,7 +270,8 @@ fn curve_and_manual_grade_keep_score_hidden() {
     assert_eq!((cell(&exam).score, cell(&exam).posted), (Some(2 * POINT), false));
 }
 
-/// The zero for missing work is posted. The score that replaces it must not be, while the quiz hides its scores.
+/// The zero for missing work is posted. The quiz score that replaces the zero must stay unposted while the quiz hides
+/// its scores.
 #[test]
 fn score_replacing_posted_zero_stays_hidden() {
     let mut exam = Exam::new();

@@ -51,7 +51,7 @@ fn running_exam_blocks_posts_and_tutor() {
 
 /// Other students can read a team's draft and its name, so either could leak a question.
 #[test]
-fn exam_blocks_team_drafts_and_joining_teams() {
+fn student_cannot_save_team_draft_or_join_team_during_exam() {
     let mut exam = exam();
     exam.class.team_up();
     exam.class.submit_as_team("lab");
@@ -89,7 +89,7 @@ fn expired_exam_does_not_block_tutor() {
 }
 
 #[test]
-fn exam_blocks_tutor_answers_to_earlier_questions() {
+fn tutor_cannot_answer_earlier_question_during_exam() {
     let mut exam = exam();
     let number = ask(&mut exam, "ada", AskedOf::Tutor).unwrap();
     exam.start("ada").unwrap();

@@ -1,8 +1,8 @@
 //! Feeds the answers of quiz attempts into a student's mastery.
 //!
 //! Students can see their mastery, so updating it while a quiz hides its scores would reveal those scores. In that case
-//! the answers are saved as a pending *lesson*. The lesson is applied the next time the student practises or finishes a
-//! quiz after the scores are shown.
+//! the answers are saved as a pending mastery update, called a *lesson*. Once the scores are shown, the update is
+//! applied the next time the student practises or finishes a quiz.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, LessonRecord, QuizAttemptRecord};
 use lectern_proto::v1::ItemKind;
@@ -15,13 +15,13 @@ use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
-/// The maximum number of pending lessons that one command applies.
+/// The maximum number of pending mastery updates that one command applies.
 const MAX_LESSONS_APPLIED: usize = 5;
-/// The maximum number of pending lessons that one command reads. This exceeds the number applied, because lessons from
-/// quizzes that never show their scores stay at the front of the list.
+/// The maximum number of pending mastery updates that one command reads. This exceeds the number applied, because
+/// updates from quizzes that never show their scores stay at the front of the list.
 const MAX_LESSONS_SCANNED: usize = 20;
 
-/// Updates the student's mastery from a submitted and scored attempt, or saves a pending lesson if scores are hidden.
+/// Updates the student's mastery from a submitted and scored attempt. If scores are hidden, saves the update for later.
 pub(crate) fn record_attempt(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -67,7 +67,7 @@ pub(crate) fn last_seen_ms(tx: &Tx<'_, '_>, user_id: &str, item_id: &str) -> Sto
     Ok(at.and_then(|bytes| bytes.try_into().ok()).map(i64::from_be_bytes))
 }
 
-/// Applies the student's pending lessons whose scores are now visible.
+/// Applies the student's pending mastery updates for quizzes whose scores are now visible.
 pub(crate) fn apply_pending_lessons(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
     let waiting = tx.store.records(tables::Lessons, &key1(user_id), None, Order::Ascending, MAX_LESSONS_SCANNED)?;
     let mut applied = 0;
@@ -97,7 +97,7 @@ fn apply_lesson(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord, lesson: &Lesso
     let mut answers = Vec::new();
     for number in &lesson.questions {
         let question = (*number as usize).checked_sub(1).and_then(|index| attempt.questions.get(index));
-        // Skip questions that were dropped after the attempt. They are no evidence of mastery.
+        // Skip questions that were dropped after the attempt. They say nothing about mastery.
         let Some(question) = question.filter(|question| !question.dropped) else { continue };
         let content = bank::version(&*tx.store, &question.item_id, question.version)?;
         if content.kind() == ItemKind::Essay {

@@ -92,7 +92,7 @@ fn curve_leaves_partly_scored_work_queued() {
 }
 
 #[test]
-fn undo_preview_names_who_changed_rubric() {
+fn preview_of_undo_shows_who_changed_rubric() {
     let mut fixture = RubricFixture::new();
     fixture.mark_all("ada");
     let curved = fixture.class.curve("hw1", 1);
@@ -107,7 +107,8 @@ fn undo_preview_names_who_changed_rubric() {
     assert_eq!((&*change.student.as_ref().unwrap().username, &*change.kept), ("ada", "changed since then by root"));
 }
 
-/// Removing a selected level keeps its points. Removing a criterion drops its points until the criterion is restored.
+/// If a selected level is removed from the rubric, the work keeps its points. If a criterion is removed, the work loses
+/// those points until the criterion is restored.
 #[test]
 fn rescores_after_removing_level_or_criterion() {
     let mut fixture = RubricFixture::new();

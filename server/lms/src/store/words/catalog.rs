@@ -20,7 +20,7 @@ pub(crate) struct Phrase {
     pub advice: &'static str,
 }
 
-/// A value that can fill a placeholder in a phrase.
+/// A value that can fill a placeholder in a message template.
 pub trait Value {
     /// Converts the value to the form that is stored in the replicated state.
     fn to_words(&self) -> Words;
@@ -62,7 +62,7 @@ macro_rules! numbers {
 
 numbers! { i64 u32 u64 usize }
 
-/// Builds the stored form of the phrase `name` with the given placeholder values.
+/// Builds the stored form of a message from the template's `name` and the placeholder values.
 pub(crate) fn phrase(name: &str, values: &[&dyn Value]) -> Words {
     let values = values.iter().map(Value::to_words).collect();
     Words { phrase: name.to_owned(), text: String::new(), values }
@@ -81,8 +81,8 @@ macro_rules! refusals {
     };
 }
 
-/// Defines phrases for use inside other messages or records. Each entry becomes a function that takes the placeholder
-/// values and returns `Words`.
+/// Defines message templates for use inside other messages or records. Each entry becomes a function that takes the
+/// placeholder values and returns `Words`.
 macro_rules! phrases {
     ($($name:ident($($value:ident),*): $says:literal $(, $advice:literal)?;)*) => {
         $(pub(crate) fn $name($($value: &dyn $crate::store::words::Value),*) -> lectern_proto::internal::v1::Words {
@@ -104,12 +104,12 @@ macro_rules! phrases_of {
     };
 }
 
-/// Returns all phrases.
+/// Returns all message templates.
 pub(super) fn all() -> impl Iterator<Item = &'static Phrase> {
     because::all().chain(names::PHRASES).chain(rows::PHRASES).chain(trail::PHRASES)
 }
 
-/// Looks up a phrase by name.
+/// Looks up a message template by name.
 pub(super) fn find(name: &str) -> Option<&'static Phrase> {
     static BY_NAME: LazyLock<BTreeMap<&str, &Phrase>> =
         LazyLock::new(|| all().map(|phrase| (phrase.name, phrase)).collect());

@@ -1,4 +1,5 @@
-//! Messages for users, stored as *phrases*: a phrase name plus values, instead of a finished sentence.
+//! Messages for users. Each is stored as a *phrase*: the name of a template plus its values, instead of a finished
+//! sentence.
 //!
 //! The node that answers a request renders the sentence, so the wording can change without a new feature level. Phrase
 //! names and the order of their values are part of the replicated state, and must never change.
@@ -42,7 +43,7 @@ const MAX_LEGACY_MESSAGE_BYTES: usize = 1_000;
 pub struct Sentence {
     /// The full message: what happened, followed by a semicolon and the advice, if any.
     pub message: String,
-    /// The advice alone, or an empty string if the phrase has none.
+    /// The advice alone, or an empty string if the message has none.
     pub advice: String,
 }
 
@@ -75,10 +76,11 @@ pub(crate) fn import_row(row: &ImportedRow, render_fn: fn(&Words) -> String) -> 
     ImportRow { line: row.line, action: row.action, subject: row.subject.clone(), message }
 }
 
-/// Converts `words` to the text and phrase fields of a stored record. Only one of the two is set.
+/// Converts `words` to the two fields of a stored record: plain text and phrase (template name and values). Only one of
+/// the two is set.
 ///
-/// Phrases are stored from feature level `PHRASES` upwards. At lower levels, they are rendered in the first release's
-/// wording.
+/// At feature level `PHRASES` and above, the phrase is stored. At lower levels, it is rendered as plain text in the
+/// first release's wording.
 pub(crate) fn to_stored(words: Words, feature_level: u32) -> (String, Option<Words>) {
     let is_text = words.phrase.is_empty() && words.values.is_empty();
     if feature_level >= levels::PHRASES && !is_text {
@@ -88,7 +90,7 @@ pub(crate) fn to_stored(words: Words, feature_level: u32) -> (String, Option<Wor
     }
 }
 
-/// Renders a stored record's phrase, or returns its plain text if it has no phrase.
+/// Renders a stored record's `words`, or returns its plain `text` if it has no `words`.
 pub(crate) fn render_stored(text: String, words: Option<&Words>) -> String {
     words.map_or(text, render)
 }
@@ -118,7 +120,7 @@ pub(crate) fn render(words: &Words) -> String {
         return render_plain(words, render);
     }
     let Some(phrase) = catalog::find(&words.phrase) else {
-        // The phrase is from a newer release. Fall back to showing its name and values.
+        // The template is from a newer release. Fall back to showing its name and values.
         let values: Vec<String> = words.values.iter().map(render).collect();
         return format!("{}: {}", words.phrase.replace('_', " "), values.join(", "));
     };

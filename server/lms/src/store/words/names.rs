@@ -1,4 +1,4 @@
-//! Names of states, roles, rights, fields and submission types, used as placeholder values in other phrases.
+//! Names of states, roles, rights, fields and submission types, used as placeholder values in other messages.
 
 phrases! {
     state_invited(): "invited";

@@ -1,4 +1,5 @@
-//! Phrases that describe the error or result for one row of an imported file, or for one grade in a bulk change.
+//! Message templates that describe the error or result for one row of an imported file, or for one grade in a bulk
+//! change.
 
 phrases! {
     unknown_column(course): "is not a published assignment of {course}",

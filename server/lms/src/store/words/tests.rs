@@ -27,7 +27,8 @@ fn all_phrases_are_well_formed() {
     }
 }
 
-/// `released.tsv` holds the first release's templates. Each must still have a phrase with all the values that it uses.
+/// `released.tsv` holds the first release's templates. Each must still be in the catalog, with all the values that the
+/// old template uses.
 #[test]
 fn released_templates_match_catalog() {
     for line in include_str!("released.tsv").lines() {
@@ -40,7 +41,7 @@ fn released_templates_match_catalog() {
     }
 }
 
-/// A stored refusal has no message text. The node that responds renders it from the phrase.
+/// A stored refusal has no message text. The responding node renders the text from the template and its values.
 #[test]
 fn refusal_renders_message_and_advice() {
     let refusal = because::too_long(&"the comment", &1_usize, &7_usize).to_proto();
@@ -51,7 +52,7 @@ fn refusal_renders_message_and_advice() {
     assert_eq!(render_legacy(refusal.words.as_ref().unwrap()), "the comment has 1 byte; at most 7 fit: shorten it");
 }
 
-/// The first release stored finished messages instead of phrases.
+/// The first release stored finished messages instead of template names and values.
 #[test]
 fn legacy_message_is_returned_unchanged() {
     let refusal = lectern_proto::internal::v1::Refusal { message: "closed; ask {0}".into(), ..Default::default() };
@@ -64,14 +65,15 @@ fn placeholders_in_user_input_are_not_expanded() {
     assert!(render(&words).contains("`{course} no_term`"), "{}", render(&words));
 }
 
-/// A newer release may store phrases that this release doesn't know.
+/// A newer release may store template names that this release doesn't know.
 #[test]
 fn unknown_phrase_shows_name_and_values() {
     let words = phrase("no_such_badge", &[&"gold", &3_u32]);
     assert_eq!(render(&words), "no such badge: gold, 3");
 }
 
-/// Row errors are stored as phrases from feature level `PHRASES` on, and as plain text below it.
+/// At feature level `PHRASES` and above, row errors are stored as template names with values. Below that level, they
+/// are stored as plain text.
 #[test]
 fn row_error_format_depends_on_feature_level() {
     let problem = joined("; ", vec![rows::no_user_id(), because::empty(&"full_name").words]);
@@ -89,7 +91,7 @@ fn row_error_format_depends_on_feature_level() {
     );
 }
 
-/// Phrases truncate each value. The first release's format truncates the whole message instead.
+/// The current format truncates each value. The first release's format truncates the whole message instead.
 #[test]
 fn long_refusal_values_are_truncated() {
     let refusal = because::no_account(&"é".repeat(2_000));

@@ -1,4 +1,4 @@
-//! Phrases for the audit log and the list of grade changes: subjects, old and new values, and reasons.
+//! Message templates for the audit log and the list of grade changes: subjects, old and new values, and reasons.
 
 phrases! {
     from_provider(provider): "from {provider}";

@@ -16,10 +16,10 @@ use crate::commands::quiz as quizzes;
 const MAX_BATCH_ITEMS: usize = 50;
 /// The maximum estimated size of the questions in one call, in bytes.
 const MAX_BATCH_BYTES: usize = 1 << 20;
-/// The revision of a quiz's assignment after it was created and its questions and points were set.
+/// The revision that a quiz's assignment has once it is created and its questions and points are set.
 const REVISION_WITH_QUESTIONS: u64 = 2;
 
-/// The number that each question has in the target course, in the order of the source course.
+/// The number that each question has in the target course. The questions are in the same order as in the source course.
 pub(super) struct ItemNumbers(Vec<u32>);
 
 /// A question that has to be created, with its index in the source course.
@@ -87,8 +87,8 @@ impl CourseCreator<'_> {
         Ok(())
     }
 
-    /// Returns the slugs of quizzes that an interrupted run set up but didn't get to publish. Skips quizzes that
-    /// someone hid on purpose, which have a higher revision.
+    /// Returns the slugs of quizzes that an interrupted run set up but didn't publish. Skips quizzes that someone hid
+    /// on purpose. Those quizzes have a higher revision.
     fn quizzes_left_unpublished(&self, source: &Course) -> Vec<String> {
         if self.before != ExistingCourse::Ours {
             return Vec::new();
@@ -99,7 +99,7 @@ impl CourseCreator<'_> {
         untouched.filter(|slug| is_published(source, slug) && !is_published(&self.existing.course, slug)).collect()
     }
 
-    /// Archives questions and releases them for practice to match the source course.
+    /// Archives questions or releases them for practice, so that they match the source course.
     ///
     /// This must run after the quizzes are set up. A new quiz can't use archived questions, but a source quiz may
     /// contain questions that were archived later.
@@ -117,8 +117,9 @@ impl CourseCreator<'_> {
         Ok(())
     }
 
-    /// Returns the numbers of the questions that need a flag (archived or practice) and don't have it yet, including
-    /// those created by an interrupted run. When adding to another course, its existing questions are skipped.
+    /// Returns the numbers of the questions that still need a flag (archived or practice). This includes questions that
+    /// an interrupted run created. When adding to a course that we didn't create, skips that course's existing
+    /// questions.
     fn items_to_flag(
         &self,
         wanted: &[Item],
@@ -139,8 +140,8 @@ fn is_published(course: &Course, assignment: &str) -> bool {
     course.assignments.iter().any(|it| it.slug == assignment && it.published)
 }
 
-/// Splits questions into batches that each fit into one call. A batch holds either only drafts or no drafts, as its
-/// flag indicates.
+/// Splits questions into batches that each fit into one call. Drafts are never mixed with other questions. The flag
+/// returned with each batch is true if the batch holds drafts.
 fn split_into_batches(new: Vec<NewItem>) -> Vec<(bool, Vec<NewItem>)> {
     let (mut batches, mut bytes): (Vec<(bool, Vec<NewItem>)>, usize) = (Vec::new(), 0);
     for item in new {
@@ -185,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn batches_split_on_drafts_and_limits() {
+    fn batches_separate_drafts_and_stay_within_limits() {
         let new = |index, drafted, bytes| NewItem {
             index,
             content: v1::ItemContent { prompt: "x".repeat(bytes), ..v1::ItemContent::default() },

@@ -1,7 +1,7 @@
-//! Adaptive practice, based on each student's mastery of topics in the replicated state.
+//! Adaptive practice, based on each student's mastery of topics. Mastery is stored in the replicated state.
 //!
 //! The mastery model is in `records/mastery/` and doesn't access tables. This module feeds answers to the model and
-//! uses its estimates:
+//! uses the model's estimates:
 //!
 //! ```text
 //! quiz attempt ends ──► quiz_evidence.rs: first answers ──┬─► learning.rs: student, topics, items
@@ -12,8 +12,8 @@
 //!
 //! * Only a student's first answer to a question counts, whether in a quiz or in practice. Once the student has seen
 //!   the correct answer, no later answer counts.
-//! * Mastery must not reveal scores that a quiz hides. Answers with hidden scores are deferred until the scores are
-//!   shown.
+//! * Mastery must not reveal scores that a quiz hides. While scores are hidden, the answers don't affect mastery. They
+//!   are deferred until the scores are shown.
 //! * The work per command is bounded. A command processes one attempt or one practice question, plus a few deferred
 //!   attempts (`LessonRecord`).
 

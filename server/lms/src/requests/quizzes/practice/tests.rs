@@ -126,7 +126,7 @@ fn quiz_questions_are_withheld_until_quiz_closes() {
 }
 
 #[test]
-fn withheld_question_reports_newest_quiz() {
+fn reports_the_newest_quiz_that_withholds_a_question() {
     let mut exam = Exam::new();
     exam.class.assignment("q2", 0, |it| it.submission_types = vec![v1::SubmissionType::Quiz.into()]);
     let request = v1::SetQuizRequest {
@@ -141,7 +141,7 @@ fn withheld_question_reports_newest_quiz() {
     assert_eq!(quiz_slugs, ["q2", "q1"]);
 }
 
-/// A question stays out of practice while an attempt uses it, even if it was removed from the quiz.
+/// A question stays out of practice while an attempt uses it, even if the question was removed from the quiz.
 #[test]
 fn questions_in_running_attempt_are_withheld() {
     let mut exam = Exam::new();
@@ -205,7 +205,7 @@ fn with_hidden_scores() -> Exam {
     exam
 }
 
-/// Mastery must catch up even for a student who never practises.
+/// Mastery must be brought up to date even for a student who never practises.
 #[test]
 fn next_quiz_submission_applies_deferred_answers() {
     let mut exam = with_hidden_scores();
@@ -264,7 +264,7 @@ fn drafted_question_needs_approval_before_release() {
 }
 
 #[test]
-fn practice_requests_enforce_roles() {
+fn practice_requests_require_the_right_role() {
     let mut class = class();
     practise(&mut class, "bob", true);
     assert_eq!(mastery(&class, "ada", "bob").unwrap_err(), "WRONG_ROLE");
@@ -275,7 +275,7 @@ fn practice_requests_enforce_roles() {
 }
 
 #[test]
-fn topic_mastery_is_mean_of_students() {
+fn class_mastery_of_topic_is_mean_over_students() {
     let mut class = class();
     for round in 0..10 {
         practise(&mut class, "ada", round % 3 > 0);

@@ -39,7 +39,7 @@ const SUBJECTS: [&[Phrase]; 10] = [
     work::PHRASES,
 ];
 
-/// Returns the phrases of all refusals.
+/// Returns the message templates of all refusals.
 pub(super) fn all() -> impl Iterator<Item = &'static Phrase> {
     SUBJECTS.into_iter().flatten()
 }
