@@ -16,7 +16,7 @@
 //! Invariants
 //! - The tutor never sees answer keys or model solutions, only their digests ([`leaks`]).
 //! - Every sentence is checked before it is shown ([`release`]).
-//! - Every stream ends with an explicit reason ([`stream::StreamError`]).
+//! - Every stream ends with an explicit reason ([`stream::End`]).
 //! - Prompts always fit the model's context, and the model's token count is checked against the prompt that was sent
 //!   ([`budget`]).
 //! - Untrusted text is stripped of invisible characters and wrapped in delimiter lines that the text can't forge

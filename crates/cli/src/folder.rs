@@ -69,7 +69,7 @@ impl Junk {
     }
 }
 
-/// Returns true if a file matches a junk entry or is inside a junk folder. `junk` must be sorted by name, as [`junk`]
+/// Returns true if a file matches a junk entry or is inside a junk folder. `junk` must be sorted by name, as [`find_junk`]
 /// returns it.
 pub fn is_junk(junk: &[Junk], name: &str) -> bool {
     let folders = name.match_indices('/').map(|(at, _)| &name[..=at]);

@@ -17,7 +17,7 @@
 //! hasn't appeared in the conversation, it leaks in any statement.
 //!
 //! If there is no answer key, the guard infers the expected answer from the questions in the conversation, and applies
-//! the same rules ([`Guard::attach_prompt`]).
+//! the same rules ([`Guard::with_question`]).
 
 mod answer;
 mod arithmetic;
