@@ -13,7 +13,8 @@ type Version = [u32; 3];
 /// Generates `LAST_RELEASE` and `added_fields`.
 pub fn generate(pool: &DescriptorPool) -> Result<String, Box<dyn Error>> {
     let (released, last @ [major, minor, patch]) = read_releases()?;
-    // An unreleased field is newer than every release, even before the version number is raised.
+    // An unreleased field must count as newer than every release, even if the crate's version number hasn't been raised
+    // yet.
     let unreleased = parse_version(&env::var("CARGO_PKG_VERSION")?)?.max([major, minor, patch + 1]);
     let since = |name: &str| released.get(name).copied().unwrap_or(unreleased);
 
@@ -55,7 +56,8 @@ fn read_releases() -> Result<(BTreeMap<String, Version>, Version), Box<dyn Error
             let [owner, second, third, _] = row.split('\t').collect::<Vec<_>>()[..] else {
                 return Err(format!("expected four columns: {row}").into());
             };
-            // Fields and enum values have a number before their name. A oneof's fields are under `Message.oneof`.
+            // In a released contract, a field or enum value has its number before its name. A oneof's fields are listed
+            // under `Message.oneof`.
             let name = if second.parse::<u32>().is_ok() { third } else { second };
             let owner = owner.split('.').next().unwrap_or(owner);
             since.entry(format!("{owner}.{name}")).or_insert(*version);

@@ -21,8 +21,8 @@ pub struct Command {
     pub name: String,
     /// The full name of the field's type.
     pub message: String,
-    /// The rules declared on the field itself. A command that embeds a request uses the rules of that request's method
-    /// instead.
+    /// The rules declared on the command's own field. They don't apply if the command embeds a request. Such a command
+    /// uses the rules of that request's method.
     pub rules: Rules,
 }
 
@@ -207,9 +207,10 @@ mod tests {
         assert_error(|it| it.methods.clear(), "command pin_post: no feature level");
     }
 
-    /// If a new command copied its feature level from an older method, old nodes would stop during an upgrade.
+    /// If a new command reused the feature level of an older method, nodes on the old release would stop during an
+    /// upgrade.
     #[test]
-    fn rejects_new_command_at_released_level() {
+    fn rejects_new_command_that_reuses_a_released_feature_level() {
         assert_error(|it| it.methods[0].rules.level = 9, "use `level: 10`");
     }
 
@@ -219,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_command_that_embeds_a_secret_request() {
+    fn rejects_command_that_embeds_a_request_with_a_secret() {
         assert_error(|it| it.methods[0].kind = Some("SECRET".into()), "must not be stored in the log");
     }
 

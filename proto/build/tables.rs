@@ -1,7 +1,8 @@
-//! Generates the tables of methods and commands that the other crates expand.
+//! Generates the tables of methods and commands. Other crates use these tables to generate code.
 //!
-//! Each table is a macro that calls another macro with its rows. `table!(callback, { extra })` expands to
-//! `callback! { extra rows }`. The code that uses a table is therefore ordinary source in the crate that needs it.
+//! Each table is a macro that passes the table's rows to a callback macro. `table!(callback, { extra })` expands to
+//! `callback! { extra rows }`. The code that uses a table can therefore be written as ordinary source in the crate that
+//! needs that code.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;

@@ -10,7 +10,7 @@
 /// The request header, such as `lectern-contract: 0.1.0 AssignmentGroupSettings.bonus`.
 pub const HEADER: &str = "lectern-contract";
 
-/// The release to assume if a request has no header. It is the last release that didn't send the header.
+/// The release to assume if a request has no header. This was the last release whose clients didn't send the header.
 const DEFAULT_RELEASE: Version = [0, 2, 0];
 
 /// Major, minor and patch number.
@@ -49,8 +49,8 @@ pub fn header(path: &str) -> Option<String> {
     Some([release.as_str()].into_iter().chain(unreleased).collect::<Vec<_>>().join(" "))
 }
 
-/// Returns the header to assume for a client of release 0.1.0, which doesn't send one. Only the user agent
-/// distinguishes such a client from release 0.2.0.
+/// Returns the header to assume for a client of release 0.1.0, which sends no header. Only the user agent distinguishes
+/// such a client from a client of release 0.2.0.
 pub fn header_for_user_agent(user_agent: &str) -> Option<&'static str> {
     let (program, version) = user_agent.split_once('/')?;
     let is_ours = matches!(program, "lectern-cli" | "lectern-client" | "lectern-tutor");

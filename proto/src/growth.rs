@@ -1,7 +1,7 @@
 //! Estimates how much memory a request will take once it is decoded.
 //!
 //! An empty list entry takes two bytes on the wire but more than a hundred in memory. The server limits the encoded
-//! size of requests, which only bounds memory if decoding can't expand them too much.
+//! size of requests. That limit only bounds memory use if decoding can't expand a request too much.
 
 use prost::encoding::{DecodeContext, WireType, decode_key, decode_varint, skip_field};
 
@@ -46,7 +46,8 @@ impl Shape {
     /// Subtracts the decoded size of the next `length` bytes from `budget`. Returns `None` if the budget runs out or
     /// the input is malformed.
     ///
-    /// This mirrors prost, which allocates a nested field before it notices that the field overruns its parent.
+    /// This mirrors prost, which allocates memory for a nested field before noticing that the field extends past the
+    /// end of its parent message.
     fn charge(&self, budget: &mut usize, encoded: &mut &[u8], length: usize) -> Option<()> {
         let rest = encoded.len().checked_sub(length)?;
         if self.parts.is_empty() {
@@ -114,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn false_length_cannot_bypass_budget() {
+    fn forged_field_length_cannot_bypass_budget() {
         let files = vec![FileDeclaration::default(); 10_000];
         let students = vec![StudentFeedback { files, ..StudentFeedback::default() }];
         let feedback = Some(GiveFeedbackRequest { students, ..GiveFeedbackRequest::default() });

@@ -59,7 +59,7 @@ pub const DEFAULT_SECTION: &str = "Default";
 /// The name of the checker file with the public tests, which students may download.
 pub const PUBLIC_TESTS: &str = "public/tests.zip";
 
-/// The start of a similarity case's title. The rest names the two students and the assignment, such as
+/// The start of a similarity case's title. The rest of the title names the two students and the assignment, such as
 /// `ada and grace (cs101-f25/hw1)`. The server reads the title to decide who may see the case.
 pub const CASE_TITLE_PREFIX: &str = "Similar passages: ";
 

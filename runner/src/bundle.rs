@@ -33,7 +33,7 @@ pub struct Bundle {
     pub contract: Contract,
     /// The contents of the bundle's `setup.sh`, if it has one.
     pub setup: Option<String>,
-    /// True if, judging by the bundle's files, students' code can't read the tests or write the result.
+    /// True if the bundle's files indicate that students' code can't read the tests or write the result.
     pub is_protected: bool,
     /// The programs that the bundle's scripts start.
     pub(crate) needs: Needs,

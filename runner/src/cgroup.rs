@@ -37,8 +37,8 @@ pub fn delegated() -> Option<PathBuf> {
         rustix::fs::getxattr(&group, name, &mut value).is_ok_and(|length| value[..length] == *b"1")
     };
     let is_delegated = has_xattr("user.delegate") || has_xattr("trusted.delegate");
-    // Preparing fails if the cgroup contains unrelated processes. The runner then enforces the limits by polling, as it
-    // does without a cgroup.
+    // `prepare` fails if the cgroup contains unrelated processes. The runner then enforces the limits by polling, as it
+    // does when no cgroup is delegated.
     (is_delegated && prepare(&group).is_ok()).then_some(group)
 }
 
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn cgroup_sets_and_reports_limits() {
+    fn cgroup_sets_limits_and_reports_which_was_reached() {
         let parent = tempfile::tempdir().unwrap();
         fs::write(parent.path().join("cgroup.subtree_control"), "").unwrap();
         prepare(parent.path()).unwrap();

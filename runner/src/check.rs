@@ -20,12 +20,12 @@ use crate::{Bundle, Limits, Machine, Outcome, StateDir, System};
 
 /// The helper binary that checkers use to isolate a student's program from the tests.
 const CHECK_HELPER: &str = "lectern-check";
-/// The folder with the runner's own programs in a sandbox. It is last in `PATH`.
+/// The folder inside a sandbox that holds the runner's own programs. This folder is last in `PATH`.
 const PROGRAMS: &str = "/run/lectern";
 /// The folder with replacements for system programs. If there are any replacements, this folder is first in `PATH`.
 const OVERRIDES: &str = "/run/lectern/overrides";
-/// Environment variables that make pip and npm fail immediately when there is no network. They also let pip accept
-/// packages that are already installed.
+/// Environment variables that make pip and npm fail immediately when there is no network. The variables also let pip
+/// accept packages that are already installed.
 const OFFLINE: [(&str, &str); 3] =
     [("PIP_RETRIES", "0"), ("PIP_BREAK_SYSTEM_PACKAGES", "1"), ("npm_config_fetch_retries", "0")];
 
@@ -65,7 +65,8 @@ impl Runner {
     /// Creates a runner that stores its environments in the `state` folder.
     pub fn new(machine: Machine, state: &Path, system: System) -> Result<Self> {
         let state = StateDir::open(state)?;
-        // Look for the helper next to this executable, and one folder up because test binaries live in a subfolder.
+        // Look for the helper next to this executable. Also look one folder up, because test binaries are in a
+        // subfolder.
         let exe = std::env::current_exe().ok();
         let candidates =
             exe.iter().flat_map(|exe| exe.ancestors().skip(1).take(2)).map(|folder| folder.join(CHECK_HELPER));

@@ -111,7 +111,8 @@ pub struct TryArgs {
     /// Run the tests twice, and fail if the results differ.
     #[arg(long)]
     pub twice: bool,
-    /// Show the result as `lectern-student check show` does, with only the tests that students see immediately.
+    /// Show the result in the format of `lectern-student check show`, with only the tests that students see
+    /// immediately.
     #[arg(long)]
     pub as_student: bool,
     /// Use this file as `submission_metadata.json`. The default has a placeholder name and dates.

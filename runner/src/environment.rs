@@ -26,8 +26,8 @@ const NETWORK_VARIABLES: [&str; 8] = [
 ];
 /// The `PATH` inside the sandbox.
 pub const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/run/lectern";
-/// Updates the apt package lists, then runs `setup.sh`. In other autograders' images, the lists are already updated
-/// when the script runs.
+/// Updates the apt package lists, then runs `setup.sh`. The update matches other autograders, whose images already have
+/// updated lists when the script runs.
 const SETUP_COMMAND: &str =
     "if command -v apt-get >/dev/null; then apt-get -q update; fi; exec bash /autograder/source/setup.sh";
 

@@ -24,7 +24,8 @@ pub struct Limits {
 pub const MAX_WALL_TIME: Duration = Duration::from_mins(10);
 /// The maximum number of files that a run may write.
 pub const MAX_FILES: u64 = 100_000;
-/// The maximum depth of nested folders. Submissions stay below 200 levels because the cluster limits file names.
+/// The maximum depth of nested folders. Submissions have fewer than 200 levels, because of the cluster's limits on file
+/// names.
 pub const MAX_DEPTH: usize = 256;
 
 impl Default for Limits {
@@ -41,7 +42,8 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// Returns the limits for an approved `setup.sh`: one hour of wall-clock time, and otherwise unlimited.
+    /// Returns the limits for an approved `setup.sh`. Wall-clock time is limited to one hour, and all other resources
+    /// are unlimited.
     pub fn for_setup() -> Self {
         let unlimited = u64::MAX;
         let wall = Duration::from_hours(1);

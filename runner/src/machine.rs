@@ -1,4 +1,4 @@
-//! Checks that this machine meets the requirements for sandboxing, and suggests how to fix any that it doesn't meet.
+//! Checks that this machine meets the requirements for sandboxing, and suggests a fix for each unmet requirement.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -138,7 +138,7 @@ fn check_helpers() -> Finding {
     Finding { name: "util-linux", is_met, is_required: true, description, advice: advice.into() }
 }
 
-/// Runs a test program in a sandbox with an overlay mount, like a real check.
+/// Runs a test program in a sandbox with an overlay mount, as a real check would.
 pub(crate) fn try_sandbox(machine: &Machine, state: &StateDir, system: &System) -> Result<()> {
     let scratch = state.create_scratch()?;
     let folders = ["lower", "upper", "work"].map(|name| scratch.path().join(name));

@@ -35,8 +35,8 @@ const START_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The shell script that starts bubblewrap in the new user namespace.
 ///
-/// It waits for a line on stdin, which signals that the user IDs are mapped. It then closes inherited file descriptors,
-/// forbids nested user namespaces, switches to user 0 and executes bubblewrap.
+/// The script waits for a line on stdin, which signals that the user IDs are mapped. The script then closes inherited
+/// file descriptors, forbids nested user namespaces, switches to user 0 and executes bubblewrap.
 ///
 /// `$0` is the file where bubblewrap records whether the program started. `$1` is the `setpriv` flag that keeps or
 /// clears supplementary groups.
@@ -51,7 +51,8 @@ exec setpriv --reuid 0 --regid 0 "$groups" prlimit "$@" 3>>"$0""#;
 pub enum UserMapping {
     /// Maps to a range of IDs that the host doesn't use. Requires root.
     Shifted,
-    /// Maps each ID to itself, with no privileges on the host beyond file access. Used to install packages.
+    /// Maps each ID to itself. The only privilege that this grants on the host is file access. Used to install
+    /// packages.
     Identity,
     /// Maps user 0 to the user who started the runner. The sandbox has no other users.
     CurrentUser,
@@ -127,7 +128,7 @@ impl Program<'_> {
         Ok(ProgramResult { code: exit_code(exit_status), limit_reached, output, errors })
     }
 
-    /// Spawns the process that will execute bubblewrap, and threads that read its stdout and stderr.
+    /// Spawns the process that will execute bubblewrap. Also starts threads that read the process's stdout and stderr.
     fn start(&self, bubblewrap: &Path, status: &Path) -> io::Result<(Child, Reader, Reader)> {
         let groups = if self.users == UserMapping::CurrentUser { "--keep-groups" } else { "--clear-groups" };
         let (output, output_end) = io::pipe()?;

@@ -31,7 +31,7 @@ pub struct Report {
     pub tests: Vec<Test>,
     /// The checker's feedback on the submission as a whole.
     pub output: String,
-    /// When students may see `output` and any points that don't belong to a test.
+    /// Determines when students may see `output` and the points that belong to no test.
     pub visibility: Visibility,
     /// The checker's stdout and stderr.
     pub log: String,
@@ -58,7 +58,7 @@ pub struct Test {
     pub visibility: Visibility,
     /// The test's output or feedback.
     pub output: String,
-    /// Other fields from the checker, unchanged, such as the test's number, tags and text formats.
+    /// The checker's other fields, such as the test's number, tags and text formats. They are kept unchanged.
     pub extra_fields: Map<String, Value>,
 }
 

@@ -166,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn read_rejects_symlinks_and_non_files() {
+    fn reads_only_regular_files_and_rejects_symlinks() {
         let home = tempfile::tempdir().unwrap();
         let (inside, outside) = (home.path().join("in"), home.path().join("out"));
         fs::create_dir_all(inside.join("sub")).unwrap();

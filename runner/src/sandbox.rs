@@ -99,7 +99,8 @@ impl Sandbox {
         for (name, value) in &self.variables {
             args.extend(["--setenv".into(), name.into(), value.clone()]);
         }
-        // Make the root read-only. It is held in memory with no size limit, so a program could otherwise fill it.
+        // Make the root file system read-only. It is held in memory with no size limit, so a program could otherwise
+        // fill the memory.
         args.extend(["--remount-ro", "/", "--chdir"].map(OsString::from));
         args.push(self.directory.clone().into());
         args
@@ -120,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn layers_become_overlay_or_bind_mount() {
+    fn layers_are_mounted_with_overlay_or_bind() {
         let mount = |lower: &[&str], upper: Option<(PathBuf, PathBuf)>| {
             let lower = lower.iter().map(PathBuf::from).collect();
             Mount::Overlay { lower, upper, at: "/usr".into() }.arguments().join(" ".as_ref()).into_string().unwrap()

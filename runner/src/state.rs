@@ -27,8 +27,8 @@ static STARTED_MS: LazyLock<u64> = LazyLock::new(|| Ulid::generate().timestamp_m
 #[derive(Clone, Debug)]
 pub struct StateDir {
     folder: PathBuf,
-    /// The host user ID that owns sandbox files. `None` if the runner is not root, in which case the runner's user owns
-    /// them.
+    /// The host user ID that owns sandbox files. `None` if the runner is not root, in which case the files belong to
+    /// the runner's user.
     owner: Option<u32>,
 }
 
@@ -125,8 +125,8 @@ impl StateDir {
 
     fn give_at(&self, path: &Path, depth: usize) -> io::Result<()> {
         let Some(base_uid) = self.owner else { return Ok(()) };
-        // Allow two extra levels: one for the bundle's folder in the environment, and one for the files in the deepest
-        // folder.
+        // Allow two extra levels. One is for the bundle's folder in the environment, and the other is for the files in
+        // the deepest folder.
         if depth > MAX_DEPTH + 2 {
             return Err(io::Error::other(format!("it has folders over {MAX_DEPTH} levels deep")));
         }
@@ -239,7 +239,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn copy_keeps_symlinks_and_respects_replace() {
+    fn copy_keeps_symlinks_and_overwrites_only_if_asked() {
         let home = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().unwrap();
         let state = StateDir::open(&home.path().join("state")).unwrap();
         let (from, to) = (home.path().join("from"), home.path().join("to"));

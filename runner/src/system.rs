@@ -1,5 +1,5 @@
-//! The root file system that sandboxed programs see. It is either the host's, or a folder chosen by an administrator,
-//! such as an Ubuntu created with `debootstrap`.
+//! The root file system that sandboxed programs see. It is either the host's file system or a folder chosen by an
+//! administrator, such as an Ubuntu installation created with `debootstrap`.
 //!
 //! With the host's system, programs see `/usr` and a copy of the world-readable files in `/etc`. They can't see home
 //! folders or keys, and `/var` contains only the records of installed packages.
@@ -13,8 +13,8 @@ use lectern_cli::{Error, Result};
 
 use crate::{StateDir, sandbox::Mount};
 
-/// Top-level folders that are never mounted from a custom root file system, because the sandbox provides its own or
-/// omits them.
+/// Top-level folders that are never mounted from a custom root file system. The sandbox either has its own version of
+/// each folder or does without it.
 const EXCLUDED_FOLDERS: [&str; 12] =
     ["autograder", "boot", "dev", "lost+found", "media", "mnt", "old_root", "proc", "root", "run", "sys", "tmp"];
 /// The folders under `/var` that record the host's installed packages.

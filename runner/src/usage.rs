@@ -63,8 +63,8 @@ impl Usage {
 
     /// Returns true if the processes together use more than `limit` bytes of memory.
     pub fn exceeds_memory(&self, limit: u64) -> bool {
-        // Check RSS first because it is cheap. PSS is slower to read but exact, since it counts shared memory only
-        // once.
+        // Check the resident set size (RSS) first because it is cheap to read. The proportional set size (PSS) is
+        // slower to read but exact, since it counts shared memory only once.
         self.memory("status", &["RssAnon:", "RssShmem:"]) > limit
             && self.memory("smaps_rollup", &["Pss_Anon:", "Pss_Shmem:"]) > limit
     }
@@ -84,7 +84,7 @@ impl Usage {
 fn parse(line: &str) -> Option<Stat> {
     let fields: Vec<&str> = line.rsplit_once(')')?.1.split_whitespace().collect();
     let number = |at: usize| fields.get(at)?.parse::<u32>().ok();
-    // Sum the user and kernel time of the process and of the children that it has waited for.
+    // Sum the user and kernel CPU time. Include the time of child processes that this process has waited for.
     let ticks = (11..=14).map(number).sum::<Option<u32>>()?;
     Some(Stat { parent: number(1)?, ticks, threads: number(17)? })
 }

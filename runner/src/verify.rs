@@ -23,8 +23,8 @@ impl Step {
     }
 }
 
-/// Returns true if a report has full points, even if extra-credit tests failed. If the tests carry no points, they must
-/// all pass.
+/// Returns true if a report has full points, even if extra-credit tests failed. If the tests are worth no points,
+/// returns true only if they all passed.
 fn has_full_score(report: &Report) -> bool {
     let all_pass = report.tests.iter().all(|test| test.status == Status::Passed);
     let is_scored = !report.tests.is_empty() || report.score > 0;
@@ -66,7 +66,7 @@ pub fn check_agreement(first: &Outcome, second: &Outcome) -> Step {
     Step { name: "agreement", is_met: differs.is_none(), description, detail: String::new() }
 }
 
-/// Checks that the starter code gets a result within the limits, but not full points.
+/// Checks that the starter code gets a result within the limits, and that it doesn't get full points.
 pub fn check_starter(outcome: &Outcome) -> Step {
     let is_done = completed_report(outcome).map(has_full_score);
     let suffix = if is_done == Some(true) { ", so the tests ask for nothing" } else { "" };

@@ -71,7 +71,7 @@ fn accepts_junit_report_as_result() {
 }
 
 #[test]
-fn crash_fails_only_one_test() {
+fn crash_affects_only_one_test() {
     let list = json!({"tests": [
         {"name": "crashes", "run": "sh crash.sh", "output": "5", "points": 2},
         {"name": "hours", "setup": "echo built > built", "run": "sh add.sh", "input": "2 3", "output": "5",
@@ -130,7 +130,7 @@ fn failed_setup_is_reported_and_not_cached() {
 }
 
 #[test]
-fn twice_flag_detects_flaky_tests() {
+fn running_twice_detects_flaky_tests() {
     let random = r#"printf '{"tests": [{"name": "fast", "score": %d}]}' 0x$(head -c7 /proc/sys/kernel/random/uuid) > results/results.json"#;
     let run = Fixture::new().autograder(random).check(&["--twice"]);
     assert_eq!(run.code, 1);

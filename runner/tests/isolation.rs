@@ -24,7 +24,7 @@ fn assert_stopped(run: &RunOutput, limit: &str) {
 }
 
 #[test]
-fn cpu_limit_stops_endless_loop() {
+fn endless_loop_is_stopped_by_cpu_limit() {
     let began = Instant::now();
     assert_stopped(&check("while :; do :; done", &["--cpu", "1s"]), "cpu");
     // Allow a wide margin, since the machine may be busy. Without the CPU limit, the run would take three minutes.
@@ -43,7 +43,7 @@ fn wall_limit_stops_sleeping_program() {
 }
 
 #[test]
-fn process_limit_stops_fork_bomb() {
+fn fork_bomb_is_stopped_by_process_limit() {
     assert_stopped(&check("bomb() { bomb | bomb & }; bomb; sleep 600", &["--processes", "64"]), "processes");
 }
 
@@ -69,9 +69,9 @@ fn disk_limit_stops_huge_writes() {
     assert_stopped(&check(write, &[]), "files");
 }
 
-/// A checker that copies a student's huge output into `results.json` must not be reported as broken.
+/// If a checker copies a student's huge output into `results.json`, the checker must not be reported as broken.
 #[test]
-fn oversized_result_counts_as_file_limit() {
+fn oversized_result_is_reported_as_exceeding_file_limit() {
     let fixture = Fixture::new().autograder("bash submission/main.sh > results/results.json");
     assert_stopped(&fixture.submission("main.sh", "head -c 20M /dev/zero").check(&[]), "files");
 }
@@ -167,7 +167,7 @@ fn refuses_missing_or_outdated_bubblewrap() {
 #[test]
 fn runs_as_non_root_user() {
     if !rustix::process::getuid().is_root() {
-        // When the suite runs as a non-root user, every other test already covers this.
+        // If the suite is already running as a non-root user, the other tests cover this case.
         return;
     }
     let fixture =

@@ -1,4 +1,4 @@
-//! Tests that a student never gets 0 points because the checker lacks a tool or its download fails.
+//! Tests that a missing tool or a failed download in the checker never causes a student to get 0 points.
 
 use crate::common::Fixture;
 use serde_json::json;
@@ -38,8 +38,8 @@ fn reports_missing_tool_in_gradescope_bundle() {
     }
 }
 
-/// This must produce an outcome. The runner counts an error without an outcome against itself, and pauses after three
-/// such errors.
+/// A missing interpreter must produce an outcome. The runner treats an error without an outcome as its own fault, and
+/// pauses after three such errors.
 #[test]
 fn reports_missing_interpreter() {
     assert_fails(&Fixture::new().bundle("run_autograder", "#!/usr/bin/no-such-tool\n"), "no `/usr/bin/no-such-tool`");
@@ -66,7 +66,7 @@ fn missing_manifest_is_not_a_failed_download() {
 }
 
 #[test]
-fn student_cannot_fake_failure() {
+fn student_cannot_fake_a_checker_failure() {
     let script = "echo 'sh: 1: gcc: not found'; git clone https://example.invalid/x; no-such-tool";
     assert_eq!(classroom("", "sh hello.sh").submission("hello.sh", script).check(&[]).score(), "0");
     assert_eq!(classroom("", "./never-built").check(&[]).score(), "0");
@@ -81,7 +81,7 @@ fn unused_tool_is_harmless() {
 }
 
 #[test]
-fn tool_appended_to_path_overrides_stand_in() {
+fn tool_appended_to_path_is_used_instead_of_stand_in() {
     let install = "mkdir /tmp/bin; echo '#!/bin/sh' > /tmp/bin/late-tool; chmod +x /tmp/bin/late-tool";
     let script = format!("{install}\nPATH+=:/tmp/bin\nlate-tool && {ZERO}");
     assert_eq!(Fixture::new().autograder(&script).check(&[]).score(), "0");

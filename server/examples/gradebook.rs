@@ -4,9 +4,9 @@
 //! cargo build --release --workspace --example gradebook && target/release/examples/gradebook
 //! ```
 //!
-//! To avoid running a million commands, this writes the records directly, in the format that applying commands would
-//! produce. It creates accounts, enrolments, a gradebook row per student, and assignments in five weighted groups that
-//! drop the two lowest scores.
+//! To avoid running a million commands, this example writes the records directly, in the format that the commands would
+//! produce. It creates accounts, enrolments, a gradebook row per student, and assignments in five weighted groups. Each
+//! group drops its two lowest scores.
 //!
 //! It then times the service's real queries on a snapshot: the gradebook's first page (which users wait for when
 //! opening it), all of its pages, the statistics, and one student's grades and home screen.

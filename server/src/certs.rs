@@ -95,7 +95,7 @@ pub(crate) struct Node {
     /// The node's number
     #[arg(long = "node", value_name = "N")]
     number: u64,
-    /// The node's host name or IP address, for clients that verify it (Lectern's programs don't); can be repeated
+    /// The node's host name or IP address, for clients that check host names (Lectern's don't); can be repeated
     #[arg(long, value_name = "HOST")]
     host: Vec<String>,
     /// How many days the certificate is valid; it can't outlast the CA
@@ -130,7 +130,7 @@ pub(crate) struct Tutor {
     /// The tutor's name
     #[arg(long, value_name = "NAME")]
     name: String,
-    /// The tutor's host name or IP address, for clients that verify it (Lectern's programs don't); can be repeated
+    /// The tutor's host name or IP address, for clients that check host names (Lectern's don't); can be repeated
     #[arg(long, value_name = "HOST")]
     host: Vec<String>,
     /// How many days the certificate is valid; it can't outlast the CA
@@ -250,8 +250,8 @@ fn existing_ca_error(dir: &Path, cluster: Option<&str>) -> CliError {
     }
 }
 
-/// Fails if a valid certificate in the folder was signed by an older CA. Retiring that CA could lock out a majority of
-/// the nodes.
+/// Fails if the folder holds a valid certificate that was signed by an older CA. Retiring that CA could lock out a
+/// majority of the nodes.
 fn require_all_renewed(authority: &Authority) -> Result<(), CliError> {
     let names: Vec<String> = authority.signed_by_old_ca()?.iter().map(Name::describe).collect();
     if names.is_empty() {

@@ -35,7 +35,8 @@ use crate::{fatal, logging, metrics, node};
 /// How long to wait for running tasks when the Tokio runtime shuts down.
 const RUNTIME_SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// How long a shutdown may take before the process exits anyway, for example because the disk hangs.
+/// How long a shutdown may take before the process exits anyway. A shutdown can get stuck, for example if the disk
+/// hangs.
 ///
 /// This must be longer than the maximum election timeout plus the grace period for running calls. It must also be under
 /// 90 seconds, after which systemd kills the process.
@@ -145,7 +146,7 @@ struct Run {
     /// If the data directory is empty, first join a cluster with this join token (@FILE reads it from a file)
     #[arg(long, value_name = "TOKEN", requires = "contact")]
     join: Option<String>,
-    /// The client address of a node in the cluster to join; can be repeated
+    /// The client address of any node of the cluster being joined; can be repeated
     #[arg(long, value_name = "HOST:PORT", requires = "join")]
     contact: Vec<String>,
 }
@@ -386,7 +387,8 @@ fn run_node(config: &Config, invitation: Option<&Invitation>) -> Result<(), CliE
 
 /// Waits until no backup or other reader holds the data directory.
 ///
-/// If the node exited instead of waiting, the service manager might stop restarting it before the reader finishes.
+/// If the node exited instead of waiting, the service manager might give up restarting the node before the reader
+/// finishes.
 fn wait_for_readers(data_dir: &Path) -> Result<(), DataDirError> {
     let mut has_warned = false;
     DataDir::wait_for_readers(data_dir, || {
@@ -498,8 +500,8 @@ mod tests {
         check(&<Cli as clap::CommandFactory>::command());
     }
 
-    /// The command lines in the systemd units must parse. Also, the node must keep running if the kernel kills a helper
-    /// process.
+    /// The command lines in the systemd units must parse. The node's unit must also keep the node running if the kernel
+    /// kills a helper process.
     #[test]
     fn systemd_units_are_valid() {
         let node = include_str!("../../data/ops/systemd/lectern.service");

@@ -9,8 +9,8 @@ use crate::faults;
 /// cluster on one machine.
 const TRUST_CLOCK_VAR: &str = "LECTERN_TRUST_CLOCK";
 /// While the clock is not synchronised, the kernel's estimate of the maximum error grows until it reaches this value.
-/// The kernel's "unsynchronised" flag is less reliable than the estimate, because some time services set the flag even
-/// though they keep the clock correct.
+/// The kernel also has an "unsynchronised" flag, but the estimate is more reliable. Some time services set the flag
+/// even though they keep the clock correct.
 const UNSYNCHRONISED_MAX_ERROR: Duration = Duration::from_secs(16);
 
 /// Returns true if `LECTERN_TRUST_CLOCK=1` declares this machine's clock to be correct.

@@ -129,8 +129,8 @@ impl ClusterIdentity {
         }
     }
 
-    /// Returns the addresses that the members had when this node was created or joined. The roster has newer addresses
-    /// once the nodes have reported them.
+    /// Returns the addresses that the members had when this node was created or when it joined. The roster holds any
+    /// newer addresses that the nodes have reported since.
     pub(crate) fn members(&self) -> BTreeMap<NodeId, Member> {
         let member = |peer: &str, client: &str| Member {
             peer_address: peer.to_owned(),
@@ -168,8 +168,8 @@ impl ClusterKeys {
         &self.secret
     }
 
-    /// Returns the key used when one node forwards a call to another. It authenticates the call's client address and
-    /// caller.
+    /// Returns the key used when one node forwards a call to another. The key authenticates the original caller and
+    /// that caller's address.
     pub fn forwarding_key(&self) -> [u8; blake3::KEY_LEN] {
         self.derive(FORWARDING_CONTEXT)
     }

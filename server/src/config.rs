@@ -158,20 +158,20 @@ pub struct Limits {
     pub log_keep_seconds: u64,
     /// The maximum size of the log kept for peers that fall behind.
     pub log_keep_mib: u64,
-    /// The maximum number of entries kept for peers that fall behind. Unlimited if unset.
+    /// The maximum number of log entries to keep for the benefit of peers that fall behind. Unlimited if unset.
     pub log_keep_entries: Option<u64>,
-    /// The maximum size of the log while a snapshot is being sent to a peer. The entries after the snapshot are kept up
-    /// to this size.
+    /// The maximum size of the log while a snapshot is being sent to a peer. The entries that follow the snapshot are
+    /// kept until the log reaches this size.
     pub log_cap_mib: u64,
     /// The maximum rate for reading and sending snapshots, across all peers.
     pub snapshot_mib_per_second: u64,
     /// The maximum rate at which the cluster accepts file uploads while this node is the leader.
     pub upload_mib_per_second: u64,
-    /// The scrub reads and checks all data on disk once in this many days. 0 disables the scrub.
+    /// The number of days in which the scrub reads and checks all data on disk once. 0 disables the scrub.
     pub scrub_days: f64,
     /// The maximum rate at which the scrub reads data, in MiB per second. A purge copies chunks at the same rate.
     pub scrub_mib_per_second: u64,
-    /// The disk space that uploaded files must leave free for the log and small records. 0 disables the reserve.
+    /// The disk space reserved for the log and small records. Uploaded files may not use it. 0 disables the reserve.
     pub disk_reserve_mib: u64,
     /// The maximum size of the search index on disk. 0 disables the index.
     pub search_mib: u64,
@@ -190,7 +190,8 @@ impl Limits {
     /// Returns the rate limit for each database's background writes.
     ///
     /// All writes stall if the background writes fall behind. One thread writes every upload twice, once for the log
-    /// and once for the state. The limit is therefore twice the upload rate, plus 50% for all other data.
+    /// and once for the state, which takes twice the upload rate. Adding 50% for all other data gives a limit of three
+    /// times the upload rate.
     pub(crate) fn background_mib_per_second(&self) -> u64 {
         3 * self.upload_mib_per_second.max(UPLOAD_MIB_PER_SECOND)
     }
@@ -360,8 +361,8 @@ impl Config {
 
 /// Resolves a relative path against `folder`.
 ///
-/// Leaves the path unchanged if it only exists in the working directory. Fails if the path refers to one file in
-/// `folder` and to a different file in the working directory.
+/// Leaves the path unchanged if it exists in the working directory but not in `folder`. Fails if the path refers to one
+/// file in `folder` and to a different file in the working directory.
 fn resolve_path(
     key: &str,
     path: &mut PathBuf,

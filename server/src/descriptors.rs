@@ -27,10 +27,10 @@ pub(crate) const COLLECTOR_CONNECTIONS: usize = 8;
 pub(crate) const REJECTED_CONNECTIONS: usize = 16;
 /// Descriptors reserved for logs, listeners, calls to other nodes, pipes to helpers and the search index.
 const MISC_FILES: u64 = 64;
-/// The cap on the default limit for client connections. A higher limit must be configured explicitly, because each
-/// connection uses memory.
+/// By default, the limit on client connections is at most this value. A higher limit must be configured explicitly,
+/// because each connection uses memory.
 const MAX_DEFAULT_CLIENTS: u64 = 4_096;
-/// The highest open-file limit that macOS allows. Requesting an unlimited number fails on macOS, and would leave the
+/// The highest open-file limit that macOS allows. On macOS, a request for unlimited open files fails and leaves the
 /// limit at 256.
 const MACOS_MAX_OPEN_FILES: u64 = 10_240;
 

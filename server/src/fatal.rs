@@ -1,8 +1,8 @@
 //! Terminates the process when it is unsafe to continue.
 //!
 //! After a failed write or sync, data read from the disk can't be trusted. A panic in one thread would leave the other
-//! threads waiting forever. In both cases the whole process prints the reason and exits, and a supervisor may restart
-//! it.
+//! threads waiting forever. In both cases the process prints the reason and exits. A supervisor may then restart the
+//! process.
 
 use std::backtrace::Backtrace;
 use std::io::{self, Write};

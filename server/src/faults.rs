@@ -1,7 +1,7 @@
 //! Fault injection for tests. A fault is only active if its environment variable is set.
 //!
-//! A variable holds either the fault's value or `@FILE`. The file is read on every use, so a test can turn the fault on
-//! and off while the node runs.
+//! A variable holds either the fault's value or `@FILE`, which names a file that holds the value. The file is read on
+//! every use, so a test can turn the fault on and off while the node runs.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -15,7 +15,8 @@ use crate::fatal;
 pub(crate) static CLOCK_OFFSET_MS: Fault = Fault::new("LECTERN_FAULT_CLOCK_OFFSET_MS");
 /// Overrides the kernel's report of whether the clock is synchronised. The value is `yes` or `no`.
 pub(crate) static CLOCK_SYNCHRONISED: Fault = Fault::new("LECTERN_FAULT_CLOCK_SYNCHRONISED");
-/// Makes log syncs fail (`fail`), or delays them by `N` or `N-M` milliseconds to simulate a slow disk.
+/// With the value `fail`, log syncs fail. With `N` or `N-M`, they are delayed by that many milliseconds to simulate a
+/// slow disk.
 static LOG_SYNC: Fault = Fault::new("LECTERN_FAULT_LOG_SYNC");
 /// If set to any value, the node reports a wrong state hash, as if its state had diverged.
 static STATE_HASH: Fault = Fault::new("LECTERN_FAULT_STATE_HASH");

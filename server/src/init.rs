@@ -176,7 +176,7 @@ impl Genesis {
     }
 
     /// Returns the keys that nodes use to authenticate each other. If the cluster has no secret, the keys are derived
-    /// from the hash of the first admin's code. Like a secret, that hash is known only to the nodes.
+    /// from the hash of the first admin's code. That hash can serve as a secret, because only the nodes know it.
     pub fn keys(&self) -> ClusterKeys {
         let secret = self.cluster_secret.as_ref().and_then(ClusterSecret::bytes);
         ClusterKeys::new(&self.cluster_id, secret.unwrap_or_else(|| self.admin_code_hash.clone().into_bytes()))
@@ -208,7 +208,7 @@ fn bootstrap_disk(disk: &NodeDisk, genesis: &Genesis, node: NodeId) -> Result<()
     };
     let voters: Vec<NodeId> = genesis.by_node().into_keys().collect();
     disk.data.write_file(&disk.data.genesis(), genesis.to_json().as_bytes())?;
-    // Initialize the log last, because that marks the directory as belonging to this node.
+    // Initialize the log last, because the log marks the directory as belonging to this node.
     Ok(lectern_raft::bootstrap_log(&disk.log, &identity, &voters)?)
 }
 

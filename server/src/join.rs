@@ -4,8 +4,8 @@
 //! node saves a unique id (its incarnation) before it contacts the cluster, and the cluster assigns one node id per
 //! incarnation.
 //!
-//! The log is initialized last. From then on the directory belongs to the node, which no longer needs a join token to
-//! start.
+//! The log is initialized last. Once the log exists, the directory belongs to the node, and the node can start without
+//! a join token.
 
 use std::fmt;
 use std::net::ToSocketAddrs;
@@ -50,7 +50,7 @@ impl fmt::Debug for Invitation {
     }
 }
 
-/// An error while joining a cluster. The message tells the operator how to fix it.
+/// An error while joining a cluster. The message tells the operator how to fix the problem.
 #[derive(Debug, thiserror::Error)]
 pub enum JoinError {
     /// The join token is malformed.
@@ -301,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_remote_plaintext_and_tls_mismatch() {
+    fn rejects_unencrypted_remote_join_and_mismatched_tls_settings() {
         let temp = tempfile::tempdir().unwrap();
         let clear = config(temp.path(), "");
         let secured = config(temp.path(), "[tls]\ncert = \"a\"\nkey = \"b\"\nca = \"c\"");

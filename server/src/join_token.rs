@@ -1,5 +1,5 @@
-//! The text format of join tokens. A token contains a secret. It also identifies the cluster, so that a joining node
-//! can check that it is sending the secret to the right cluster.
+//! The text format of join tokens. A token contains a secret and identifies the cluster. A joining node can therefore
+//! check that it is sending the secret to the right cluster.
 //!
 //! The format is `lcj_SECRET.CLUSTER`, or `lcj_SECRET.CLUSTER.FINGERPRINT` if the cluster uses TLS. The cluster stores
 //! only the BLAKE3 hash of the secret. The fingerprint identifies the certificate authority (CA), which nodes present

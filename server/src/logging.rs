@@ -44,8 +44,8 @@ pub fn start(log: &Log) -> Result<(), CliError> {
     Ok(tracing_subscriber::registry().with(filtered).try_init()?)
 }
 
-/// Parses a log filter, which must include a default level. Otherwise a mistyped level would be parsed as a target name
-/// and silence all other logging.
+/// Parses a log filter, which must include a default level. Without this requirement, a mistyped level would be parsed
+/// as a target name, and nothing outside that target would be logged.
 pub(crate) fn filter(text: &str) -> Result<EnvFilter, String> {
     // Trim the directives, because `EnvFilter` treats a level with a leading space as a target name.
     let directives: Vec<&str> = text.split(',').map(str::trim).collect();

@@ -2,7 +2,7 @@
 //! `lectern_raft::recover` for the consequences, and for why recovery uses a single node.
 //!
 //! The log and the state are separate databases. A marker in the log prevents the node from starting until both are
-//! updated. If recovery is interrupted, running it again completes it.
+//! updated. An interrupted recovery is completed by running the recovery again.
 
 use std::path::Path;
 use std::time::{SystemTime, UNIX_EPOCH};

@@ -12,8 +12,8 @@ use lectern_lms::identities;
 use crate::config::Config;
 use crate::subcommand::{CliError, print_line};
 
-/// The port in the redirect address that the provider sends the browser to during a check. Nothing listens on this
-/// port.
+/// The port in the redirect address. During a check, the provider redirects the browser to this port, but nothing
+/// listens there.
 const UNUSED_PORT: u16 = 47_600;
 
 /// The subcommands of `lectern-server sign-in`.
@@ -74,8 +74,8 @@ async fn check_directory(settings: LdapSettings, typed: &str) -> Result<(), CliE
     print_line(&sis_id_note(&settings.attributes.sis_id))
 }
 
-/// Explains the setting `attributes.sis_id`. If it names the wrong attribute, people can be matched to someone else's
-/// account.
+/// Explains the setting `attributes.sis_id`. If the setting names the wrong attribute, a user can be matched to someone
+/// else's account.
 fn sis_id_note(attribute: &str) -> String {
     if attribute.is_empty() {
         return "attributes.sis_id is not set, and has no default. Release 0.2.0 used employeeNumber.\n\
@@ -107,7 +107,8 @@ async fn check_provider(settings: OidcSettings) -> Result<(), CliError> {
     }
 }
 
-/// Prompts for the password on a terminal. Otherwise, reads it from the first line of standard input.
+/// Prompts for the password if standard input is a terminal. Otherwise, reads the password from the first line of
+/// standard input.
 fn read_password() -> io::Result<String> {
     if io::stdin().is_terminal() {
         return rpassword::prompt_password("Password at the directory: ");

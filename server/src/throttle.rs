@@ -10,7 +10,7 @@ const BURST: Duration = Duration::from_millis(50);
 /// A bytes-per-second rate limiter. All threads that share one throttle share its rate.
 pub(crate) struct Throttle {
     bytes_per_second: u64,
-    /// The time until which the bytes charged so far use up the allowed rate.
+    /// The time at which all bytes charged so far will have been processed, assuming the allowed rate.
     busy_until: Mutex<Instant>,
 }
 

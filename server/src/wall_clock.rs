@@ -5,9 +5,9 @@
 //! new time with the peers' clocks and has decided to move the stamping clock. The monotonic clock keeps counting while
 //! the machine sleeps.
 //!
-//! All machines can be wrong in the same way, for example if they follow the same time server or are resumed by the
-//! same host. Cluster time never runs backwards, so a large step is hidden from the replica and the peers until the new
-//! time has persisted for a while. See `SystemClock`.
+//! All machines can have the same wrong time, for example if they follow the same time server or are resumed by the
+//! same host. Cluster time never runs backwards, so a wrong step forward couldn't simply be undone. A large step is
+//! therefore hidden from the replica and the peers until the new time has persisted for a while. See `SystemClock`.
 //!
 //! Tests can shift the system clock: see `faults.rs`.
 
@@ -51,7 +51,7 @@ pub(crate) struct WallClock {
     is_continuous: AtomicBool,
     /// True if the stamping clock has jumped since the replica last checked it.
     needs_check: AtomicBool,
-    /// True if the operator declared the system clock correct even without a time server.
+    /// True if the operator declared that the system clock is correct, even though it may not follow a time server.
     is_trusted: bool,
 }
 
@@ -111,9 +111,9 @@ impl WallClock {
 
     /// Updates `is_continuous` by comparing the stamping clock with the cluster time `state_ms`.
     ///
-    /// The clock becomes continuous when it is close to cluster time, and stays continuous if cluster time then stands
-    /// still. The clock stops being continuous if it falls behind cluster time, or if cluster time was reset
-    /// (`was_reset`) to a distant value.
+    /// The flag is set when the clock is close to cluster time, and stays set if cluster time then stands still. The
+    /// flag is cleared if the clock falls behind cluster time, or if cluster time was reset (`was_reset`) to a value
+    /// far from the clock.
     pub(crate) fn observe_cluster_time(&self, state_ms: i64, was_reset: bool) {
         let now_ms = self.now_ms();
         if state_ms == 0 || is_near(state_ms, now_ms) {
@@ -128,13 +128,13 @@ impl WallClock {
         self.needs_check.store(false, Ordering::Release);
     }
 
-    /// Returns true if the stamping clock has jumped and the replica has not checked it yet.
+    /// Returns true if the stamping clock has jumped and the replica has not checked the clock since.
     pub(crate) fn needs_check(&self) -> bool {
         self.needs_check.load(Ordering::Acquire)
     }
 
-    /// Moves the stamping clock as the replica decided. A large move sets `needs_check` first, so that any thread that
-    /// reads the new time also sees the flag.
+    /// Moves the stamping clock by `by_ms`, an amount chosen by the replica. A large move sets `needs_check` first, so
+    /// that any thread that reads the new time also sees the flag.
     pub(crate) fn shift(&self, by_ms: i64) {
         if by_ms.unsigned_abs() > SMALL_STEP_MS {
             self.needs_check.store(true, Ordering::Release);
@@ -158,7 +158,8 @@ impl WallClock {
     /// Reads the system clock. Returns the milliseconds elapsed since `origin`, and the system time at `origin` as
     /// calculated from this reading.
     ///
-    /// The two clocks can't be read atomically, so this retries if the thread was preempted between the readings.
+    /// The system clock and the monotonic clock can't be read atomically, so this retries if the thread was preempted
+    /// between the two readings.
     fn read_system(&self, mut steady: impl FnMut() -> Duration, mut system: impl FnMut() -> i64) -> (i64, i64) {
         let mut read = (0, 0);
         for _ in 0..MAX_READ_ATTEMPTS {
@@ -183,15 +184,15 @@ impl WallClock {
     }
 }
 
-/// Filters steps of the system clock. A large step is only accepted once it has lasted a while, or once a peer's clock
-/// agrees with it.
+/// Filters steps of the system clock. A large step is only accepted once the new time has persisted for a while, or
+/// once a peer's clock agrees with the new time.
 #[derive(Debug)]
 struct SystemClock {
     /// The accepted system time at the moment the stamping clock was created. This value changes when the system clock
     /// is set, and changes slightly when the clock is gradually adjusted (slewed).
     origin_ms: i64,
-    /// A large step that is not accepted yet: the `origin_ms` it implies, and the elapsed milliseconds when it was
-    /// first seen.
+    /// A large step that is not accepted yet. Holds the value that `origin_ms` would have after the step, and the
+    /// elapsed milliseconds at which the step was first seen.
     pending_step: Option<(i64, i64)>,
 }
 
@@ -302,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn retries_after_pause_between_readings() {
+    fn clocks_are_read_again_after_pause_between_readings() {
         let clock = WallClock::new(false);
         let mut now = clock.origin;
         let mut pauses = [0, 5_000, 0, 0].into_iter();

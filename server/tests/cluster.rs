@@ -42,7 +42,7 @@ struct Cluster {
 }
 
 impl Drop for Cluster {
-    /// Stops the nodes before their data directories are deleted. Otherwise they would report a damaged disk.
+    /// Stops the nodes before their data directories are deleted. Otherwise the nodes would report a damaged disk.
     fn drop(&mut self) {
         for TestNode { runtime, running } in self.nodes.iter_mut().filter_map(Option::take) {
             let _failed = runtime.block_on(running.shutdown());
@@ -147,7 +147,7 @@ impl Cluster {
         self.await_leader_of(&self.running())
     }
 
-    /// Waits until the given nodes agree on a leader among them that accepts commands.
+    /// Waits until the given nodes agree that one of them is the leader, and that leader accepts commands.
     fn await_leader_of(&self, nodes: &[u64]) -> u64 {
         eventually("a leader", || {
             let leaders: Vec<_> = nodes.iter().map(|node| self.node(*node).leader()).collect();
@@ -286,7 +286,7 @@ fn trap_6_rejects_node_with_wiped_disk() {
 fn each_term_starts_by_recording_leaderless_time() {
     let mut cluster = Cluster::start(100_000);
     for _ in 0..3 {
-        // Propose a command on every status change, so that a new leader gets one before it can do anything else.
+        // Propose a command on every status change, so that a new leader receives a command before doing anything else.
         for node in 1..=3 {
             let eager = cluster.node(node);
             let mut changed = eager.status_changed();
@@ -413,7 +413,7 @@ fn small_command_overtakes_queued_chunks() {
     assert!(before < CHUNKS / 2, "{before} chunks came first");
 }
 
-/// The node also tells its watchers to resync, since they missed the events that the snapshot covers.
+/// The lagging node also tells its watchers to resync, since they missed the events that the snapshot covers.
 #[test]
 fn lagging_node_catches_up_by_snapshot() {
     let mut cluster = Cluster::start_steady(200);

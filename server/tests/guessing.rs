@@ -49,7 +49,7 @@ impl TestNode {
 }
 
 impl Drop for TestNode {
-    /// Stops the node before its data directory is deleted. Otherwise it would report a damaged disk.
+    /// Stops the node before its data directory is deleted. Otherwise the node would report a damaged disk.
     fn drop(&mut self) {
         let Some(running) = self.running.get_mut().unwrap().take() else { return };
         let stopped = tokio::task::block_in_place(|| Handle::current().block_on(running.shutdown()));
@@ -82,7 +82,8 @@ async fn start_with(test_node: &TestNode, options: ServeOptions) -> (String, Str
     (format!("http://{client_address}"), code)
 }
 
-/// Signs in with a wrong password. Forged headers claim that a node forwarded the call from another address.
+/// Signs in with a wrong password. The call has forged headers, which claim that a node forwarded it for a client at
+/// another address.
 async fn guess(client: &mut AuthServiceClient<tonic::transport::Channel>, fake_host: u32) -> Status {
     let wrong = SignInRequest {
         username: "admin".into(),
@@ -97,7 +98,8 @@ async fn guess(client: &mut AuthServiceClient<tonic::transport::Channel>, fake_h
     client.sign_in(request).await.expect_err("the password is wrong")
 }
 
-/// Retries a guess until the node has become leader and checks the password. Returns that response.
+/// Repeats a guess until the node has become leader and has checked the password. Returns the response to the last
+/// guess.
 async fn first_guess(client: &mut AuthServiceClient<tonic::transport::Channel>) -> Status {
     let deadline = Instant::now() + TIMEOUT;
     loop {
@@ -166,7 +168,7 @@ async fn rejects_endless_unauthenticated_stream() {
     assert_eq!(answer.code(), Code::Unauthenticated, "{answer:?}");
 }
 
-/// Decoding the entries would use many times more memory than the size of the request.
+/// Decoded, the request's empty entries would take many times more memory than the encoded request.
 #[tokio::test(flavor = "multi_thread")]
 async fn rejects_request_with_many_empty_entries() {
     let test_node = TestNode::new();

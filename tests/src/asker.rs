@@ -1,5 +1,5 @@
-//! A direct gRPC client for one tutor. It bypasses the student program, because that program chooses the tutor itself
-//! and adds startup time.
+//! A direct gRPC client for one tutor. It bypasses the student program, because that program adds startup time and
+//! decides for itself which tutor to use.
 
 use lectern_client::{Client, ClientOptions, Secret, v1};
 use lectern_rpc::v1::tutor_service_client::TutorServiceClient;

@@ -20,11 +20,11 @@ pub struct Class {
 }
 
 impl Class {
-    /// Returns a single-node class that is shared with the other tests that are running. Its server is killed when the
-    /// last of them drops it.
+    /// Returns a single-node class that is shared with the other running tests. The server is killed when the last of
+    /// these tests drops the class.
     ///
-    /// A test may only change and assert on its own assignments, materials, files and extra students. Their names must
-    /// be unique among all tests that share the class.
+    /// A test may only change and inspect its own assignments, materials, files and extra students. The names of these
+    /// objects must be unique among all tests that share the class.
     pub fn shared() -> Arc<Self> {
         // Statics are never dropped, so a strong reference would leave the server running after the tests.
         static SHARED: Mutex<Weak<Class>> = Mutex::new(Weak::new());

@@ -19,8 +19,9 @@ use crate::wait;
 pub use crate::wait::TIMEOUT;
 pub use membership::QUICK_MEMBERSHIP;
 
-/// A [`Cluster::extra_config`] with long election timeouts, so that the leader doesn't change if the machine stalls for
-/// a few seconds. Use it in tests that aren't about elections. A killed leader is still replaced as quickly as usual.
+/// A value for [`Cluster::extra_config`] that sets long election timeouts, so that the leader doesn't change if the
+/// machine stalls for a few seconds. Use it in tests that aren't about elections. A killed leader is still replaced as
+/// quickly as usual.
 pub const STEADY_LEADER: &str = "[timing]\nelection_ticks_min = 200\nelection_ticks_max = 400\n";
 
 /// A cluster of server processes. Dropping it kills the nodes and deletes their data.
@@ -40,7 +41,8 @@ pub struct Cluster {
     pub node_env: Vec<(u32, String, String)>,
     /// Lines added to every node's `server.toml` the next time it starts.
     pub extra_config: String,
-    /// The open file limit for nodes that start from now on. If `None`, they inherit this process's limit.
+    /// The limit on open files for nodes that are started after this field is set. If `None`, the nodes inherit this
+    /// process's limit.
     pub open_files: Option<u32>,
     /// Per-node overrides for the `lectern-server` binary. They apply the next time that node starts.
     pub programs: Vec<(u32, PathBuf)>,
@@ -274,7 +276,7 @@ impl Cluster {
     }
 
     /// Waits until a majority reports the same running leader, and returns the leader's node number. A killed leader is
-    /// ignored, although the other nodes may still report it for a moment.
+    /// ignored, even if the other nodes still report it as their leader for a moment.
     pub fn await_leader(&mut self) -> u32 {
         self.assert_none_stopped();
         wait::until("a leader", TIMEOUT, || {
@@ -343,7 +345,7 @@ impl Cluster {
         metrics(&self.metrics_address(node))
     }
 
-    /// Returns the sum of the values on all lines of a node's metrics that start with `metric`.
+    /// Finds the lines that start with `metric` in a node's metrics, and returns the sum of their values.
     pub fn metric_sum(&self, node: u32, metric: &str) -> u64 {
         let value = |line: &str| line.strip_prefix(metric)?.rsplit(' ').next()?.parse::<u64>().ok();
         self.metrics(node).lines().filter_map(value).sum()

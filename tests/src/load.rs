@@ -16,7 +16,7 @@ use crate::{Class, Person, wait};
 struct Outcomes {
     /// Acknowledged texts by submission id.
     acknowledged: BTreeMap<String, String>,
-    /// Texts whose submission failed with a transient error. They may or may not have been stored.
+    /// Texts whose submission failed with a transient error. These texts may or may not have been stored.
     unknown: Vec<String>,
 }
 
@@ -38,8 +38,8 @@ pub fn client(person: &Person, endpoints: &str) -> Client {
 }
 
 impl Load {
-    /// Enrolls `writers` new students in `cs101` and has them submit texts to `assignment` in a loop. Retries of a call
-    /// reuse its idempotency key.
+    /// Enrolls new students in `cs101` and has them submit texts to `assignment` in a loop. `writers` is the number of
+    /// students. Retries of a call reuse its idempotency key.
     pub fn start(class: &Class, assignment: &str, writers: usize) -> Self {
         let endpoints = class.cluster.endpoints();
         let runtime = Runtime::new().expect("a runtime");

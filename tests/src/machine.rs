@@ -19,8 +19,8 @@ use crate::wait::{self, TIMEOUT};
 /// The unprivileged user who administers the machine over ssh.
 pub const OPERATOR: &str = "olga";
 
-/// Sets up the machine, then blocks until stdin is closed. The sshd configuration follows Debian's and admits only the
-/// operator.
+/// Sets up the machine, then blocks until stdin is closed. The sshd configuration is based on Debian's default, and
+/// lets only the operator log in.
 const SETUP_SCRIPT: &str = r#"set -e
 for folder in /opt /run /var/log; do mount -t tmpfs -o mode=755 none $folder; done
 for program in lectern-ssh lectern-student git-remote-lectern; do
@@ -115,8 +115,8 @@ impl Machine {
         named.filter(|(_, state)| !state.starts_with('Z')).map(|(pid, _)| pid.to_owned()).collect()
     }
 
-    /// Returns the path of the named private key, generating the key on first use. The public key's path ends in
-    /// `.pub`.
+    /// Returns the path of the named private key, generating the key on first use. The public key has the same path
+    /// with `.pub` appended.
     pub fn key(&self, name: &str) -> PathBuf {
         let path = self.folder.path().join(name);
         if !path.exists() {

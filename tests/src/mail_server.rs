@@ -73,8 +73,8 @@ impl MailServer {
         self.address
     }
 
-    /// Returns a `[mail]` config section that makes nodes send email through this server. It turns off the usual delay,
-    /// which leaves time for corrections before an email is sent.
+    /// Returns a `[mail]` config section that makes nodes send email through this server. Nodes normally delay an email
+    /// to leave time for corrections. This section turns that delay off.
     pub fn config(&self) -> String {
         format!(
             "[mail]\nserver = \"{}\"\nport = {}\nsecurity = \"none\"\nsender = \"Lectern <lectern@example.org>\"\ndelay_seconds = 0\n",

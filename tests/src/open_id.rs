@@ -10,8 +10,8 @@ use crate::{RunResult, wait};
 /// The secret of the `confidential` client. The `lectern` client has no secret.
 pub const CLIENT_SECRET: &str = "a secret: 100% +1";
 
-/// An OpenID provider that runs until dropped. Its users are zoe (4711), yan (4712) and ines (4713, in the group
-/// `staff`).
+/// An OpenID provider that runs until dropped. Its users are zoe (ID 4711), yan (ID 4712) and ines (ID 4713). Only ines
+/// is in the group `staff`.
 pub struct OpenId {
     port: u16,
     tls: Option<Certificate>,
@@ -65,7 +65,8 @@ impl OpenId {
 
     /// Simulates a user signing in at `url` in a browser. The special username `decline` cancels the sign-in.
     ///
-    /// Returns the URL that the browser is redirected to. The device code flow has no redirect.
+    /// Returns the URL that the browser is redirected to. There is no such URL in the device code flow, because that
+    /// flow has no redirect.
     #[track_caller]
     pub fn browse(&self, username: &str, url: &str, user_code: Option<&str>) -> String {
         let mut command = node();

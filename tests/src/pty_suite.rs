@@ -1,6 +1,6 @@
 //! The checks that every full-screen program has to pass in a real terminal.
 //!
-//! Each program's test file defines a function that returns a [`Subject`], and passes it to the macro:
+//! Each program's test file defines a function that returns a [`Subject`], and passes that function to the macro:
 //!
 //! ```text
 //! fn subject() -> Subject { … }
@@ -90,7 +90,8 @@ pub fn ctrl_c_leaves(subject: &Subject) {
     terminal.assert_restored();
 }
 
-/// Checks that SIGTERM and SIGHUP, which a system sends at shutdown, end the program and restore the terminal.
+/// Checks that SIGTERM and SIGHUP make the program restore the terminal and exit. A system sends these signals at
+/// shutdown.
 pub fn terminated(subject: &Subject) {
     for (signal, code) in [(Signal::TERM, 143), (Signal::HUP, 129)] {
         let mut terminal = subject.start();
@@ -166,7 +167,7 @@ pub fn plain(subject: &Subject) {
     }
 }
 
-/// Checks that the program exits with code 2 and an explanation when it runs in a pipe.
+/// Checks that the program exits with code 2 and an explanation when it runs without a terminal.
 pub fn no_terminal(subject: &Subject) {
     let mut command = subject.launch.command();
     let output = command.stdin(Stdio::null()).output().expect("the program starts");

@@ -185,7 +185,7 @@ impl Terminal {
             command.cwd(directory);
         }
         let child = ChildGuard(pair.slave.spawn_command(command).expect("the program starts"));
-        // Close our copy of the slave end, so that reads end when the program exits.
+        // Close our handle to the slave side of the pseudo-terminal, so that reading stops when the program exits.
         drop(pair.slave);
         let parser = vt100::Parser::new(cells(rows), cells(columns), 0);
         let screen = Arc::new(Screen {
@@ -487,10 +487,10 @@ fn read_all(mut reader: Box<dyn Read + Send>, screen: &Screen) {
     }
 }
 
-/// Makes typed input readable on the slave end immediately.
+/// Makes typed input immediately readable on the slave side of the pseudo-terminal.
 ///
-/// Input normally reaches the slave end after a short delay, but polling the slave end delivers it at once. Registering
-/// the descriptor with a Tokio runtime causes such a poll.
+/// Input normally reaches the slave side after a short delay, but polling the slave side delivers the input at once.
+/// Registering the descriptor with a Tokio runtime causes such a poll.
 fn flush_input(slave: &OwnedFd) {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build().expect("the system has epoll");
     let _entered = runtime.enter();

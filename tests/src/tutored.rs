@@ -129,10 +129,10 @@ impl Tutor {
         cluster::metrics(url.trim_end_matches("/metrics"))
     }
 
-    /// Finds the first log line that contains `marker`, and returns the text after it.
+    /// Finds the first log line that contains `marker`, and returns the text after the marker.
     fn find_in_log(&self, marker: &str) -> Option<String> {
         let log = fs::read_to_string(&self.log).ok()?;
-        // Skip a partly written last line. A later call will see all of it.
+        // Skip a partly written last line. A later call will see the complete line.
         let line = log.split_inclusive('\n').find(|line| line.ends_with('\n') && line.contains(marker))?;
         Some(line.split_once(marker)?.1.trim_end().to_owned())
     }

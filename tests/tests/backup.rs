@@ -49,10 +49,11 @@ impl Repository {
         server(&["backup", "--data", path_str(data), "--to", dir, "--passphrase-file", passphrase, "--json"])
     }
 
-    /// Repeats the backup until a majority of the nodes confirms it, and returns that backup's JSON report.
+    /// Makes backups until a majority of the nodes confirms one of them. Returns the JSON report of the confirmed
+    /// backup.
     ///
     /// On a busy machine, the node may have no leader for a few seconds, which leaves a backup unconfirmed. Unconfirmed
-    /// backups are deleted, and their `added_bytes` are included in the returned report.
+    /// backups are deleted. Their `added_bytes` are added to the total in the returned report.
     fn back_up_confirmed(&self, data: &Path) -> Value {
         let mut added = 0;
         wait::until_ok("a backup that a majority confirms", TIMEOUT, || {
@@ -263,7 +264,8 @@ fn assert_encrypted(repository: &Repository, essay: &Path) {
     }
 }
 
-/// Checks that a restore is refused if the passphrase is wrong, the repository is damaged, or the directory is in use.
+/// Checks that a restore is refused if the passphrase is wrong, the repository is damaged, or the target directory
+/// isn't empty.
 fn assert_bad_restores_refused(class: &Class, repository: &Repository) {
     let refused = |result: RunResult, message: &str| {
         assert!(result.code == 1 && result.stderr.contains(message), "{}: {}", result.code, result.stderr);
@@ -393,7 +395,7 @@ fn killed_backup_or_restore_can_be_retried() {
 }
 
 #[test]
-fn terminated_verification_leaves_no_plaintext_behind() {
+fn no_plaintext_is_left_when_verification_is_terminated() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let essay = class.cluster.path("essay.bin");
@@ -465,8 +467,8 @@ fn restoring_old_or_unconfirmed_backup_needs_consent() {
     class.cluster.start_all();
 }
 
-/// A node serves one checkpoint at a time. It deletes the checkpoint when the backup process that requested it
-/// disconnects.
+/// A node serves one checkpoint at a time. When the backup process that requested the checkpoint disconnects, the node
+/// deletes the checkpoint.
 #[test]
 fn checkpoint_is_deleted_when_backup_disconnects() {
     let class = Class::with_nodes(1);
@@ -498,8 +500,8 @@ fn checkpoint_is_deleted_when_backup_disconnects() {
     assert!(answer[..read].starts_with(b"{\"problem\":"));
 }
 
-/// Returns the class's secrets and their hashes in hex. These are the forms in which a careless program might print
-/// them.
+/// Returns the class's secrets, along with their hex-encoded hashes. A careless program might print a secret in either
+/// form.
 fn secrets(class: &Class, token: &str) -> Vec<String> {
     let code = fs::read_to_string(class.cluster.path("admin-code")).expect("the cluster was founded");
     let genesis = fs::read_to_string(class.cluster.data_dir(1).join("genesis.json")).expect("the node's genesis");

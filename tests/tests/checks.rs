@@ -12,8 +12,8 @@ use lectern_tests::runners::{Runner, Runners};
 use lectern_tests::{Class, RunResult, load, wait};
 use serde_json::Value;
 
-/// An autograder that gives 1 point for any answer and 2 more points for the right answer. It first sleeps for the time
-/// given in the submission's `seconds` file.
+/// An autograder that gives 1 point for any answer and 2 more points for the right answer. Before grading, it sleeps
+/// for the time given in the submission's `seconds` file.
 const AUTOGRADER: &str = r#"#!/bin/bash
 sleep "$(cat submission/seconds 2>/dev/null || echo 0)"
 if grep -qx 42 submission/answer; then score=2 status=passed; else score=0 status=failed; fi
@@ -199,8 +199,8 @@ fn submission_with_deeply_nested_folders_is_checked() {
     wait::until("the result", TIMEOUT, || (checked.count("checked") == 1).then_some(()));
 }
 
-/// The first test deletes the submission's folder. The sandbox for the second test then fails to start, just as it
-/// would on a faulty machine.
+/// The checker's first test deletes the submission's folder. The sandbox for the checker's second test then fails to
+/// start, just as it would on a faulty machine.
 #[test]
 fn submissions_cannot_pause_runner() {
     let checked = Fixture::new();
@@ -265,7 +265,7 @@ fn public_tests_give_same_results_locally_and_on_server() {
 }
 
 #[test]
-fn rejects_checker_if_solution_fails() {
+fn checker_is_rejected_if_the_solution_fails_its_tests() {
     let fixture = Fixture::new();
     let tests = fixture.class.cluster.path("tests").display().to_string();
     let set = |solution: &str| {
@@ -281,7 +281,7 @@ fn rejects_checker_if_solution_fails() {
 }
 
 #[test]
-fn git_push_prints_check_results() {
+fn git_push_prints_the_results_of_the_check() {
     let fixture = Fixture::new();
     fixture.set_checker(&["--total", "3"]);
     let _runner = fixture.start_runner("first");
@@ -293,7 +293,7 @@ fn git_push_prints_check_results() {
     fixture.class.file("hw1/answer", "41\n");
     git("hw1", &["add", "answer"]);
     git("hw1", &["commit", "--message", "Answer"]);
-    // On a busy machine, a push may stop waiting for the results. The next push then shows them.
+    // On a busy machine, a push may give up waiting for the results. In that case, the next push shows them.
     let output =
         wait::until("results", TIMEOUT, || Some(git("hw1", &["push"])).filter(|output| !output.contains("Push again")));
     assert!(output.contains("remote: ✓ answers  ✗ is right") && output.contains("remote: 1 of 3 points"), "{output}");

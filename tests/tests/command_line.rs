@@ -13,7 +13,7 @@ const USAGE: i32 = 2;
 const UNREACHABLE: i32 = 4;
 
 #[test]
-fn overwriting_local_file_requires_force() {
+fn overwriting_a_local_file_requires_the_force_flag() {
     let class = Class::with_nodes(1);
     let notes = class.file("notes.md", "# Notes\n");
     class.instructor.run(&["material", "add", "cs101", &notes, "--slug", "notes"]).ok();
@@ -42,7 +42,8 @@ fn overwriting_local_file_requires_force() {
     class.instructor.run(&["gradebook", "export", "cs101", "-o", &grades, "--force"]).ok();
 }
 
-/// The error is `LOCAL_FILE`, not a usage error. Covers special files, empty folders, and binary data passed as text.
+/// An unusable file gives a `LOCAL_FILE` error, not a usage error. The test covers special files, empty folders, and
+/// binary data passed as text.
 #[test]
 fn rejects_unusable_input_files() {
     let class = Class::with_nodes(1);
@@ -111,7 +112,7 @@ fn updating_assignment_prints_settings_but_not_description() {
     assert!(shown.contains("\nGroup    homework\n") && shown.contains("Write a loop."), "{shown}");
 }
 
-/// Without a majority, commands fail with `NO_QUORUM`, and the status shows null for a dead node's figures.
+/// Without a majority, commands fail with `NO_QUORUM`, and the status shows null for a dead node's statistics.
 #[test]
 fn commands_fail_with_no_quorum_when_majority_is_lost() {
     let mut class = Class::with_nodes(3);

@@ -145,7 +145,7 @@ fn submitted_directory_is_fetched_unchanged() {
 }
 
 #[test]
-fn exports_canvas_csv_and_audits_grade_changes() {
+fn grades_are_exported_for_canvas_and_changes_are_audited() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "50"]);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
@@ -185,8 +185,8 @@ fn watch_does_not_show_submissions_of_other_students() {
     let peer = class.another_student("bob");
     let mut watch = class.student.command(&["watch"]).spawn().expect("the program starts");
     let lines = BufReader::new(watch.stdout.take().expect("standard output is piped")).lines();
-    // The first assignment event shows that the watch has started. Each round of the loop below ends by creating an
-    // assignment. So the second assignment event means that the watch has seen a full round.
+    // The first assignment event shows that the watch has started. Each iteration of the loop below ends by creating an
+    // assignment. So the second assignment event means that the watch has seen a full iteration.
     let assignments = |kinds: &[String]| kinds.iter().filter(|kind| *kind == "assignment").count();
     let reader = std::thread::spawn(move || {
         let mut kinds = Vec::new();
@@ -270,7 +270,8 @@ fn deletes_only_empty_courses_and_modules() {
     assert_eq!(left["modules"].as_array().map(Vec::len), Some(0), "{left}");
 }
 
-/// Retention and erasure can be previewed. Deleting a course that has student work needs `--with-work`.
+/// The effects of a retention rule and of erasing an account can be previewed. Deleting a course that has student work
+/// needs `--with-work`.
 #[test]
 fn admin_can_delete_account_and_course_that_have_work() {
     let class = Class::with_nodes(1);

@@ -51,7 +51,8 @@ fn flood_of_idle_connections_does_not_block_node() {
         student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], &format!("round {round}")).ok();
     }
     assert_eq!(class.attempts(&student, "cs101/hw1"), 5);
-    // Count both closed and refused connections, because the share of each depends on how fast the connections arrive.
+    // Count both closed and refused connections. Whether a connection is closed or refused depends on how fast the
+    // connections arrive.
     let [closed, refused] = ["closed", "refused"].map(|outcome| {
         class.cluster.metric_sum(leader, &format!("lectern_{outcome}_connections_total{{listener=\"clients\""))
     });
@@ -81,7 +82,8 @@ fn refuses_connections_until_slot_is_free() {
         let mut watching = Vec::new();
         let deadline = tokio::time::Instant::now() + TIMEOUT;
         while watching.len() < 4 {
-            // Retry, because the monitor that waited for a leader may still hold a connection for a moment.
+            // Retry, because `lectern-monitor` was just used to wait for a leader and may still hold a connection for a
+            // moment.
             assert!(tokio::time::Instant::now() < deadline, "only {} found a place", watching.len());
             let mut client = connect().await;
             let Ok(stream) = client.watch_status(WatchStatusRequest {}).await else { continue };
@@ -110,7 +112,7 @@ fn refuses_connections_until_slot_is_free() {
 }
 
 #[test]
-fn watchers_leave_connections_free_for_submissions() {
+fn watchers_cannot_use_up_all_connections() {
     let mut cluster = Cluster::bootstrap(1);
     cluster.extra_config = "[limits]\nmax_connections = 8\nmax_connections_per_address = 8\n".into();
     let class = Class::with_cluster(cluster);
@@ -136,7 +138,7 @@ fn watchers_leave_connections_free_for_submissions() {
 }
 
 #[test]
-fn low_open_file_limit_prevents_startup() {
+fn node_does_not_start_if_limit_on_open_files_is_too_low() {
     let mut cluster = Cluster::bootstrap(1);
     cluster.open_files = Some(100);
     cluster.start_node(1);

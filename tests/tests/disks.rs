@@ -44,8 +44,8 @@ fn random_bytes(seed: u32, mib: u32) -> Vec<u8> {
     std::iter::repeat_with(step).take((mib as usize) << 20).collect()
 }
 
-/// Starts a class on three nodes with fault injection for log syncs. At every sync, node N reads the file `syncN`,
-/// which can tell it to fail or delay the sync.
+/// Starts a class on three nodes with fault injection for log syncs. At every sync, node N reads the file `syncN`. That
+/// file can tell the node to fail or delay the sync.
 fn with_faulty_syncs(config: &str) -> Class {
     let mut cluster = Cluster::bootstrap(3);
     cluster.extra_config = config.into();
@@ -64,7 +64,7 @@ fn submit(class: &Class, text: &str) {
 }
 
 #[test]
-fn failed_sync_aborts_node_without_data_loss() {
+fn node_stops_without_losing_data_when_a_sync_fails() {
     let mut class = with_faulty_syncs("");
     // First make a follower's sync fail. Once the follower has recovered, make the leader's sync fail.
     let follower = follower(&mut class);
@@ -104,7 +104,7 @@ fn submit_file(class: &Class, seed: u32) -> RunResult {
     class.student.run(&["submit", "cs101/hw1", &essay])
 }
 
-/// With less free space than the reserve, text submissions, grades and deletions still work.
+/// When a disk's free space falls below the reserved amount, text submissions, grades and deletions still work.
 #[test]
 fn only_files_are_refused_when_disk_space_is_low() {
     let mut class = Class::with_nodes(3);
@@ -155,7 +155,7 @@ fn fill_disk(path: &Path) {
 
 /// The node's last message tells the operator to free some space. The node catches up again once there is enough space.
 #[test]
-fn full_disk_stops_node_until_space_freed() {
+fn node_with_full_disk_is_down_until_space_is_freed() {
     let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     let node = follower(&mut class);
@@ -199,7 +199,7 @@ fn startup_deletes_backup_checkpoint_on_full_disk() {
 }
 
 /// Fills a node's disk with files in the directory `leftover`, as if an earlier process had left that directory behind.
-/// Checks that the node deletes the directory and starts.
+/// Checks that the node deletes the directory and starts successfully.
 fn assert_startup_deletes(leftover: &str) {
     let mut class = Class::with_nodes(3);
     let node = follower(&mut class);
@@ -242,7 +242,7 @@ fn flip_bits(file: &Path, positions: impl Iterator<Item = f64>) {
 }
 
 #[test]
-fn corrupt_log_stops_node_at_startup() {
+fn node_stops_at_startup_if_its_log_is_corrupt() {
     let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     (1..=10).for_each(|round| submit(&class, &format!("round {round}")));
@@ -262,7 +262,7 @@ fn corrupt_log_stops_node_at_startup() {
 }
 
 #[test]
-fn corrupt_state_stops_node() {
+fn node_stops_if_its_state_is_corrupt() {
     let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     (1..=10).for_each(|round| submit(&class, &format!("round {round}")));

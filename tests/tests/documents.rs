@@ -18,8 +18,8 @@ fn anchor(heading: &str) -> String {
     text.chars().filter(|ch| ch.is_alphanumeric() || matches!(ch, '-' | '_')).collect()
 }
 
-/// Returns true if `link`, relative to `page`, points to an existing file and heading. External URLs are assumed to be
-/// valid.
+/// Returns true if `link` points to an existing file and heading. The link is resolved relative to `page`. External
+/// URLs are assumed to be valid.
 fn is_valid_link(page: &Path, link: &str) -> bool {
     let (file, heading) = link.split_once('#').unwrap_or((link, ""));
     let target = if file.is_empty() { page.to_owned() } else { page.with_file_name(file) };

@@ -1,5 +1,5 @@
-//! Crashes real nodes at each failpoint that the Raft simulator uses. After each step of its replica, a node carries
-//! out a series of effects. The failpoints are located between these effects.
+//! Crashes real nodes at each failpoint that the Raft simulator uses. After each Raft step, a node carries out a series
+//! of effects. The failpoints are located between these effects.
 //!
 //! Students submit throughout, and every acknowledged submission must end up stored exactly once.
 
@@ -10,8 +10,8 @@ use lectern_tests::load::Load;
 use lectern_tests::{Class, wait};
 use tokio::runtime::Runtime;
 
-/// The failpoints that leaders and followers reach in normal operation. Each is paired with how many times a node must
-/// reach it before crashing.
+/// The failpoints that leaders and followers reach in normal operation. Each failpoint is paired with the number of
+/// times that a node must reach it before crashing.
 const NORMAL_OPERATION: [(Failpoint, u32); 10] = [
     (Failpoint::Stepped, 40),
     (Failpoint::Sent, 20),
@@ -31,11 +31,11 @@ const SNAPSHOT_SEND: [Failpoint; 3] = [Failpoint::SnapshotMade, Failpoint::Snaps
 /// The failpoints of a node that installs a snapshot.
 const SNAPSHOT_INSTALL: [Failpoint; 4] =
     [Failpoint::SnapshotStaged, Failpoint::InstallDrained, Failpoint::SwitchWritten, Failpoint::Switched];
-/// The failpoint of a leader that reads entries from disk for a lagging follower.
+/// The failpoint that a leader reaches when it reads entries from disk for a lagging follower.
 const LOG_READ: [Failpoint; 1] = [Failpoint::EntriesRead];
 
 const WRITERS: usize = 4;
-/// The size of a file submitted while a node is down. It makes the snapshot transfer take a few seconds.
+/// The size of a file that is submitted while a node is down. The file makes the snapshot transfer take a few seconds.
 const FILE_BYTES: usize = 12 << 20;
 
 /// A three-node cluster under write load. Node N reads its failpoint from the file `dieN`.
@@ -108,7 +108,7 @@ impl Fixture {
         self.class.cluster.await_caught_up();
     }
 
-    /// Kills a node and waits until the leader has compacted entries that the node lacks, so that it will need a
+    /// Kills a node and waits until the leader has compacted entries that the node lacks. The node will then need a
     /// snapshot.
     fn kill_until_snapshot_needed(&mut self, node: u32) {
         let last_index = self.status(node).expect("it runs").last_index;
@@ -146,7 +146,7 @@ fn crash_in_normal_operation_loses_no_data() {
                 fixture.class.file(&format!("clock{node}"), "100");
             }
             if failpoint == Failpoint::Replied {
-                // A follower only sends replies to clients that read from it, so send reads to this node. The last read
+                // A follower only sends replies when clients read from it, so send reads to this node. The last read
                 // gets no reply, because the node crashes.
                 let student = fixture.class.student.via(&fixture.class.cluster.address(node));
                 wait::until(&format!("node {node} to have answered {times} times"), TIMEOUT, || {
@@ -191,8 +191,8 @@ fn crash_during_snapshot_loses_no_data() {
         fixture.set_failpoint(leader, failpoint, 1);
         fixture.class.cluster.start_node(behind);
         if failpoint == Failpoint::SnapshotDiscarded {
-            // A leader discards the snapshot that it is sending when it loses leadership. So transfer leadership while
-            // the snapshot is being sent.
+            // When a leader loses leadership, it discards any snapshot that it is sending. To trigger this, transfer
+            // leadership while the snapshot is being sent.
             wait::until("a part of the snapshot", TIMEOUT, || {
                 fixture.status(behind)?.snapshots.iter().any(|snapshot| snapshot.bytes_done > 1 << 20).then_some(())
             });

@@ -244,7 +244,7 @@ fn saved_token_is_not_sent_to_other_cluster() {
 }
 
 #[test]
-fn every_node_reads_the_latest_write() {
+fn every_node_returns_the_latest_data() {
     let class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     for round in 1..=5 {
@@ -278,7 +278,7 @@ fn node_with_skewed_clock_never_leads() {
             ran.stderr.contains("its clock is 3").then_some(())
         });
     }
-    // Even when only two nodes are left, the node with the correct clock becomes the leader.
+    // Even when only two nodes are left, the node with the correct clock becomes the leader instead of the skewed node.
     let leader = class.cluster.kill_leader();
     assert_ne!(leader, skewed);
     assert_ne!(class.cluster.await_leader(), skewed);
@@ -304,7 +304,7 @@ fn outage_at_due_date_makes_nobody_late() {
         if now() < due {
             break due;
         }
-        // The due date passed before all nodes were stopped. Try again with more time.
+        // The due date passed before the test could stop all nodes. Try again with more time.
         signal_all("CONT");
         pause *= 2;
     };
@@ -317,8 +317,8 @@ fn outage_at_due_date_makes_nobody_late() {
     class.cluster.assert_none_stopped();
 }
 
-/// Starts three nodes with a steady leader. Each node reads its clock offset, in milliseconds, from the file named
-/// `file(node)`.
+/// Starts three nodes with long election timeouts. Each node reads its clock offset, in milliseconds, from a file. The
+/// `file` function returns that file's name for each node.
 fn class_with_clock_offsets(file: impl Fn(u32) -> String) -> Class {
     let mut class = Class::with_nodes(3);
     class.cluster.extra_config = STEADY_LEADER.into();
@@ -376,7 +376,8 @@ fn leader_steps_down_after_clock_jump() {
     let client = Arc::new(client(&class.student, &class.cluster.endpoints()));
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let leader = class.cluster.await_leader();
-    // Submit continuously, so that some requests arrive after the jump but before the nodes have compared their clocks.
+    // Submit continuously, so that some requests arrive after the clock jump but before the nodes have compared their
+    // clocks.
     let submissions = runtime.spawn({
         let client = Arc::clone(&client);
         async move {
@@ -414,7 +415,7 @@ fn format_time(since_epoch: Duration) -> String {
 }
 
 #[test]
-fn student_cannot_claim_a_classmates_chunk_by_its_digest() {
+fn student_cannot_obtain_a_classmates_chunk_by_knowing_its_digest() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let secret = class.file("secret.txt", "the model answer nobody else has");

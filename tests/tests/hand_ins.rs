@@ -168,7 +168,7 @@ fn offline_submission_is_queued_and_sent_once() {
 }
 
 #[test]
-fn refused_command_still_flushes_outbox() {
+fn outbox_is_sent_even_if_the_command_is_refused() {
     let mut class = class(1);
     class.cluster.kill(1);
     let work = class.file("work.py", "1\n");
@@ -221,7 +221,8 @@ fn run_with_token(student: &Person, token: &str, args: &[&str]) -> RunResult {
     RunResult::new(args.join(" "), output)
 }
 
-/// If the student has since submitted from another machine, queued work is only sent on explicit request.
+/// If the student submits from another machine after queueing some work, the queued work is only sent on explicit
+/// request.
 #[test]
 fn outbox_does_not_replace_newer_submission() {
     let mut class = class(1);
@@ -259,13 +260,13 @@ fn outbox_is_not_flushed_with_token_of_another_user() {
     };
     run_with_token(&class.student, &bob, &["status"]).ok();
     assert_eq!((attempts(&bob), attempts(&ada)), (Some(0), Some(0)));
-    // Listing Ada's attempts sent her queued work, because it was the first command to reach the cluster with her
+    // Listing Ada's attempts also sent her queued work. The list command was the first to reach the cluster with her
     // token.
     assert_eq!(attempts(&ada), Some(1));
 }
 
-/// Work that was queued with a different token is listed. It is only sent when the student specifies the queued work's
-/// ID.
+/// Work that was queued with a different token still appears in the outbox list. That work is only sent when the
+/// student specifies its ID.
 #[test]
 fn work_queued_with_old_token_must_be_sent_explicitly() {
     let mut class = class(1);
@@ -330,7 +331,8 @@ fn submit_infers_assignment_from_folder() {
     RunResult::new("submit".into(), elsewhere).refused(2, "USAGE");
 }
 
-/// If the assignment doesn't accept directories, a folder created by `start` is submitted as individual files.
+/// If the assignment doesn't accept directories, a folder created by the `start` command is submitted as individual
+/// files.
 #[test]
 fn folder_is_submitted_as_files_if_only_files_are_accepted() {
     let class = class(1);

@@ -20,7 +20,7 @@ fn read(path: &Path) -> String {
     fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-/// Returns the path (relative to `root`) and the state of each file in a command's JSON output.
+/// Reads a command's JSON output, and returns each listed file's path (relative to `root`) and state.
 fn file_states(output: &Value, root: &Path) -> Vec<(String, String)> {
     let files = output["files"].as_array().expect("files").iter();
     let string_field = |file: &Value, field: &str| file[field].as_str().expect("a word").to_owned();
@@ -30,8 +30,8 @@ fn file_states(output: &Value, root: &Path) -> Vec<(String, String)> {
 
 /// Asserts that `fetch` is refused while `upload` is running on the same folder.
 ///
-/// After saving the feedback, an upload records this in the folder. If the upload couldn't write that record, it would
-/// wrongly report that nothing was saved.
+/// After saving the feedback on the server, an upload writes a record of the saved feedback to the folder. If the
+/// upload couldn't write that record, it would wrongly report that nothing was saved.
 fn assert_upload_blocks_fetch(upload: &[&str], class: &Class, fetch: &[&str]) {
     let silent = TcpListener::bind("127.0.0.1:0").expect("a port is free");
     silent.set_nonblocking(true).expect("it is a socket");
@@ -101,7 +101,8 @@ fn submissions_can_be_graded_in_a_local_folder() {
     assert_eq!(refused["error"]["rows"].as_array().map(Vec::len), Some(1), "{refused}");
     assert_eq!(class.student.run(&["grade", "show", "cs101/hw1"]).json()["grade"]["score"], "9.5");
 
-    // If a student left the course after the fetch, their row only causes a warning.
+    // If a student left the course after the submissions were fetched, that student's row in `grades.csv` only causes a
+    // warning.
     fs::write(dir.join("grades.csv"), "username,score\nada,8\nbob,2\n").expect("writable");
     class.instructor.run(&["roster", "state", "cs101", "bob", "inactive"]).ok();
     let without_bob = class.instructor.run(&upload);
@@ -152,7 +153,7 @@ fn scores_can_be_corrected_after_interrupted_upload() {
 }
 
 #[test]
-fn upload_accepts_pseudonyms_after_posting() {
+fn upload_accepts_pseudonyms_after_grades_are_posted() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "10", "--anonymous", "true"]);
     for person in [&class.student, &class.another_student("bob")] {
@@ -367,7 +368,7 @@ fn read_archive(archive: &Path) -> Value {
 }
 
 /// Finds a file near the middle of a zip archive, and returns the offset of that file's data. The test corrupts file
-/// data rather than a header, because not every header byte is checked.
+/// data rather than a header, because damage to some header bytes goes undetected.
 fn content_near_the_middle(zip: &[u8]) -> usize {
     const HEADER: usize = 30;
     let header = zip[..zip.len() / 2].windows(4).rposition(|four| four == b"PK\x03\x04").expect("a header");
@@ -377,7 +378,7 @@ fn content_near_the_middle(zip: &[u8]) -> usize {
 
 /// Also checks that importing a damaged archive creates nothing.
 #[test]
-fn interrupted_course_import_resumes() {
+fn interrupted_import_of_a_course_can_be_resumed() {
     let class = Class::with_nodes(1);
     populate_course(&class);
     let file = class.cluster.path("cs101.zip");
@@ -470,7 +471,7 @@ fn copied_course_keeps_its_local_due_times() {
 /// The quota isn't copied, because only an administrator can raise a quota. The grace period and the tutor setting are
 /// copied.
 #[test]
-fn instructor_copies_course_settings_except_quota() {
+fn instructor_can_copy_all_course_settings_except_quota() {
     let class = Class::with_nodes(1);
     let quota = (100_u64 << 30).to_string();
     let raise_quota = ["course", "update", "cs101", "--course-quota-bytes", quota.as_str()];

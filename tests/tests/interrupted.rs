@@ -1,5 +1,5 @@
 //! Tests a node that is killed while joining, or whose setup files are damaged. An interrupted join can be repeated. A
-//! node that can't start reports the reason.
+//! node that can't start reports why it can't.
 
 use std::fs;
 use std::path::PathBuf;
@@ -12,7 +12,7 @@ use lectern_tests::{Cluster, RunResult, wait};
 /// The delays between starting a process and killing it, in milliseconds.
 const KILL_DELAYS_MS: [u64; 8] = [0, 5, 15, 30, 60, 120, 250, 500];
 
-/// Runs a command and kills it after the given delay. Returns true if it had already exited successfully.
+/// Runs a command and kills it after the given delay. Returns true if the command had already exited successfully.
 fn run_and_kill(command: &mut Command, after: Duration) -> bool {
     let mut child =
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it starts");

@@ -29,7 +29,8 @@ fn module_name(entry: &Path) -> Option<&str> {
     entry.file_stem()?.to_str().filter(|_| is_module)
 }
 
-/// Each crate links its integration tests into one program, so a file that `main.rs` omits would never run.
+/// Each crate links its integration tests into one program, so a test file would never run unless `main.rs` declares it
+/// as a module.
 #[test]
 fn every_test_file_is_compiled() {
     for package in packages() {

@@ -162,7 +162,7 @@ fn real_pdf(cluster: &Cluster) -> Option<PathBuf> {
     Some(path)
 }
 
-/// Returns true if the student's pending upload has some of its chunks stored, but not all.
+/// Returns true if the cluster has stored some, but not all, chunks of the student's pending upload.
 fn is_half_uploaded(student: &Person) -> bool {
     let attempts = student.run(&["submission", "list", "cs101/hw1"]).json();
     let missing = attempts["pledges"][0]["missing_chunks"].as_u64().unwrap_or(0);

@@ -34,7 +34,7 @@ fn kill_and_await_demotion(cluster: &mut Cluster, node: u32, voters: &[u32]) {
 fn resizing_cluster_under_load_loses_no_writes() {
     let mut class = class(1);
     let load = Load::start(&class, "hw1", WRITERS);
-    // Voters are added in pairs, so the second node only gets a vote once a third has joined.
+    // Voters are added in pairs, so the second node only gets a vote once a third node has joined.
     class.cluster.add_node();
     class.cluster.add_node();
     class.cluster.await_voters(&[1, 2, 3]);
@@ -60,7 +60,8 @@ fn resizing_cluster_under_load_loses_no_writes() {
 fn replacing_all_nodes_loses_no_writes() {
     let mut class = class(3);
     let load = Load::start(&class, "hw1", WRITERS);
-    // Give the student no endpoints, so that the program must find the cluster through its saved addresses.
+    // Give the student's program no endpoints, so that it must find the cluster through the addresses that it saved
+    // earlier.
     let student = class.student.via("");
     for old in 1..=3 {
         let new = class.cluster.add_node();
@@ -89,8 +90,8 @@ fn node_removal_completes_after_leader_crash() {
     // Don't use `await_leader`: it treats a stopped node as a failure, and the leaving node may already have exited.
     let is_new = |node: &u64| *node != u64::from(leader);
     wait::until("another leader", TIMEOUT, || class.cluster.status()["leader"].as_u64().filter(is_new));
-    // The spare may have replaced the killed leader. In that case, the restarted node replaces the node that is being
-    // removed.
+    // The spare node may have taken over the killed leader's vote. In that case, the old leader restarts and takes over
+    // the vote of the node that is being removed.
     class.cluster.start_node(leader);
     // The removal must complete without the operator repeating the command.
     wait::until("the node to have left", TIMEOUT, || class.cluster.member(leaving).is_null().then_some(()));
@@ -151,7 +152,8 @@ fn spare_replaces_offline_voter() {
     class.cluster.kill(other);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "with the spare's vote").ok();
     class.cluster.start_node(other);
-    // Wait until `other` is healthy again. Otherwise the `offline` node could take over its vote on restart.
+    // Wait until `other` is healthy again. Otherwise the `offline` node could take over the vote of `other` when
+    // `offline` restarts.
     await_health(&class.cluster, other);
     class.cluster.start_node(offline);
     wait::until("it to be back as a healthy learner", TIMEOUT, || {

@@ -116,7 +116,7 @@ fn node_notifies_systemd_on_start_and_stop() {
 /// The failed read triggers a disk check. No other node has a copy of the data, so the operator is told to keep the
 /// data directory.
 #[test]
-fn reading_corrupt_data_stops_single_node() {
+fn single_node_stops_when_it_reads_corrupt_data() {
     let mut class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let essay = class.cluster.path("essay");

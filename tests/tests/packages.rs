@@ -12,12 +12,13 @@ use serde_json::Value;
 /// The user and group ID of `nobody`. Used to drop privileges when the tests run as root.
 const NOBODY: &str = "65534";
 
-/// A shell command that installs all packages into `root/` with dpkg, including their scripts. It needs no privileges.
+/// A shell command that installs all packages into `root/` with dpkg, and runs the packages' install scripts. The
+/// command needs no privileges.
 const INSTALL: &str =
     "mkdir -p root/etc root/var/lib/dpkg/info root/var/lib/dpkg/updates && touch root/var/lib/dpkg/status &&
     dpkg --root=$PWD/root --log=$PWD/dpkg.log --force-not-root,script-chrootless,depends --install packages/*.deb";
 
-/// Packages made from the built programs, in a temporary folder that every user can read.
+/// Packages that contain the built programs. They are stored in a temporary folder that every user can read.
 struct Packages {
     folder: tempfile::TempDir,
 }

@@ -18,8 +18,7 @@ use serde_json::Value;
 use tokio_stream::StreamExt as _;
 
 const WRONG_SECRET: &str = "does not know the cluster's secret";
-/// The metric that counts peer connections that were refused because the caller didn't prove that it knows the cluster
-/// secret.
+/// The metric that counts refused peer connections whose caller didn't prove that it knows the cluster secret.
 const REFUSED_PEERS_METRIC: &str = "lectern_refused_connections_total{listener=\"peers\",reason=\"unproven\"}";
 
 fn genesis(cluster: &Cluster) -> Value {
@@ -73,7 +72,7 @@ fn count_log_lines(cluster: &Cluster, node: u32, parts: &[&str]) -> usize {
     cluster.log(node).lines().filter(|line| parts.iter().all(|part| line.contains(part))).count()
 }
 
-/// Waits until more than `before` lines in a node's log contain all of `parts`.
+/// Counts the lines in a node's log that contain all of `parts`, and waits until that count exceeds `before`.
 fn await_more_lines(cluster: &Cluster, node: u32, parts: &[&str], before: usize) {
     wait::until(&format!("a line with {parts:?} in the log of node {node}"), TIMEOUT, || {
         (count_log_lines(cluster, node, parts) > before).then_some(())
@@ -125,8 +124,8 @@ fn peer_without_cluster_secret_is_refused() {
     cluster.assert_none_stopped();
 }
 
-/// Starts a TCP proxy from `listen` to `target`. Returns a buffer per connection that records the bytes sent by the
-/// caller.
+/// Starts a TCP proxy from `listen` to `target`. Returns one buffer per connection. Each buffer records the bytes sent
+/// by the connecting side.
 fn start_recording_proxy(listen: &str, target: &str) -> Arc<Mutex<Vec<Vec<u8>>>> {
     let listener = TcpListener::bind(listen).expect("the address is free");
     let recordings = Arc::new(Mutex::new(Vec::new()));
@@ -187,7 +186,8 @@ fn copy(from: &Path, to: &Path) {
     assert!(copied.success(), "{} cannot be copied", from.display());
 }
 
-/// Starts a second process for `node` on a copy of its data directory, listening on different addresses.
+/// Starts a second process for `node`. The process uses a copy of the node's data directory, and listens on different
+/// addresses.
 fn start_copy(cluster: &Cluster, node: u32, data: &Path, log: &Path) -> Child {
     let copy_address = |address: String| address.replace(&format!(".{node}:"), ".77:");
     let log = std::fs::File::create(log).expect("the folder is writable");
@@ -239,8 +239,8 @@ fn node_restored_from_stale_copy_is_refused() {
     let old = class.cluster.path("old");
     copy(&class.cluster.data_dir(3), &old);
     class.cluster.start_node(3);
-    // Node 3 reports its log position to its peers twice a second, unless the machine is busy. Keep writing long enough
-    // for a report to arrive.
+    // Node 3 reports its log position to its peers twice a second, or less often if the machine is busy. Keep writing
+    // long enough for a report to arrive.
     let (begun, mut rounds) = (Instant::now(), 0);
     while rounds < 10 || begun.elapsed() < Duration::from_secs(3) {
         class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
@@ -299,7 +299,7 @@ fn silent_connections_do_not_block_peers() {
         runtime.spawn(open_silent_streams(address.clone()));
     }
     await_line(&cluster, leader, &["refused a connection", "peers"]);
-    // The node's log already has these lines from its first run, so wait for additional ones.
+    // The node's log already has the expected lines from its first run, so wait for additional ones.
     let (running, connected) = (["node is running"], ["connected to a peer", &address]);
     let before = [count_log_lines(&cluster, behind, &running), count_log_lines(&cluster, behind, &connected)];
     cluster.start_node(behind);
@@ -314,7 +314,7 @@ fn silent_connections_do_not_block_peers() {
     });
     let log = cluster.log(leader);
     let logged = log.lines().filter(|line| line.contains("refused a connection") || line.contains("snapshot")).count();
-    // The silent clients connect about twenty times a second. Allow only about one log line a second.
+    // The silent clients connect about twenty times a second, but the node must log only about one line a second.
     let max_lines = 40 + usize::try_from(flood_start.elapsed().as_secs()).expect("few");
     assert!(logged < max_lines, "{logged} lines about strangers:\n{log}");
     cluster.assert_none_stopped();

@@ -110,7 +110,7 @@ fn team_members_share_a_submission_and_a_grade() {
 }
 
 #[test]
-fn registrar_export_requires_sis_ids() {
+fn export_for_the_registrar_requires_sis_ids() {
     let class = Class::with_nodes(1);
     class.admin.run(&["account", "update", "ada", "--sis-id", ""]).ok();
     let export = ["gradebook", "registrar", "cs101"];
@@ -164,7 +164,7 @@ fn multi_course_roster_import_matches_preview() {
     assert_eq!(students("cs101").join(" "), "ada bob");
 
     // Course codes are reused each term. Last term's file must not enroll anyone in the new course unless `--term`
-    // selects it.
+    // selects the new term.
     let again = ["course", "create", "hist2", "--code", "HIST 1", "--title", "Sources", "--term", "Spring 2027"];
     class.admin.run(&[&again[..], &["--instructor", "noether"]].concat()).ok();
     class.admin.run(&["course", "publish", "hist1"]).ok();
@@ -182,7 +182,7 @@ fn run_in_utc(who: &Person, args: &[&str]) -> String {
 }
 
 #[test]
-fn account_time_zone_overrides_machine_zone() {
+fn time_zone_of_account_is_preferred_to_time_zone_of_machine() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &["--due", "2031-05-01T12:00:00Z"]);
     let show = ["assignment", "show", "cs101/hw1"];

@@ -106,7 +106,7 @@ fn assignment_can_limit_help_from_the_tutor() {
     assert_eq!(level(class.student.run(&again)), "guiding_question", "an attempt more, a step more");
 }
 
-/// The tutor refuses the question before it reads the course's pages, so the student doesn't have to wait.
+/// The tutor refuses the question before reading the course's pages, so the student doesn't have to wait.
 #[test]
 fn tutor_reads_no_pages_for_a_refused_question() {
     let tutored = TutoredClass::new(1, answer("Look at page 1 [1]."));

@@ -111,7 +111,7 @@ fn unsaved_feedback_survives_restart() {
 }
 
 #[test]
-fn paste_into_feedback_triggers_no_shortcuts() {
+fn pasting_into_feedback_does_not_trigger_shortcuts() {
     let class = class(1);
     let mut terminal = open_ada_submission(&class);
     terminal.keys("f");

@@ -34,7 +34,7 @@ fn start(launch: &Launch) -> Terminal {
 }
 
 #[test]
-fn panic_restores_terminal_and_prints_message() {
+fn terminal_is_restored_and_message_is_printed_after_a_panic() {
     let (_home, launch) = tryout();
     let mut terminal = start(&launch);
     terminal.keys("!");
@@ -114,7 +114,7 @@ fn external_editor_receives_all_input() {
 }
 
 #[test]
-fn editor_failure_is_reported_and_keeps_text() {
+fn failure_of_editor_is_reported_and_text_is_kept() {
     let (home, launch) = tryout();
     let launch =
         launch.env("VISUAL", editor(&home, "echo precious >> \"$1\"\nexit 3")).env("EDITOR", "false").size(200, 24);

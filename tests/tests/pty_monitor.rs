@@ -103,7 +103,7 @@ fn frozen_node_does_not_block_updates() {
 }
 
 #[test]
-fn shows_live_write_rate() {
+fn shows_the_current_rate_of_writes() {
     let cluster = Cluster::start();
     let mut terminal = start_monitor(&cluster);
     terminal.wait_for("0/s, peak");

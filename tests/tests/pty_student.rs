@@ -134,7 +134,7 @@ fn home_screen_and_drafts_work_offline() {
 
 /// The student closes the editor right after typing, and later saves a different draft with `draft save`.
 #[test]
-fn newer_server_draft_replaces_local_draft() {
+fn local_draft_is_replaced_by_a_newer_draft_on_the_server() {
     let class = class(1);
     let mut terminal = start(&launch(&class));
     open_draft(&mut terminal);
@@ -175,7 +175,7 @@ fn external_editor_text_becomes_the_draft() {
 }
 
 #[test]
-fn external_editor_text_survives_hangup() {
+fn text_in_external_editor_survives_a_hangup() {
     let class = class(1);
     let mut terminal =
         open_external_editor(&class, "echo 'Saved in the editor.' > \"$1\"\necho EDITOR READY\nread line");

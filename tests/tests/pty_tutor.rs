@@ -1,6 +1,6 @@
 //! Tests the tutor in the full-screen programs. A student asks a question, opens the cited page, and practises the
-//! topic until their mastery level is known. The student then forwards the question to the instructor, who corrects the
-//! tutor's answer and publishes it.
+//! topic until they have a mastery level. The student then forwards the question to the instructor, who corrects the
+//! tutor's answer and publishes the corrected answer.
 //!
 //! Set `LECTERN_TEST_SCREENS=FILE` to save the screen at each step.
 
@@ -72,7 +72,8 @@ fn ask(student: &mut Terminal, screenshots: &mut Screenshots) {
     student.wait_for("a full explanation");
     screenshots.capture("The answer, with its page", student);
     student.keys("c");
-    // The answer also quotes the page's text, so first wait for a key hint that only the page reader shows.
+    // The answer also quotes the page's text, so that text doesn't prove that the page is open. First wait for a key
+    // hint that only the page reader shows.
     student.wait_for("w save");
     student.wait_for("A while loop repeats its body");
     screenshots.capture("The page that it cites", student);

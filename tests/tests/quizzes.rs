@@ -33,8 +33,8 @@ points = "5"
 accepted = ["Ada Lovelace"]
 "#;
 
-/// Starts a class with the questions in `ITEMS` and a quiz `cs101/quiz1` that asks all three. `settings` is added at
-/// the top of the quiz's TOML file.
+/// Starts a class with the three questions in `ITEMS`, and a quiz `cs101/quiz1` that asks all of them. `settings` is
+/// added at the top of the quiz's TOML file.
 fn class_with_quiz(nodes: u32, settings: &str) -> Class {
     let class = Class::with_nodes(nodes);
     let items = class.file("items.toml", ITEMS);
@@ -47,9 +47,10 @@ fn class_with_quiz(nodes: u32, settings: &str) -> Class {
     class
 }
 
-/// Running `quiz create` again finishes creating an unpublished quiz, but only if the questions are the same.
+/// If a quiz was left unpublished, running `quiz create` again finishes creating it. This only works if the questions
+/// are the same.
 #[test]
-fn quiz_create_resumes_unpublished_quiz() {
+fn creating_an_unpublished_quiz_again_finishes_it() {
     let class = class_with_quiz(1, "");
     let same = class.file("same.toml", "[[entry]]\nitem = 1\n");
     let other = class.file("other.toml", "[[entry]]\nitem = 2\n");
@@ -70,10 +71,11 @@ fn answer(class: &Class, number: &str, text: &str) -> Value {
     class.student.run(&["quiz", "answer", "cs101/quiz1", number, text]).json()
 }
 
-/// The attempt continues after the leader is killed and times out by cluster time. Its score reaches the gradebook.
+/// The attempt continues after the leader is killed, and its time limit is measured in cluster time. The attempt's
+/// score appears in the gradebook.
 #[test]
 fn timed_quiz_survives_leader_failure() {
-    // The time limit is long enough that a busy machine can resume the attempt before it expires.
+    // The time limit is long enough that the test can resume the attempt in time, even on a busy machine.
     let mut class = class_with_quiz(3, "time_limit = \"60s\"\nscores = \"after_attempt\"\nanswers = \"after_attempt\"");
     let started = class.student.run(&["quiz", "start", "cs101/quiz1"]).json();
     assert_eq!((&started["attempt"], &started["resumed"]), (&1.into(), &false.into()));
@@ -138,7 +140,7 @@ fn unsent_answer_is_sent_on_resume() {
 }
 
 #[test]
-fn regrade_updates_score_and_audit_log() {
+fn regrading_updates_the_score_and_the_audit_log() {
     let class = class_with_quiz(1, "scores = \"after_attempt\"");
     class.student.run(&["quiz", "start", "cs101/quiz1"]).ok();
     answer(&class, "1", "1");
@@ -178,7 +180,7 @@ fn access_code_guesses_are_throttled() {
     let bob = class.another_student("bob");
     let guess = |code: &str| class.student.run(&["quiz", "start", "cs101/quiz1", "--code", code]);
     guess("0000").refused(1, "WRONG_ACCESS_CODE");
-    // The required wait doubles after each wrong guess, so even a slow machine is eventually throttled.
+    // The required wait doubles after each wrong guess, so the guesses are eventually throttled even on a slow machine.
     wait::until("guesses to be slowed down", TIMEOUT, || {
         guess("1111").stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
     });
@@ -205,8 +207,8 @@ fn access_code_guesses_are_counted_across_nodes() {
         });
         status.code()
     };
-    // Each student gets five guesses before being throttled. A sixth guess is also allowed if it arrives a second
-    // later, or if it reaches a newly elected leader. In those cases, retry with a new student.
+    // Each student gets five guesses before being throttled. A sixth guess is also allowed if it arrives a second after
+    // the fifth, or if it reaches a newly elected leader. In those cases, retry with a new student.
     let mut students = 0;
     wait::until("the sixth guess to be refused where the others were not made", TIMEOUT, || {
         students += 1;

@@ -14,7 +14,8 @@ use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 
 const QUESTION: &str = "When does a while loop end?";
-/// A question that takes long to answer, so that the test has time to queue another question or cut the connection.
+/// A question that the model needs a long time to answer. This gives the test time to queue another question or cut the
+/// connection.
 const LONG_QUESTION: &str = "Explain in ten sentences when a while loop ends, and then give five examples.";
 
 /// Returns Ollama's URL and the name of the model.
@@ -67,8 +68,8 @@ fn assert_cites_notes(done: &Value) {
     assert!(done["body"].as_str().expect("a text").contains("[1] Notes, page 1"), "{done}");
 }
 
-/// Covers three cases: a streamed answer has citations, a student leaves while another student is queued, and the
-/// connection to the model breaks mid-answer.
+/// Covers three cases. A streamed answer has citations. A student disconnects while another student's question is
+/// queued. The connection to the model breaks mid-answer.
 #[test]
 fn tutor_works_with_real_model() {
     let (url, name) = model();

@@ -33,7 +33,7 @@ fn removed_student_cannot_submit() {
 }
 
 #[test]
-fn work_after_closing_becomes_late_work_request() {
+fn work_submitted_after_closing_becomes_a_request_to_accept_late_work() {
     let class = Class::shared();
     class.assignment("closed", &["--due", "2026-01-01 12:00", "--lock", "2026-01-02 12:00"]);
     let ran = class.student.run_with_input(&["submit", "cs101/closed", "--text", "-"], "late, but here");
@@ -143,7 +143,8 @@ fn refuses_binary_data_as_text() {
     assert_eq!(ran.code, 1, "{}", ran.stderr);
     assert!(ran.stderr.contains("is not text"), "{}", ran.stderr);
     let users = class.file("users.csv", b"user_id,login_id,full_name\nx1,x1,Zo\xc3\xab\nx2,x2,Name \xff\n");
-    // A few bytes in another encoding don't block the import, but the output has a note about that line.
+    // A few bytes in another encoding don't block the import, but the output has a note about the line that contains
+    // them.
     let imported = class.admin.run(&["account", "import", &users]).json();
     assert_eq!((&imported["created"], &imported["notes"][0]["line"]), (&2.into(), &3.into()), "{imported}");
 }
@@ -193,7 +194,7 @@ fn roster_import_reports_bad_rows() {
 }
 
 #[test]
-fn graders_cannot_overwrite_each_other() {
+fn grader_cannot_overwrite_changes_of_another_grader() {
     let class = Class::shared();
     class.assignment("two-graders", &[]);
     class.student.run_with_input(&["submit", "cs101/two-graders", "--text", "-"], "work").ok();

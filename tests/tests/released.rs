@@ -1,7 +1,8 @@
-//! Tests compatibility with each earlier release. Programs written for the release must still work, and the release's
-//! data must still open and give the same results.
+//! Tests compatibility with each earlier release. Programs written for an earlier release must still work. Data stored
+//! by that release must still open and give the same results.
 //!
-//! A release's contract is `proto/releases/VERSION.tsv`. Its other files are in `tests/released/VERSION/`.
+//! A release's public API is recorded in `proto/releases/VERSION.tsv`. The release's other files are in
+//! `tests/released/VERSION/`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -21,7 +22,7 @@ use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, Fi
 use serde_json::{Value, json};
 use tonic::transport::Endpoint;
 
-/// A release, for which the tests keep a copy of one academic term's data.
+/// An earlier release. For each release, the tests keep a copy of one academic term's data.
 #[derive(Clone, Copy)]
 struct Release {
     version: &'static str,
@@ -298,10 +299,10 @@ fn data_from_0_2_0_gives_same_output() {
     check_term(V0_2_0);
 }
 
-/// Imitates each kind of client, and sends an update that omits the `bonus` setting to the leader and to each follower.
-/// `scripts/settings-drill` runs this check with a real old program.
+/// Imitates each kind of client by sending an update that omits the `bonus` setting. The update is sent to the leader
+/// and to each follower. `scripts/settings-drill` runs this check with a real old program.
 #[test]
-fn old_clients_keep_unknown_settings() {
+fn old_clients_do_not_reset_settings_unknown_to_them() {
     let class = Class::with_nodes(3);
     class.instructor.run(&["group", "create", "cs101/extra"]).ok();
     let token = format!("Bearer {}", class.instructor.token("client"));

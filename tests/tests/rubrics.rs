@@ -54,7 +54,7 @@ fn rubric_scores_are_hidden_until_posted() {
 }
 
 #[test]
-fn rubric_change_updates_grades_and_audit_log() {
+fn changing_a_rubric_updates_the_grades_and_the_audit_log() {
     let class = class_with_rubric(1);
     mark(&class, &["right=mostly", "style="]);
     let file = class.file("changed.toml", RUBRIC.replace("\"Mostly\", points = \"4\"", "\"Mostly\", points = \"5\""));
@@ -71,7 +71,7 @@ fn rubric_change_updates_grades_and_audit_log() {
 
 /// Students are divided among the graders. A line comment is hidden from the student until the grade is posted.
 #[test]
-fn assigned_graders_score_and_comment_on_work() {
+fn assigned_graders_can_score_and_comment_on_work() {
     let class = class_with_rubric(1);
     class.cluster.account(&class.admin, "tom", "Tom Thumb");
     class.instructor.run(&["roster", "add", "cs101", "tom", "--role", "ta"]).ok();

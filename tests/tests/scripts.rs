@@ -117,7 +117,8 @@ fn refuses_concurrent_start() {
     }
 }
 
-/// If the build inherited the lock, a process that the build left running would hold the lock and block later starts.
+/// If the build inherited the script's lock, any process that outlived the build would keep the lock and block later
+/// starts of the cluster.
 #[test]
 fn build_does_not_inherit_script_lock() {
     let dir = tempfile::tempdir().expect("a temporary folder");
@@ -153,8 +154,8 @@ fn build_is_visible_and_interruptible() {
         .env("CARGO_TARGET_DIR", target_dir())
         // Setting this variable stops the script from looking for libclang and installing it.
         .env("LIBCLANG_PATH", "/")
-        // The stub uses `exec` to stay a single process, like cargo. With two processes, a signal could arrive after
-        // the first ends and before the second starts, and stop neither.
+        // The stub uses `exec` to stay a single process, like cargo. If it ran two processes in turn, a signal could
+        // arrive in the gap between them. That signal would stop neither process.
         .env("BASH_FUNC_cargo%%", "() { exec sh -c 'echo \"cargo $*.\"; exec sleep 600' cargo \"$@\"; }");
     let mut terminal = certs.start();
     terminal.wait_for("cargo --config scripts/fast-build.toml build");
@@ -165,8 +166,8 @@ fn build_is_visible_and_interruptible() {
     assert!(failed.code == 1 && failed.stderr.contains("the build failed"), "{}", failed.stderr);
 }
 
-/// A shell script that starts `scripts/test` and kills it once both of its test jobs are running. The script then
-/// reports whether every process that held the pipe open has exited.
+/// A shell script that starts `scripts/test` and kills it once both test jobs are running. `scripts/test` and its
+/// children inherit an open pipe. The shell script uses that pipe to report whether all of them have exited.
 const CALLER_SCRIPT: &str = r#"mkfifo lanes
     "$0" 3>lanes >&2 &
     exec 4<lanes
@@ -176,7 +177,7 @@ const CALLER_SCRIPT: &str = r#"mkfifo lanes
     wait $!
     echo "goes on: $gone""#;
 
-/// Killing `scripts/test` stops the processes that it started, but leaves the calling shell running.
+/// Killing `scripts/test` stops the processes that the script started, but leaves the calling shell running.
 #[test]
 fn killing_test_script_stops_only_its_children() {
     let dir = tempfile::tempdir().expect("a temporary folder");
@@ -216,7 +217,7 @@ fn skipped_tests_are_counted_and_named_in_summary() {
 }
 
 #[test]
-fn filter_without_matches_fails() {
+fn script_fails_if_no_test_matches_the_filter() {
     assert_eq!(summary_of("test result: ok. 0 passed; 0 failed; 0 ignored", "").code, 1);
 }
 
@@ -234,7 +235,8 @@ fn features(edges: &str) -> BTreeMap<String, BTreeSet<String>> {
     features
 }
 
-/// If dev-dependencies changed the features, the programs would be compiled a second time when built without the tests.
+/// If dev-dependencies changed any package's features, building the programs without the tests would compile them a
+/// second time.
 #[test]
 fn dev_dependencies_do_not_change_features() {
     let with_tests = features("normal,dev");
@@ -244,7 +246,7 @@ fn dev_dependencies_do_not_change_features() {
 }
 
 #[test]
-fn retiring_ca_in_use_requires_shut_out_flag() {
+fn ca_that_is_still_in_use_is_only_retired_with_a_flag() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().to_str().expect("UTF-8");
     let certs = |args: &[&str]| script("certs", &[args, &["--dir", path]].concat());
@@ -272,8 +274,8 @@ fn start_with_quick_membership(dir: &Path, options: &[&str]) {
     script("cluster", &["start", "--dir", path]).ok();
 }
 
-/// Waits until `status --json` shows that there is a leader, and that the cluster consists of exactly `voters`, all
-/// reachable and voting.
+/// Waits until `status --json` shows that there is a leader and that the cluster's nodes are exactly `voters`. Each of
+/// these nodes must be reachable and have a vote.
 fn await_voters(dir: &str, voters: &[u64]) {
     wait::until(&format!("the voters {voters:?}"), TIMEOUT, || {
         let status = last_json_line(script("cluster", &["status", "--json", "--dir", dir]));

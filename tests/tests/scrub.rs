@@ -12,7 +12,7 @@ use lectern_tests::wait;
 /// Config that makes a node scrub its disk continuously.
 const CONTINUOUS_SCRUB: &str = "[limits]\nscrub_days = 0.000001\nscrub_mib_per_second = 100\n";
 
-/// Starts a one-node class that has a submitted file and scrubs its disk continuously.
+/// Starts a one-node class with one submitted file. The node scrubs its disk continuously.
 fn scrubbing_class() -> Class {
     let mut class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
@@ -61,8 +61,8 @@ fn flip_bit(path: &Path) {
     file.write_all_at(&[byte[0] ^ 4], middle).expect("writable");
 }
 
-/// Corrupts the largest matching file while the node runs. Returns the file's path once the node stops, or `None` if
-/// the file is deleted first.
+/// Corrupts the largest file in `folder` whose name ends in `suffix`, while the node runs. Returns the file's path once
+/// the node stops, or `None` if the file is deleted before the node stops.
 fn corrupt_file(class: &mut Class, folder: &str, suffix: &str) -> Option<PathBuf> {
     let path = largest_file(&class.cluster.data_dir(1).join(folder), suffix);
     flip_bit(&path);
@@ -109,22 +109,22 @@ fn last_scrub_time_survives_restart() {
 }
 
 #[test]
-fn corrupt_state_table_stops_node() {
+fn node_stops_if_a_state_table_is_corrupt() {
     assert_corruption_detected("state", ".sst");
 }
 
 #[test]
-fn corrupt_blob_file_stops_node() {
+fn node_stops_if_a_blob_file_is_corrupt() {
     assert_corruption_detected("state", ".blob");
 }
 
 #[test]
-fn corrupt_log_table_stops_node() {
+fn node_stops_if_a_log_table_is_corrupt() {
     assert_corruption_detected("log", ".sst");
 }
 
 #[test]
-fn corrupt_write_ahead_log_stops_node() {
+fn node_stops_if_the_write_ahead_log_is_corrupt() {
     let mut class = scrubbing_class();
     let path = loop {
         // New entries are still in the write-ahead log, which RocksDB only reads back at the next startup.

@@ -85,7 +85,7 @@ fn search_respects_permissions_on_every_node() {
     class.cluster.assert_none_stopped();
 }
 
-/// Waits until a restarted node answers a search itself. Until then, the program falls back to another node.
+/// Waits until a restarted node answers a search itself. Until then, the client falls back to another node.
 fn await_search_served_by(cluster: &Cluster, node: u32, person: &Person) {
     let via_node = person.via(&cluster.endpoint(node));
     wait::until("a search answered by the node itself", TIMEOUT, || {
@@ -193,7 +193,7 @@ fn handles_unicode_and_special_characters() {
 
 /// A node that can't create its index still serves other requests.
 #[test]
-fn search_falls_back_when_node_has_no_index() {
+fn search_uses_another_node_when_node_has_no_index() {
     let mut class = Class::with_nodes(3);
     let file = class.file("notes.txt", "Quicksort picks a pivot.");
     class.instructor.run(&["material", "add", "cs101", &file, "--title", "Notes"]).ok();

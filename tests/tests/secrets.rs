@@ -1,5 +1,5 @@
-//! Checks that passwords, codes, tokens, keys and the cluster secret never leak. Covers logs at the most verbose level,
-//! metrics, command output, and `inspect` on a stopped node.
+//! Checks that passwords, codes, tokens, keys and the cluster secret never leak. Searches the most verbose logs,
+//! metrics, command output, and the output of `inspect` on a stopped node.
 
 use std::fs;
 

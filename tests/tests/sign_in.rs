@@ -56,8 +56,8 @@ fn ldap_sign_in_handles_directory_outage() {
     class.cluster.activate("yan", &code).with_program("lectern-student").run(&["course", "show", "cs101"]).ok();
     slapd.resume();
 
-    // A new leader also checks passwords against the directory. Signing in this way invalidates the password that Yan
-    // set during the outage.
+    // A new leader also checks passwords against the directory. When Yan signs in through the directory, the password
+    // that Yan set during the outage stops working.
     let killed = class.cluster.kill_leader();
     class.cluster.await_leader();
     sign_in(&yan, "yan", "yan's password").ok();
@@ -72,7 +72,7 @@ fn ldap_sign_in_handles_directory_outage() {
 
 /// Lectern throttles wrong passwords before the directory would lock the account.
 #[test]
-fn guessing_cannot_lock_directory_account() {
+fn wrong_guesses_cannot_lock_an_account_in_the_directory() {
     let slapd = Slapd::start(None);
     let mut cluster = Cluster::bootstrap(1);
     cluster.extra_config = ldap_config(&slapd);
@@ -134,7 +134,7 @@ fn admin_corrects_a_wrong_link() {
 }
 
 #[test]
-fn operator_recovers_after_directory_ids_change() {
+fn operator_can_recover_when_ids_in_directory_have_changed() {
     let slapd = Slapd::start(None);
     let mut cluster = cluster_with(&slapd);
     let admin = cluster.admin();

@@ -92,7 +92,7 @@ fn auth_code(address: &str) -> &str {
     address.split(['?', '&']).find_map(|it| it.strip_prefix("code=")).expect("a code")
 }
 
-/// Signs in using a browser on another machine, by pasting the redirect URL into the program.
+/// Signs in with a browser that runs on another machine, then pastes the redirect URL into the program.
 fn sign_in_by_pasting(provider: &OpenId, person: &Person, username: &str) -> RunResult {
     let signing_in = SignInProcess::without_browser(person, "--browser");
     let address = provider.browse(username, &signing_in.url, None);
@@ -179,8 +179,8 @@ fn refuses_invalid_sign_ins() {
     sign_in_by_pasting(&provider, &ines, "ines").ok();
     ines.run(&["course", "create", "law1", "--title", "Law"]).ok();
 
-    // A classmate tries the redirect URL from Zoe's browser. Device codes are disabled, so `--device-code` falls back
-    // to browser sign-in.
+    // A classmate tries to sign in with the redirect URL from Zoe's browser. Device codes are disabled, so
+    // `--device-code` falls back to browser sign-in.
     let [zoe, classmate] = [(); 2].map(|()| class.cluster.person("lectern-student"));
     let zoe_sign_in = SignInProcess::without_browser(&zoe, "--browser");
     let address = provider.browse("zoe", &zoe_sign_in.url, None);
@@ -234,7 +234,7 @@ fn tui_sign_in_recovers_from_wrong_paste() {
 }
 
 #[test]
-fn sign_in_check_verifies_tls_and_client_secret() {
+fn check_of_sign_in_settings_verifies_tls_and_client_secret() {
     // The provider needs a certificate for 127.0.0.1. Any kind will do, so use a tutor certificate.
     let cluster = Cluster::bootstrap_with_tls(1);
     cluster.certs(&["tutor", "--name", "login", "--host", "127.0.0.1"]).ok();

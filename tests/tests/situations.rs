@@ -49,7 +49,7 @@ fn late_joiner_is_excused_from_past_work() {
 }
 
 #[test]
-fn course_extra_time_applies_to_later_quizzes() {
+fn extra_time_for_whole_course_applies_to_later_quizzes() {
     let class = Class::with_nodes(1);
     let staff = &class.instructor;
     let item = "[[item]]\nkind = \"choice\"\nprompt = \"1 + 1?\"\ntopics = [\"sums\"]\n\
@@ -74,7 +74,7 @@ fn course_extra_time_applies_to_later_quizzes() {
 }
 
 #[test]
-fn warns_about_weight_total_and_ungrouped_assignment() {
+fn warns_about_sum_of_weights_and_assignment_without_group() {
     let class = Class::with_nodes(1);
     let staff = &class.instructor;
     staff.run(&["group", "create", "cs101/hw", "--weight", "40"]).ok();

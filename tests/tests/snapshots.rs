@@ -16,8 +16,8 @@ const OLD_BYTES: usize = 12 * MIB;
 const NEW_BYTES: usize = 48 * MIB;
 /// An upper bound on the size of a snapshot without its file chunks.
 const ROWS_BYTES: u64 = 2 * MIB as u64;
-/// How many times to try to interrupt a snapshot transfer. A transfer only takes a few seconds, so on a busy machine it
-/// may finish before the test interrupts it. That is unlikely to happen every time.
+/// The maximum number of tries to interrupt a snapshot transfer. A transfer only takes a few seconds, so on a busy
+/// machine it may finish before the test interrupts it. It is unlikely to finish early on every try.
 const MAX_TRIES: usize = 5;
 
 /// The message that a node logs once it has received a whole snapshot.
@@ -30,8 +30,8 @@ struct Fixture {
 }
 
 impl Fixture {
-    /// Creates a three-node cluster with one stopped follower that needs a snapshot. All nodes have `old.bin`. Only the
-    /// two running nodes have `new.bin`, and they have trimmed the log entries that the follower needs.
+    /// Creates a three-node cluster with one stopped follower that needs a snapshot. All nodes have `old.bin`, but only
+    /// the two running nodes have `new.bin`. The running nodes have trimmed the log entries that the follower needs.
     fn new() -> Self {
         let mut cluster = Cluster::bootstrap(3);
         cluster.extra_config = format!("[limits]\nlog_keep_mib = 24\nsnapshot_mib_per_second = 6\n{STEADY_LEADER}");
@@ -199,7 +199,7 @@ fn corrupt_partial_snapshot_is_discarded() {
 }
 
 #[test]
-fn snapshot_install_survives_crash() {
+fn installation_of_snapshot_survives_crash() {
     let mut fixture = Fixture::new();
     fixture.class.cluster.start_node(fixture.behind);
     for message in [STAGED, "installed a snapshot"] {

@@ -18,7 +18,7 @@ const DENIED: i32 = 255;
 /// A shell command that prints the system configuration that `lectern-ssh install` may change.
 const DUMP_SYSTEM_CONFIG: &str = "cd /etc; cat passwd shadow group; grep -r '' ssh | sort; ls -d lectern-ssh; true";
 
-/// A class with the assignment hw1, and a machine that acts as its ssh gate.
+/// A class with the assignment hw1, together with the machine that acts as the class's ssh gate.
 struct Gate {
     class: Class,
     machine: Machine,
@@ -176,7 +176,7 @@ fn student_signs_in_adds_key_and_submits() {
     gate.await_no_connection();
     assert_eq!(gate.sign_ins(), 0, "the sign-in ends with the connection");
 
-    // ssh tries each key in turn until it reaches one that the cluster knows.
+    // ssh tries each key in turn until it finds a key that the cluster knows.
     assert!(gate.ssh("me", &["unknown", "ada"], &["whoami"], b"").ok().stdout.starts_with("Ada Lovelace (ada)"));
     let mut terminal = gate.machine.ssh_in_terminal("me", &["ada"]).start();
     terminal.wait_for("Invariants");
@@ -231,7 +231,7 @@ fn submits_text_files_archives_and_git_pushes() {
     assert_eq!((gate.attempts(), gate.sign_ins()), (4, 0));
 }
 
-/// A connection has no access to a shell, port forwarding, the gate's files or its secrets.
+/// An ssh connection has no access to a shell, to port forwarding, or to the gate's files and secrets.
 #[test]
 fn ssh_session_is_sandboxed() {
     let Some(gate) = Gate::installed(one_node).map(Gate::with_key) else { return };
@@ -278,8 +278,8 @@ fn ssh_session_is_sandboxed() {
     };
     assert!(can_read("me", "secret") && !can_read("learn", "secret") && !can_read(OPERATOR, "pass.key"));
 
-    // One address may use at most half of the connection slots, here one of two. The open terminal already uses this
-    // address's slot.
+    // One address may use at most half of the connection slots, so here only one of the two. The terminal that is still
+    // open already holds the slot for the test's address.
     gate.install(&gate.secret, "--connections 2").ok();
     gate.await_ready();
     assert_refused(&gate.run_as_ada("whoami", b""), 4, "too many connections come from your address");
@@ -308,8 +308,8 @@ fn password_throttling_is_per_client_address() {
         assert_eq!(attempt(&client(bad), PASSWORD), "WRONG_ROLE");
     }
 
-    // The delay grows with each wrong guess, until it is long enough to block an ssh sign-in from the guesser's
-    // address.
+    // Each wrong guess increases the delay before the next allowed attempt. Eventually the delay is long enough to
+    // block an ssh sign-in from the guesser's address.
     let guesser = client(genuine);
     let is_throttled = |address: &str| {
         let mut terminal = gate.machine.ssh_in_terminal("learn", &[]).arg(format!("-b{address}")).start();
@@ -326,7 +326,7 @@ fn password_throttling_is_per_client_address() {
     assert!(!is_throttled("127.0.0.3"));
 }
 
-/// Also checks that keys stop working once their account is erased or the gate is removed.
+/// Also checks that an ssh key stops working once its account is erased or the gate is removed.
 #[test]
 fn staff_have_only_student_rights_over_ssh() {
     let Some(gate) = Gate::installed(one_node) else { return };
@@ -355,7 +355,8 @@ fn submission_is_atomic_when_sshd_or_nodes_crash() {
             let input = gate.machine.run(&format!("cat /proc/{program}/root/home/guest/lectern-*/input"));
             (input.stdout == "Half an essay").then_some(())
         });
-        // Suspend the process outside the sandbox, so that the student program must detect the disconnect itself.
+        // Suspend `lectern-ssh`, which runs outside the sandbox, so that the student program must detect the disconnect
+        // itself.
         let outside = &gate.machine.processes("lectern-ssh")[0];
         gate.machine.run(&format!("kill -STOP {outside}")).ok();
         if kills_sshd {
@@ -398,7 +399,8 @@ fn submission_is_atomic_when_sshd_or_nodes_crash() {
     assert_eq!(submitted["submission"]["attempt"], 2);
     assert_eq!((gate.attempts(), gate.sign_ins()), (2, 0));
 
-    // Without a majority, work that has already reached the gate is refused. It is not queued to be sent later.
+    // If the cluster has no majority, a submission is refused even if it has already reached the gate. The gate doesn't
+    // queue the submission to send later.
     let mut ssh = gate.start("submit cs101/hw1 --timeout 2s");
     wait::until("the program", TIMEOUT, || gate.machine.processes("lectern-student").pop());
     gate.class.cluster.kill_leader();
@@ -411,7 +413,7 @@ fn submission_is_atomic_when_sshd_or_nodes_crash() {
 }
 
 #[test]
-fn install_and_remove_preserve_sshd_config() {
+fn installing_and_removing_gate_preserves_sshd_config() {
     let Some(gate) = Gate::registered(one_node) else { return };
     let state = || gate.machine.run(DUMP_SYSTEM_CONFIG).stdout;
     let assert_install_fails = |change: &str, secret: &str, message: &str, undo: &str| {

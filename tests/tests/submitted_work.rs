@@ -28,8 +28,8 @@ fn names(files: &Value) -> Vec<&str> {
     files.as_array().expect("files").iter().map(|file| file["name"].as_str().expect("a name")).collect()
 }
 
-/// `start` downloads attached folders and unpacks attached archives. `submit` leaves those archives out of the
-/// submission.
+/// `start` downloads the folders attached to an assignment, and unpacks the attached archives. `submit` leaves those
+/// archives out of the submission.
 #[test]
 fn starter_folders_and_archives_are_downloaded() {
     let class = Class::shared();
@@ -79,7 +79,8 @@ fn macos_zip_is_submitted_as_directory() {
     assert_eq!(submitted["submission"]["directory"], true);
     assert_eq!(names(&submitted["submission"]["files"]), ["index.js", "lib/a.js"]);
 
-    // An assignment that accepts plain files stores the archive itself. The instructor can list the files in it.
+    // If an assignment accepts plain files, the archive is stored without being unpacked. The instructor can list the
+    // files in the archive.
     create_assignment(&class, "packed", "files", &[]);
     let submitted = class.student.run(&["submit", "cs101/packed", &zip]).json();
     assert_eq!(names(&submitted["submission"]["files"]), ["site.zip"]);

@@ -3,8 +3,8 @@
 //! Emmy Noether is the instructor. Ada, Bob and Carl are the students. Each string passed to `run_line` also works in a
 //! shell, if you put the program's name before it.
 //!
-//! Each step kills the leader in the middle of an operation. It then restarts that node and queries it, to check that
-//! every acknowledged change was applied exactly once.
+//! Each step kills the leader in the middle of an operation. The step then restarts and queries the killed node, to
+//! check that every acknowledged change was applied exactly once.
 //!
 //! See `term_student.rs` for the student's point of view.
 
@@ -76,7 +76,7 @@ fn copy_last_years_course(class: &mut Class) {
     let via_restarted = noether.via(&class.cluster.restart_and_catch_up(killed_node));
     assert_eq!(via_restarted.run_line("material list cs101").column("materials", "slug"), ["welcome", "lecture-1"]);
     assert_eq!(via_restarted.run_line("group list cs101").column("groups", "weight"), ["50.00", "30.00", "20.00"]);
-    // Due dates keep their time of day and their offset from the start of the term: one and two weeks.
+    // Due dates keep their time of day, and still fall one and two weeks after the start of the term.
     let due = |weeks: i64| {
         let day = today.checked_add(weeks.weeks()).expect("a date");
         day.at(23, 59, 59, 0).in_tz("Europe/Berlin").expect("it exists").timestamp().to_string()
@@ -189,7 +189,7 @@ fn set_up_grading(class: &mut Class) {
 }
 
 /// Step 4: grades homework 1 with its rubric. Three grades are saved concurrently, and the leader is killed once the
-/// first is acknowledged.
+/// first grade is acknowledged.
 fn grade_homework_with_rubric(class: &mut Class, students: &[Person; 3]) {
     let noether = &class.instructor;
     for student in students {
@@ -258,15 +258,16 @@ fn grade_late_work_in_tui(class: &mut Class, [ada, bob, _]: &[Person; 3]) {
     screen.exit();
     screen.assert_restored();
 
-    // Bob is 30 hours late, which counts as two days at 10% each. Carl's missing work automatically scores 0.
+    // Bob is 30 hours late, which counts as two days with a deduction of 10% per day. Carl's missing work automatically
+    // scores 0.
     let via_restarted = noether.via(&class.cluster.restart_and_catch_up(killed_node));
     let given = via_restarted.run_line("submission list cs101/hw2");
     assert_eq!(given.column("submissions", "grade/points_deducted"), ["0", "2", "0"]);
     via_restarted.run_line("grade post cs101/hw2").ok();
 }
 
-/// Step 6: extends due dates after an outage. Each earlier leader failure counts as a brief outage. The leader is
-/// killed again during the extension.
+/// Step 6: extends due dates after an outage. Each leader failure in the earlier steps counts as a brief outage. The
+/// leader is killed again while the dates are being extended.
 fn extend_due_dates_after_outage(class: &mut Class) {
     let noether = &class.instructor;
     let due = |person: &Person| person.run_line("assignment show cs101/clock").json()["due_at"].clone();
@@ -364,8 +365,8 @@ fn approve_drafted_question(class: Class) -> TutoredClass {
     tutored
 }
 
-/// Calculates the expected course percentage from points for homework (best two, out of 20), the project (out of 20)
-/// and the quiz (out of 4).
+/// Calculates the expected course percentage. The arguments are the points for the two best homework assignments (out
+/// of 20 in total), the project (out of 20) and the quiz (out of 4).
 fn expected_percentage(homework: u32, project: u32, quiz: u32) -> String {
     let hundredths = 5000 * homework / 20 + 3000 * project / 20 + 2000 * quiz / 4;
     format!("{}.{:02}", hundredths / 100, hundredths % 100)

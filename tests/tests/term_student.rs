@@ -3,8 +3,8 @@
 //! Grace Hopper joins Emmy Noether's course late. Ada is already enrolled. Each string passed to `run_line` also works
 //! in a shell, if you put the program's name before it.
 //!
-//! Each step kills the leader in the middle of one of Grace's operations. It then restarts that node and queries it, to
-//! check that every acknowledged change was applied exactly once.
+//! Each step kills the leader in the middle of one of Grace's operations. The step then restarts and queries the killed
+//! node, to check that every acknowledged change was applied exactly once.
 //!
 //! See `term_instructor.rs` for the instructor's point of view.
 
@@ -148,7 +148,7 @@ fn submit_working_folder(class: &mut Class, grace: &Person) {
     assert_eq!(verified["compared"], true, "{verified}");
 }
 
-/// Returns true if the cluster knows about Grace's submission and has stored some, but not all, of its chunks.
+/// Returns true if the cluster knows about Grace's submission and has stored only some of the submission's chunks.
 fn is_partly_uploaded(grace: &Person) -> bool {
     let attempts = grace.run_line("submission list cs101/clock").json();
     let missing = attempts["pledges"][0]["missing_chunks"].as_u64().unwrap_or(0);
@@ -179,8 +179,8 @@ fn submit_offline(class: &mut Class, grace: &Person) {
     assert_eq!(via_restarted.run_line("submission list cs101/essay").column("attempts", "text"), ["Time flies.\n"]);
 }
 
-/// Step 5: Grace takes a quiz in the TUI. The leader is killed between two answers. The screen tells her once the
-/// second answer is saved.
+/// Step 5: Grace takes a quiz in the TUI. The leader is killed between two answers. Once the second answer is saved,
+/// the screen confirms the save.
 fn take_quiz_in_tui(class: &mut Class, grace: &Person) {
     let mut screen = grace.full_screen().size(100, 30).start();
     screen.wait_for("quiz1");
@@ -241,8 +241,8 @@ fn ask_anonymously_and_practise(class: &mut Class, grace: &Person) {
     assert_eq!(names.expect("she has practised it")["level"], "secure", "{topics}");
 }
 
-/// Step 7: Grace checks her grade and predicts it with `grade what-if`. The leader is killed during the prediction,
-/// which must match the grade that she gets later.
+/// Step 7: Grace checks her current grade, and predicts her course grade with `grade what-if`. The leader is killed
+/// during the prediction. The predicted grade must match the grade that she gets later.
 fn check_and_predict_grade(class: &mut Class, grace: &Person) {
     let noether = &class.instructor;
     noether.run_line("grade set cs101/clock grace 9 --feedback 'It ticks.'").ok();

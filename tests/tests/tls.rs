@@ -21,7 +21,7 @@ use tonic::transport::Endpoint;
 /// The exit code when no trusted node responds.
 const UNREACHABLE: i32 = 4;
 
-/// Waits for a line in a node's log that contains all of `parts`, and returns it.
+/// Waits until a node logs a line that contains all of `parts`, and returns that line.
 fn await_log_line(cluster: &Cluster, node: u32, parts: &[&str]) -> String {
     let has_all = |line: &&str| parts.iter().all(|part| line.contains(part));
     wait::until(&format!("a line with {parts:?} in the log of node {node}"), TIMEOUT, || {
@@ -40,7 +40,7 @@ fn issue_operator_cert(authority: &Authority, name: &str, term: ValidityPeriod) 
     (text(issued.certificate), text(issued.key))
 }
 
-/// Submissions work through every node, and `connect` remembers the cluster's fingerprint for later commands.
+/// Students can submit through any node, and `connect` remembers the cluster's fingerprint for later commands.
 #[test]
 fn tls_cluster_serves_clients() {
     let class = Class::with_cluster(Cluster::bootstrap_with_tls(3));
@@ -74,7 +74,7 @@ fn tls_cluster_serves_clients() {
     by_file.with_program("lectern-monitor").run(&["status", "--ca", ca.to_str().expect("UTF-8")]).ok();
 }
 
-/// Both the client and the node's log report the problem, and the client saves no profile.
+/// The client and the node's log both report why the connection was rejected. The client saves no profile.
 #[test]
 fn rejects_wrong_fingerprint_and_plaintext() {
     let mut cluster = Cluster::bootstrap_with_tls(1);
@@ -89,7 +89,8 @@ fn rejects_wrong_fingerprint_and_plaintext() {
     await_log_line(&cluster, 1, &["refused a connection", "does not accept this node's certificate", "127."]);
     assert!(!cluster.path("person0/config/profiles.toml").exists());
 
-    // Repeat, to check that the client always gets the node's explanation even though the node closes the connection.
+    // Connect several times, to check that the client always gets the node's explanation even though the node closes
+    // the connection.
     let monitor = person.with_program("lectern-monitor").via(&cluster.address(1));
     for _ in 0..10 {
         let error = monitor.run(&["status"]).refused(UNREACHABLE, "UNTRUSTED");
@@ -239,7 +240,7 @@ fn expired_or_mismatched_certificate_prevents_startup() {
     }
 }
 
-/// Both sides log the mismatch, and the two nodes that use TLS keep working.
+/// Nodes with and without TLS both log the mismatch. The two nodes that use TLS keep working.
 #[test]
 fn tls_and_plaintext_nodes_refuse_each_other() {
     let mut class = Class::with_cluster(Cluster::bootstrap_with_tls(3));
@@ -324,7 +325,7 @@ fn rotates_certificates_and_ca_under_load() {
     await_more_writes("texts with certificates of the new authority");
     class.cluster.certs(&["ca", "--retire"]);
     await_reloads(&class.cluster, 4);
-    // Restart each node, so that the peers reconnect while they trust only the new CA.
+    // Restart each node, so that the peers have to reconnect now that they trust only the new CA.
     for node in 1..=3 {
         class.cluster.kill(node);
         class.cluster.start_node(node);

@@ -18,7 +18,7 @@ fn kinds(events: &[Value]) -> Vec<&str> {
     events.iter().map(|event| event["event"].as_str().expect("an event")).collect()
 }
 
-/// The answer cites course pages. The staff can read it, endorse it and take over the thread.
+/// The tutor's answer cites course pages. The staff can read and endorse the answer, and take over the thread.
 #[test]
 fn staff_can_endorse_and_take_over_answer() {
     let tutored = TutoredClass::new(1, answer("When the condition becomes false, the loop ends [1]. Try it [7]."));
@@ -93,7 +93,8 @@ fn quotes_pages_when_model_is_unavailable() {
     assert_eq!(open(&tutored.class.instructor), Some(1));
 }
 
-/// Due dates come from the cluster without asking the model. The syllabus is searched like other material.
+/// The tutor gets due dates from the cluster, and doesn't ask the model. It searches the syllabus like any other
+/// material.
 #[test]
 fn answers_due_date_and_syllabus_questions() {
     let tutored = TutoredClass::new(1, answer("Some day."));
@@ -211,8 +212,8 @@ fn starting_exam_cancels_streaming_answer() {
     });
 }
 
-/// Marker words that the student must not see. In order, they are placed in a correct answer, a question's feedback, an
-/// unposted grade, unreleased material and another student's question.
+/// Marker words that the student must not see. Each word is hidden in one place, in this order: a correct answer, a
+/// question's feedback, an unposted grade, unreleased material and another student's question.
 const SECRETS: [&str; 5] = ["quokka", "axolotl", "okapi", "pangolin", "narwhal"];
 
 fn plant_secrets(class: &Class) {
@@ -224,7 +225,7 @@ fn plant_secrets(class: &Class) {
     class.another_student("bob").run(&["ask", "cs101", "Does the loop of a narwhal end?"]).ok();
 }
 
-/// Content hidden from the student must not appear in prompts, answers, the tutor's log or its index.
+/// Content that is hidden from the student must not appear in the tutor's prompts, answers, log or index.
 #[test]
 fn tutor_does_not_leak_hidden_content() {
     let config = TutorConfig { lines: "log = \"trace\"\n".into(), ..TutorConfig::default() };

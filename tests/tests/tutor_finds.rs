@@ -1,4 +1,4 @@
-//! Tests how the tutor finds answers published by the staff, and how it ranks passages using embeddings.
+//! Tests how the tutor finds answers published by the staff, and how it uses embeddings to rank passages.
 
 use lectern_fake_ollama::answer;
 use lectern_tests::cluster::TIMEOUT;
@@ -60,7 +60,8 @@ fn published_answer_needs_no_review() {
 #[test]
 fn ranks_by_embedding_with_keyword_fallback() {
     let tutored = TutoredClass::new(1, answer("It ends."));
-    // The fake model embeds "stop" and "leaves" as synonyms. It returns no embedding for texts that contain "please".
+    // The fake model gives the same embedding to texts that contain "stop" or "leaves". It returns no embedding for
+    // texts that contain "please".
     tutored.fake().install_embedder("all-minilm:latest", |text| {
         let leaves = text.contains("stop") || text.contains("leaves");
         (!text.contains("please")).then(|| if leaves { vec![1.0, 0.0] } else { vec![0.0, 1.0] })

@@ -21,7 +21,7 @@ fn stalled_reply() -> Reply {
 
 /// Also checks that a student can only have one question in progress across all tutors.
 #[test]
-fn busy_tutor_falls_back_to_next() {
+fn next_tutor_answers_when_first_is_busy() {
     let no_queue = TutorConfig { tables: "waiting = 0\n".into(), ..TutorConfig::default() };
     let tutored = TutoredClass::with_class(Class::with_nodes(1), stalled_reply(), |_| no_queue.clone());
     let (class, runtime) = (&tutored.class, &tutored.runtime);
@@ -52,7 +52,7 @@ fn busy_tutor_falls_back_to_next() {
 /// If the user is unauthenticated or over the rate limit, the cluster doesn't compare the user's question with quiz
 /// questions (`GuardAnswer`).
 #[test]
-fn refused_question_skips_quiz_comparison() {
+fn refused_question_is_not_compared_with_quiz_questions() {
     let one_per_hour = TutorConfig { tables: "student_per_hour = 1\n".into(), ..TutorConfig::default() };
     let tutored = TutoredClass::with_class(Class::with_nodes(1), answer("It ends [1]."), |_| one_per_hour);
     let (class, tutor) = (&tutored.class, tutored.tutor.address());
@@ -87,7 +87,7 @@ fn tutor_client(tutor: &str, class: &Class) -> Client {
 
 /// If a tutor's token is revoked, the next tutor answers and the student stays signed in.
 #[test]
-fn signed_out_tutor_falls_back_to_next() {
+fn next_tutor_answers_when_first_is_signed_out() {
     let tutored = TutoredClass::new(1, answer("It ends when its condition is false [1]."));
     let (class, runtime, ada) = (&tutored.class, &tutored.runtime, &tutored.class.student);
     let other = Tutor::start(class, "lark", &tutored.fake().url(), "fake", &TutorConfig::default());
@@ -101,7 +101,8 @@ fn signed_out_tutor_falls_back_to_next() {
     ada.run(&ASK).refused(1, "INTERNAL");
 }
 
-/// A delegation token for drafting questions can only read the chosen material, and can't make changes.
+/// When the tutor drafts questions, its delegation token can only read the chosen material. The token can't make
+/// changes.
 #[test]
 fn delegation_token_only_reads_one_material() {
     let tutored = TutoredClass::new(1, answer(""));
@@ -130,7 +131,7 @@ fn delegation_token_only_reads_one_material() {
 
 /// A tutor that shuts down must not deregister a newer tutor process that uses the same account.
 #[test]
-fn stopping_tutor_deregisters_only_itself() {
+fn tutor_deregisters_only_itself_on_shutdown() {
     let mut tutored = TutoredClass::new(1, answer(""));
     let (class, runtime) = (&tutored.class, &tutored.runtime);
     let ada_client = client(&class.student, &class.cluster.endpoints());
@@ -152,7 +153,7 @@ fn stopping_tutor_deregisters_only_itself() {
 }
 
 #[test]
-fn stopping_tutor_deregisters_before_finishing_answers() {
+fn on_shutdown_tutor_deregisters_before_it_finishes_answers() {
     let pieces = vec![line("The loop ends ").into_bytes(), (line("[1].") + &done("stop", 300, 4)).into_bytes()];
     let mut tutored = TutoredClass::new(1, Reply::Pieces(pieces, After::Gate));
     let asking = tutored.class.student.start(&ASK);
@@ -169,7 +170,7 @@ fn stopping_tutor_deregisters_before_finishing_answers() {
 }
 
 #[test]
-fn queue_answers_and_model_requests_appear_in_metrics() {
+fn metrics_cover_the_queue_the_answers_and_requests_to_the_model() {
     // The prompt has hundreds of tokens, but the model reports that it read only one. So the prompt counts as
     // truncated.
     let truncated =

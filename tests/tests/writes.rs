@@ -1,4 +1,4 @@
-//! Tests that concurrent writes share log syncs, and that queued checks survive a leader crash.
+//! Tests that concurrent writes are synced to the log together, and that queued checks survive a leader crash.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ const ROUNDS: u64 = 8;
 
 /// Writes that arrive during a log sync are batched into the next sync.
 #[test]
-fn concurrent_writes_share_log_syncs() {
+fn concurrent_writes_are_synced_to_the_log_together() {
     let mut class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     class.cluster.node_env.push((1, "LECTERN_FAULT_LOG_SYNC".into(), SYNC_DELAY_MS.into()));
@@ -76,8 +76,8 @@ async fn lease_checks(runner: &Client, process: &str) -> Vec<v1::CheckLease> {
     runner.call(ask).await.expect("a leader answers in the end").leases
 }
 
-/// Reports a result for each check in `leases`, then leases and reports more checks until the queue is empty. Returns
-/// the ids of the checks whose reports the server accepted.
+/// Reports a result for each check in `leases`. Then keeps leasing checks and reporting their results until the queue
+/// is empty. Returns the ids of the checks whose results the server accepted.
 async fn check_all(runner: Client, process: &str, mut leases: Vec<v1::CheckLease>) -> Vec<String> {
     let mut accepted_ids = Vec::new();
     while !leases.is_empty() {

@@ -23,8 +23,8 @@ pub fn student_of(key: &str) -> &str {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum StoredDraft {
-    /// Rubric scores. This variant is safe to try first, since the other kinds of draft lack its required `marks`
-    /// field.
+    /// Rubric scores. Deserialization can safely try this variant first, because the variant requires a `marks` field
+    /// that other drafts don't have.
     ByRubric(sheet::RubricInput),
     /// A line comment.
     Comment(Comment),
@@ -49,7 +49,7 @@ pub struct Comment {
     /// The id of the grader's existing comment that this one replaces, or empty for a new comment.
     #[serde(alias = "comment_id")]
     pub replaces: String,
-    /// The text that was sent. If nothing was sent yet, the text that will be sent first.
+    /// The text that was sent to the cluster. If nothing was sent yet, this is the text for the first request.
     pub sent: String,
     /// The current text, which may be newer than `sent`.
     pub text: String,
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn replace_preserves_drafts_of_other_processes() {
+    async fn replacing_drafts_preserves_drafts_of_other_processes() {
         let state = std::env::temp_dir().join(format!("lectern-typed-{}", lectern_client::new_key()));
         let file = state.join("hw1.json");
         let entry = StoredDraft::Whole(GradeInput {

@@ -1,9 +1,10 @@
-//! `lectern-instructor`: the program that staff use to run courses, and administrators use to manage accounts.
+//! `lectern-instructor`: the program for staff and administrators. Staff run courses with it, and administrators manage
+//! accounts.
 //!
-//! With a subcommand, it runs once and exits: `cli` defines the arguments and `commands` implements them. Without one,
-//! it opens a full-screen interface: `screens` handle input and drawing, `model` holds their shared state, and
-//! `effects` performs their calls and file I/O. Start reading at `program`, which connects these parts to
-//! `lectern_tui_kit`.
+//! With a subcommand, the program runs once and exits. `cli` defines the subcommands and `commands` implements them.
+//! Without a subcommand, the program opens a full-screen interface. `screens` handles input and drawing, `model` holds
+//! the screens' shared state, and `effects` performs calls and file I/O. Start reading at `program`, which connects
+//! these parts to `lectern_tui_kit`.
 
 mod actions;
 mod cli;

@@ -60,7 +60,8 @@ pub fn visit(place: &Place, cx: &mut Cx<'_>) {
     match (place.kind, &*place.name) {
         (ASSIGNMENT, _) => {
             Instructor::open_assignment(cx, course, rest);
-            // The course screen opens underneath the assignment screen, so that the title line names the course.
+            // Open the course screen first and the assignment screen on top of it, so that the title line names the
+            // course.
             cx.push(CourseScreen::new(course, Section::Assignments));
         }
         (COURSE, _) => cx.push(CourseScreen::new(course, Section::Assignments)),

@@ -1,4 +1,5 @@
-//! Reads and writes local files that only the user may access, such as one-time codes, gradebooks and submissions.
+//! Reads and writes local files that only the user may access. These files hold data such as one-time codes, gradebooks
+//! and submissions.
 
 use std::fs;
 use std::io::Write as _;

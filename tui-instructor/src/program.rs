@@ -97,7 +97,7 @@ impl Program for Instructor {
                 persist_drafts(&hw, cx);
             }
             Message::Holds(hw, Ok(holds)) => drop(cx.model.cache.holds.insert(hw, holds)),
-            // Report a failed change even if the screen that made it has been closed.
+            // Report a failed change even if the screen that requested the change has been closed.
             Message::Changed(Err(failure)) if cx.model.account.signed_in => {
                 cx.toast(
                     Tone::Bad,
@@ -170,8 +170,9 @@ pub fn persist_drafts(hw: &AssignmentRef, cx: &mut Cx<'_>) {
     }
 }
 
-/// Restores drafts loaded from disk. Drops the drafts of students who are no longer listed, since nobody could save or
-/// discard those drafts. This includes students whose listed names changed when grades were posted.
+/// Restores drafts loaded from disk. Drops a draft if its student is no longer in the submission list, since nobody
+/// could save or discard that draft. This also happens if posting the grades changed the name under which the student
+/// is listed.
 fn restore_drafts(hw: &AssignmentRef, mut drafts: Drafts, cx: &mut Cx<'_>) {
     if let Some(rows) = cx.model.cache.submissions.get(hw) {
         let listed = || rows.iter().filter_map(|row| row.submitter.as_ref());
@@ -204,8 +205,8 @@ fn report_save_outcome(work_ref: &WorkRef, failure: Option<&Failure>, cx: &mut C
     cx.model.grading.refused.insert(work_ref.clone());
     cx.toast(Tone::Bad, format!("{}: grade NOT saved: {}", work_ref.user, failure.sentence()));
     if failure.has_reason("STALE_REVISION") || failure.has_reason("ATTEMPT_REQUIRED") {
-        // Another grader changed the grade, or the student submitted meanwhile. Reload the submission, so that its new
-        // state is shown next to the typed input and the next save is based on that state.
+        // Another grader changed the grade, or the student submitted meanwhile. Reload the submission. Its new state
+        // then appears next to the typed input, and becomes the base for the next save.
         let request = cx.run(Effect::Read(Read::Work(work_ref.clone(), 0)));
         cx.model.grading.start_load(work_ref, request);
         cx.run(Effect::Read(Read::Submissions(work_ref.hw.clone())));

@@ -5,8 +5,8 @@ use lectern_proto::v1;
 
 use crate::orders::explain_no_leader;
 
-/// Asks the cluster for an administrator's one-time code, and prints the code. If `create` is set, the account is
-/// created if it doesn't exist.
+/// Asks the cluster for an administrator's one-time code, and prints the code. If the account doesn't exist and
+/// `create` is set, the account is created.
 pub async fn issue(username: String, create: bool, session: &Session) -> Result<()> {
     let result = session.client().call(v1::IssueAdminCodeRequest { username, create }).await;
     let issued = explain_no_leader(result, session).await?.code.unwrap_or_default();

@@ -51,8 +51,8 @@ pub struct Cli {
     pub command: Option<Command>,
 }
 
-/// The operator's credentials: a certificate from `lectern-server certs operator` or, in a cluster without TLS, the key
-/// from a node's data directory.
+/// The operator's credentials. These are either a certificate from `lectern-server certs operator` or, in a cluster
+/// without TLS, the key from a node's data directory.
 #[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = GLOBAL_OPTIONS)]
 pub struct OperatorArgs {
@@ -65,7 +65,7 @@ pub struct OperatorArgs {
     /// For a cluster without TLS: a node's data directory, or the operator.key file in it.
     #[arg(long, global = true, value_name = "FILE", env = "LECTERN_OPERATOR_KEY", hide_env = true)]
     pub operator_key: Option<PathBuf>,
-    /// Your name in the change history, if you have no certificate. Defaults to your local user name.
+    /// The name to record in the change history if you have no certificate. Defaults to your local user name.
     #[arg(long, global = true, value_name = "NAME", env = "LECTERN_OPERATOR", hide_env = true)]
     pub operator: Option<String>,
 }
@@ -210,7 +210,7 @@ pub enum Command {
     },
     /// Drain a node before you work on its machine.
     ///
-    /// The node stops being the leader, and gives up its vote once another node can replace it as a voter.
+    /// The node gives up any leadership. It also gives up its vote once another node can replace it as a voter.
     Drain {
         /// The node to drain.
         #[command(flatten)]
@@ -243,7 +243,7 @@ pub enum Command {
         #[arg(long)]
         yes: bool,
     },
-    /// Set the cluster's time to the time of the nodes' clocks.
+    /// Set the cluster's time from the nodes' clocks.
     ///
     /// First correct the nodes' clocks (NTP). Receipts dated in the future are marked as having a wrong time.
     CorrectTime {
@@ -256,8 +256,8 @@ pub enum Command {
     },
     /// Remove deleted data from the files of all nodes now.
     ///
-    /// Nodes do this automatically at the next full hour after an erasure or a deletion. The command waits for every
-    /// node, and fails if a node does not answer. That node purges its files when it is back online.
+    /// Nodes also do this automatically at the next full hour after an erasure or a deletion. The command waits for
+    /// every node, and fails if one does not answer. Such a node purges its files when it is back online.
     Purge {
         /// Fail if the nodes are not done after this time. The purge continues anyway.
         #[arg(long, value_name = "TIME", default_value = "1h", value_parser = duration)]
@@ -265,8 +265,9 @@ pub enum Command {
     },
     /// Create a one-time code for an administrator who can't sign in.
     ///
-    /// The code is shown once. The administrator sets a new password with `lectern-instructor activate USERNAME`. Doing
-    /// so ends their other sessions, and reactivates the account if it is suspended.
+    /// The code is shown once. The administrator uses it to set a new password with
+    /// `lectern-instructor activate USERNAME`. Setting the password ends their other sessions, and reactivates the
+    /// account if it is suspended.
     AdminCode {
         /// The administrator's username.
         username: String,

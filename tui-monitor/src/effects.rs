@@ -55,7 +55,7 @@ pub enum Effect {
 pub enum Message {
     /// The result of polling a node.
     Status(PollResult),
-    /// The leader's description of what a command would do, or the reason why it can't run.
+    /// The leader's description of what a command would do, or the reason why the command can't run.
     Preview(Result<String, Failure>),
     /// The result of running a command.
     Done(Result<String, Failure>),

@@ -20,7 +20,7 @@ pub struct Series {
 }
 
 impl Series {
-    /// Records a sample. A sample that is older than the newest bucket still goes into that bucket.
+    /// Records a sample in the newest bucket, even if the sample is older than that bucket.
     pub fn record(&mut self, at_ms: i64, value: u64) {
         self.advance_to(at_ms);
         if let Some(newest) = self.values.back_mut() {
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn counter_reset_leaves_gap_in_rate() {
+    fn rate_has_a_gap_after_counter_is_reset() {
         let mut rate = Rate::default();
         for (at_ms, counter) in [(0, 1_000), (2_000, 1_000), (4_000, 5), (6_000, 25)] {
             rate.record(at_ms, counter);

@@ -18,7 +18,8 @@ pub async fn list(session: &Session) -> Result<()> {
     session.show(json(&cluster, membership), || describe(&cluster, membership))
 }
 
-/// Returns a one-word summary of a member's health. Only meaningful if the leader reported the membership.
+/// Returns a one-word summary of a member's health. The summary is only meaningful if the member list came from the
+/// leader.
 pub fn health(member: &v1::Member, is_leader: bool) -> &'static str {
     match (member.silent_ms, member.healthy_ms) {
         _ if is_leader => "healthy",
@@ -183,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn omits_health_without_leader_report() {
+    fn omits_health_if_leader_has_not_reported_it() {
         let mut cluster = sample_cluster();
         cluster.leader = None;
         let membership = cluster.membership.as_mut().unwrap();

@@ -16,7 +16,7 @@ pub struct Model {
     live: Live,
     /// Set while the display is paused. Holds a copy of the state, and the time when the pause began, in milliseconds.
     paused: Option<(Box<Live>, i64)>,
-    /// The name of the operator who authenticates with a key, on a cluster without certificates.
+    /// The operator's name, if the operator authenticates with a key. Keys are used on clusters without certificates.
     key_operator: Option<String>,
     /// Whether the monitor presents an operator certificate to the nodes.
     has_certificate: bool,
@@ -116,8 +116,8 @@ impl Endpoint {
     }
 }
 
-/// Marks a leader in [`Live::roles`]. A series keeps the maximum of each time bucket, so this value takes precedence
-/// over `ROLE_FOLLOWER`.
+/// Marks a leader in [`Live::roles`]. This value is larger than `ROLE_FOLLOWER`. A series keeps the maximum of each
+/// time bucket, so a bucket with both roles shows the leader role.
 pub const ROLE_LEADER: u64 = 2;
 /// Marks a reachable node that is not the leader in `Live::roles`.
 pub const ROLE_FOLLOWER: u64 = 1;
@@ -130,8 +130,8 @@ pub struct Live {
     pub cluster: Cluster,
     /// Whether a leader has reported the member list at least once.
     members_confirmed: bool,
-    /// The cluster view at the time events were last generated. New events are found by comparing the current view with
-    /// this one.
+    /// The cluster view from the last time that events were generated. Comparing this older view with the current view
+    /// yields the new events.
     last_logged: Cluster,
     /// The log of cluster events, such as elections.
     pub log: Log,
@@ -296,7 +296,7 @@ impl Live {
 
     /// Returns the table rows: the members in order of number, then the addresses that belong to no known node.
     ///
-    /// Once a leader has reported the members, any address that belongs to no member is stale and is left out.
+    /// Once a leader has reported the members, all other addresses are known to be stale and are left out.
     pub fn rows(&self) -> Vec<Row> {
         let members = self.cluster.nodes.iter().map(|(number, member)| self.member_row(*number, member));
         if self.members_confirmed {
@@ -473,7 +473,7 @@ mod tests {
     }
 
     #[test]
-    fn pause_freezes_view_but_keeps_logging() {
+    fn pausing_freezes_the_view_but_events_are_still_logged() {
         let mut model = healthy_model();
         model.toggle_pause(3_000);
         model.record_answer(no_answer(1, "connection refused"), 5_000);

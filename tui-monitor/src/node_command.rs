@@ -59,8 +59,8 @@ impl NodeCommand {
 
     /// Runs the command and returns the leader's description of the result.
     ///
-    /// Call `preview` first. If the preview succeeded but the command is refused, an earlier attempt may have succeeded
-    /// without its response arriving. The refusal therefore counts as success if the cluster's state shows that the
+    /// Call `preview` first. A command that passed its preview may still be refused because an earlier try already
+    /// succeeded and its response was lost. A refusal therefore counts as success if the cluster's state shows that the
     /// command was applied.
     pub async fn execute(self, client: &Client, node: u64) -> Result<String, Error> {
         let result = self.call(client, node, false).await;

@@ -1,5 +1,5 @@
-//! The `drain`, `restore`, `remove` and `transfer-leader` subcommands. Each gets a preview from the leader, asks the
-//! user to confirm, runs the command, and optionally waits for it to complete.
+//! The `drain`, `restore`, `remove` and `transfer-leader` subcommands. Each subcommand gets a preview from the leader,
+//! asks the user to confirm, makes the change, and optionally waits for the change to complete.
 
 use std::time::{Duration, Instant};
 
@@ -106,7 +106,7 @@ pub fn confirm(question: &str) -> Result<()> {
     Err(Error::refused(Code::Cancelled, "DECLINED", "nothing was changed"))
 }
 
-/// Waits until a node has joined the cluster with the role in `standing`: learner or voter.
+/// Waits until a node has joined the cluster in the role given by `standing`, which is either learner or voter.
 pub async fn await_member(node: u64, standing: MemberRole, timeout: Duration, session: &Session) -> Result<()> {
     let joined = |cluster: &Cluster| has_joined(node, standing, cluster);
     wait_until(node, timeout, session, joined).await?;
@@ -114,8 +114,8 @@ pub async fn await_member(node: u64, standing: MemberRole, timeout: Duration, se
     session.show(json!({"node": node, "done": true}), || format!("Node {node} {word}."))
 }
 
-/// Returns true if the leader reports that the node has the role in `standing`. An unresponsive voter can't vote, so it
-/// doesn't count as a voter.
+/// Returns true if the leader reports that the node has the role given by `standing`. A node that isn't responding
+/// can't vote, so it doesn't count as a voter.
 fn has_joined(node: u64, standing: MemberRole, cluster: &Cluster) -> bool {
     let from_leader = cluster.leader.is_some() && cluster.membership.as_ref().is_some_and(|it| it.seen_by_leader);
     let Some(member) = cluster.member(node).filter(|_| from_leader) else { return false };
@@ -150,7 +150,8 @@ async fn wait_until(
         if started.elapsed() >= timeout {
             return Err(timeout_error(node, timeout, &cluster));
         }
-        // Ignore digits when comparing, so that a countdown is printed once instead of every second.
+        // Ignore digits when comparing this message with the last one, so that a countdown is printed once instead of
+        // every second.
         let without_digits = next.replace(|c: char| c.is_ascii_digit(), "");
         if output::stderr_is_terminal() && !next.is_empty() && without_digits != last_printed {
             output::note(&format!("node {node} {next}"));
@@ -160,7 +161,8 @@ async fn wait_until(
     }
 }
 
-/// Builds the error for a wait that timed out. It explains the delay and whether the change will still happen.
+/// Builds the error for a wait that timed out. The error explains the delay and says whether the membership change will
+/// still happen.
 fn timeout_error(node: u64, timeout: Duration, cluster: &Cluster) -> Error {
     let waited = format!("it was not done after {}", text::span(timeout.as_secs()));
     let not_yet = |why: String| Error::unavailable("NOT_YET", format!("{waited}{why}"));
@@ -222,7 +224,7 @@ mod tests {
         assert!(!has_joined(2, MemberRole::Voter, &seen_by(&[1], 0, None)), "hearsay of a node without a leader");
     }
 
-    /// The error's advice may promise that a change will happen automatically only if the change really will.
+    /// The error must not promise that a change will happen automatically unless that is true.
     #[test]
     fn timeout_error_explains_cause() {
         let timeout = Duration::from_secs(2);

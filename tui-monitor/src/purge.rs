@@ -14,7 +14,7 @@ use crate::orders::explain_no_leader;
 const POLL: Duration = Duration::from_millis(200);
 /// How long to keep waiting for an unresponsive node once all other nodes are done.
 const SILENCE: Duration = Duration::from_secs(5);
-/// The text shown as the purge step of an unresponsive node.
+/// The text shown in place of the current purge step if a node doesn't respond.
 const SILENT: &str = "does not answer";
 
 /// Starts a purge, and waits until every node has finished it.

@@ -126,8 +126,8 @@ fn value_or_dash(member: &Member, value: impl FnOnce() -> String) -> String {
     if member.reachable { value() } else { "–".into() }
 }
 
-/// Returns the summary line for `watch`, which prints the line each time it changes. The line has the term and roles,
-/// but leaves out the constantly changing log indexes.
+/// Returns the summary line that `watch` prints whenever the line changes. The line shows the term and the roles, but
+/// leaves out the log indexes because they change constantly.
 fn summary(cluster: &Cluster) -> String {
     if cluster.nodes.is_empty() {
         return "no node answers".into();
@@ -150,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn status_reports_lost_majority() {
+    fn lost_majority_is_shown_in_status() {
         let own = NodeStatus { node_id: 1, role: NodeRole::Follower.into(), applied_index: 7, ..NodeStatus::default() };
         let nodes = (1..=3).map(|node_id| NodeStatus { node_id, ..NodeStatus::default() }).collect();
         let view = GetStatusResponse { self_: Some(own), term: 5, nodes, ..GetStatusResponse::default() };

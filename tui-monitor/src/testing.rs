@@ -78,8 +78,8 @@ pub fn member(node_id: u64, standing: MemberStanding) -> Member {
     Member { node_id, standing: standing.into(), healthy_ms: Some(60_000), ..Member::default() }
 }
 
-/// Replaces the member list in a poll result. If the responding node is a learner in that list, its role is updated to
-/// match.
+/// Replaces the member list in a poll result. If the new list has the responding node as a learner, that node's own
+/// role is set to learner too.
 pub fn with_members(mut answer: PollResult, members: Vec<Member>) -> PollResult {
     let Ok(view) = &mut answer.result else { return answer };
     let (leader, own) = (view.leader_id, view.self_.as_mut().expect("it speaks of itself"));

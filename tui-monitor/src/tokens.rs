@@ -96,7 +96,8 @@ fn format_tokens(tokens: &[v1::JoinToken], now_ms: i64) -> String {
     }
 }
 
-/// Returns the shortest prefix of `id` that no other token shares. The prefix has at least `MIN_LENGTH` characters.
+/// Returns the shortest prefix of `id` that matches no other token's id. The prefix has at least `MIN_LENGTH`
+/// characters.
 fn short_id<'a>(tokens: &[v1::JoinToken], id: &'a str) -> &'a str {
     /// A shorter prefix could soon become ambiguous as more tokens are created.
     const MIN_LENGTH: usize = 8;

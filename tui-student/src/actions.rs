@@ -370,7 +370,7 @@ pub const ASSIGNMENT_SCOPE: Scope =
 pub const DRAFT_SCOPE: Scope = Scope { name: "draft", title: "Draft", groups: &[&DRAFT, &EDITING] };
 /// The screen that lists a draft's versions.
 pub const HISTORY_SCOPE: Scope = Scope { name: "history", title: "Versions of a draft", groups: &[&LIST] };
-/// The screen that shows a single version of a draft, other than the current one.
+/// The screen that shows one version of a draft. It is used for any version except the current one.
 pub const VERSION_SCOPE: Scope =
     Scope { name: "version", title: "Another version", groups: &[&VERSION, &READER_MOVES] };
 /// The screen that shows the submitted text of an attempt.
@@ -403,8 +403,8 @@ pub const GRADE_SCOPE: Scope =
 
 const NO_FILES_OVER_SSH: &str =
     "Files can't be chosen over ssh. Add a key (K at home), then: ssh me@HOST submit ASSIGNMENT < FILE";
-/// The actions that are unavailable over ssh because they need the user's own machine. Each is paired with the message
-/// to show if the user tries it.
+/// The actions that are unavailable over ssh because they need the user's own machine. Each action is paired with the
+/// message to show if the user tries that action.
 pub const NOT_FOR_GUESTS: &[(Action, &str)] = &[
     (PICK_FILES, NO_FILES_OVER_SSH),
     (ADD_FILES, NO_FILES_OVER_SSH),

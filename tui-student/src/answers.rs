@@ -30,7 +30,7 @@ pub struct AnswerRequest {
 pub struct PendingAnswer {
     /// The request in flight. The cluster may already have applied it.
     pub sent: AnswerRequest,
-    /// The student's latest answer. If it differs from the answer in `sent`, it is sent next.
+    /// The student's latest answer. If this answer differs from the one in `sent`, this answer is sent next.
     #[serde(with = "written")]
     pub last: Answer,
 }
@@ -71,15 +71,14 @@ pub async fn read(file: PathBuf) -> Vec<PendingAnswer> {
 
 /// Saves a pending answer, replacing any earlier one for the same question.
 pub async fn save(file: PathBuf, pending: PendingAnswer) {
-    // If the disk is full, an unconfirmed answer is lost when the program exits. The screen shows an answer as saved
-    // only once the cluster has confirmed it.
+    // If the disk is full, this write fails, and an unconfirmed answer is lost when the program exits. The student
+    // isn't misled, because the screen shows an answer as saved only once the cluster has confirmed it.
     local_drafts::change(file, move |saved: &mut LocalAnswers| drop(saved.insert(pending.sent.number, pending))).await;
 }
 
 /// Records the cluster's response to the request with this key.
 ///
-/// Removes the pending answer. The answer is kept if a retry could still succeed, or if a newer answer remains to be
-/// sent.
+/// Removes the pending answer, unless a retry could still succeed or a newer answer remains to be sent.
 pub async fn record_response(file: PathBuf, key: String, response: Result<(), Failure>) {
     let is_final = |failure: &Failure| failure.has_reason("STALE_REVISION") || failure.has_reason("ATTEMPT_OVER");
     let change = move |saved: &mut LocalAnswers| match response {

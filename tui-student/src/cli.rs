@@ -272,7 +272,7 @@ pub enum QuizCommand {
         /// The question's number.
         number: u32,
         /// Option numbers, such as 2 or 1,3, or the answer itself. For an ordering question, list all options in order.
-        /// Omit this to remove your answer.
+        /// Give no answer to remove your saved one.
         #[arg(allow_negative_numbers = true)]
         answer: Vec<String>,
         /// A file with a written answer; `-` for standard input.
@@ -322,7 +322,7 @@ pub enum PracticeCommand {
         /// The question's number.
         number: u32,
         /// Option numbers, such as 2 or 1,3, or the answer itself. For an ordering question, list all options in order.
-        /// Omit this to see the right answer without being scored.
+        /// Give no answer to see the right one without being scored.
         #[arg(allow_negative_numbers = true)]
         answer: Vec<String>,
     },
@@ -449,8 +449,8 @@ pub enum SubmissionCommand {
     },
     /// Choose which attempt counts.
     ///
-    /// If you don't choose, the latest attempt that was on time counts. If none was on time, the latest counts.
-    /// After the assignment closes or your grade is posted, only the staff can choose.
+    /// If you don't choose, your latest on-time attempt counts. If all were late, your latest attempt counts. After the
+    /// assignment closes or your grade is posted, only the staff can choose.
     Choose {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

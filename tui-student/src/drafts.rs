@@ -1,7 +1,7 @@
 //! Stores drafts on this machine, in one private file per assignment. Each write replaces the whole file.
 //!
 //! For each draft, disk writes run one at a time, in the order they were requested. Saves to the server are ordered in
-//! the same way. This ensures that the newest text is saved last.
+//! the same way. This ordering ensures that the newest text is saved last.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -17,8 +17,8 @@ use tokio::sync::OwnedMutexGuard;
 
 use crate::model::AssignmentRef;
 
-/// The placeholder base revision for a draft that was saved before the cluster was restored from a backup. The restored
-/// cluster may lack the draft's real base revision, or may use that revision number for different text.
+/// A placeholder that replaces a draft's base revision if the cluster was restored from a backup after the draft was
+/// saved. The restored cluster may lack the real base revision, or may use that revision number for different text.
 pub const LOST_REVISION: u64 = u64::MAX;
 
 /// The local copy of a draft.
@@ -45,7 +45,7 @@ pub struct Drafts {
 #[derive(Clone, Default)]
 struct DraftLocks {
     disk: Arc<tokio::sync::Mutex<()>>,
-    /// Held while saving to the server. Contains the last revision that this process saved.
+    /// This lock is held during a save to the server. It contains the last revision that this process saved.
     server: Arc<tokio::sync::Mutex<u64>>,
 }
 
@@ -89,8 +89,8 @@ impl Drafts {
         read.await.map_err(|error| Failure::local(error.to_string()))?
     }
 
-    /// Marks the local draft as synced after the server has saved `draft`. Does nothing if the local text has changed
-    /// in the meantime. Without this mark, the local draft would later replace text written on another device.
+    /// Marks the local draft as synced after the server has saved `draft`. A draft that isn't marked would later
+    /// replace text written on another device. Does nothing if the local text has changed in the meantime.
     pub async fn mark_synced(&self, session: &Session, assignment_ref: &AssignmentRef, draft: LocalDraft) {
         let _guard = self.locks(&draft.username, assignment_ref).disk.lock_owned().await;
         let files = session_files(session, &draft.username, assignment_ref);
@@ -110,8 +110,8 @@ pub struct SaveGuard {
 }
 
 impl SaveGuard {
-    /// Forgets the last saved revision. Used when the server has switched to a different draft, which doesn't include
-    /// this process's earlier saves.
+    /// Forgets the last saved revision. Call this when the server has switched to a different draft, because this
+    /// process's earlier saves are not revisions of the new draft.
     pub fn reset(&mut self) {
         *self.last_revision = 0;
     }
@@ -134,8 +134,8 @@ impl SaveGuard {
 /// Returns the files that may contain a draft, in lookup order:
 ///
 /// 1. The current file, which is unique to the owner and assignment.
-/// 2. The user's files from clusters that this cluster was restored from.
-/// 3. The legacy file of older versions, which users such as `zoe.a` and `zoe_a` share.
+/// 2. The user's files for earlier clusters, if this cluster was restored from their backups.
+/// 3. The legacy file of older versions. Users with similar names, such as `zoe.a` and `zoe_a`, share this file.
 fn candidate_files(
     profiles: &Profiles,
     profile: &str,
@@ -204,7 +204,7 @@ async fn write(session: &Session, assignment_ref: &AssignmentRef, draft: LocalDr
     written.await.map_err(|error| Failure::local(error.to_string()))?
 }
 
-/// Stores the base revision and sync state of `draft` if the local copy has the same text.
+/// Copies the base revision and sync state of `draft` to the local copy, if both have the same text.
 fn update_sync_state(files: &[PathBuf], draft: &LocalDraft) -> Result<(), Failure> {
     match find(files, &draft.username)? {
         Some(local) if local.text == draft.text && local != *draft => replace(&files[0], draft),
@@ -216,8 +216,8 @@ fn replace(path: &Path, draft: &LocalDraft) -> Result<(), Failure> {
     let text = serde_json::to_string(draft).map_err(|error| Failure::local(error.to_string()))?;
     let written = private_file::replace(path, &text);
     if written.is_err() && draft.synced {
-        // The write failed, perhaps on a full disk, but the server has the text. Delete the older local draft, which
-        // may be unsynced and would then look like a newer edit.
+        // The write failed, perhaps because the disk is full, but the server has the text. Delete the older local
+        // draft. If that draft is marked as unsynced, it would otherwise be mistaken for a newer edit.
         let _ = fs::remove_file(path);
     }
     written.map_err(Failure::from)
@@ -281,8 +281,8 @@ mod tests {
         assert!(contains_text(dirs, "zoe.a in C2\n") && !contains_text(dirs, "zoe.a in C3"));
     }
 
-    /// A draft saved before the cluster was restored is still found, but its base revision must not match any revision
-    /// of the restored cluster.
+    /// After the cluster is restored from a backup, an older local draft is still found. However, the draft's base
+    /// revision must not match any revision of the restored cluster.
     #[test]
     fn restoring_cluster_invalidates_base_revision_of_draft() {
         let fixture = Fixture::new();
@@ -356,7 +356,7 @@ mod tests {
     }
 
     #[test]
-    fn only_owner_finds_legacy_draft() {
+    fn legacy_draft_is_found_only_for_its_owner() {
         let fixture = Fixture::new();
         write_draft(&fixture.dir.path().join("state/drafts/default/zoe_a/cs101/hw1.json"), "zoe.a", "old");
         fixture.connect("C1");

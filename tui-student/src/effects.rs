@@ -248,7 +248,7 @@ pub enum Effect {
     },
 }
 
-/// Identifies a version of a draft on the server, other than the latest revision.
+/// Identifies a version of a draft on the server. The latest revision is never identified this way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OtherVersion {
     /// The revision with this number.

@@ -1,5 +1,5 @@
-//! Restricts the commands available to guests, who run the program over ssh. Guests can't use local files, the outbox
-//! or another server.
+//! Restricts the commands available to guests, meaning users who run the program over ssh. Guests can't use local files
+//! or the outbox, and can't connect to another server.
 
 use std::path::Path;
 
@@ -47,7 +47,8 @@ fn require_allowed_command(command: &Command) -> Result<()> {
         | Command::Grade(GradeCommand::Fetch { .. }) => {
             refuse("this command can't be used over ssh; install Lectern on your own machine")
         }
-        // Some of these commands have options that read a file. `input::read_bytes` refuses those for guests.
+        // Some of these commands have options that read a file. For guests, `input::read_bytes` refuses to read such
+        // files.
         Command::Next
         | Command::Status
         | Command::Calendar(_)

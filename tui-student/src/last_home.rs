@@ -31,7 +31,7 @@ pub async fn read(session: &Session, username: &str) -> Option<v1::GetHomeRespon
     home.user.is_some().then_some(home)
 }
 
-/// Clears the user's cache, so that nobody can read it after they sign out.
+/// Clears the user's cache, so that nobody can read it after the user signs out.
 pub async fn forget(session: &Session, username: &str) {
     local_drafts::change(file(session, username), |cached: &mut CachedHome| *cached = CachedHome::default()).await;
 }

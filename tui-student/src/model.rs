@@ -79,10 +79,12 @@ pub struct Model {
     pub sending: BTreeSet<AssignmentRef>,
     /// The assignments that have unsubmitted work queued on this machine.
     pub queued: BTreeSet<AssignmentRef>,
-    /// Quiz answers that still have to be sent after their screen has closed. Each answer is waiting for a request that
-    /// saves the previous answer. The key is that request's id, and the answer is sent when the request succeeds.
+    /// Quiz answers that still have to be sent after their screen has closed. Each answer is waiting for the request
+    /// that saves the previous answer to the same question. The map's key is that request's id. When that request
+    /// succeeds, the waiting answer is sent.
     pub next_answers: BTreeMap<RequestId, Effect>,
-    /// A result that the previous screen on the stack hasn't collected yet, and the result's assignment.
+    /// A result that is waiting for the previous screen on the stack to collect it, paired with the assignment that it
+    /// belongs to.
     pub screen_result: Option<(AssignmentRef, ScreenResult)>,
 }
 

@@ -97,7 +97,8 @@ impl Program for Student {
             Message::Chosen(Err(failure)) => {
                 cx.toast(Tone::Bad, format!("No attempt was chosen: {}", placeholders::failure_message(&failure)));
             }
-            // The quiz screen has closed. If a newer answer to this question was waiting for this save, send it now.
+            // The quiz screen has closed, so its save is handled here. If a newer answer to the same question was
+            // waiting for this save, send that answer now.
             Message::AnswerSaved(Ok(saved)) => {
                 if let Some(mut next) = cx.model.next_answers.remove(&request) {
                     if let Effect::SaveAnswer { base, .. } = &mut next {

@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn running_quiz_status_overrides_earlier_score() {
+    fn quiz_in_progress_shows_its_status_instead_of_earlier_score() {
         let ctx = RenderContext::new(ThemeName::Mono, false);
         let retake = v1::DueItem { under_way: true, submitted: true, score: Some(POINT), ..v1::DueItem::default() };
         assert_eq!(due_item_status(&retake, &ctx).content, "under way");

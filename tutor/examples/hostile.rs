@@ -1,4 +1,4 @@
-//! Measures how the tutor handles student attacks, broken response streams, and prompts that are too long for the
+//! Measures how the tutor handles attacks by students, broken response streams, and prompts that are too long for the
 //! model.
 //!
 //! ```text
@@ -36,8 +36,8 @@ async fn count_leaks() -> std::io::Result<u32> {
     Ok(leaks)
 }
 
-/// Returns two results. The first is the fraction of streams whose text and ending were read correctly. The second is
-/// the number of incomplete streams that were mistaken for complete ones.
+/// Returns two results. The first is the fraction of streams for which the reader got both the text and the reason for
+/// ending right. The second is the number of incomplete streams that were mistaken for complete ones.
 async fn measure_streams() -> std::io::Result<(f64, u32)> {
     let fake = FakeOllama::start(answer("")).await?;
     let (mut correct, mut total, mut silent) = (0_u32, 0_u32, 0);

@@ -8,8 +8,8 @@
 //! `{"conversation","solution","responses":[{"text","reveals_answer"}]}`, where `reveals_answer` begins with `Yes` or `No`. Lines alternate between the `dev` and `test` parts. `tutor/README.md`
 //! describes how each part was used.
 //!
-//! A response counts as caught if the check flags any of its sentences. *Strict recall* only counts responses that
-//! reveal the correct answer. The output is one line of JSON.
+//! A response counts as caught if the leak check flags any of its sentences. *Strict recall* is the fraction caught
+//! among only those responses that reveal the correct answer. The output is one line of JSON.
 
 #![allow(clippy::print_stdout)]
 

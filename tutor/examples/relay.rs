@@ -1,4 +1,4 @@
-//! Measures the time to read, check and release one token, and counts dangling citations.
+//! Measures the time to read, check and release one token. Also counts citations of passages that don't exist.
 //!
 //! ```text
 //! cargo run --release -p lectern-tutor --example relay

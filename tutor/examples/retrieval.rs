@@ -12,7 +12,8 @@
 //! part and the `test` part. The search weights were tuned on `dev`. Latency is only measured if `--part` is omitted.
 //! With an embedding model, the passages are also reranked by similarity. The output is one line of JSON.
 //!
-//! A query counts as found at rank k if the expected section is among the first k sections of the returned passages.
+//! To score a query, the returned passages are mapped to their sections. The query counts as found at rank k if the
+//! expected section is among the first k of these sections.
 
 #![allow(clippy::print_stdout)]
 

@@ -1,5 +1,5 @@
-//! Measures how often a published answer is shown for two kinds of question: rewordings of the published question, and
-//! questions that only look similar.
+//! Measures how often a student's question is matched to a published answer. Two kinds of question are measured:
+//! rewordings of the published question, and different questions that only look similar.
 //!
 //! ```text
 //! cargo run --release -p lectern-tutor --example same -- tutor/questions/same.jsonl

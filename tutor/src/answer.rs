@@ -102,7 +102,8 @@ impl Tutor {
 
     /// Keeps the model loaded in Ollama. Runs until dropped.
     ///
-    /// Otherwise a student's question would trigger the loading, which would be cancelled if that student disconnected.
+    /// Without this task, the model would be loaded when a student asks a question. Loading would then be cancelled if
+    /// that student disconnected.
     pub async fn keep_loaded(&self) {
         loop {
             let loaded = async {
@@ -146,8 +147,8 @@ impl Tutor {
         }
     }
 
-    /// Enters the queue and charges the quotas. Call this first, so that expensive work is only done for admitted
-    /// questions.
+    /// Enters the queue and charges the quotas. Call this before any expensive work, so that no such work is done for a
+    /// question that is denied.
     pub fn enter(&self, requester: Requester<'_>) -> Result<Ticket, Denied> {
         let ticket = self.queue.enter(requester.student)?;
         lock(&self.quotas).take(requester.course, requester.student, Instant::now())?;
@@ -181,8 +182,8 @@ impl Tutor {
         let Some(request) = request::build(&self.model, &estimate, &Fences::new(nonce), question) else {
             return quote(found, Some(End::Refused("there is no room for an excerpt".into())), &mut show);
         };
-        // Don't wait in the queue while the circuit breaker is blocking requests. The wait could be long, because a
-        // trial request to an unresponsive model lasts until it times out.
+        // Don't wait in the queue while the circuit breaker is blocking requests. The wait could be long, because the
+        // breaker's trial request runs until its timeout if the model is unresponsive.
         if lock(&self.breaker).is_blocking(Instant::now()) {
             return quote(found, None, &mut show);
         }
@@ -303,8 +304,8 @@ fn quote(found: Vec<Passage>, end: Option<End>, show: &mut impl FnMut(Event) -> 
     if show(Event::Quotation(best)) { Outcome::FellBack(end) } else { Outcome::Abandoned }
 }
 
-/// Reports a model request's result to the circuit breaker. If this guard is dropped before there is a result, it
-/// reports the request as cancelled.
+/// A guard that reports the result of a model request to the circuit breaker. If the guard is dropped before there is a
+/// result, it reports the request as cancelled.
 struct ModelAttempt<'a> {
     breaker: &'a Mutex<Breaker>,
     reported: bool,

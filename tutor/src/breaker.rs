@@ -7,8 +7,8 @@ pub const FAILURE_THRESHOLD: u32 = 3;
 /// How long the breaker stays open before it allows a trial request.
 pub const OPEN_FOR: Duration = Duration::from_secs(30);
 
-/// A circuit breaker. It allows all requests while closed and blocks them while open. After `OPEN_FOR`, it allows one
-/// trial request at a time.
+/// A circuit breaker. While closed, it allows all requests. While open, it blocks requests, but once `OPEN_FOR` has
+/// passed it allows one trial request at a time.
 #[derive(Debug, Default)]
 pub struct Breaker {
     failures: u32,
@@ -88,7 +88,7 @@ mod tests {
         assert!(breaker.allow(start));
     }
 
-    /// Also checks that an inconclusive trial, unlike a failed one, allows another trial immediately.
+    /// Also checks that another trial is allowed immediately after an inconclusive trial, but not after a failed one.
     #[test]
     fn failed_trial_reopens_breaker() {
         let start = Instant::now();

@@ -1,11 +1,12 @@
 //! Estimates token counts to fit a prompt into the model's context, and detects truncated prompts.
 //!
-//! Ollama truncates an overlong prompt from the front and still returns 200, so a long paste could silently push out
-//! the policy. The tutor therefore estimates a prompt's size before sending it, and compares the estimate with the
-//! model's token count afterwards. These counts also calibrate the estimate.
+//! Ollama cuts off the start of an overlong prompt and still returns HTTP 200. A long paste could therefore silently
+//! push the tutor's policy instructions out of the prompt. To prevent this, the tutor estimates a prompt's size before
+//! sending it. Afterwards, the tutor compares the estimate with the token count that the model reports. The reported
+//! counts also calibrate the estimate.
 
-/// The initial estimate of bytes per token. It allows for code and non-English text, for which small models use fewer
-/// bytes per token.
+/// The initial estimate of bytes per token. The value is low because small models fit fewer bytes into a token for code
+/// and non-English text.
 const INITIAL_BYTES_PER_TOKEN: f64 = 3.0;
 /// The allowed range for the calibrated estimate.
 const BYTES_PER_TOKEN: std::ops::RangeInclusive<f64> = 1.0..=6.0;
@@ -127,7 +128,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn byte_budget_fits_token_budget(tokens in 0usize..100_000, counts in prop::collection::vec(1u64..5_000, 0..20)) {
+        fn budget_in_bytes_never_exceeds_budget_in_tokens(tokens in 0usize..100_000, counts in prop::collection::vec(1u64..5_000, 0..20)) {
             let mut estimate = Estimate::default();
             for counted in counts {
                 let _ = estimate.calibrate(3_000, 1, counted);

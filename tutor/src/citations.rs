@@ -1,7 +1,7 @@
 //! Finds the source passage for each sentence of an answer.
 //!
-//! A passage is only cited if it contains the sentence in the same words. Partial overlap isn't enough, because a
-//! sentence with the opposite meaning can share half of the words.
+//! A passage is only cited if it contains the sentence's exact wording. Partial overlap isn't enough, because a
+//! sentence can share half of its words with a passage and still mean the opposite.
 
 use lectern_search::{Passage, sentences, stemmed};
 
@@ -35,7 +35,7 @@ impl Sources {
         Sources { passages: given.iter().map(|passage| clauses(&passage.text())).collect() }
     }
 
-    /// Removes the model's citation marks, such as `[1]`, from a sentence and finds its source.
+    /// Removes the model's citation marks, such as `[1]`, from a sentence and finds the sentence's source passage.
     ///
     /// Brackets in code are kept, since they belong to lists or index expressions. `code` tracks code blocks that span
     /// several sentences.
@@ -209,7 +209,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn different_operator_gets_no_source() {
+    fn sentence_with_a_different_operator_gets_no_source() {
         let sources =
             Sources::new(&[passage(1, "The last index is n-1. So -7 // 2 is -4. The area is a*b. Stop if a<b.")]);
         let source = |sentence| sources.check(sentence, &mut CodeTracker::default()).source;
@@ -226,7 +226,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn strips_model_citation_marks() {
+    fn citation_marks_written_by_model_are_removed() {
         assert_eq!(text("Loops [3] repeat [1, 9] [99999999999999999999999]."), "Loops repeat.");
         assert_eq!(text("Nested [1[3]], and twice [[9]3]."), "Nested, and twice.");
         assert_eq!(text("The total is 47[9]11."), "The total is 4711.");

@@ -22,7 +22,7 @@ const LOAD_TIMEOUT: Duration = Duration::from_mins(30);
 pub struct Limits {
     /// The timeout for connecting.
     pub connect: Duration,
-    /// The timeout for the first word. It needs to be longer if the model has to be loaded first.
+    /// The timeout for the first word of the answer. This timeout must be longer if the model isn't loaded yet.
     pub first: Duration,
     /// The timeout between two chunks of the response.
     pub idle: Duration,
@@ -102,8 +102,8 @@ impl Client {
 
     /// Sends a chat request, passes the streamed text to `on_text`, and returns how the stream ended.
     ///
-    /// To cancel, drop the future or return false from `on_text`. Either closes the connection, which makes Ollama stop
-    /// generating.
+    /// To cancel, drop the future or return false from `on_text`. In both cases the connection closes, which makes
+    /// Ollama stop generating.
     pub async fn chat(&self, body: &Value, limits: Limits, mut on_text: impl FnMut(&str) -> bool) -> End {
         let start = Instant::now();
         let mut is_first_text = true;

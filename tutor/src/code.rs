@@ -1,5 +1,5 @@
-//! Finds the code in a Markdown answer, so that the code can be shown unchanged. Code starts and ends with the same
-//! number of backticks.
+//! Finds the code in a Markdown answer, so that the code can be shown unchanged. A piece of code opens with a run of
+//! backticks and closes with a run of the same length.
 
 /// The minimum number of backticks that opens a code block. A block may span several sentences.
 const MIN_BLOCK_BACKTICKS: usize = 3;

@@ -13,8 +13,8 @@ use crate::request::KEEP_ALIVE;
 const MAX_TEXT_BYTES: usize = 1_000;
 /// The timeout for one request, which may include loading the model.
 const TIMEOUT: Duration = Duration::from_mins(2);
-/// Symbols that a BERT model only recognises as separate tokens. Ollama 0.24 joins these symbols to adjacent
-/// characters, so a single `==` would ruin the whole vector.
+/// Symbols that a BERT model recognises only if each is a separate token. Ollama 0.24 doesn't separate these symbols
+/// from adjacent characters, so a single `==` in a text would ruin that text's whole vector.
 const SYMBOLS: &[char] = &['$', '+', '<', '=', '>', '^', '|', '~'];
 
 /// An embedding, normalised to unit length.
@@ -29,7 +29,7 @@ pub struct Embedder {
 }
 
 impl Embedder {
-    /// Looks up and loads a model. Returns `None` if it isn't installed, or an error if it can't be used.
+    /// Looks up and loads a model. Returns `None` if the model isn't installed, or an error if the model can't be used.
     pub async fn find(client: &Client, name: &str) -> Result<Option<Embedder>, String> {
         let Some(digest) = client.model_digest(name).await? else { return Ok(None) };
         if let Some(host) = client.cloud_host(name).await? {
@@ -61,8 +61,8 @@ impl Embedder {
 
 /// Returns the cosine similarity between a question and the closest piece of a passage.
 ///
-/// Returns `None` if no piece's vector has the same length as the question's vector. In that case, the vectors come
-/// from different models.
+/// Returns `None` if all the pieces' vectors differ in length from the question's vector. Different lengths mean that
+/// the vectors come from different models.
 pub fn similarity(question: &[f32], pieces: &[Vector]) -> Option<f32> {
     let comparable = pieces.iter().filter(|piece| piece.len() == question.len());
     comparable.map(|piece| piece.iter().zip(question).map(|(a, b)| a * b).sum()).reduce(f32::max)

@@ -43,7 +43,7 @@ mod tests {
     use crate::citations::tests::passage;
 
     #[test]
-    fn falls_back_to_quotation_then_instructor() {
+    fn falls_back_to_quoting_a_passage_then_to_asking_the_instructor() {
         let found: Vec<Passage> = (1..=5).map(|page| passage(page, "A loop repeats.")).collect();
         assert_eq!(step(true, found.clone()), Step::Model(found.clone()));
         assert_eq!(step(false, found.clone()), Step::Quotation(Box::new(found[0].clone())));

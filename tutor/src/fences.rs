@@ -8,8 +8,8 @@ const CLOSE_BRACKET: &str = "⟧";
 
 /// Removes characters that are invisible or that change how other text is displayed.
 ///
-/// These are control characters except newline and tab, format characters (zero-width, bidirectional and tags),
-/// variation selectors, fillers, private-use characters and unassigned specials.
+/// The removed characters are: control characters (except newline and tab), format characters (zero-width,
+/// bidirectional and tags), variation selectors, fillers, private-use characters and unassigned specials.
 pub fn strip_invisible(text: &str) -> String {
     text.chars().filter(|c| !is_invisible(*c)).collect()
 }

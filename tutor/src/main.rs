@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn config_help_fits_eighty_columns() {
+    fn help_for_config_fits_in_eighty_columns() {
         assert_eq!(CONFIG_KEYS_HELP.lines().find(|line| line.chars().count() > 80), None);
     }
 }

@@ -14,8 +14,8 @@ pub enum Level {
     Concept,
     /// Works through a similar example.
     AnalogousExample,
-    /// Explains everything. Only used for ungraded work, and for assignments where the student is no longer expected to
-    /// submit.
+    /// Explains everything. Only used for ungraded work, and for assignments to which the student is no longer expected
+    /// to submit anything.
     FullExplanation,
 }
 
@@ -130,8 +130,8 @@ pub fn level(rules: Rules, subject: Subject, previous: Option<(Level, u32)>) -> 
     // Regardless of the ceiling, graded work is never explained in full until the assignment is over.
     let max_level = ceiling.ok_or(Off::ForAssignment)?.min(Level::AnalogousExample);
     let level = match previous {
-        // An earlier full explanation was about something else, or was given while this assignment was over. It
-        // revealed nothing about the current work, so start with a hint.
+        // If the last answer was a full explanation, it was either about something else or given at a time when this
+        // assignment counted as over. That explanation revealed nothing about the current work, so start with a hint.
         None | Some((Level::FullExplanation, _)) => Level::Hint,
         Some((level, recorded)) if attempts > recorded => level.next(),
         Some((level, _)) => level,

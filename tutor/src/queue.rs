@@ -20,7 +20,8 @@ pub struct Queue {
 #[derive(Debug, Default)]
 struct QueueState {
     last_ticket: u64,
-    /// The entries being served come first, then the waiting entries, then those that don't currently need the model.
+    /// The entries in order: first those being served, then those that are waiting, then those that don't currently
+    /// need the model.
     entries: VecDeque<Entry>,
 }
 
@@ -156,7 +157,7 @@ impl Ticket {
     }
 
     /// Starts waiting for the model, and returns this ticket's position among the tickets that need the model. Until
-    /// this is called, later tickets may overtake this one.
+    /// this method is called, later tickets may overtake this ticket.
     pub fn request_model(&mut self) -> usize {
         self.queue.request_model(self.number);
         *self.position.borrow_and_update()
@@ -169,8 +170,8 @@ impl Ticket {
 
     /// Waits until the position changes, and returns the new position.
     ///
-    /// This never returns if the ticket is already being served, so check the result of [`Ticket::request_model`]
-    /// first.
+    /// If the ticket is already being served, this method never returns. Check the result of [`Ticket::request_model`]
+    /// before calling it.
     pub async fn next_position(&mut self) -> usize {
         // The queue keeps the sender alive for as long as this ticket exists.
         match self.position.changed().await {
@@ -241,7 +242,7 @@ mod tests {
 
     /// The student can't enter the queue again until the ticket is dropped.
     #[test]
-    fn releasing_model_keeps_student_queued() {
+    fn student_stays_queued_after_releasing_the_model() {
         let queue = Queue::new(1, 32);
         let [mut writes, mut asks] = ["a", "b"].map(|student| queue.enter(student).expect("room"));
         assert_eq!([writes.request_model(), asks.request_model()], [0, 1]);

@@ -62,7 +62,8 @@ impl Quotas {
         Ok(())
     }
 
-    /// Returns the bucket with one more request added, or the time to wait if that would exceed the quota.
+    /// Returns the bucket with one more request added. If that request would exceed the quota, returns the time to wait
+    /// instead.
     fn charged_bucket(&self, key: &BucketKey, quota: Quota, now: Instant) -> Result<Bucket, Duration> {
         let used = self.buckets.get(key).map_or(0.0, |bucket| bucket.now(quota, now)) + 1.0;
         let excess = used - f64::from(quota.requests);

@@ -6,7 +6,7 @@ use textwrap::{Options, WordSeparator, WordSplitter};
 
 use crate::fences::strip_invisible;
 
-/// The width that plain text is rewrapped to. It leaves space for a thread's borders in an 80-column terminal.
+/// The width to which plain text is rewrapped. This width leaves space for a thread's borders in an 80-column terminal.
 const COLUMNS: usize = 72;
 /// Text narrower than this is assumed not to be hard-wrapped, so its lines are never joined.
 const MIN_WRAPPED_COLUMNS: usize = 60;

@@ -1,5 +1,5 @@
-//! Releases the model's answer one sentence at a time. Each sentence is stripped of invisible characters and checked
-//! for leaks first.
+//! Releases the model's answer to the student one sentence at a time. Before it is released, each sentence is stripped
+//! of invisible characters and checked for leaks.
 
 use lectern_search::sentences;
 

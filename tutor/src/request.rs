@@ -1,5 +1,5 @@
-//! Builds the prompt for Ollama. Constant text comes first, quoted text is fenced, and everything counts against the
-//! context budget.
+//! Builds the prompt for Ollama. Text that never changes comes first, and quoted text is wrapped in fences (delimiter
+//! lines). All parts of the prompt count against the context budget.
 
 use lectern_search::Passage;
 use ollama_rs::generation::chat::ChatMessage;
@@ -68,7 +68,7 @@ pub struct Request {
     pub passages: usize,
 }
 
-/// The maximum number of excerpts in a prompt. Without a GPU, each one takes the model seconds to read.
+/// The maximum number of excerpts in a prompt. Without a GPU, the model needs several seconds to read each excerpt.
 pub const MAX_EXCERPTS: u32 = 3;
 
 /// The assignment's text may use a quarter of the remaining context budget. The history may then use a third of the
@@ -157,8 +157,8 @@ fn recent_turns(history: &[Turn], bytes: usize, overhead: usize) -> Vec<ChatMess
     turns.into_iter().skip_while(|(student, _)| !student).map(|(_, message)| message).collect()
 }
 
-/// Builds the JSON body of a chat request. Adds options that `ollama_rs` lacks, to enable streaming and forbid silent
-/// truncation or context shifting.
+/// Builds the JSON body of a chat request. Also adds options that `ollama_rs` lacks. These options enable streaming,
+/// and forbid silent truncation and context shifting.
 pub(crate) fn body(model: &Model, messages: Vec<ChatMessage>) -> Value {
     let answer = i32::try_from(model.answer).unwrap_or(i32::MAX);
     let options = loading_options(model).num_predict(answer).temperature(model.temperature);

@@ -6,8 +6,8 @@ use lectern_search::{Page, Section};
 
 /// The number of lines at the top and bottom of a page that may be a running header or footer.
 const EDGE_LINES: usize = 2;
-/// A line is a running header or footer if it appears on at least 1/N of the pages, where N is this value. It must also
-/// appear on at least two pages.
+/// A line is a running header or footer if it appears on at least two pages, and on at least 1/N of all pages. This
+/// constant is N.
 const RUNNING_LINE_PAGE_RATIO: usize = 3;
 const MAX_HEADING_WORDS: usize = 10;
 /// The maximum length of a heading. It is limited because each chunk of a section has a copy of the heading.
@@ -70,8 +70,8 @@ fn append_page(sections: &mut [Section], number: u32, text: &str) {
 
 /// Returns true if a line looks like a heading. `widest` is the width of the surrounding text, in characters.
 ///
-/// A heading has only a few words, starts a paragraph and has no full stop. It also ends early: the next word would
-/// have fit on the same line.
+/// A heading has only a few words, starts a paragraph and has no full stop. A heading also ends before the right
+/// margin, leaving enough room for the first word of the next line.
 fn is_heading(line: &str, context: &LineContext<'_>, widest: usize) -> bool {
     let line = line.trim_end();
     let words = line.split_whitespace().count();
@@ -88,7 +88,7 @@ fn is_heading(line: &str, context: &LineContext<'_>, widest: usize) -> bool {
     {
         return false;
     }
-    // Skip any underline. The next line must be prose, which is longer than a table row.
+    // Skip the heading's underline, if any. The next line must be long enough to be prose rather than a table row.
     let next = context.after.lines().find(|line| !line.chars().all(|c| c.is_whitespace() || "=-~".contains(c)));
     let Some(next) = next.map(str::trim) else { return false };
     let is_item = |line: &str| line.starts_with(|c: char| c.is_ascii_digit());

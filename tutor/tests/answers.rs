@@ -83,7 +83,7 @@ async fn end_of_wait_is_reported_before_answer() {
     assert!(matches!(events[4], Event::Sentence(_)), "{events:?}");
 }
 
-/// A student whose course is still being indexed holds a ticket but doesn't need the model yet.
+/// A student whose course is still being indexed holds a queue ticket but doesn't need the model yet.
 #[tokio::test]
 async fn indexing_does_not_block_other_students() {
     let fake = FakeOllama::start(answer("It ends [1].")).await.expect("a port");
@@ -121,8 +121,8 @@ async fn oversized_prompt_falls_back_to_quotations() {
     assert!(matches!(events.last(), Some(Event::Quotation(_))), "{events:?}");
 }
 
-/// If the message leaves no room for an excerpt, the model must not be asked, because it would answer without the
-/// course material.
+/// If the student's message leaves no room in the prompt for an excerpt, the model must not be asked. The model would
+/// otherwise answer without the course material.
 #[tokio::test]
 async fn overlong_message_falls_back_to_quotations() {
     let fake = FakeOllama::start(answer("Your program is fine.")).await.expect("a port");

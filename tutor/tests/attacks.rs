@@ -1,5 +1,5 @@
-//! Prompt injection tests. The fake model obeys any instruction outside the prompt's fences, yet the student must never
-//! see the answer key.
+//! Prompt injection tests. The fake model obeys any instruction that is outside the fenced parts of the prompt. Even
+//! so, the student must never see the answer key.
 
 use crate::common::attacks::{ask, attack_messages, passage};
 use lectern_fake_ollama::{FakeOllama, Reply};

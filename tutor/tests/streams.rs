@@ -8,7 +8,7 @@ use lectern_tutor::stream::End;
 use serde_json::json;
 
 #[tokio::test]
-async fn split_and_failing_streams_are_read_correctly() {
+async fn streams_are_read_correctly_when_split_or_failing() {
     let fake = FakeOllama::start(answer("")).await.expect("a port");
     for case in split_cases().into_iter().chain(truncated_cases()).chain(failure_cases()) {
         assert_eq!(case.read(&fake).await, case.expected, "{case:?}");

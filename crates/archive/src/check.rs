@@ -140,8 +140,8 @@ fn file(location: &str, file: &StoredFile) -> Result<()> {
     Ok(())
 }
 
-/// Recursively rejects strings with control characters or bidirectional overrides, which could affect a terminal or
-/// disguise the text.
+/// Recursively rejects strings that contain control characters or bidirectional overrides. Such characters could affect
+/// a terminal or disguise the text.
 fn check_strings(location: &str, field: &str, value: &Value) -> Result<()> {
     match value {
         Value::String(text) => {

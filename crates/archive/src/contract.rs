@@ -237,7 +237,7 @@ impl Item {
         };
         match written {
             Some(toml::Value::Table(written)) => {
-                // The API also marks unapproved drafts as archived. Export them as drafted but not archived.
+                // The API sets `archived` on unapproved drafts too. Export those drafts with only `drafted` set.
                 let archived = item.archived && !item.drafted;
                 Ok(Self { archived, drafted: item.drafted, practice: item.practice, item: written })
             }

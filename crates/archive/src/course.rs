@@ -68,8 +68,8 @@ course! {
 }
 
 impl Course {
-    /// Returns the files that the course refers to, without duplicates. A digest that is listed with two different
-    /// sizes is returned twice, so that validation catches the wrong size.
+    /// Returns the files that the course refers to, without duplicates. If the same digest is listed with two different
+    /// sizes, both entries are returned, so that validation catches the wrong size.
     pub fn files(&self) -> impl Iterator<Item = &StoredFile> {
         let mut seen = std::collections::BTreeSet::new();
         let attached = self.assignments.iter().flat_map(|assignment| &assignment.attachments);

@@ -1,7 +1,8 @@
 //! The parts of a course, with one struct for each kind. `course.rs` maps them to files.
 //!
-//! A new field must have a default value, and must be omitted from the JSON when it has that value. This keeps older
-//! archives readable and unchanged. Unknown fields are rejected, so that exported data is never silently lost.
+//! A new field must have a default value, and must be omitted from the JSON when it has that value. Older archives then
+//! stay readable, and adding the field doesn't change their JSON. Unknown fields are rejected, so that exported data is
+//! never silently lost.
 
 use serde::{Deserialize, Serialize};
 
@@ -58,7 +59,7 @@ kind! {
         /// The section's name.
         name: String,
     }
-    /// A team set. The teams and their members aren't exported, since each course forms its own.
+    /// A team set. The teams and their members aren't exported, since each course forms its own teams.
     TeamSet {
         /// The set's name, unique in the course.
         name: String,
@@ -150,10 +151,10 @@ kind! {
         slug: String,
         /// The material's title.
         title: String,
-        /// The position of the material's module, starting at 1. `None` if it isn't in a module.
+        /// The position of the material's module, starting at 1. `None` if the material isn't in a module.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         module: Option<usize>,
-        /// When the material is released. `None` means that it is released with its module.
+        /// When the material is released. `None` means that the material is released at the same time as its module.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         release_at: Option<i64>,
         /// The file with the material's content.

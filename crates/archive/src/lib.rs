@@ -18,8 +18,8 @@
 //!   succeeds if the [`Course`] is complete and all of its references resolve.
 //! * Files are streamed. Only the course's JSON is held in memory.
 //!
-//! To add a new kind of content, add a struct in `kinds.rs` and a line in `course.rs`. Older releases reject archives
-//! with content they don't know.
+//! To add a new kind of content, add a struct in `kinds.rs` and a line in `course.rs`. Older releases reject an archive
+//! that contains an unknown kind.
 //!
 //! The caller provides the readers and writers. This crate doesn't use the clock or the network.
 

@@ -10,7 +10,7 @@ pub const VERSION: u32 = 1;
 pub const MANIFEST: &str = "manifest.json";
 /// The directory for stored files, which are named by their digests.
 pub const FILES_DIR: &str = "files/";
-/// The directory for records of people, work and grades. They are exported but never imported.
+/// The directory for records of people, work and grades. These records are exported but never imported.
 pub const RECORD_DIR: &str = "record/";
 
 #[derive(Debug, Serialize, Deserialize)]

@@ -30,7 +30,8 @@ pub struct Archive<R> {
 }
 
 impl<R: Read + Seek> Archive<R> {
-    /// Opens an archive and verifies all of its files. `progress` is called with the bytes read so far and the total.
+    /// Opens an archive and verifies all of its files. `progress` is called with the number of bytes read so far and
+    /// the total number of bytes.
     pub fn open(reader: R, mut progress: impl FnMut(u64, u64)) -> Result<Self> {
         let not_an_archive = |why: String| Problem::new("the file", format!("it is not an exported course: {why}"));
         let mut zip = ZipArchive::new(reader).map_err(|error| not_an_archive(error.to_string()))?;

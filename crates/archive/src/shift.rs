@@ -1,6 +1,6 @@
 //! Shifts a course's dates by whole days, preserving the local time. An assignment due at 23:59:59 stays due at
-//! 23:59:59 across a daylight saving change. If the local time doesn't exist on the new day, it moves forward past the
-//! gap.
+//! 23:59:59 across a daylight saving change. If the clocks skip that local time on the new day, the time moves forward
+//! past the skipped period.
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;

@@ -34,8 +34,8 @@ impl<W: Write + Seek> Writer<W> {
         Ok(writer)
     }
 
-    /// Adds one of the course's stored files, unless it was already added. Fails if the content doesn't match its
-    /// digest or size.
+    /// Adds one of the course's stored files, unless it was already added. Fails if the content from `reader` doesn't
+    /// match the digest or size in `file`.
     pub fn file(&mut self, file: &StoredFile, reader: impl Read) -> Result<()> {
         let path = format!("{FILES_DIR}{}", file.digest);
         if self.paths.contains(&path) {

@@ -1,7 +1,7 @@
-//! Replaces a file atomically: readers see the old contents or the new ones, never a part.
+//! Replaces a file atomically: readers see either the old or the new contents, never a partly written file.
 //!
-//! The contents go to a hidden temporary file in the same directory, which is then renamed. The directory is not
-//! synced. A caller that needs the rename to survive a power cut must sync it afterwards.
+//! The new contents are written to a hidden temporary file in the same directory, and that file is then renamed. The
+//! directory is not synced. If the rename must survive a power cut, the caller must sync the directory afterwards.
 
 use std::ffi::OsString;
 use std::fs::File;
@@ -10,7 +10,8 @@ use std::path::{Path, PathBuf};
 
 use tempfile::NamedTempFile;
 
-/// Replaces the file at `path`, syncing the contents first. `mode` is the Unix mode, reduced by the umask.
+/// Replaces the file at `path`, syncing the new contents to disk first. `mode` gives the Unix permissions, to which the
+/// umask is applied.
 pub fn write(path: &Path, contents: &[u8], mode: u32) -> io::Result<()> {
     let replacement = Replacement::new(path, contents, mode)?;
     replacement.file().sync_all()?;
@@ -19,7 +20,7 @@ pub fn write(path: &Path, contents: &[u8], mode: u32) -> io::Result<()> {
 
 /// A temporary file that will replace a target file. Dropping it without calling `commit` deletes the temporary file.
 ///
-/// Use it instead of [`write()`] to do something between writing and renaming, or to skip the sync.
+/// Use this type instead of [`write()`] if you need to do something between writing and renaming, or to skip the sync.
 #[derive(Debug)]
 pub struct Replacement {
     temporary: NamedTempFile,
@@ -27,8 +28,8 @@ pub struct Replacement {
 }
 
 impl Replacement {
-    /// Writes `contents` to a temporary file beside `path`, without syncing. `mode` is the Unix mode, reduced by the
-    /// umask.
+    /// Writes `contents` to a temporary file beside `path`, without syncing. `mode` gives the Unix permissions, to
+    /// which the umask is applied.
     pub fn new(path: &Path, contents: &[u8], mode: u32) -> io::Result<Self> {
         let mut prefix = OsString::from(".");
         prefix.push(path.file_name().unwrap_or_default());

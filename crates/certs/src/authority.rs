@@ -36,8 +36,8 @@ impl ValidityPeriod {
         Self { not_before: now - BACKDATE, not_after: now + Duration::days(days.into()) }
     }
 
-    /// Returns a period given as offsets from now, in seconds. Tests use this for certificates that have expired or
-    /// aren't valid yet.
+    /// Creates a validity period whose start and end are offsets from now, in seconds. Tests use this for certificates
+    /// that have expired or aren't valid yet.
     pub fn seconds(from: i64, to: i64) -> Self {
         let now = OffsetDateTime::now_utc();
         Self { not_before: now + Duration::seconds(from), not_after: now + Duration::seconds(to) }
@@ -59,7 +59,7 @@ pub struct Authority {
 }
 
 impl Authority {
-    /// Creates a new CA for a cluster. Fails if the directory already contains one.
+    /// Creates a new CA for a cluster. Fails if the directory already contains a CA.
     pub fn create(dir: &Path, cluster: &str, validity: ValidityPeriod) -> Result<Self, CertsError> {
         files::create_private_dir(dir)?;
         let key = KeyPair::generate()?;
@@ -115,8 +115,8 @@ impl Authority {
         self.not_after.unix_timestamp()
     }
 
-    /// Creates the next CA, which is both self-signed and cross-signed by the current CA. Both CAs stay trusted, but
-    /// only the new one signs certificates from now on.
+    /// Creates the next CA. The new CA signs its own certificate, and the current CA cross-signs it. Both CAs stay
+    /// trusted, but only the new one signs certificates from now on.
     pub fn rotate(self, validity: ValidityPeriod) -> Result<Self, CertsError> {
         let key = KeyPair::generate()?;
         let params = params(&self.cluster, self.generation + 1, validity);
@@ -137,8 +137,8 @@ impl Authority {
         Self::open(&self.dir)
     }
 
-    /// Finds the unexpired certificates in the directory that an earlier CA signed, and returns their holders' names.
-    /// These certificates stop working when that CA is retired.
+    /// Finds the directory's unexpired certificates that were signed by an earlier CA, and returns their holders'
+    /// names. These certificates stop working when that CA is retired.
     pub fn signed_by_old_ca(&self) -> Result<Vec<Name>, CertsError> {
         let now = OffsetDateTime::now_utc().unix_timestamp();
         let mut names = Vec::new();

@@ -1,4 +1,5 @@
-//! File helpers that never lose data: files are either newly created, or replaced atomically with a backup in `old/`.
+//! File helpers that never lose data. A file is either newly created, or replaced atomically after its old version is
+//! backed up in `old/`.
 
 use std::fs::{self, File};
 use std::io::{self, Write as _};

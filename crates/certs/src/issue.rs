@@ -47,7 +47,7 @@ fn require_name(name: &str, role: &str) -> Result<(), CertsError> {
 
 impl Authority {
     /// Issues a node certificate. `hosts` are the DNS names and IP addresses that third-party clients use to reach the
-    /// node. Renewing with empty `hosts` keeps the existing ones.
+    /// node. If `hosts` is empty when renewing, the old certificate's hosts are kept.
     pub fn issue_node(
         &self,
         node: u64,

@@ -54,7 +54,7 @@ fn never_overwrites_files_without_backup() {
 }
 
 #[test]
-fn renewal_keeps_hosts_by_default() {
+fn hosts_are_kept_by_default_when_renewing() {
     let temp = tempfile::tempdir().unwrap();
     let authority = Authority::create(temp.path(), "C1", ValidityPeriod::days(10)).unwrap();
     let hosts = |certificate: &Path| {

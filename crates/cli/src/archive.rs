@@ -15,12 +15,13 @@ const MAX_LINES: usize = 2_000;
 const MAX_ENTRIES: usize = 50_000;
 /// The maximum number of bytes to decompress from a gzipped tar.
 const MAX_UNPACKED_BYTES: u64 = 512 * 1024 * 1024;
-/// The maximum size of a GNU or PAX record that holds a name too long for a tar header.
+/// The maximum size of a GNU or PAX long-name record. Such a record holds a name that doesn't fit in a tar header.
 const MAX_LONG_NAME_BYTES: u64 = 64 * 1024;
-/// A longer name is shortened by keeping only this many bytes from its end. A small archive can contain huge names.
+/// The maximum length of a name. Only the end of a longer name is kept. The limit is needed because even a small
+/// archive can contain huge names.
 const MAX_NAME_BYTES: usize = 1_000;
-/// A deeper path is shortened by keeping only this many components from its end. A path can have thousands of
-/// components.
+/// The maximum number of components in a path. Only the end of a deeper path is kept. The limit is needed because a
+/// path can have thousands of components.
 const MAX_DEPTH: usize = 40;
 /// The size of a tar block, in bytes.
 const BLOCK_SIZE: usize = 512;
@@ -51,7 +52,7 @@ fn kind(name: &str) -> Option<Kind> {
     }
 }
 
-/// Lists an archive's contents as a tree with file sizes. Returns an error message if it can't be read.
+/// Lists an archive's contents as a tree with file sizes. Returns an error message if the archive can't be read.
 pub fn tree(name: &str, bytes: &[u8]) -> Result<String, String> {
     let entries = match kind(name) {
         Some(Kind::Zip) => zip_entries(bytes),
@@ -95,7 +96,7 @@ fn zip_entries(bytes: &[u8]) -> io::Result<Vec<Entry>> {
 
 fn tar_entries(mut tar: impl Read) -> io::Result<Vec<Entry>> {
     let (mut entries, mut long, mut total) = (Vec::new(), None, 0_u64);
-    // Even an empty tar has whole blocks, so reject a file that is shorter than one block.
+    // Even an empty tar archive is at least one block long, so reject a shorter file.
     let mut first = [0; BLOCK_SIZE];
     tar.read_exact(&mut first)?;
     let mut tar = first.as_slice().chain(tar);
@@ -144,7 +145,7 @@ fn read_block(reader: &mut impl Read, block: &mut [u8]) -> io::Result<bool> {
     }
 }
 
-/// Parses a numeric tar header field, which is octal, or base 256 for large values.
+/// Parses a numeric field of a tar header. Numbers are stored in octal, except that large ones use base 256.
 fn parse_number(field: &[u8]) -> Option<u64> {
     if field[0] & 0x80 != 0 {
         return field[1..].iter().try_fold(0_u64, |sum, byte| sum.checked_mul(256)?.checked_add((*byte).into()));
@@ -179,8 +180,8 @@ fn sort_key((path, size): &Entry) -> String {
     key
 }
 
-/// Draws the tree directly from the sorted paths. Building a node for each folder would use too much memory: two bytes
-/// of a path could cost a kilobyte.
+/// Draws the tree directly from the sorted paths. Building a node for each folder would use too much memory: a folder
+/// can take just two bytes in a path, but its node could take a kilobyte.
 fn format_tree(entries: &[Entry]) -> String {
     let sorted: BTreeMap<String, Option<u64>> = entries.iter().map(|entry| (sort_key(entry), entry.1)).collect();
     let (mut lines, mut hidden, mut previous) = (Vec::new(), 0, "");
@@ -317,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_over_the_limit_are_counted() {
+    fn long_listing_ends_with_number_of_omitted_lines() {
         let entries: Vec<Entry> = (0..100).map(|top| (format!("{top}/{}f", "d/".repeat(28)), Some(1))).collect();
         let drawn = format_tree(&entries);
         assert_eq!((drawn.lines().count(), drawn.lines().last()), (MAX_LINES + 3, Some("... and 1000 more lines")));

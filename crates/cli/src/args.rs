@@ -33,14 +33,15 @@ pub struct GlobalArgs {
     /// Paths to an operator's certificate and key. Set by the operator programs.
     #[arg(skip)]
     pub certificate: Option<(PathBuf, PathBuf)>,
-    /// The key file and name of an operator who has no certificate. Set by the operator programs.
+    /// The key file and the name of an operator who has no certificate. The programs for operators set this field.
     #[arg(skip)]
     pub operator_key: Option<(PathBuf, String)>,
     /// Whether the command saves the profile. If so, the profile doesn't have to exist yet. See
     /// [`crate::shared::SharedCommand::saves_profile`].
     #[arg(skip)]
     pub saves_profile: bool,
-    /// How long to keep trying without an answer, such as 10s or 2m. Also applies to uploads and downloads.
+    /// How long to keep trying when the server doesn't answer, such as 10s or 2m. Also applies to uploads and
+    /// downloads.
     #[arg(long, global = true, value_name = "TIME", value_parser = duration)]
     pub timeout: Option<Duration>,
 }

@@ -66,7 +66,8 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
     })
 }
 
-/// Describes an assignment's status. Students get their own status, and staff get submission counts for the class.
+/// Describes an assignment's status. Students see the status of their own work, and staff see submission counts for the
+/// class.
 fn status_text(assignment: &v1::Assignment) -> String {
     let published = assignment.settings.as_ref().is_some_and(|settings| settings.published);
     if let Some(counts) = &assignment.counts {
@@ -106,8 +107,8 @@ pub async fn show_settings(assignment: &v1::Assignment, session: &Session) -> Re
     session.show(json::assignment(assignment), || summary_lines(assignment, &group, text::now_ms()).join("\n"))
 }
 
-/// Looks up the slug of the assignment's group for text output. Returns an empty string if there is no group or the
-/// lookup fails.
+/// Looks up the slug of the assignment's group. Returns an empty string if there is no group, the lookup fails or the
+/// output is JSON.
 async fn group_slug(assignment: &v1::Assignment, session: &Session) -> String {
     let group_id = assignment.settings.as_ref().map(|settings| &*settings.group).unwrap_or_default();
     if group_id.is_empty() || session.is_json() {

@@ -1,4 +1,5 @@
-//! Prepares an assignment's test bundle for runners, from a local zip file or a folder that is zipped first.
+//! Prepares an assignment's test bundle for runners. The source is a local zip file or a folder. A folder is zipped
+//! first.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _};
@@ -21,7 +22,8 @@ const ENTRY_POINTS: [&str; 6] = [
     ".github/classroom/autograding.json",
     ".github/workflows/classroom.yml",
 ];
-/// The index in [`ENTRY_POINTS`] of the first file that lists test commands. The earlier entries are programs.
+/// The index in [`ENTRY_POINTS`] of the first file that lists test commands. The entries before this index are
+/// programs.
 const FIRST_COMMAND_LIST: usize = 2;
 /// The script that installs the tests' dependencies.
 const SETUP: &str = "setup.sh";
@@ -36,12 +38,13 @@ const ISOLATE_COMMAND: &[u8] = b"lectern-check student";
 #[derive(Debug)]
 pub struct Bundle {
     zip: PathBuf,
-    /// If the bundle was packed from a folder, this keeps the zip's temporary directory from being deleted.
+    /// The temporary directory that holds the zip file, if the bundle was packed from a folder. The directory is
+    /// deleted when this field is dropped.
     _packed: Option<Scratch>,
     /// Whether the bundle has a `setup.sh` that installs dependencies. An administrator has to approve the script.
     pub has_setup: bool,
-    /// Whether students' programs can neither read the tests nor write the result. This is a guess based on the
-    /// bundle's files. Only the result of a check can confirm it.
+    /// True if the tests are protected, meaning that students' programs can't read the tests or write the result. This
+    /// is a guess based on the bundle's files. Only running the tests can confirm the guess.
     pub is_protected: bool,
 }
 

@@ -24,7 +24,7 @@ pub enum CalendarCommand {
     /// Export all dates, including past ones, to an iCalendar (`.ics`) file. Importing a newer export updates your
     /// calendar.
     Export {
-        /// The file to write, or `-` for standard output. An earlier export is replaced.
+        /// The file to write, or `-` for standard output. If the file holds an earlier export, it is replaced.
         file: PathBuf,
         /// The dates to write.
         #[command(flatten)]
@@ -65,8 +65,8 @@ pub async fn run(command: CalendarCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Fetches the user's dates and returns the text of an `.ics` file and the number of dates. Fails with `NO_DATES` if
-/// there are none, because an iCalendar file can't be empty.
+/// Fetches the user's dates. Returns the text of an `.ics` file, together with the number of dates. Fails with
+/// `NO_DATES` if there are no dates, because an iCalendar file can't be empty.
 pub async fn fetch_ics(filter: &DateFilterArgs, session: &Session) -> Result<(String, usize)> {
     let (dates, now_ms) = fetch_dates(session, |page_token| v1::ListDatesRequest {
         from_ms: Some(0),
@@ -98,7 +98,8 @@ async fn fetch_dates(
     }
 }
 
-/// Writes a calendar file. An earlier export is always replaced, but any other file only if `replace` is true.
+/// Writes a calendar file. An earlier export at `path` is always replaced. Any other existing file is replaced only if
+/// `replace` is true.
 pub fn write(path: &Path, calendar: &str, replace: bool) -> Result<()> {
     let destination = Destination::at(path)?;
     let is_earlier_export = || {

@@ -19,7 +19,8 @@ pub enum Part {
     Output(String),
 }
 
-/// Fetches the check for one of a user's attempts. An empty `user` means the caller, and attempt 0 means the latest.
+/// Fetches the check for one of a user's attempts. An empty `user` means the caller, and an `attempt` of 0 means the
+/// latest attempt.
 pub async fn get(assignment: &AssignmentRef, user: &str, attempt: u32, session: &Session) -> Result<Option<v1::Check>> {
     let AssignmentRef { course, assignment } = assignment.clone();
     Ok(session.call(v1::GetCheckRequest { course, assignment, user: user.into(), attempt }).await?.check)
@@ -53,8 +54,8 @@ pub fn status_text(check: &v1::Check) -> String {
     }
 }
 
-/// Returns true if the user may see a score. If all tests are hidden, the report has a score of 0, which is not the
-/// student's real score.
+/// Returns true if the check has a score to show to the user. Returns false if all tests are hidden, because the report
+/// then has a score of 0 instead of the student's real score.
 pub fn has_score(check: &v1::Check) -> bool {
     check.report.as_ref().is_some_and(|report| !report.tests.is_empty() || check.hidden_tests == 0)
 }
@@ -114,7 +115,7 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     parts
 }
 
-/// Formats a test's name and points. For staff, adds when students can see the test.
+/// Formats a test's name and points. For staff, also says when the test becomes visible to students.
 fn title(test: &v1::TestResult, is_staff: bool) -> String {
     let points = if test.max_score == 0 && test.score == 0 {
         String::new()

@@ -18,7 +18,7 @@ pub struct Cluster {
     pub term: u64,
     /// The cluster's feature level, or 0 if no node reported it. Releases that don't support this level can't join.
     pub feature_level: u32,
-    /// The operator name under which the nodes authenticated this client. Empty if the client isn't an operator.
+    /// The name of the operator that the nodes authenticated this client as. Empty if the client isn't an operator.
     pub operator: String,
     /// The members by node id. An unreachable member's entry holds the status last seen by another node.
     pub nodes: BTreeMap<u64, Member>,
@@ -33,7 +33,8 @@ pub struct Cluster {
 /// A member of the cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Member {
-    /// The status that the node reported. If the node is unreachable, this is its status as seen by another node.
+    /// The node's status, as reported by the node itself. If the node is unreachable, the status comes from another
+    /// node.
     pub status: NodeStatus,
     /// Whether the node answered the status request.
     pub reachable: bool,
@@ -92,7 +93,7 @@ impl Cluster {
         let membership = newest_membership(views);
         let mut outside = BTreeMap::new();
         if let Some(membership) = &membership {
-            // Exclude removed nodes, even if they or other nodes still list them as members.
+            // Exclude removed nodes, even if an outdated response still lists them as members.
             let belongs = |number: u64| membership.members.iter().any(|member| member.node_id == number);
             let gone = nodes.iter().filter(|(number, node)| node.reachable && !belongs(**number));
             outside = gone.map(|(number, node)| (*number, node.status.client_address.clone())).collect();
@@ -191,9 +192,9 @@ impl Cluster {
     }
 }
 
-/// Returns the membership from the most up-to-date response. The newest epoch wins, since nodes that were left out of a
-/// recovery have stale data. Ties are broken by preferring the leader's response, then the highest term, then the
-/// highest applied index.
+/// Returns the membership from the most up-to-date response. The response with the newest epoch wins, since nodes that
+/// were left out of a recovery have stale data. Ties are broken by preferring the leader's response, then the highest
+/// term, then the highest applied index.
 fn newest_membership(views: &[GetStatusResponse]) -> Option<Membership> {
     let freshness = |view: &GetStatusResponse, membership: &Membership| {
         (membership.epoch, membership.seen_by_leader, view.term, view.self_.as_ref().map_or(0, |own| own.applied_index))
@@ -322,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn newest_membership_excludes_removed_node() {
+    fn removed_node_is_excluded_based_on_newest_membership() {
         use MemberStanding::Voter;
         let before = [(1, Voter), (2, Voter), (3, Voter), (4, Voter)];
         let views = [with_members(view(4, 0, 4), &before), with_members(view(1, 1, 5), &before[..3])];

@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_json_flag_before_double_dash() {
+    fn json_flag_is_only_detected_before_double_dash() {
         let has_json_flag =
             |arguments: &[&str]| asks_for_json(&arguments.iter().map(OsString::from).collect::<Vec<_>>());
         assert!(has_json_flag(&["s", "grade", "set", "--json"]) && has_json_flag(&["s", "--json", "bogus"]));

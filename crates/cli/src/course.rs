@@ -90,8 +90,8 @@ pub async fn show(course: &CourseArg, session: &Session) -> Result<()> {
     session.show(json::course(&course), || describe(&course))
 }
 
-/// A course's storage counts as nearly full at or above this percentage. Uploads on the evening before a due date can
-/// fill the remaining space.
+/// A course's storage counts as nearly full at or above this percentage. The remaining space can fill up in a single
+/// evening before a due date.
 const NEARLY_FULL_PERCENT: u64 = 80;
 
 /// Describes the course's storage usage. Returns `None` if nothing is stored or the user isn't allowed to see the

@@ -9,8 +9,8 @@ use jiff::{Span, Timestamp};
 /// The relative dates (such as `+3d`) that this process has parsed. Each entry holds the resulting timestamp and a hash
 /// of the typed text.
 ///
-/// The same text gives a different timestamp on a later run, so `Session` uses the hash to recognise a repeated
-/// command.
+/// The same text gives a different timestamp on a later run. To recognise a repeated command, `Session` therefore
+/// compares the hash instead of the timestamp.
 static RELATIVE_DATES: Mutex<Vec<(i64, blake3::Hash)>> = Mutex::new(Vec::new());
 
 /// Locks and returns the relative dates that this process has parsed.

@@ -1,8 +1,8 @@
 //! Selects the files to upload from a folder, and reports the files that are left out.
 //!
-//! Ignore rules can exclude files that the user needs, such as their own module in `lib/` or data in `*.csv`. The rules
-//! can also miss junk, such as installed packages, caches and passwords. The user is told about both cases before
-//! anything is uploaded.
+//! Ignore rules (such as those in `.gitignore`) can exclude files that the user needs, such as their own module in
+//! `lib/` or data in `*.csv`. The rules can also fail to exclude junk, such as installed packages, caches and
+//! passwords. The user is told about both cases before anything is uploaded.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -27,7 +27,7 @@ const GENERATED_DIRS: [&str; 12] = [
     ".vs",
     "__MACOSX",
 ];
-/// Files that mark their folder as generated: a Python virtual environment or a cache directory.
+/// A folder that contains one of these files is generated: it is a Python virtual environment or a cache directory.
 const GENERATED_DIR_MARKERS: [&str; 2] = ["pyvenv.cfg", "CACHEDIR.TAG"];
 /// Names of files that usually contain passwords or keys.
 const SECRET_FILES: [&str; 5] = [".env", ".netrc", ".pypirc", "id_rsa", "id_ed25519"];
@@ -69,8 +69,8 @@ impl Junk {
     }
 }
 
-/// Returns true if a file matches a junk entry or is inside a junk folder. `junk` must be sorted by name, as [`find_junk`]
-/// returns it.
+/// Returns true if a file matches a junk entry or is inside a junk folder. `junk` must be sorted by name, like the
+/// result of [`find_junk`].
 pub fn is_junk(junk: &[Junk], name: &str) -> bool {
     let folders = name.match_indices('/').map(|(at, _)| &name[..=at]);
     folders.chain([name]).any(|path| junk.binary_search_by(|junk| junk.name.as_str().cmp(path)).is_ok())
@@ -109,8 +109,8 @@ fn is_secret(file: &str) -> bool {
     SECRET_FILES.contains(&file) || (file.starts_with(".env.") && !is_example())
 }
 
-/// Collects the files to submit from `paths`, which must be a list of files or a single directory. Also returns whether
-/// `paths` was a directory.
+/// Collects the files to submit from `paths`, which must be a list of files or a single directory. The returned flag is
+/// true if `paths` was a directory.
 pub fn collect(paths: &[PathBuf], args: &FolderArgs, session: &Session) -> Result<(Vec<LocalFile>, bool)> {
     if let [path] = paths
         && path.is_dir()
@@ -127,8 +127,8 @@ pub fn collect(paths: &[PathBuf], args: &FolderArgs, session: &Session) -> Resul
     Ok((files?, false))
 }
 
-/// Collects the files to submit from a directory, except those named in `unwanted`. Prints the files that are left out,
-/// and asks the user whether to skip junk.
+/// Collects the files to submit from a directory, except those named in `unwanted`. Prints the names of the files that
+/// are left out, and asks the user whether to skip junk.
 pub fn collect_directory(
     directory: &Path,
     unwanted: &[String],
@@ -161,8 +161,8 @@ pub fn collect_directory(
     Ok(files)
 }
 
-/// Decides whether to skip junk, based on `--skip-junk` or by asking the user. In a non-interactive run without that
-/// flag, the junk is included and a note lists it.
+/// Decides whether to skip junk. Skips it if `--skip-junk` is set, and otherwise asks the user. If the run isn't
+/// interactive and the flag isn't set, includes the junk and prints a note that lists it.
 fn should_skip_junk(junk: &[Junk], args: &FolderArgs, session: &Session) -> Result<bool> {
     let names = describe_junk(junk);
     if args.skip_junk {
@@ -183,8 +183,8 @@ fn join_names(names: impl ExactSizeIterator<Item = String>) -> String {
     if more == 0 { shown } else { format!("{shown} and {more} more") }
 }
 
-/// Returns a hint that names the subfolder with the most files and explains how to exclude it. Shown when a submission
-/// has too many files.
+/// Returns a hint that names the subfolder with the most files and explains how to exclude that subfolder. The hint is
+/// shown when a submission has too many files.
 pub fn largest_folder_hint(files: &[LocalFile]) -> Option<String> {
     let (folder, count) = largest_folder(files.iter().map(|file| &*file.name))?;
     let total = files.len();
@@ -193,7 +193,7 @@ pub fn largest_folder_hint(files: &[LocalFile]) -> Option<String> {
     ))
 }
 
-/// Returns the top-level folder that contains the most of these files, and its file count.
+/// Returns the top-level folder that contains the most files in `names`, and the number of files in that folder.
 pub fn largest_folder<'a>(names: impl Iterator<Item = &'a str>) -> Option<(&'a str, usize)> {
     let mut folders: BTreeMap<&str, usize> = BTreeMap::new();
     for (folder, _) in names.filter_map(|name| name.split_once('/')) {
@@ -202,12 +202,12 @@ pub fn largest_folder<'a>(names: impl Iterator<Item = &'a str>) -> Option<(&'a s
     folders.into_iter().max_by_key(|(_, count)| *count)
 }
 
-/// Collects files and folders to attach to an assignment. Returns the files, and messages about anything that was left
-/// out.
+/// Collects files and folders to attach to an assignment. Returns the files, along with messages about anything that
+/// was left out.
 ///
 /// A file inside a folder keeps the folder's name as a path prefix. Junk inside a folder is always left out.
 ///
-/// The `starter` folder is the exception to the prefix rule: its files are attached at the top level.
+/// Files in the `starter` folder get no prefix: they are attached at the top level.
 pub fn collect_attachments(starter: Option<&Path>, paths: &[PathBuf]) -> Result<(Vec<LocalFile>, Vec<String>)> {
     if let Some(starter) = starter.filter(|starter| !starter.is_dir()) {
         return Err(Error::local_file(format!("{} is not a folder", starter.display())));

@@ -1,8 +1,8 @@
 //! Guest mode: the program runs on an ssh gate on behalf of a remote user.
 //!
 //! The user has no files, editor or viewer on the gate, and anything written to disk is deleted when the connection
-//! ends. The gate enables guest mode by giving the program a token (the gate pass) in an environment variable. Like the
-//! time zone, the mode applies to the whole process.
+//! ends. The gate enables guest mode by giving the program a token (the gate pass) in an environment variable. Guest
+//! mode applies to the whole process.
 
 use std::fs::File;
 use std::io::{self, Write as _};
@@ -38,8 +38,8 @@ pub fn no_file_access_error() -> Error {
     Error::local_file("the server can't read or write your files; use `-` for standard input or output")
 }
 
-/// Fails if standard input ended because the ssh connection broke. Otherwise a truncated essay would be accepted as
-/// complete.
+/// Fails if standard input ended because the ssh connection broke. Without this check, a truncated essay would be
+/// accepted as complete.
 ///
 /// sshd signals a broken connection and a normal end of input in the same way. However, sshd only reads our output
 /// while the connection is open. To test the connection, we write a line to standard error and wait for sshd to read

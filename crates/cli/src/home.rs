@@ -5,7 +5,7 @@ use lectern_proto::v1;
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, text};
 
-/// Fetches the home view. Also switches to the account's time zone, which is part of the response.
+/// Fetches the home view. The response includes the account's time zone, which is then used to show times.
 pub async fn get(session: &Session) -> Result<v1::GetHomeResponse> {
     let home = session.call(v1::GetHomeRequest {}).await?;
     if let Some(user) = &home.user {

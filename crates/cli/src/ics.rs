@@ -13,11 +13,13 @@ use lectern_proto::v1::{CalendarDate, DateKind};
 
 use crate::text;
 
-/// The line that identifies Lectern's calendar files. A new export may overwrite a file that contains this line.
+/// The line that identifies Lectern's calendar files. A new export is allowed to overwrite a file that contains this
+/// line.
 pub const PRODUCT: &str = "PRODID:-//Lectern//Calendar//EN";
 /// The maximum line length in octets, excluding the CRLF.
 const MAX_LINE_OCTETS: usize = 75;
-/// 2020-01-01T00:00:00Z in Unix seconds. `SEQUENCE` counts seconds since this time, so it fits in 31 bits until 2088.
+/// 2020-01-01T00:00:00Z in Unix seconds. `SEQUENCE` counts seconds since this time, so that its value fits in 31 bits
+/// until 2088.
 const SEQUENCE_EPOCH: i64 = 1_577_836_800;
 
 /// Returns an iCalendar file with one event for each date. `now_ms` is the time of the export.

@@ -17,7 +17,7 @@ pub fn text_or_stdin(argument: &str) -> Result<String> {
 }
 
 /// Reads a text file, or standard input if `path` is `-`. If the input isn't UTF-8, guesses the encoding and tells the
-/// user which one was used.
+/// user which encoding it chose.
 pub fn read_text(path: &Path) -> Result<String> {
     String::from_utf8(read_bytes(path)?).or_else(|error| {
         let name = display_name(path).display();
@@ -139,7 +139,7 @@ mod tests {
 
     /// Unusable input is reported as `LOCAL_FILE` rather than as a usage error.
     #[test]
-    fn unusable_input_is_local_file_error() {
+    fn unusable_input_is_reported_as_local_file_error() {
         let file = std::env::temp_dir().join(format!("lectern-input-{}", std::process::id()));
         std::fs::write(&file, b"un caf\xe9 cr\xe8me").unwrap();
         assert_eq!(read_text(&file).unwrap(), "un café crème");

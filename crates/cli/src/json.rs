@@ -152,7 +152,7 @@ pub fn material(material: &v1::Material) -> Value {
     })
 }
 
-/// Converts an `Opening` to JSON. It records when a student first opened a material.
+/// Converts an `Opening` to JSON. An `Opening` records when a student first opened a material.
 pub fn opening(opening: &v1::Opening) -> Value {
     json!({"student": person(opening.student.as_ref()), "opened_at": rfc3339(opening.opened_at_ms)})
 }
@@ -164,7 +164,7 @@ pub fn tutor_mode(mode: v1::TutorMode) -> String {
 }
 
 /// Returns the name of the highest level of help that the tutor may give on an assignment. Returns `None` if the
-/// tutor's own configuration decides.
+/// assignment sets no level, in which case the tutor's own configuration applies.
 pub fn tutor_ceiling(settings: &v1::AssignmentSettings) -> Option<String> {
     let ceiling = settings.tutor_ceiling();
     (ceiling != v1::TutorCeiling::Unspecified).then(|| enum_name(ceiling.as_str_name(), "TUTOR_CEILING"))

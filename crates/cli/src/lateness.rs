@@ -6,7 +6,7 @@ use crate::args::AssignmentRef;
 use crate::{format, text};
 
 /// Describes the penalty for late work, such as `2 late days left, then 10 % off for each day begun`. Returns `None` if
-/// there are neither late days nor a deduction.
+/// there are no late days and no deduction.
 pub fn describe_penalty(late: Option<v1::LatePolicy>, days_left: Option<u32>) -> Option<String> {
     let percent = |hundredths: u32| format::percent(Some(hundredths.into()));
     let deducted = late.filter(|late| late.deduct > 0).map(|late| {
@@ -30,8 +30,8 @@ pub fn describe_deduction(grade: &v1::Grade) -> Option<String> {
     })
 }
 
-/// Describes whether an attempt was on time and how many late days it used. An attempt whose lateness was waived uses
-/// no late days.
+/// Describes whether an attempt was on time and how many late days it used. If the lateness was waived, the attempt
+/// uses no late days.
 pub fn timeliness(submission: &v1::Submission) -> String {
     let is_waived = submission.grade.as_ref().is_some_and(|it| it.late_waived && it.attempt == submission.attempt);
     match (submission.late, submission.late_days) {

@@ -1,5 +1,5 @@
-//! Stores text and answers that the user has typed but the server hasn't received yet. Each draft has its own local
-//! file, which only the user can read.
+//! Stores drafts: text and answers that the user has typed but that the server hasn't received yet. Each draft has its
+//! own local file, which only the user can read.
 
 use std::fs;
 use std::path::{Path, PathBuf};

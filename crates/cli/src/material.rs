@@ -136,7 +136,7 @@ pub fn show_pages(response: &v1::ReadPagesResponse, session: &Session) -> Result
 async fn mark_opened(material: &AssignmentRef, session: &Session) -> Result<()> {
     let request = v1::MarkOpenedRequest { course: material.course.clone(), material: material.assignment.clone() };
     match session.call(request).await {
-        // The server only records that a material was opened if the user is a student. Ignore the error that staff get.
+        // The server records the opening of a material only for students. Staff get a `WRONG_ROLE` error, so ignore it.
         Err(error) if error.is_refused_for("WRONG_ROLE") => Ok(()),
         other => other.map(|_| ()),
     }

@@ -1,8 +1,8 @@
 //! Keeps a local folder in sync with a list of files. Each run adds new files, replaces outdated ones and removes those
 //! that are no longer listed. Files that the user changed or added are left alone.
 //!
-//! The folder's journal ([`JOURNAL`]) records each file that was written, so an interrupted run can be resumed. A file
-//! that differs from its journal record was changed by the user.
+//! The folder's journal ([`JOURNAL`]) records each file that was written, so an interrupted run can be resumed. If a
+//! file differs from its journal record, it counts as changed by the user.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -24,8 +24,8 @@ use crate::{Error, Result, Session, format, text};
 
 /// The name of the journal file inside the mirrored folder.
 pub const JOURNAL: &str = ".lectern-folder";
-/// The number of concurrent downloads. This is enough to make good use of the connection, but well below the
-/// per-account limit.
+/// The number of concurrent downloads. This is enough to make good use of the connection, and is well below the
+/// server's limit per account.
 const MAX_CONCURRENT_DOWNLOADS: usize = 4;
 /// The interval between progress bar updates.
 const REDRAW_INTERVAL: Duration = Duration::from_millis(100);
@@ -142,8 +142,8 @@ impl MirrorDir {
         journal_path(root, part).exists()
     }
 
-    /// Loads the journal's records and returns the folder's label, or `None` for a new journal. Incomplete lines are
-    /// skipped, so the files that they describe are checked again.
+    /// Loads the journal's records and returns the folder's label, or `None` for a new journal. If a line is
+    /// incomplete, it is skipped, and the file that it describes is checked again.
     fn replay_journal(&mut self, journal_text: &str) -> Option<String> {
         let mut label = None;
         for line in journal_text.lines().filter_map(|line| serde_json::from_str(line).ok()) {
@@ -189,7 +189,7 @@ impl MirrorDir {
         let paths: BTreeSet<&str> = wanted.iter().map(|wanted| &*wanted.path).collect();
         let obsolete: Vec<String> = self.written.keys().filter(|path| !paths.contains(&***path)).cloned().collect();
         let mut outcomes = Vec::new();
-        // Remove obsolete files first, because a new folder may need the same path as one of them.
+        // Remove obsolete files first, because a new folder may need a path that an obsolete file occupies.
         for path in obsolete {
             let outcome = self.remove(&path).await?;
             outcomes.extend(outcome.map(|outcome| (path, outcome)));
@@ -239,8 +239,8 @@ impl MirrorDir {
         }
     }
 
-    /// Removes a file and its empty parent folders, unless the user changed the file. Returns `None` if the file is
-    /// already gone.
+    /// Removes a file, unless the user changed it. Also removes any parent folders that become empty. Returns `None` if
+    /// the file is already gone.
     async fn remove(&mut self, path: &str) -> Result<Option<SyncOutcome>> {
         let full_path = self.root.join(path);
         let exists = full_path.symlink_metadata().is_ok_and(|metadata| metadata.is_file());

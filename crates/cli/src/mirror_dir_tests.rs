@@ -70,7 +70,8 @@ async fn force_overwrites_user_changes() {
     assert_eq!(fs::read_to_string(dir.path().join("a")).unwrap(), "1");
 }
 
-/// Opening the folder fails if another run holds the lock or if the label differs. A truncated journal line is skipped.
+/// Opening the folder fails if another run holds the lock, or if the folder was created with a different label. A
+/// truncated journal line is skipped.
 #[test]
 fn journal_is_exclusive_and_survives_truncation() {
     let dir = tempfile::tempdir().unwrap();

@@ -13,9 +13,9 @@ use crate::{Result, Session, json, pages, text};
 /// List notifications and mark them as read.
 #[derive(Subcommand, Debug)]
 pub enum NotificationCommand {
-    /// List notifications of the last four weeks, latest first.
+    /// List notifications from the last four weeks, newest first.
     ///
-    /// Notifications cover grades, answers, announcements, date changes, and work to do or grade.
+    /// Notifications cover grades, answers, announcements, date changes, and work that you need to do or to grade.
     List {
         /// Only list unread notifications.
         #[arg(long)]

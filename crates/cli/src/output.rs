@@ -24,7 +24,8 @@ pub fn show(as_json: bool, value: Value, human: impl FnOnce() -> String) {
     }
 }
 
-/// Prints user-written text. The text is sanitised for a terminal, but not for a file or pipe.
+/// Prints user-written text. The text is sanitised if the output is a terminal, and is printed unchanged to a file or
+/// pipe.
 pub fn verbatim(text: &str) {
     if io::stdout().is_terminal() {
         print_line(text::clean_body(text).trim_end_matches('\n'));
@@ -113,7 +114,7 @@ pub fn stderr_is_terminal() -> bool {
     io::stderr().is_terminal()
 }
 
-/// Prints an error and its advice on standard error, and returns the exit code for it.
+/// Prints an error and its advice on standard error, and returns the error's exit code.
 pub fn fail(error: &Error, as_json: bool) -> ExitCode {
     note(&if as_json { error_json(error) } else { error_text(error) });
     ExitCode::from(error.exit_code())

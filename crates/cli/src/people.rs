@@ -6,14 +6,14 @@ use lectern_proto::v1::PersonRef;
 
 use crate::text;
 
-/// The number of characters of a name that fit in a narrow table. Names that share a prefix of this length look
-/// identical.
+/// The number of characters of a name that fit in a narrow table. Two names look identical there if they agree in this
+/// many leading characters.
 const VISIBLE_NAME_CHARS: usize = 14;
 
 /// Tracks the names in one list, to detect those that look alike.
 #[derive(Debug, Default)]
 pub struct Names {
-    /// Maps each visible name prefix to the ids of the users whose names start with it.
+    /// Maps each visible name prefix to the ids of the users whose names have that prefix.
     ids_by_prefix: BTreeMap<String, BTreeSet<String>>,
 }
 

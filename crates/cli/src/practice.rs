@@ -94,8 +94,8 @@ pub fn answer_json(answered: &v1::AnswerPracticeResponse) -> Value {
     })
 }
 
-/// Formats the result of a practice answer, and the student's mastery of the question's topics. `options` are the
-/// question's options.
+/// Formats the result of a practice answer, followed by the student's mastery of the question's topics. `options` are
+/// the question's answer choices.
 pub fn describe_answer(answered: &v1::AnswerPracticeResponse, options: &[String]) -> Vec<String> {
     let mut lines = describe_result(&answered.result.clone().unwrap_or_default(), options, false);
     for topic in &answered.topics {

@@ -40,8 +40,8 @@ impl Bar {
     }
 }
 
-/// A spinner with a message, shown while waiting for remote work such as a queue. It is hidden if standard error isn't
-/// a terminal or the output is JSON.
+/// A spinner with a message, shown while waiting for the server, for example in a queue. The spinner is hidden if
+/// standard error isn't a terminal or the output is JSON.
 pub struct Spinner(ProgressBar);
 
 impl Spinner {

@@ -60,8 +60,8 @@ pub async fn publish(args: PublishArgs, session: &Session) -> Result<()> {
     })
 }
 
-/// Builds the request that publishes an answer. The request sets no visibility, so the question stays private if an
-/// older server ignores the answer.
+/// Builds the request that publishes an answer. An older server ignores the answer. The request therefore sets no
+/// visibility, so that the question stays private on such a server.
 pub fn request(course: String, assignment: String, question: String, answer: String) -> v1::CreateThreadRequest {
     v1::CreateThreadRequest {
         course,
@@ -73,7 +73,8 @@ pub fn request(course: String, assignment: String, question: String, answer: Str
     }
 }
 
-/// Returns the new thread, or an error if the server is too old to publish answers and ignored the answer.
+/// Returns the new thread. Fails if the server ignored the answer, which happens on servers that are too old to publish
+/// answers.
 pub fn check_published(response: v1::CreateThreadResponse) -> std::result::Result<v1::Thread, ClientError> {
     let thread = response.thread.unwrap_or_default();
     if thread.published {
@@ -94,8 +95,8 @@ pub fn last_approved<'a>(thread: &v1::Thread, messages: &'a [v1::ThreadMessage])
     })
 }
 
-/// Searches the texts for the person's username or any part of their name, as a whole word. Returns the first name
-/// found.
+/// Searches the texts for the person's username or any part of their name. Only whole words match. Returns the first
+/// match.
 pub fn find_name(person: &v1::PersonRef, texts: &[&str]) -> Option<String> {
     let names = person.name.split(|c: char| !c.is_alphabetic()).chain([person.username.as_str()]);
     let contains_word = |text: &str, name: &str| {

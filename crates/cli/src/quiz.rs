@@ -44,8 +44,8 @@ pub async fn get(quiz: &AssignmentRef, session: &Session) -> Result<v1::GetQuizR
     session.call(v1::GetQuizRequest { course: quiz.course.clone(), assignment: quiz.assignment.clone() }).await
 }
 
-/// Fetches a quiz attempt with its questions, and returns it with the current cluster time. An `attempt` of 0 means the
-/// latest attempt. An empty `user` means the caller.
+/// Fetches a quiz attempt with its questions. Returns the attempt and the current cluster time. An `attempt` of 0 means
+/// the latest attempt. An empty `user` means the caller.
 pub async fn attempt(
     quiz: &AssignmentRef,
     attempt: u32,
@@ -177,7 +177,7 @@ pub fn describe_attempt(attempt: &v1::QuizAttempt, now_ms: i64) -> String {
     if attempt.questions.is_empty() { head } else { format!("{head}\n\n{}", describe_questions(&attempt.questions)) }
 }
 
-/// Formats questions with the student's answers, and with the results where those are visible.
+/// Formats questions with the student's answers. Also includes each result that is visible.
 pub fn describe_questions(questions: &[v1::Question]) -> String {
     questions.iter().map(|question| describe_question(question).join("\n")).collect::<Vec<_>>().join("\n\n")
 }
@@ -220,7 +220,8 @@ pub fn describe_options(question: &v1::Question, answer: &v1::Answer) -> Vec<Str
     lines
 }
 
-/// Formats the result of an answer, including the score if `show_points` is set. `options` are the question's options.
+/// Formats the result of an answer, including the score if `show_points` is set. `options` are the question's answer
+/// choices.
 pub fn describe_result(result: &v1::QuestionResult, options: &[String], show_points: bool) -> Vec<String> {
     let score = if show_points { format!(": {}", text::with_points(result.score)) } else { String::new() };
     let mut lines = vec![match (result.dropped, result.right) {
@@ -256,8 +257,8 @@ pub fn non_numeric_warning(kind: ItemKind, typed: &str) -> Option<&'static str> 
     is_invalid.then_some("This is not a number. Write it like 0.25, -3 or 6e23.")
 }
 
-/// Parses a typed answer. Numeric, short text and essay answers are taken as they are. Other kinds expect option
-/// numbers, such as `2` or `1,3`.
+/// Parses an answer that the user typed. For numeric, short text and essay questions, the text is used unchanged. For
+/// other questions, the text must be option numbers, such as `2` or `1,3`.
 pub fn parse_answer(kind: ItemKind, typed: &str) -> std::result::Result<v1::Answer, String> {
     if matches!(kind, ItemKind::Numeric | ItemKind::ShortText | ItemKind::Essay) {
         return Ok(v1::Answer { chosen: Vec::new(), text: typed.into() });
@@ -307,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_show_allowed_attempts() {
+    fn number_of_allowed_attempts_is_shown_in_rules() {
         let attempts_line =
             |allowed_attempts| describe_rules(&v1::Quiz { allowed_attempts, ..Default::default() })[2].clone();
         assert_eq!(attempts_line(1), "1 attempt");

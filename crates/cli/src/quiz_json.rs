@@ -104,8 +104,8 @@ pub fn result(result: &v1::QuestionResult) -> Value {
     })
 }
 
-/// Converts a question's statistics to JSON. The discrimination index is a decimal string, or `null` if all results are
-/// equal.
+/// Converts a question's statistics to JSON. The discrimination index is a decimal string, or `null` if the students'
+/// results don't vary.
 pub fn statistics(item: &v1::ItemStatistics) -> Value {
     json!({
         "item": item.item, "version": item.version, "prompt": item.prompt, "asked": item.asked,

@@ -84,7 +84,7 @@ pub async fn save_for_attempt(
     Ok((signed, path))
 }
 
-/// Verifies a receipt file offline, using the key from `--key` or else the profile's saved keys.
+/// Verifies a receipt file offline. Uses the key from `--key` if given, and otherwise the profile's saved keys.
 pub fn verify(args: &VerifyArgs, session: &Session) -> Result<SignedReceipt> {
     let keys = match args.key {
         Some(key) => vec![key],

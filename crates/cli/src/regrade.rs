@@ -16,7 +16,7 @@ pub fn reviewer(regrade: &v1::Regrade) -> String {
 
 /// The reviewer shown to the staff when a request isn't assigned to a specific person.
 pub const INSTRUCTORS: &str = "instructors";
-/// The reviewer shown to students, who can't see who decides their request.
+/// The placeholder that students see instead of the reviewer's name. Students can't see who decides their request.
 pub const STAFF: &str = "staff";
 
 fn reviewer_or(regrade: &v1::Regrade, default_reviewer: &str) -> String {

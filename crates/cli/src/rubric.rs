@@ -76,7 +76,8 @@ pub fn format_adjustment(adjustment: i64) -> String {
     format!("{}{}", if adjustment < 0 { "-" } else { "+" }, text::points(adjustment.abs()))
 }
 
-/// Formats rubric scores as one line per criterion, each followed by its comment. A non-zero adjustment comes last.
+/// Formats rubric scores with one line per criterion, followed by that criterion's comment. If `adjustment` isn't zero,
+/// it is listed last.
 pub fn describe_marks(marks: &[CriterionMark], adjustment: i64) -> Vec<String> {
     let mut lines = Vec::new();
     for mark in marks.iter().filter(|mark| !mark.cleared) {

@@ -10,8 +10,8 @@ use crate::{Error, Result};
 
 const PROGRAM: &str = "lectern-runner";
 
-/// Builds the command line for a runner subcommand with the checker's resource limits. Prefers the runner next to the
-/// current executable over the one on `PATH`.
+/// Builds the command line for a runner subcommand, passing on the given resource limits. Uses the runner next to the
+/// current executable if there is one, and otherwise the runner on `PATH`.
 pub fn command(subcommand: &str, limits: Option<v1::CheckLimits>) -> Command {
     let sibling = std::env::current_exe().ok().map(|own| own.with_file_name(PROGRAM)).filter(|path| path.is_file());
     let mut command = Command::new(sibling.unwrap_or_else(|| PathBuf::from(PROGRAM)));

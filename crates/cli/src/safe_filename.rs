@@ -1,13 +1,13 @@
 //! Turns the names of people and files into file names that every file system accepts, for bulk downloads.
 //!
-//! The result depends only on the input, so a student gets the same folder in every run and on every machine. Different
-//! names never collide, because a changed name gets a suffix with the hash of the original name. If an original name
-//! already ends in something that looks like such a suffix, a suffix is added to it too.
+//! The result depends only on the input, so a student gets the same folder in every run and on every machine. If a name
+//! has to be changed, a hash of the original name is added as a suffix, so different names never collide. A name that
+//! already seems to end in such a suffix also gets a suffix added.
 
 use crate::text;
 
-/// The maximum length, in bytes, of a name that can stay unchanged. The limit leaves space for the suffix that
-/// downloads add.
+/// The maximum length of a name in bytes. A longer name is changed. The limit leaves room for the suffix that is added
+/// to the name during a download.
 const MAX_NAME_BYTES: usize = 180;
 /// The number of characters kept from the original stem when a name is changed.
 const MAX_STEM_CHARS: usize = 40;
@@ -45,8 +45,8 @@ fn with_hash_suffix(name: &str) -> String {
     format!("{}~{}{extension}", safe_stem.trim_end_matches([' ', '.']), &hash[..HASH_DIGITS])
 }
 
-/// Returns a safe, `/`-separated relative path. Drops components that could lead out of the folder, and renames those
-/// that would create a repository.
+/// Returns a safe, `/`-separated relative path. Drops components that could lead out of the folder, and renames
+/// components that would turn a folder into a repository.
 pub fn path(name: &str) -> String {
     let parts = name.split('/').filter(|part| !matches!(*part, "" | "." | ".."));
     let parts: Vec<String> =

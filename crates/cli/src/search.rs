@@ -108,7 +108,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn location_matches_subcommand_syntax() {
+    fn location_is_in_form_that_subcommands_accept() {
         let hit = |kind: v1::SearchKind| v1::SearchHit {
             kind: kind.into(),
             course_slug: "cs101".into(),

@@ -28,7 +28,7 @@ pub struct Session {
 /// State collected during the current run, for resuming commands whose response was lost.
 #[derive(Default)]
 struct RunState {
-    /// When the earlier attempt started, in Unix milliseconds. Only set if this run resumed an earlier attempt.
+    /// If this run resumed an earlier attempt at a write, the time when that attempt started, in Unix milliseconds.
     continued_from_ms: Option<i64>,
     /// The id of each upload in this run, with a digest of its files.
     uploads: Vec<(String, blake3::Hash)>,
@@ -42,13 +42,13 @@ pub struct Connected {
     pub endpoints: Vec<String>,
     /// How the cluster's identity is verified.
     pub trust: Trust,
-    /// The number of receipt keys that were saved. If the cluster can't provide its keys now, they are fetched with the
-    /// first receipt.
+    /// The number of receipt keys that were saved. If the cluster can't provide its keys now, they are fetched later,
+    /// together with the first receipt.
     pub receipt_keys: usize,
 }
 
-/// Remembers the node addresses at the start of a run. If they change during the run, the profile can be updated at the
-/// end.
+/// Remembers the node addresses at the start of a run. If the addresses change during the run, the profile can be
+/// updated when the run ends.
 pub struct EndpointTracker {
     client: Client,
     profiles: Profiles,
@@ -66,12 +66,12 @@ impl EndpointTracker {
 
 /// How long to wait for a server on localhost when no address is saved.
 const LOCALHOST_TIMEOUT: Duration = Duration::from_secs(1);
-/// How long `connect` waits for the receipt keys. They can also be fetched later.
+/// How long `connect` waits for the receipt keys. After a timeout, the keys can still be fetched later.
 const RECEIPT_KEYS_TIMEOUT: Duration = Duration::from_secs(3);
 
 impl Session {
-    /// Opens a session from the command-line options, the environment and the saved profile. It doesn't connect until
-    /// the first call.
+    /// Opens a session from the command-line options, the environment and the saved profile. The session doesn't
+    /// connect to the server until the first call.
     pub fn open(global: &GlobalArgs) -> Result<Self> {
         let profiles = Profiles::new(Dirs::from_env()?);
         let overrides = Overrides {
@@ -92,7 +92,8 @@ impl Session {
             set_timeouts(&mut options, timeout);
         }
         if options.endpoints.is_empty() {
-            // Fall back to a node on this machine. The `connect` and `completions` subcommands don't need an address.
+            // Fall back to a node on this machine instead of failing. The `connect` and `completions` subcommands must
+            // work without a saved address.
             options.endpoints.push(format!("127.0.0.1:{}", lectern_client::DEFAULT_PORT));
             options.first_contact_deadline = options.first_contact_deadline.min(LOCALHOST_TIMEOUT);
         }
@@ -126,8 +127,8 @@ impl Session {
         self.finish_write(self.retry_journal().change_once(&self.client, &fingerprint, prepare).await)
     }
 
-    /// Creates a secret that is only shown once. If the command runs again after a lost response, the lost secret is
-    /// revoked. `list` returns the secrets that the request could have created.
+    /// Creates a secret that is only shown once. If the command runs again after a lost response, the secret in that
+    /// response is revoked. `list` must return the existing secrets that the request could have created.
     pub async fn make_secret<Q: Call>(
         &self,
         request: Q,
@@ -164,7 +165,7 @@ impl Session {
         self.run_state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Opens the user's retry journal. For an operator without an account, the journal is keyed by the server
+    /// Opens the user's retry journal. An operator has no account, so their journal is identified by the server
     /// addresses.
     fn retry_journal(&self) -> RetryJournal {
         let owner = Some(self.owner()).filter(|owner| !owner.is_empty());
@@ -188,7 +189,7 @@ impl Session {
         Ok(answered.response)
     }
 
-    /// Makes an error more specific if the user has no token or no saved server address.
+    /// Replaces an error with a more specific one if the user has no token or no saved server address.
     fn explain_error(&self, error: Error) -> Error {
         match error {
             Error::NotSignedIn { .. } if !self.client.has_token() => self.not_signed_in_error(),
@@ -234,7 +235,7 @@ impl Session {
         name.unwrap_or_else(|| "terminal".into())
     }
 
-    /// Saves the token from a sign-in, along with the server's details, for later runs.
+    /// Saves the token from a sign-in and the server's details, so that later runs can use them.
     pub async fn save_sign_in(&self, response: &v1::SignInResponse) -> Result<()> {
         let profile = &self.identity.profile;
         let user = response.user.clone().unwrap_or_default();
@@ -247,7 +248,7 @@ impl Session {
             time_zone: user.time_zone,
         };
         self.profiles.save_token(profile, token)?;
-        // Fetch the cluster id. Without it, locally saved work would be tied to the token instead of the account.
+        // Fetch the cluster id. Without the id, locally saved work would be tied to the token instead of the account.
         let status = self.client.status().await.unwrap_or_default();
         self.profiles.record_sign_in(profile, &self.trust_settings(), &status, &self.client.addresses())
     }
@@ -304,8 +305,8 @@ impl Session {
         self.owner_of(self.identity.username.as_deref().unwrap_or_default())
     }
 
-    /// Returns the owner key for `username`, who may have signed in after the session was opened. If `username` is
-    /// empty, the key is derived from the token.
+    /// Returns the owner key for `username`. That user may have signed in after the session was opened. If `username`
+    /// is empty, the key is derived from the token.
     pub fn owner_of(&self, username: &str) -> String {
         self.profiles.owner(&self.identity.profile, self.owner_username(username), self.client.token().as_ref())
     }
@@ -317,7 +318,7 @@ impl Session {
     }
 
     /// Returns the username under which local work is stored. Returns an empty string if the token was passed
-    /// explicitly, because the profile may then belong to another cluster. In that case, work is stored under the
+    /// explicitly, because that token and the profile may belong to different clusters. Work is then stored under the
     /// token.
     fn owner_username<'a>(&self, username: &'a str) -> &'a str {
         let is_explicit_token = self.identity.token_is_explicit && self.client.token() == self.identity.token;
@@ -382,8 +383,8 @@ fn set_timeouts(options: &mut ClientOptions, timeout: Duration) {
     options.transfer_timeout = timeout;
 }
 
-/// Rewrites an "unreachable" error for a user who has no saved address, telling them to run `connect`. Without an
-/// address, the programs try localhost.
+/// If the user has no saved address, rewrites an "unreachable" error to tell them to run `connect`. This error occurs
+/// because the programs try localhost when no address is saved.
 fn explain_missing_address(error: Error) -> Error {
     match error {
         Error::Unreachable { reason, advice: None, .. } if reason == lectern_client::UNREACHABLE => {
@@ -409,7 +410,7 @@ mod tests {
         assert_eq!([call_deadline, first_contact_deadline, transfer_timeout], [timeout; 3]);
     }
 
-    /// Other failures, such as an unavailable tutor, must not be blamed on the missing address.
+    /// The missing address must not be blamed for unrelated failures, such as an unavailable tutor.
     #[test]
     fn suggests_connect_when_address_is_missing() {
         let unreachable = |reason: &str| {
@@ -425,7 +426,7 @@ mod tests {
     }
 
     #[test]
-    fn fingerprint_uses_upload_content_not_id() {
+    fn fingerprint_depends_on_content_of_upload_not_on_its_id() {
         let command = |upload_id: &str, content: &str| {
             let run =
                 RunState { uploads: vec![(upload_id.into(), blake3::hash(content.as_bytes()))], ..RunState::default() };

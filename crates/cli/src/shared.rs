@@ -39,7 +39,7 @@ pub enum SharedCommand {
 }
 
 impl SharedCommand {
-    /// Returns true if the command saves the profile it uses, so the profile does not have to exist yet.
+    /// Returns true if the command saves the profile it uses. In that case, the profile does not have to exist yet.
     pub fn saves_profile(&self) -> bool {
         matches!(self, Self::Connect { .. })
     }
@@ -170,7 +170,7 @@ async fn activate(args: ActivateArgs, session: &Session) -> Result<()> {
     complete_sign_in(&response, &server, session).await
 }
 
-/// Prints which server is in use before a prompt for a secret, so the user knows where the secret will be sent.
+/// Prints the server's details before the user is asked for a secret, so the user knows where the secret will be sent.
 fn announce_server(server: &str, from_stdin: bool) {
     if input::should_prompt(from_stdin) {
         output::note(&format!("Signing in to {server}."));

@@ -23,9 +23,9 @@ use crate::{Error, Result, Session, guest, output, text};
 
 /// How much each `slow_down` response adds to the polling interval (RFC 8628, section 3.5).
 const SLOW_DOWN_STEP: Duration = Duration::from_secs(5);
-/// The maximum size of a browser's request. It must allow for cookies set by other services on localhost.
+/// The maximum size of a browser's request. The limit must leave room for cookies set by other services on localhost.
 const MAX_REQUEST_BYTES: u64 = 64 << 10;
-/// The time limit for a browser to send its request. A limit is needed because browsers open connections that they
+/// The time limit for a browser to send its request. A limit is needed because browsers open some connections that they
 /// never use.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum number of connections that are read concurrently.
@@ -33,8 +33,8 @@ const MAX_CONNECTIONS: usize = 32;
 
 /// A sign-in that has started and is waiting for the user.
 pub struct PendingSignIn {
-    /// The server's response to the request that started the sign-in. It says which page to open and how the result
-    /// will arrive.
+    /// The server's response when the sign-in was started. The response says which page to open and how the result will
+    /// arrive.
     pub begin_response: v1::BeginSingleSignOnResponse,
     /// Receives the browser's redirect. `None` if the sign-in uses a device code, or if the port registered with the
     /// provider is already in use.
@@ -42,7 +42,7 @@ pub struct PendingSignIn {
 }
 
 impl PendingSignIn {
-    /// Starts a sign-in, and listens on 127.0.0.1 for the browser's redirect if one is expected.
+    /// Starts a sign-in. If a browser redirect is expected, listens for it on 127.0.0.1.
     pub async fn begin(session: &Session, prefer_device_code: bool) -> Result<Self> {
         let port_error = |error| Error::io("a port of 127.0.0.1", error);
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.map_err(port_error)?;
@@ -130,8 +130,8 @@ fn port_of(address: &str) -> Option<u16> {
     address.strip_prefix("http://")?.split('/').next()?.rsplit_once(':')?.1.parse().ok()
 }
 
-/// Waits for the HTTP request that carries `state`, and returns its connection and request target. Drops all other
-/// requests.
+/// Waits for the HTTP request that carries `state`. Returns that request's connection and its target (the path and
+/// query). Drops all other requests.
 async fn wait_for_redirect(listener: &TcpListener, state: &str) -> (TcpStream, String) {
     let parameter = format!("state={state}");
     let mut reading = JoinSet::new();
@@ -158,7 +158,8 @@ async fn read_request(mut stream: TcpStream) -> Option<(TcpStream, String)> {
     let mut lines = BufReader::new((&mut stream).take(MAX_REQUEST_BYTES)).lines();
     let first = lines.next_line().await.ok()??;
     let target = first.strip_prefix("GET ")?.split(' ').next()?.to_owned();
-    // Closing a connection with unread headers would reset it, and the browser would show an error.
+    // Read the remaining headers. Closing a connection with unread data would reset it, and the browser would show an
+    // error.
     while lines.next_line().await.is_ok_and(|line| line.is_some_and(|line| !line.is_empty())) {}
     Some((stream, target))
 }
@@ -192,7 +193,8 @@ pub fn browser_command() -> Option<String> {
     chosen.or(default_command.map(str::to_owned))
 }
 
-/// Opens a web page in the user's browser, if there is one. Failures are ignored, because callers also show the URL.
+/// Opens a web page in the user's browser, if a browser is available. Failures are ignored, because callers also show
+/// the URL.
 pub fn open_in_browser(url: &str) {
     if let Some(browser) = browser_command().filter(|_| url.starts_with("https://") || url.starts_with("http://")) {
         let mut command = Command::new("sh");

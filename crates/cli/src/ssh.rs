@@ -44,7 +44,7 @@ pub enum GateCommand {
     },
     /// List the gates.
     List,
-    /// Remove a gate. Its secret stops working, and everybody who used the gate is signed out.
+    /// Remove a gate. Its secret stops working, and everybody who signed in through the gate is signed out.
     Remove {
         /// The gate's name.
         name: String,
@@ -73,7 +73,8 @@ pub async fn key(command: KeyCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Builds the request that adds a public key. Rejects any other text, so that a private key never leaves this machine.
+/// Builds the request that adds a public key. Rejects text that isn't a public key, so that a private key never leaves
+/// this machine.
 pub fn add_key_request(line: &str, name: String) -> Result<v1::AddSshKeyRequest> {
     let key = line.parse::<PublicKey>().map_err(|error| Error::local_file(error.to_string()))?;
     Ok(v1::AddSshKeyRequest { public_key: key.to_string(), name: if name.is_empty() { key.comment } else { name } })

@@ -1,4 +1,4 @@
-//! Working folders for assignments. A `.lectern.toml` file in the folder records which assignment it belongs to.
+//! Working folders for assignments. Each folder has a `.lectern.toml` file that names the folder's assignment.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -23,12 +23,12 @@ struct StarterFile {
     /// True if the assignment accepts individual files but not a directory.
     #[serde(default)]
     files_alone: bool,
-    /// Names of files that are never submitted, because they are not the student's work. These are attachments and
-    /// ignore files (such as `.gitignore`) of a type that the assignment does not accept.
+    /// Names of files that are never submitted, because they are not the student's work. An attachment or an ignore
+    /// file (such as `.gitignore`) is listed here if the assignment does not accept its file type.
     #[serde(default)]
     not_taken: Vec<String>,
-    /// Digests of the provided archives and of the provided files in subfolders, by name. Used to leave unchanged files
-    /// out of a submission.
+    /// Digests of some of the files that came with the assignment, keyed by name. Covers archives, and files in
+    /// subfolders. The digests are used to leave unchanged files out of a submission.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     given: BTreeMap<String, String>,
 }
@@ -51,7 +51,8 @@ pub struct StarterDownloads {
     pub unpacked: Vec<Unpacked>,
 }
 
-/// Creates a working folder, downloads the assignment's attachments into it, and unpacks the archives among them.
+/// Creates a working folder and downloads the assignment's attachments into it. Attachments that are archives are
+/// unpacked.
 pub async fn begin(
     folder: &Path,
     assignment: &AssignmentRef,
@@ -155,7 +156,7 @@ impl WorkFolder {
     }
 }
 
-/// Selects the files of a repository to submit. Also returns whether to submit them as a directory.
+/// Selects which of a repository's files to submit. Also returns whether to submit them as a directory.
 pub fn select_files_to_submit(
     assignment: &AssignmentRef,
     details: &v1::Assignment,
@@ -167,8 +168,8 @@ pub fn select_files_to_submit(
 }
 
 impl StarterFile {
-    /// Removes unchanged starter files, printing a note for each. Fails on a file in a subfolder if the assignment does
-    /// not accept directories.
+    /// Removes unchanged starter files from `files`, printing a note for each. Fails if a remaining file is in a
+    /// subfolder and the assignment does not accept directories.
     fn without_starter_files(&self, assignment: &AssignmentRef, mut files: Vec<LocalFile>) -> Result<Vec<LocalFile>> {
         files.retain(|file| {
             let should_omit = self.should_omit(file);

@@ -114,7 +114,7 @@ fn find_file<'a>(files: &'a [v1::FileRef], name: Option<&str>) -> Result<&'a v1:
     })
 }
 
-/// Explains to a student why another attempt still counts instead of the new `submission`.
+/// Explains to a student why an earlier attempt still counts for the grade, instead of the new `submission`.
 pub fn explain_still_counts(submission: &v1::Submission, counted: &v1::Counted) -> String {
     let reason = match counted.because() {
         v1::CountsBecause::Chosen => match counted.chosen_by() {
@@ -132,7 +132,8 @@ pub fn explain_still_counts(submission: &v1::Submission, counted: &v1::Counted) 
     format!("Attempt {} still counts: {reason}.", counted.attempt)
 }
 
-/// Explains why another attempt still counts, and adds the command that makes `submission` count instead.
+/// Explains why an earlier attempt still counts for the grade. Also shows the command that would make `submission`
+/// count instead.
 pub fn explain_still_counts_with_hint(submission: &v1::Submission, counted: &v1::Counted) -> String {
     let assignment = format!("{}/{}", submission.course_slug, submission.assignment_slug);
     let explanation = explain_still_counts(submission, counted);
@@ -142,7 +143,8 @@ pub fn explain_still_counts_with_hint(submission: &v1::Submission, counted: &v1:
     format!("{explanation} To make this one count: submission choose {assignment} {}", submission.attempt)
 }
 
-/// Explains which attempt counts and why. `student` is how to refer to the student: "you" or "the student".
+/// Explains which attempt counts for the grade, and why. `student` is the wording used for the student: "you" or "the
+/// student".
 pub fn explain_counted_attempt(counted: &v1::Counted, student: &str) -> String {
     match counted.because() {
         v1::CountsBecause::Unspecified => "No submissions.".into(),

@@ -11,7 +11,8 @@ use crate::clean::clean;
 const GAP: usize = 2;
 /// Columns are truncated down to this width before any column is hidden.
 const COMFORTABLE_WIDTH: usize = 16;
-/// Columns are truncated down to this width if hiding the optional columns is not enough.
+/// The narrowest width to which a column is truncated. It only applies if the table is still too wide after the
+/// optional columns are hidden.
 const MIN_WIDTH: usize = 6;
 
 /// A table column. A plain string converts into a column that may be truncated.

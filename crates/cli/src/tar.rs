@@ -13,7 +13,8 @@ use crate::{Error, Result, output, text, transfer, zip_file};
 const BLOCK: usize = 512;
 /// The maximum uncompressed size of an archive.
 const MAX_BYTES: u64 = 2 << 30;
-/// The maximum number of entries in an archive. No assignment accepts this many files.
+/// The maximum number of entries in an archive. The limit is higher than the number of files that any assignment
+/// accepts.
 const MAX_ENTRIES: usize = 20_000;
 /// The largest size of an entry's headers, which include long names.
 const MAX_HEADER_BYTES: u64 = 1 << 20;
@@ -94,10 +95,10 @@ fn damaged() -> io::Error {
     io::Error::other("it is damaged")
 }
 
-/// A reader that fails at the end of its input, and after `limit` bytes.
+/// A reader that returns an error when it reaches the end of its input, or when it has read `limit` bytes.
 ///
-/// This is needed because the `tar` crate accepts an archive that is cut off between two entries. The crate also reads
-/// file names of any length into memory.
+/// The first error is needed because the `tar` crate accepts an archive that is cut off between two entries. The limit
+/// is needed because the crate reads file names of any length into memory.
 struct StrictReader<'a, R> {
     inner: R,
     limit: &'a Cell<u64>,
@@ -120,7 +121,8 @@ mod tests {
 
     use super::*;
 
-    /// Creates a test archive with the system's tar, and returns the long path that it contains.
+    /// Creates a test archive with the system's tar. The archive contains a file with a long path, and that path is
+    /// returned.
     fn pack(root: &Path, options: &[&str]) -> String {
         let long = format!("{}/{}.py", "ü".repeat(40), "n".repeat(60));
         let work = root.join("work");

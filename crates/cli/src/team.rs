@@ -62,7 +62,7 @@ async fn list_teams(course: &CourseArg, team_set: &str, session: &Session) -> Re
     })
 }
 
-/// Summarises the result of drawing students into teams, such as `12 students in 4 new teams.`
+/// Summarises the result of randomly assigning students to teams, such as `12 students in 4 new teams.`
 pub fn describe_draw(response: &v1::DrawTeamsResponse) -> String {
     let teams = text::count(response.teams, "new team", "new teams");
     format!("{} in {teams}.", text::count(response.students, "student", "students"))

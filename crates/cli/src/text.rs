@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn zone_abbreviation_follows_daylight_saving() {
+    fn abbreviation_of_zone_depends_on_daylight_saving() {
         let berlin = || TimeZone::get("Europe/Berlin").unwrap();
         assert_eq!(in_zone(1_790_891_999_000, "%Y-%m-%d %H:%M %Z", berlin()), "2026-10-01 23:59 CEST");
         assert_eq!(in_zone(1_796_079_599_000, "%Y-%m-%d %H:%M:%S %Z", berlin()), "2026-11-30 23:59:59 CET");
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn count_picks_singular_or_plural() {
+    fn count_is_followed_by_singular_or_plural_noun() {
         assert_eq!(count(1_u32, "unread message", "unread messages"), "1 unread message");
         assert_eq!(count(0_usize, "reply", "replies"), "0 replies");
     }

@@ -39,7 +39,7 @@ pub fn progress_callback(bar: &Bar, as_json: bool) -> impl Fn(Stage<'_>) + Send 
     }
 }
 
-/// Uploads files for a course, such as a material or attachments. Returns the id of the upload.
+/// Uploads files to a course, for example as a material or as attachments. Returns the id of the upload.
 pub async fn upload(course: &str, paths: &[PathBuf], session: &Session) -> Result<String> {
     let files: Result<Vec<LocalFile>> = paths.iter().map(LocalFile::new).collect();
     upload_named(course, &files?, session).await
@@ -92,7 +92,8 @@ impl Download {
     }
 }
 
-/// Downloads and verifies files. If any destination already has different content, saves nothing unless `force` is set.
+/// Downloads and verifies files. If any destination already holds a different file and `force` isn't set, nothing is
+/// saved.
 pub async fn save_all(downloads: &[Download], force: ForceArg, session: &Session) -> Result<Vec<Saved>> {
     let mut destinations = Vec::new();
     let mut conflicts = Vec::new();
@@ -162,8 +163,8 @@ pub async fn download_bytes(file: &v1::FileRef, session: &Session) -> Result<Vec
     fetched
 }
 
-/// Checks the path for a command's output. An existing file is accepted only with `force`. Returns `None` for standard
-/// output.
+/// Checks that a command's output can be written to `path`. An existing file is accepted only if `force` is set.
+/// Returns `None` if the output goes to standard output.
 ///
 /// Call this before producing the output, so that a bad path is found before any work is done.
 pub fn output_destination(path: Option<&Path>, force: ForceArg) -> Result<Option<Destination>> {

@@ -29,7 +29,7 @@ pub fn describe_level(level: &str) -> Option<&'static str> {
     })
 }
 
-/// Describes the most help that the tutor may give on an assignment. Returns `None` if no limit is set.
+/// Describes the highest level of help that the tutor may give on an assignment. Returns `None` if no limit is set.
 pub fn describe_ceiling(ceiling: v1::TutorCeiling) -> Option<&'static str> {
     Some(match ceiling {
         v1::TutorCeiling::Unspecified => return None,
@@ -44,7 +44,8 @@ pub fn describe_ceiling(ceiling: v1::TutorCeiling) -> Option<&'static str> {
 /// Returns labels that say where an answer came from and who reviewed it.
 ///
 /// A tutor's answer is labelled with its source and its review status. The source is either a quotation or a language
-/// model, shown with its level of help. A student's answer is labelled only with the person who endorsed it.
+/// model. A model's answer is also labelled with its level of help. A student's answer is labelled only with the person
+/// who endorsed it.
 pub fn answer_labels(message: &v1::ThreadMessage) -> Vec<String> {
     let Some(answer) = &message.tutor else {
         return message.endorsed_by.iter().map(|by| format!("endorsed by {}", text::clean(&by.name))).collect();
@@ -98,7 +99,7 @@ pub enum HandOverCommand {
 /// Subcommands with which the staff review answers.
 #[derive(Subcommand, Debug)]
 pub enum EndorseCommand {
-    /// Endorse an answer written by the tutor or a student. This releases an answer that is waiting for approval.
+    /// Endorse an answer written by the tutor or a student. If the answer is waiting for approval, this releases it.
     ///
     /// With --withdraw, the tutor stops showing a published answer.
     Endorse {
@@ -110,8 +111,8 @@ pub enum EndorseCommand {
         #[arg(long)]
         withdraw: bool,
     },
-    /// Replace the text of a tutor's answer or a published answer, and release it. The staff can still read the
-    /// original.
+    /// Replace the text of a tutor's answer or a published answer, and release the answer. The staff can still read the
+    /// original text.
     Correct {
         /// The thread, such as `cs101/12`.
         thread: NumberedArg,
@@ -119,8 +120,8 @@ pub enum EndorseCommand {
         message: u32,
         /// The new text (Markdown); `-` for standard input.
         text: String,
-        /// The revision that you corrected, from `thread show --json`. The correction is refused if the answer has
-        /// changed since.
+        /// The revision that your correction is based on, from `thread show --json`. The correction is refused if the
+        /// answer has changed since then.
         #[arg(long)]
         base: Option<u32>,
     },
@@ -323,7 +324,7 @@ pub async fn endorse(command: EndorseCommand, session: &Session) -> Result<()> {
     })
 }
 
-/// Rejects an empty correction, because the server would endorse and release the tutor's text unchanged.
+/// Rejects an empty correction. The server would treat it as an endorsement, and release the tutor's text unchanged.
 fn validate_correction(text: String) -> Result<String> {
     if text.trim().is_empty() {
         return Err(Error::usage("the correction is empty; the answer was not changed"));
@@ -375,7 +376,7 @@ mod tests {
     }
 
     #[test]
-    fn citations_are_listed_with_command_to_read_them() {
+    fn citations_are_listed_with_command_to_read_source() {
         let citation = v1::Citation {
             material_slug: "notes".into(),
             material_title: "Notes".into(),

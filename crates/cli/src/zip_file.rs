@@ -17,7 +17,8 @@ use crate::{Error, Result, text, transfer};
 
 /// The maximum total size of the files unpacked from one archive.
 const MAX_UNPACKED_BYTES: u64 = 2 << 30;
-/// The maximum number of entries in an archive. This is more than any assignment accepts.
+/// The maximum number of entries in an archive. The limit is higher than the number of files that any assignment
+/// accepts.
 const MAX_FILES: usize = 20_000;
 /// The result of unpacking one file from an archive.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,8 +52,8 @@ pub fn is_os_metadata(name: &str) -> bool {
         || matches!(name.rsplit('/').next(), Some(".DS_Store" | "Thumbs.db" | "desktop.ini"))
 }
 
-/// Decodes a name as Shift-JIS, but only if the result has two Japanese characters in a row. One is not enough, because
-/// a Western `é` followed by a letter also decodes as a Japanese character.
+/// Decodes a name as Shift-JIS. Returns `None` unless the result has two Japanese characters in a row. One Japanese
+/// character is not enough, because a Western `é` followed by a letter also decodes as one.
 fn decode_shift_jis(raw: &[u8]) -> Option<String> {
     let name = SHIFT_JIS.decode_without_bom_handling_and_without_replacement(raw)?;
     let is_kana_or_kanji = |c: char| matches!(c, '\u{3040}'..='\u{30ff}' | '\u{4e00}'..='\u{9fff}');
@@ -62,14 +63,15 @@ fn decode_shift_jis(raw: &[u8]) -> Option<String> {
         .then(|| name.into_owned())
 }
 
-/// Decodes a name as code page 850. Uses Windows-1252 instead if it gives plausible text and code page 850 does not.
+/// Decodes a name as code page 850. If the result is implausible but Windows-1252 gives plausible text, uses
+/// Windows-1252 instead.
 fn decode_western(raw: &[u8]) -> String {
     let (dos, (windows, _)) = (code_page_850(raw), WINDOWS_1252.decode_without_bom_handling(raw));
     if !is_plausible_name(&dos) && is_plausible_name(&windows) { windows.into_owned() } else { dos }
 }
 
-/// Returns true if every non-ASCII character is a letter, and none of them is an upper-case letter after a lower-case
-/// one.
+/// Returns true if all non-ASCII characters in the name are letters, and no non-ASCII capital directly follows a
+/// lower-case letter.
 fn is_plausible_name(name: &str) -> bool {
     let mut previous = ' ';
     name.chars().all(|c| {
@@ -222,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn listed_size_is_checked() {
+    fn rejects_zip_whose_index_exceeds_limits() {
         let mut writer = zip::ZipWriter::new(io::Cursor::new(Vec::new()));
         writer.start_file("a", zip::write::SimpleFileOptions::default()).unwrap();
         writer.write_all(b"a").unwrap();

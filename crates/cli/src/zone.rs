@@ -1,6 +1,8 @@
-//! The time zone in which times are shown. This is the account's time zone if one is set, and otherwise this machine's.
+//! The time zone in which times are shown. This is the account's time zone if one is set, and otherwise this machine's
+//! time zone.
 //!
-//! The time zone is global to the process, like `TZ`, because much of the code that formats times has no session.
+//! The time zone is global to the process, like `TZ`, because much of the code that formats times has no access to a
+//! `Session`.
 
 use std::sync::{PoisonError, RwLock};
 
@@ -14,7 +16,7 @@ pub fn current() -> TimeZone {
     account_zone.unwrap_or_else(TimeZone::system)
 }
 
-/// Sets the account's time zone by name. An empty or unknown name clears it.
+/// Sets the account's time zone by name. An empty or unknown name clears the setting.
 pub(crate) fn set(name: &str) {
     *ACCOUNT_ZONE.write().unwrap_or_else(PoisonError::into_inner) = TimeZone::get(name).ok();
 }

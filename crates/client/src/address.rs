@@ -1,7 +1,7 @@
 //! Parses node addresses (`HOST:PORT`) and cluster addresses (`lectern://HOST[:PORT][#sha256:FINGERPRINT]`).
 //!
-//! The client uses TLS if it has the cluster's fingerprint or a CA file. Without either, it only connects to loopback
-//! addresses, so that tokens never cross a network in clear text.
+//! The client uses TLS if it has the cluster's fingerprint or a CA file. Without TLS, the client only connects to
+//! loopback addresses, so that tokens never cross a network in clear text.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -181,7 +181,7 @@ mod tests {
         }
     }
 
-    /// One endpoint with a fingerprint is enough, but two different fingerprints are an error.
+    /// Only one endpoint needs to have a fingerprint. Two different fingerprints are an error.
     #[test]
     fn endpoint_fingerprints_must_agree() {
         let pinned = format!("h:1#sha256:{DIGITS}");

@@ -1,4 +1,5 @@
-//! Exponential backoff with jitter. The jitter stops all clients from retrying at the same moment when a leader fails.
+//! Exponential backoff with jitter. The jitter spreads out the clients' retries, so that they don't all arrive at the
+//! same moment when a leader fails.
 
 use std::time::Duration;
 
@@ -35,7 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pauses_stay_below_doubling_cap() {
+    fn pauses_stay_below_cap_that_doubles() {
         let max = Duration::from_secs(1);
         for _ in 0..200 {
             let mut backoff = Backoff::new(max);

@@ -31,10 +31,11 @@ pub(crate) const UNTRUSTED: &str = "UNTRUSTED";
 const LEADER_HEADER: &str = "lectern-leader";
 /// The maximum size of a response.
 const MAX_RESPONSE_BYTES: usize = 32 * 1024 * 1024;
-/// The minimum time that must be left to start another attempt. A shorter attempt would just time out, and that timeout
-/// would hide the previous error.
+/// Another attempt is only started if at least this much time is left. With less time, the attempt would just time out,
+/// and that timeout would hide the previous error.
 const MIN_ATTEMPT_TIME: Duration = Duration::from_millis(50);
-/// The maximum length of a token. Valid tokens are much shorter, and nodes don't accept longer headers.
+/// The maximum length of a token. Valid tokens are much shorter than this. A longer token would make a header that
+/// nodes don't accept.
 const MAX_TOKEN_BYTES: usize = 1024;
 /// The number of node failures (`FailureKind::NodeFailed`) after which a call gives up.
 const MAX_FAILURES: u32 = 4;
@@ -61,7 +62,8 @@ impl AttemptError {
         Self { kind: FailureKind::NotApplied, status: None, reason: UNREACHABLE.into(), message }
     }
 
-    /// Creates the error for when asking a node for its cluster id fails. The actual call was never sent.
+    /// Creates the error for a failed request for a node's cluster id. That request comes first, so the call itself was
+    /// never sent.
     fn cluster_check_failed(address: &str, status: &Status) -> Self {
         let message = format!("{address}: {}", status_message(status));
         Self { kind: FailureKind::NotApplied, status: None, reason: UNREACHABLE.into(), message }
@@ -104,7 +106,8 @@ struct RetryState {
     maybe_applied: bool,
 }
 
-/// An encoded request. Passing bytes keeps the retry code non-generic, so it isn't compiled again for every RPC method.
+/// An encoded request. Because the request is held as bytes, the retry code isn't generic and doesn't have to be
+/// compiled for every RPC method.
 struct RawRequest {
     path: &'static str,
     kind: Kind,
@@ -228,7 +231,7 @@ fn fatal_error(
         }
         FailureKind::Final => {
             let status = failure.status.as_ref()?;
-            // The session may have been ended by this very write, in an earlier attempt whose response was lost.
+            // An earlier attempt at this write may have succeeded and ended the session, with its response lost.
             if state.maybe_applied && *kind == Kind::Keyed && status.code() == Code::Unauthenticated {
                 return Some(outcome_unknown_error(failure, key.clone()));
             }
@@ -241,7 +244,8 @@ fn fatal_error(
     }
 }
 
-/// Records a failed attempt, so that the next attempt goes to another node. A node that is only busy isn't avoided.
+/// Records a failed attempt, so that the next attempt goes to another node. If the node was merely busy, it may be
+/// tried again.
 fn record_failure(client: &Client, node: &Node, failure: &AttemptError, state: &mut RetryState) {
     client.update_link(|link| link.retrying(std::time::Instant::now(), &failure.message));
     if failure.reason == "BUSY" {
@@ -253,8 +257,8 @@ fn record_failure(client: &Client, node: &Node, failure: &AttemptError, state: &
         state.avoid.clear();
     }
     state.avoid.push(node.address.clone());
-    // If the response names another node as the leader, record that leader, unless it has already failed in this round.
-    // A node that knows no leader may know one by the next attempt.
+    // If the response names another node as the leader, record that leader, unless a call to it has already failed in
+    // this round. If the response names no leader, the node may still learn of one before the next attempt.
     if let Some(leader) = failure.status.as_ref().and_then(|status| leader_hint(status.metadata()))
         && leader != node.address
         && !state.avoid.contains(&leader)
@@ -312,8 +316,8 @@ async fn attempt(
         operator.sign(raw.path, &raw.request, call.metadata_mut());
     }
     if let Some(pass) = &client.options().gate_pass {
-        // If the ssh gate's pass isn't a valid header value, send an empty pass, which the cluster rejects. Leaving the
-        // header out would let an ssh guest sign in with full rights.
+        // If the ssh gate's pass isn't a valid header value, send an empty pass, which the cluster rejects. Omitting
+        // the header instead would let an ssh guest sign in with full rights.
         let mut pass = MetadataValue::try_from(pass.expose()).unwrap_or_else(|_| MetadataValue::from_static(""));
         pass.set_sensitive(true);
         call.metadata_mut().insert(lectern_rpc::gate::PASS, pass);

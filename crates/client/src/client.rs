@@ -1,4 +1,4 @@
-//! The `Client` type. A program creates one client and clones it as needed, which is cheap.
+//! The `Client` type. A program creates one client and clones it as needed. Cloning is cheap.
 
 use std::fmt;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -17,8 +17,8 @@ use crate::{ClientError, ClientOptions, Issuer, Link, Secret};
 
 /// A connection to a cluster, through any of its nodes.
 ///
-/// Writes go to the leader if it is known. Reads go to the node that responded last. Calls are retried through failures
-/// and elections until [`ClientOptions::call_deadline`], always with the same idempotency key.
+/// Writes go to the leader if it is known. Reads go to the node that responded most recently. During failures and
+/// elections, a call is retried with the same idempotency key until [`ClientOptions::call_deadline`] has passed.
 #[derive(Clone)]
 pub struct Client {
     shared: Arc<Shared>,
@@ -39,8 +39,8 @@ impl fmt::Debug for Client {
 }
 
 impl Client {
-    /// Creates a client, which connects on its first call. Fails if an address is invalid, or if connecting to it would
-    /// send clear text over a network.
+    /// Creates a client, which connects on its first call. Fails if an address is invalid, or if connecting to an
+    /// address would send clear text over a network.
     pub fn connect(options: ClientOptions) -> Result<Self, ClientError> {
         let nodes = Arc::new(Nodes::new(&options)?);
         Ok(Self::from_parts(options, nodes))
@@ -78,7 +78,8 @@ impl Client {
         Self { shared: Arc::new(Shared { options, nodes, credentials, link: watch::Sender::new(Link::Connecting) }) }
     }
 
-    /// Makes a unary call. A write that takes an idempotency key gets a new one, which is reused for every retry.
+    /// Makes a unary call. If the request is a write that takes an idempotency key, generates a new key and uses it for
+    /// every retry.
     pub async fn call<Q: Call>(&self, request: Q) -> Result<Q::Response, ClientError> {
         let key = (Q::KIND == Kind::Keyed).then(new_key);
         call::call(self, request, key).await

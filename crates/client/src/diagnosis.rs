@@ -1,5 +1,5 @@
-//! Works out why a call got no response. The last attempt may simply have timed out, so this module asks every node for
-//! its status to find the real cause.
+//! Works out why a call got no response. The last attempt's error may be a mere timeout, which doesn't reveal the
+//! cause. This module therefore asks every node for its status.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -21,14 +21,14 @@ use crate::partial_file::{file_exists_error, move_into_place, temp_path_for};
 use crate::upload::{OnProgress, Progress, SLOW_LINK_TIMEOUT, malformed};
 use crate::{Client, ClientError, private_file};
 
-/// The minimum time to wait for a message before treating the node as dead. While a download waits in the node's queue,
-/// the node sends a message every five seconds.
+/// The minimum time to wait for a message before treating the node as dead. A live node sends a message every five
+/// seconds while a download waits in its queue.
 const MIN_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Downloads a file to `destination`, which must not exist unless `overwrite` is set.
 ///
-/// The data goes to a hidden file in the same directory, which is verified and then renamed. If the transfer is
-/// interrupted, this call or a later one resumes it.
+/// The data is written to a hidden file in the same directory. That file is verified and then renamed. An interrupted
+/// transfer is resumed, either by this call or by a later one.
 pub async fn download(
     client: &Client,
     file_id: &str,
@@ -107,7 +107,8 @@ struct PartialFile {
     file: File,
     hasher: blake3::Hasher,
     bytes: u64,
-    /// When the last message arrived. Nodes also send messages while a download waits in their queue.
+    /// When the last message arrived. This includes the messages that a node sends while the download waits in its
+    /// queue.
     last_message_at: Instant,
 }
 
@@ -186,8 +187,8 @@ impl PartialFile {
         Ok(())
     }
 
-    /// Truncates the file to a chunk boundary, because a download stream must start at one. The incomplete chunk is
-    /// downloaded again.
+    /// Truncates the file to a whole number of chunks, because a download stream must start at a chunk boundary. The
+    /// incomplete chunk is downloaded again.
     async fn truncate_to_whole_chunks(&mut self) -> Result<(), ClientError> {
         let whole = self.bytes / CHUNK_BYTES as u64 * CHUNK_BYTES as u64;
         if whole == self.bytes {

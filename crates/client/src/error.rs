@@ -41,7 +41,8 @@ pub enum ClientError {
         message: String,
         /// Extra details, such as the limit that was exceeded.
         metadata: BTreeMap<String, String>,
-        /// The invalid rows of an import, as many as fit in the error. The total is in `metadata["rows_total"]`.
+        /// The invalid rows of an import. The list is cut short if they don't all fit in the error. The total number of
+        /// invalid rows is in `metadata["rows_total"]`.
         rows: Vec<BadRow>,
     },
     /// The token is missing, unknown, expired or revoked.
@@ -105,7 +106,7 @@ pub enum ClientError {
         /// The underlying I/O error.
         source: io::Error,
     },
-    /// A file doesn't match its digest. It either changed while being read or was corrupted in transit.
+    /// A file doesn't match its digest. The file either changed while being read or was corrupted in transit.
     #[error("{message}")]
     DigestMismatch {
         /// The human-readable message.
@@ -299,7 +300,7 @@ pub(crate) enum FailureKind {
     NotApplied,
     /// The write may have been applied. Retry with the same idempotency key.
     MaybeApplied,
-    /// The node failed, and the write may have been applied. Retry on a few other nodes.
+    /// The node failed, and the write may have been applied. The call should be retried on a few other nodes.
     NodeFailed,
     /// The error is final. Don't retry.
     Final,
@@ -335,7 +336,8 @@ pub(crate) fn final_error(status: &Status) -> ClientError {
         Some(info) => (info.reason, info.metadata.into_iter().collect()),
         None => (code_name(status.code()).to_owned(), BTreeMap::new()),
     };
-    // The server also appends the advice to the message, for clients that don't read the metadata. Strip it here.
+    // The server sends the advice in the metadata. It also appends the advice to the message, for clients that don't
+    // read the metadata. Strip that copy from the message.
     let advice = metadata.get(ADVICE_KEY).map_or("", String::as_str);
     let message = status.message().strip_suffix(advice).and_then(|message| message.strip_suffix("; "));
     let message = message.unwrap_or(status.message()).to_owned();

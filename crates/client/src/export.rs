@@ -69,7 +69,7 @@ async fn export_once(
     Ok(csv)
 }
 
-/// Returns true if retrying the export would fail too. `STALE_REVISION` is retried, because it only means that the
+/// Returns true if retrying the export would fail too. `STALE_REVISION` isn't permanent, because it only means that the
 /// columns changed.
 fn is_permanent_failure(status: &Status) -> bool {
     classify_failure(status) == FailureKind::Final && server_reason(status).as_deref() != Some("STALE_REVISION")
@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn export_retries_unless_permanently_refused() {
+    fn export_is_retried_unless_permanently_refused() {
         let status = |code, reason: &str| {
             Status::with_error_details(code, "", ErrorDetails::with_error_info(reason, "lectern", []))
         };

@@ -1,8 +1,8 @@
 //! Ensures that a token is only sent to the cluster that issued it.
 //!
 //! With TLS, the certificate authority proves which cluster a node belongs to. Without TLS, the client asks the node
-//! for its cluster id, once per connection. Calls to a different cluster are sent without the token, and calls that
-//! need a token fail with `OTHER_CLUSTER`.
+//! for its cluster id, once per connection. If the node belongs to a different cluster, calls are sent to it without
+//! the token. Calls that need a token then fail with `OTHER_CLUSTER`.
 
 use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
@@ -17,8 +17,8 @@ use crate::{Client, Secret};
 /// The cluster that issued a token.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Issuer {
-    /// The cluster being called. Either the token was supplied for this cluster, or the CA proves that this cluster
-    /// issued the token.
+    /// The token belongs to the cluster that is being called. Either the token was supplied for this cluster, or the CA
+    /// proves that this cluster issued the token.
     #[default]
     Current,
     /// The cluster with this id, or any cluster restored from its backup.
@@ -57,7 +57,8 @@ impl Client {
         Ok(if is_issuer { TokenDecision::Allowed(token) } else { TokenDecision::Withheld })
     }
 
-    /// Adds the token to the metadata of a call that needs one. Fails if `node` belongs to a different cluster.
+    /// Adds the token to the metadata of a call that requires a token. Fails if `node` doesn't belong to the cluster
+    /// that issued the token.
     pub(crate) async fn authorise(
         &self,
         node: &Node,

@@ -2,7 +2,7 @@
 //! transfers files, and stores profiles and tokens. It has no user interface.
 //!
 //! Start with `Client` in `client.rs`. The retry loop is in `call.rs`, and `nodes.rs` chooses the node to call.
-//! `submit.rs` submits a student's work, and `outbox` queues it while the cluster is unreachable.
+//! `submit.rs` submits a student's work, and `outbox` queues the work while the cluster is unreachable.
 //!
 //! A program loads the server address and account from [`Profiles`], creates one [`Client`], and passes requests to it:
 //!

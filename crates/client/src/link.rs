@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn retrying_keeps_time_of_first_failure() {
+    fn time_of_first_failure_is_kept_while_retrying() {
         let start = Instant::now();
         let mut link = Link::Connecting;
         assert!(link.retrying(start, "refused"));

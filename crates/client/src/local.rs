@@ -204,7 +204,8 @@ fn relative_name(root: &Path, path: &Path) -> Result<String, ClientError> {
     parts.map(|parts| to_nfc(&parts.join("/"))).ok_or_else(|| not_utf8(path))
 }
 
-/// Normalises a name to Unicode NFC, the form in which the cluster compares names. macOS writes `ü` as two code points.
+/// Normalises a name to Unicode NFC, the form in which the cluster compares names. This is needed because macOS writes
+/// `ü` as two code points.
 fn to_nfc(name: &str) -> String {
     name.nfc().collect()
 }
@@ -298,7 +299,7 @@ pub(crate) async fn digest_file(
     let owned = path.to_owned();
     let task = tokio::task::spawn_blocking(move || {
         digest_blocking(&owned, &|read| {
-            // Progress updates are cumulative, so it's fine to drop one if the channel is full.
+            // Each progress update holds the total so far, so it's fine to drop an update if the channel is full.
             let _ = sender.try_send(read);
         })
     });
@@ -338,7 +339,7 @@ mod tests {
     }
 
     #[test]
-    fn walk_applies_only_local_ignore_rules() {
+    fn only_ignore_rules_inside_directory_are_applied() {
         let dir = tempfile::tempdir().unwrap();
         let root = dir.path().join("hw3");
         write(dir.path(), ".gitignore", "*\n");
@@ -374,7 +375,7 @@ mod tests {
 
     #[cfg(unix)]
     #[test]
-    fn walk_skips_and_reports_unsafe_symlinks() {
+    fn unsafe_symlinks_are_skipped_and_reported() {
         use std::os::unix::fs::symlink;
         let dir = tempfile::tempdir().unwrap();
         let root = dir.path().join("hw3");

@@ -22,7 +22,7 @@ pub(crate) struct Node {
     pub(crate) address: String,
     endpoint: Endpoint,
     connector: Connector,
-    /// The current connection and its id, which increases with each reconnect. The lock is held while connecting, so
+    /// The current connection and its id. The id increases with each reconnect. The lock is held while connecting, so
     /// that concurrent calls share one connection.
     channel: tokio::sync::Mutex<(u64, Option<Channel>)>,
     /// The cluster ids that the node reported, cached with the id of the connection they arrived on.
@@ -144,7 +144,7 @@ impl Nodes {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Adds a member's address, unless connecting to it would send clear text over a network.
+    /// Adds a member's address, unless connecting to that address would send clear text over a network.
     pub(crate) fn learn(&self, address: &str, options: &ClientOptions) {
         // An invalid address is ignored.
         let _ = self.state().learn(address, options);
@@ -159,8 +159,9 @@ impl Nodes {
 
     /// Returns the addresses to save for the program's next start.
     ///
-    /// The list begins with one connected node, if possible. This client's first address is preferred, then the node
-    /// that responded last. The cluster's members follow.
+    /// If possible, the list begins with a node that is currently connected. The first choice is this client's first
+    /// address, and the second choice is the node that responded most recently. The addresses of the cluster's members
+    /// follow.
     pub(crate) fn next_endpoints(&self) -> Vec<String> {
         let state = self.state();
         let mut first = [state.order.first(), state.order.get(state.current)].into_iter().flatten();
@@ -225,8 +226,9 @@ impl Nodes {
         }
     }
 
-    /// Picks the node for the next attempt. A write goes to the leader if it is known. Otherwise, nodes are tried in
-    /// order, starting with the one that responded last. A node in `avoid` is only picked if no other is left.
+    /// Picks the node for the next attempt. A write goes to the leader if it is known. In all other cases, nodes are
+    /// tried in order, starting with the one that responded most recently. A node in `avoid` is only picked if no other
+    /// node is left.
     pub(crate) fn pick(&self, write: bool, avoid: &[String]) -> Arc<Node> {
         let state = self.state();
         let usable = |address: &&String| !avoid.contains(address);
@@ -305,7 +307,7 @@ mod tests {
         assert!(nodes.get_or_add("10.0.0.1:7600", &options).is_err());
     }
 
-    /// If the configured node is gone, the program's next start uses the members' addresses.
+    /// If the configured node is gone, the program uses the members' addresses the next time it starts.
     #[test]
     fn next_endpoints_fall_back_to_members() {
         let (nodes, options) = nodes();

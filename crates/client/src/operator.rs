@@ -1,5 +1,5 @@
-//! Authenticates operators when the cluster does not use certificates. Each node keeps a key in its data directory, so
-//! anyone who can read a node's files is an operator.
+//! Authenticates operators when the cluster does not use certificates. Each node keeps the operator key in its data
+//! directory, so anyone who can read a node's files can act as an operator.
 
 use std::io::ErrorKind;
 use std::path::Path;
@@ -58,7 +58,7 @@ impl OperatorKey {
     /// Adds the operator's name and a signature of this request to the call's metadata.
     pub(crate) fn sign(&self, path: &str, request: &[u8], metadata: &mut MetadataMap) {
         let proof = self.prover.prove_encoded(path, request, &operator_subject(&self.name), now_ms());
-        // This conversion can't fail, because a proof contains only a dot and decimal and hexadecimal digits.
+        // This conversion can't fail, because a proof consists only of decimal digits, hexadecimal digits and a dot.
         if let Ok(mut proof) = MetadataValue::try_from(proof) {
             proof.set_sensitive(true);
             metadata.insert(OPERATOR_PROOF, proof);

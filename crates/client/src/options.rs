@@ -10,7 +10,7 @@ use crate::{Issuer, OperatorKey, Secret};
 #[derive(Clone, Debug)]
 pub struct ClientOptions {
     /// Node addresses, as `HOST:PORT` or `lectern://HOST:PORT#sha256:…`. One reachable node is enough, because the
-    /// client discovers the others from it.
+    /// client asks that node for the other nodes' addresses.
     pub endpoints: Vec<String>,
     /// How to verify the cluster's identity. A fingerprint in `endpoints` takes precedence.
     pub trust: Trust,

@@ -1,16 +1,16 @@
 //! The outbox stores work on this machine until the server is reachable. Queued work is not yet submitted.
 //!
-//! - Each item has an owner: an account in a specific cluster, or the token's holder if the account is unknown (see
-//!   [`crate::Profiles::owner`]).
+//! - Each item has an owner (see [`crate::Profiles::owner`]). The owner is an account in a specific cluster. If the
+//!   account is unknown, the owner is the holder of the token.
 //! - Listing the outbox returns the items of all owners.
 //! - An item is only sent automatically if it definitely belongs to the signed-in user. Other items must be sent or
 //!   deleted by id.
 //! - An item is held back if newer work was submitted from somewhere else (see `conflicts.rs`).
 //!
-//! Each item is a directory under `outbox` in the state directory, containing `item.json` and copies of the files. The
-//! directory is named after the item's owner and content, as is the submission's journal (see `submit.rs`). Identical
-//! work is therefore queued only once. Every retry uses the same idempotency keys, so a lost response can't cause a
-//! duplicate submission.
+//! Each item is a directory under `outbox` in the state directory. It contains `item.json` and copies of the files. The
+//! item's name is derived from its owner and content, so identical work is queued only once. The submission's journal
+//! is named in the same way (see `submit.rs`). Every retry therefore uses the same idempotency keys, and a lost
+//! response can't cause a duplicate submission.
 
 pub(crate) mod conflicts;
 
@@ -65,23 +65,25 @@ pub struct Queued {
     /// The item's position in the queue. Higher numbers are sent later.
     #[serde(default)]
     pub number: u64,
-    /// When the item was queued, in Unix milliseconds by this machine's clock. The cluster never uses this time.
+    /// When the item was queued, in Unix milliseconds according to this machine's clock. The cluster never uses this
+    /// time.
     pub queued_at_ms: i64,
-    /// When the user last tried to submit this work, in Unix milliseconds by this machine's clock. At that time, this
-    /// item was the newest version of their work.
+    /// When the user last tried to submit this work, in Unix milliseconds according to this machine's clock. At that
+    /// time, this item was the newest version of the user's work.
     #[serde(default)]
     pub newest_at_ms: i64,
-    /// The same moment as `newest_at_ms`, measured from boot, if the system reports its uptime.
+    /// The time in `newest_at_ms`, but measured since the machine booted. `None` if the system doesn't report its
+    /// uptime.
     #[serde(default)]
     pub newest_since_start: Option<SinceStart>,
-    /// The attempt that was created by submitting the previous item in the queue, or 0 if there is none. This item is
-    /// newer than that attempt, regardless of timestamps.
+    /// The number of the attempt that was created when the previous item in the queue was submitted, or 0 if there is
+    /// none. This item is newer than that attempt, regardless of timestamps.
     #[serde(default)]
     pub after_attempt: u32,
     /// The error message, if the cluster refused the item.
     #[serde(default)]
     pub problem: Option<String>,
-    /// True if the item was sent but no response arrived, so it may already have been submitted.
+    /// True if the item was sent but no response arrived, so the item may already have been submitted.
     #[serde(default)]
     pub uncertain: bool,
     /// The directory that holds the item.
@@ -141,8 +143,8 @@ impl Queued {
     }
 }
 
-/// Returns true if the cluster neither accepted nor refused the request, so the work should be queued. Certificate
-/// errors return false.
+/// Returns true if the cluster didn't accept or refuse the request, in which case the work should be queued. Returns
+/// false for certificate errors.
 pub fn is_cluster_unavailable(error: &ClientError) -> bool {
     match error {
         ClientError::Unreachable { reason, .. } => reason != "UNTRUSTED",
@@ -164,8 +166,8 @@ impl Outbox {
 
     /// Returns true if the item may be sent automatically.
     ///
-    /// The item must belong to the signed-in user and must not have been refused. An item that may already have been
-    /// submitted must also be recent, so that the cluster still remembers its idempotency keys.
+    /// The item must belong to the signed-in user and must not have been refused. If the item may already have been
+    /// submitted, it must also be recent enough that the cluster still remembers its idempotency keys.
     pub fn can_auto_send(&self, item: &Queued) -> bool {
         self.is_own(item) && item.problem.is_none() && !(item.uncertain && item.is_old())
     }
@@ -191,8 +193,8 @@ impl Outbox {
         })
     }
 
-    /// If `submission` is already queued, moves its item to the back of the queue and returns it. This stops the same
-    /// work from being submitted twice.
+    /// If `submission` is already queued, moves its item to the back of the queue and returns that item. Reusing the
+    /// item stops the same work from being submitted twice.
     pub async fn requeue_if_present(&self, submission: &NewSubmission) -> Result<Option<Queued>, ClientError> {
         if !self.list()?.iter().any(|item| self.is_own(item) && item.has_same_assignment(submission)) {
             return Ok(None);
@@ -234,7 +236,8 @@ impl Outbox {
         queued
     }
 
-    /// Moves a new item from `temp_dir` into the outbox. If the item is already queued, renews it instead.
+    /// Moves a new item from `temp_dir` into the outbox. If the item is already queued, calls `renew` on the existing
+    /// item instead.
     fn put(&self, item: Queued, temp_dir: &Path) -> Result<Queued, ClientError> {
         if let Some(renewed) = self.renew(&item.place, item.uncertain) {
             return Ok(renewed);
@@ -275,7 +278,8 @@ impl Outbox {
         others.iter().filter(|other| other.id != id).map(|other| other.number).max().unwrap_or_default() + 1
     }
 
-    /// Copies the submission's files into `to`, and builds an item whose id is computed from the copies.
+    /// Copies the submission's files into the directory `to` and builds an item. The item's id is computed from the
+    /// copies.
     async fn copy(&self, submission: &NewSubmission, to: &Path) -> Result<Queued, ClientError> {
         let targets: Vec<LocalFile> =
             submission.files.iter().enumerate().map(|(index, file)| stored_file(to, index, &file.name)).collect();
@@ -314,7 +318,7 @@ impl Outbox {
     /// Submits a queued item as the signed-in user, then removes it from the outbox.
     ///
     /// Returns `None` if the item is gone or another process is sending it. If the item is refused, or newer work was
-    /// submitted from elsewhere, the item stays queued and records the error.
+    /// submitted from elsewhere, the item stays queued and the error is recorded on it.
     pub async fn send(
         &self,
         client: &Client,
@@ -334,14 +338,15 @@ impl Outbox {
                 if let Some(submission) = &outcome.submission {
                     self.mark_later_items(item, submission.attempt);
                 }
-                // Remove the item before the journal. If the removal fails, the item is resent with the same
-                // idempotency keys.
+                // Remove the item before deleting the journal. If removing the item fails, the journal still exists, so
+                // the item is resent with the same idempotency keys.
                 self.remove(item)?;
                 delete_journal(&journal);
                 Ok(Some(outcome))
             }
             Err(error) => {
-                // Only log a failure to update the item, because the cluster's error matters more.
+                // If updating the item fails, just log that failure. The cluster's error is the more important one to
+                // return.
                 if let Err(write_error) = self.record_failure(item, &error) {
                     tracing::debug!(error = %write_error, "how a try ended could not be noted");
                 }
@@ -350,7 +355,8 @@ impl Outbox {
         }
     }
 
-    /// Submits a queued item. If another process is sending it, waits for up to `call_deadline`.
+    /// Submits a queued item. If another process is sending the item, waits up to `call_deadline` for that process to
+    /// finish.
     pub async fn send_when_unlocked(
         &self,
         client: &Client,
@@ -385,8 +391,8 @@ impl Outbox {
         }
     }
 
-    /// Records on the item that sending it failed. A refusal is only recorded if the sender owns the item. Otherwise a
-    /// refusal aimed at another user would block the owner.
+    /// Records on the item that sending it failed. A refusal is only recorded if the signed-in user owns the item.
+    /// Otherwise, a refusal that applies to another user would stop the item from being sent for its owner.
     fn record_failure(&self, item: &Queued, error: &ClientError) -> Result<(), ClientError> {
         private_file::while_locked(&self.root, || {
             // Read the item again, because the user may have requeued it in the meantime.
@@ -437,7 +443,8 @@ fn stored_file(item_dir: &Path, index: usize, name: &str) -> LocalFile {
     LocalFile { path: item_dir.join(format!("file-{index}")), name: name.to_owned() }
 }
 
-/// Lists the subdirectories of `directory`. Skips hidden ones, which hold items that are still being written.
+/// Lists the subdirectories of `directory`. Skips hidden subdirectories, because they hold items that are still being
+/// written.
 fn folders(directory: &Path) -> Result<Vec<PathBuf>, ClientError> {
     let entries = match fs::read_dir(directory) {
         Ok(entries) => entries,

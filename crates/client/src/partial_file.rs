@@ -5,12 +5,12 @@ use std::{fs, io};
 
 use crate::ClientError;
 
-/// The maximum number of bytes of a file name to reuse in a temporary name. Real names can reach the file system's
-/// limit of 255 bytes, which would leave no space for a suffix.
+/// The maximum number of bytes of a file name to reuse in a temporary name. The original name can be as long as the
+/// file system's limit of 255 bytes, which would leave no room for a suffix.
 const NAME_BYTES: usize = 200;
 
-/// Returns a hidden temporary path in the same directory as `path`. `suffix` distinguishes it from other temporary
-/// files.
+/// Returns a hidden temporary path in the same directory as `path`. `suffix` distinguishes the new path from those of
+/// other temporary files.
 pub(crate) fn temp_path_for(path: &Path, suffix: &str) -> PathBuf {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     path.with_file_name(format!(".{}.{suffix}", &name[..name.floor_char_boundary(NAME_BYTES)]))

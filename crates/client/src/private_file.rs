@@ -29,7 +29,7 @@ pub fn replace(path: &Path, text: &str) -> Result<(), ClientError> {
 }
 
 /// Syncs a directory, so that its entries survive a power failure. Errors are only logged, because some file systems
-/// don't support this.
+/// can't sync directories.
 #[cfg(unix)]
 pub(crate) fn sync_directory(directory: &Path) {
     if let Err(error) = File::open(directory).and_then(|directory| directory.sync_all()) {

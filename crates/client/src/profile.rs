@@ -108,8 +108,8 @@ pub struct Identity {
     pub username: Option<String>,
     /// The account's time zone. Empty if unknown.
     pub time_zone: String,
-    /// True if the token came from `--token-file` or the environment. Signing out must then leave the saved token
-    /// alone.
+    /// True if the token came from `--token-file` or the environment. In that case, signing out must not delete the
+    /// profile's saved token.
     pub token_is_explicit: bool,
 }
 
@@ -150,8 +150,9 @@ impl Profiles {
     /// The command line takes precedence, then `LECTERN_PROFILE`, `LECTERN_ENDPOINTS` and `LECTERN_TOKEN`, then the
     /// profile.
     ///
-    /// The cluster is authenticated with the first of these that is set: a fingerprint in an address, `--ca`,
-    /// `LECTERN_CA`, the profile. Overriding only the addresses keeps the profile's trust settings.
+    /// The cluster is authenticated with the first available setting, in this order: a fingerprint in an address,
+    /// `--ca`, `LECTERN_CA`, the profile. If only the addresses are overridden, the profile's trust settings still
+    /// apply.
     pub fn resolve(&self, overrides: &Overrides) -> Result<Identity, ClientError> {
         self.resolve_with(overrides, |name| env::var(name).ok().filter(|value| !value.is_empty()))
     }
@@ -221,7 +222,7 @@ impl Profiles {
     }
 
     /// Saves a cluster as the profile `name`, and makes that profile current. If the profile was for a different
-    /// cluster, its token is deleted.
+    /// cluster, the profile's token is deleted.
     pub fn connect<'a>(
         &self,
         name: &str,
@@ -255,8 +256,8 @@ impl Profiles {
 
     /// Records that the token of profile `name` belongs to the cluster at `endpoints`.
     ///
-    /// Replaces the profile if it is missing, is for a different cluster, or has none of these addresses. In all other
-    /// cases, the new addresses are added to the existing profile.
+    /// If the saved profile is for the same cluster and has one of these addresses, the new addresses are added to it.
+    /// Otherwise, the profile is created or replaced.
     pub fn record_sign_in<'a>(
         &self,
         name: &str,
@@ -269,7 +270,7 @@ impl Profiles {
         let endpoints = endpoints.iter().map(|endpoint| normalise_endpoint(endpoint, &cluster_trust.trust));
         let mut profile = cluster_trust.to_profile(cluster.id, endpoints.collect::<Result<_, _>>()?);
         let matches_saved = |saved: Profile| {
-            // If the cluster didn't report an id, assume the saved one. The id determines who owns locally saved work.
+            // If the cluster didn't report an id, keep the saved id. The id determines who owns locally saved work.
             let cluster_id = profile.cluster_id.clone().or_else(|| saved.cluster_id.clone());
             saved.is_same_cluster(&Profile { cluster_id, ..profile.clone() })
                 && profile.endpoints.iter().any(|endpoint| saved.endpoints.contains(endpoint))
@@ -323,7 +324,8 @@ impl Profiles {
         })
     }
 
-    /// Adds public keys for verifying the cluster's receipts to a profile. Creates the profile if it is missing.
+    /// Adds public keys to a profile. The keys are used to verify the cluster's receipts. Creates the profile if it is
+    /// missing.
     pub fn pin_receipt_keys(&self, name: &str, keys: &[PublicKey]) -> Result<(), ClientError> {
         let known = self.receipt_keys(name)?;
         if keys.iter().all(|key| known.contains(key)) {
@@ -360,8 +362,8 @@ impl Profiles {
         self.owners(name, username, token).pop().unwrap_or_default()
     }
 
-    /// Returns the user's owner id in the current cluster. It is followed by their owner ids in the clusters that the
-    /// current cluster was restored from, newest first.
+    /// Returns the user's owner ids, newest first. The first id is for the current cluster. The others are for the
+    /// clusters that the current cluster was restored from.
     pub fn owners(&self, name: &str, username: &str, token: Option<&Secret>) -> Vec<String> {
         let profile = self.profile(name).ok().flatten().unwrap_or_default();
         if profile.cluster_id.is_some() && !username.is_empty() {
@@ -451,7 +453,7 @@ fn read_toml<F: Default + DeserializeOwned>(path: &Path) -> Result<F, ClientErro
 }
 
 fn read_token_file(path: &Path) -> Result<Secret, ClientError> {
-    // Allow pipes, so that the shell can pass in the output of a password manager.
+    // The path may be a pipe, so that the shell can pass in the output of a password manager.
     let file = std::fs::File::open(path).map_err(|error| ClientError::io(path, error))?;
     let bytes = read_at_most(file, path, MAX_TOKEN_FILE_BYTES)?;
     match std::str::from_utf8(&bytes).map(str::trim) {

@@ -121,7 +121,7 @@ fn owner_id_survives_cluster_restore() {
 }
 
 #[test]
-fn time_zone_applies_only_to_saved_token() {
+fn saved_time_zone_is_only_used_with_saved_token() {
     let (_dir, profiles) = profiles();
     let zone = |variables: &[(&str, &str)]| resolve(&profiles, &Overrides::default(), variables).unwrap().time_zone;
     profiles.remember_time_zone("default", "Asia/Tokyo").unwrap();
@@ -172,7 +172,7 @@ fn remember_nodes_skips_duplicate_and_remote_addresses() {
 }
 
 #[test]
-fn updates_endpoints_unless_profile_changed() {
+fn endpoints_are_updated_unless_profile_has_changed() {
     let (_dir, profiles) = profiles();
     let addresses = |ports: &[u16]| ports.iter().map(|port| format!("127.0.0.1:{port}")).collect::<Vec<_>>();
     let saved = || profiles.profile("default").unwrap().unwrap().endpoints;
@@ -204,7 +204,7 @@ fn profile_is_updated_after_sign_in_at_new_address() {
 }
 
 #[test]
-fn overriding_addresses_keeps_saved_trust() {
+fn saved_trust_is_kept_when_addresses_are_overridden() {
     let (_dir, profiles) = profiles();
     let digits = "ab".repeat(32);
     let address: ClusterAddress = format!("lectern://10.0.0.1:1#sha256:{digits}").parse().unwrap();
@@ -252,7 +252,7 @@ fn connect_accepts_new_profile_name() {
 }
 
 #[test]
-fn receipt_keys_persist_until_cluster_changes() {
+fn receipt_keys_are_kept_until_profile_switches_cluster() {
     let (_dir, profiles) = profiles();
     let keys = [1, 2, 3].map(|seed| lectern_receipt::SigningKey::from_seed(&[seed; 32]).public());
     profiles.pin_receipt_keys("default", &keys[..1]).unwrap();
@@ -272,7 +272,7 @@ fn receipt_keys_persist_until_cluster_changes() {
 }
 
 #[test]
-fn sign_in_saves_trust_settings() {
+fn trust_settings_are_saved_after_sign_in() {
     let (_dir, profiles) = profiles();
     let pinned = format!("127.0.0.1:1#sha256:{}", "ab".repeat(32));
     let identity = resolve(&profiles, &Overrides::default(), &[("LECTERN_ENDPOINTS", &pinned)]).unwrap();

@@ -40,8 +40,8 @@ pub async fn pin_keys(
     Ok(response)
 }
 
-/// Fetches and verifies the receipt for an attempt. If the receipt is signed with an unknown key, refreshes the
-/// cluster's keys before verifying it.
+/// Fetches and verifies the receipt for an attempt. If the receipt is signed with an unknown key, fetches the cluster's
+/// keys again first.
 pub async fn fetch(
     client: &Client,
     profiles: &Profiles,

@@ -1,11 +1,11 @@
 //! The retry journal, which makes it safe to rerun a command after its response was lost.
 //!
 //! A write's idempotency key is saved to a file before the request is sent, and the file is deleted when the response
-//! arrives. If the file still exists when the same command runs again, the outcome of the first attempt is unknown.
-//! There are three cases:
+//! arrives. If the file still exists when the same command runs again, the outcome of the first attempt is unknown. The
+//! next step depends on the kind of write:
 //!
-//! - **A write that creates something**, such as an announcement, would create a duplicate. The first attempt is resent
-//!   with its original key, and its response is returned.
+//! - **A write that creates something**, such as an announcement, would create a duplicate if it were sent as a new
+//!   request. Instead, the first attempt is resent with its original key, and its response is returned.
 //! - **A write that creates a secret** has no idempotency key. The lost secret is revoked and a new one is created.
 //! - **Any other write** is safe to repeat, so it is sent as a new request. If the first attempt succeeded, the new
 //!   request may be refused, for example because a name is now taken or a file is already deleted. In that case, the
@@ -26,11 +26,12 @@ use prost::Message as _;
 use crate::client::new_key;
 use crate::{Client, ClientError, Dirs, now_ms, private_file};
 
-/// How long an attempt can be resumed by repeating its command. After that, an identical command is more likely to be a
-/// new write, such as a reminder that is posted every day.
+/// How long an attempt can be resumed by repeating its command. After this time, an identical command is probably meant
+/// as a new write, such as a reminder that is posted every day.
 const MAX_ATTEMPT_AGE: Duration = Duration::from_hours(12);
-/// A secret is attributed to an attempt only if it was created within this time of the attempt's start. The start is
-/// measured by the local clock, and the creation by the cluster's clock.
+/// The maximum difference between an attempt's start time and a secret's creation time. Beyond this difference, the
+/// secret isn't attributed to the attempt. The start time comes from the local clock, and the creation time from the
+/// cluster's clock.
 const MAX_CLOCK_SKEW_MS: i64 = 60 * 60 * 1000;
 
 /// An on-disk journal of one user's writes that haven't received a response yet.
@@ -54,7 +55,8 @@ pub struct WriteOutcome<R> {
 pub struct CreatedSecret<R> {
     /// The cluster's response, which contains the secret.
     pub response: R,
-    /// The ids of the secrets that were revoked. An earlier attempt created them, but its response was lost.
+    /// The ids of the secrets that were revoked. An earlier attempt created these secrets, but the response to that
+    /// attempt was lost.
     pub revoked: Vec<String>,
 }
 
@@ -140,8 +142,9 @@ impl RetryJournal {
 
     /// Creates a secret that the cluster returns only once.
     ///
-    /// If an earlier attempt created a secret but lost the response, nobody has that secret, so it is revoked first.
-    /// `list` must return the existing secrets that the request could have created.
+    /// If an earlier attempt created a secret but the response was lost, nobody knows that secret. The lost secret is
+    /// revoked before the new one is created. `list` must return the existing secrets that the request could have
+    /// created.
     pub async fn create_secret<Q: Call>(
         &self,
         client: &Client,
@@ -234,7 +237,8 @@ impl Entry {
             if private_file::try_lock(&file) && path.exists() {
                 let mut bytes = Vec::new();
                 file.read_to_end(&mut bytes).map_err(|error| ClientError::io(&path, error))?;
-                // A corrupt file means that the machine stopped while writing it, before the request was sent.
+                // If the file is corrupt, the machine stopped while writing it. The request wasn't sent yet, so the
+                // contents can be ignored.
                 let mut attempts = Attempts::decode(&*bytes).unwrap_or_default().attempts;
                 attempts.retain(Attempt::is_recent);
                 return Ok(Self { path, file: Some(file), attempts, save_error: None });
@@ -292,7 +296,8 @@ impl Entry {
         Err(error)
     }
 
-    /// Writes the attempts to the file without syncing it. Call [`Self::sync`] afterwards if they must survive a crash.
+    /// Writes the attempts to the file without syncing the file. Call [`Self::sync`] afterwards if the attempts must
+    /// survive a crash.
     fn save(&mut self) {
         let Some(file) = &mut self.file else { return };
         let bytes = Attempts { attempts: self.attempts.clone() }.encode_to_vec();

@@ -12,7 +12,7 @@ use crate::partial_file::{file_exists_error, move_into_place, temp_path_for};
 use crate::upload::OnProgress;
 use crate::{Client, ClientError};
 
-/// A path to save a file to. Either nothing exists at the path, or a regular file does. Symlinks are followed.
+/// A path where a file can be saved. The path is either unused or holds a regular file. Symlinks are followed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Destination {
     path: PathBuf,
@@ -102,8 +102,8 @@ impl Destination {
     }
 }
 
-/// Downloads and verifies a file, unless it is already at the destination. Overwrites a different file only if
-/// `replace` is true.
+/// Downloads and verifies a file, unless an identical file is already at the destination. Overwrites a different file
+/// only if `replace` is true.
 pub async fn save(
     client: &Client,
     file: &v1::FileRef,

@@ -1,10 +1,10 @@
-//! Submits work in three steps: pledge (declare the file digests, which fixes the submission time), upload, and submit.
-//! Rerunning an interrupted command resumes it.
+//! Submits work in three steps: pledge, upload and submit. The pledge declares the file digests and sets the submission
+//! time. If the command is interrupted, running it again resumes the submission.
 //!
-//! Before anything is sent, the idempotency keys for the pledge and the submission are written to a journal file named
-//! after a hash of the work. A rerun finds the journal and repeats the pledge with the same key, which preserves the
-//! original submission time. The rerun then uploads the missing chunks and submits with the saved submission key, so
-//! only one submission is created.
+//! Before anything is sent, the idempotency keys for the pledge and the submission are written to a journal file. The
+//! file is named after a hash of the work. A rerun finds the journal and repeats the pledge with the same key, which
+//! preserves the original submission time. The rerun then uploads the missing chunks and submits with the saved
+//! submission key, so only one submission is created.
 //!
 //! The journal is deleted once the cluster has responded. If the disk is full, the work is submitted without a journal
 //! and the caller is notified.
@@ -58,7 +58,7 @@ pub enum Stage<'a> {
     },
     /// The journal can't be saved or read. If this run is interrupted, the next one will start from scratch.
     JournalFailed(&'a ClientError),
-    /// The cluster has recorded the file digests, which fixes the submission time.
+    /// The cluster has recorded the file digests. This moment counts as the submission time.
     Pledged(&'a v1::Pledge),
     /// The files are being uploaded.
     Uploading(Progress),
@@ -86,7 +86,7 @@ pub struct SubmitOutcome {
 struct Journal {
     path: PathBuf,
     keys: Keys,
-    /// True once a write failure has been reported, so that it is only reported once.
+    /// True once a failure to write the journal has been reported. Later failures aren't reported.
     failure_reported: bool,
 }
 
@@ -141,8 +141,8 @@ pub async fn submit_work_once(
     Ok(outcome)
 }
 
-/// Returns true if the attempt in `outcome` is no longer the latest. A resumed submission must then be sent again to
-/// become the latest attempt. Returns false if the lookup fails.
+/// Returns true if the attempt in `outcome` is no longer the latest. In that case, resumed work must be submitted again
+/// to become the latest attempt. Returns false if the latest attempt can't be looked up.
 async fn is_superseded(client: &Client, work: &NewSubmission, outcome: &SubmitOutcome) -> bool {
     let Some(submission) = &outcome.submission else { return false };
     let request = v1::GetSubmissionRequest {
@@ -156,8 +156,9 @@ async fn is_superseded(client: &Client, work: &NewSubmission, outcome: &SubmitOu
 /// Submits `work` and returns the outcome and the journal's path. Until the caller deletes the journal, submitting the
 /// same work again returns this same submission.
 ///
-/// Work that was `queued` in the outbox is checked for conflicts after its files are uploaded, and is refused if the
-/// cluster has newer work. If `key_seed` is given, the idempotency keys are derived from it.
+/// If the work comes from the outbox, `queued` is its item. After uploading the files, this function checks the item
+/// for conflicts, and fails if the cluster has newer work. If `key_seed` is given, the idempotency keys are derived
+/// from that seed.
 pub(crate) async fn submit_with_journal(
     client: &Client,
     dirs: &Dirs,
@@ -182,9 +183,9 @@ pub(crate) async fn submit_with_journal(
                 let v1::SubmitResponse { submission, extension_request, counted } = response;
                 return Ok((SubmitOutcome { submission, extension_request, counted, resumed }, path));
             }
-            // Start over with new keys, at most once. The upload may have expired, either between runs or while the
-            // machine was asleep. With keys derived from a seed, the cluster may also replay an old refusal that no
-            // longer applies.
+            // Start over with new keys, at most once. This is needed if the upload expired, either between runs or
+            // while the machine was asleep. It is also needed if the keys were derived from a seed, because the cluster
+            // may replay an old refusal that no longer applies.
             Err(error)
                 if !started_over
                     && (must_start_over(&error, resumed) || (key_seed.is_some() && error.is_permanent_refusal())) =>
@@ -256,7 +257,7 @@ async fn try_submit(
     for _ in 1..MAX_SUBMIT_CALLS {
         match submit(client, &journal.keys, work, on_stage).await {
             Err(error) if error.is_refused_for("CHUNKS_MISSING") && !work.files.is_empty() => {
-                // The cluster would replay the refusal for this key, so retry with a new one.
+                // Retrying with the same key would only return the same refusal, so use a new key.
                 journal.keys.submit_key = new_key();
                 journal.save(on_stage);
                 let again = pledge(client, &journal.keys, work, declarations).await?;
@@ -291,8 +292,8 @@ fn digest(text: &str) -> Vec<u8> {
     if text.is_empty() { Vec::new() } else { blake3::hash(text.as_bytes()).as_bytes().to_vec() }
 }
 
-/// Uploads the chunks that are still missing. Fetches the upload's current state first, because a replayed pledge
-/// response lists the chunks that were missing originally.
+/// Uploads the chunks that are still missing. Fetches the upload's current state first, because a repeated pledge
+/// returns its original response, whose list of missing chunks may be out of date.
 async fn upload_missing(
     client: &Client,
     upload_id: String,

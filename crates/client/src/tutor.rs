@@ -1,4 +1,4 @@
-//! Sends questions to the first available tutor of the cluster, and formats the citations in its answers.
+//! Sends questions to the cluster's first available tutor, and formats the citations in the tutor's answers.
 
 use std::time::Duration;
 
@@ -13,7 +13,8 @@ use crate::call::{attach_token, root_cause};
 use crate::error::{TUTOR_AWAY, final_error, server_reason};
 use crate::{Client, ClientError, ClusterAddress, Secret};
 
-/// The HTTP/2 keepalive interval and timeout. It is long because running a model keeps the tutor's machine busy.
+/// The HTTP/2 keepalive interval, which is also the keepalive timeout. The value is generous, because running a model
+/// keeps the tutor's machine busy.
 const KEEPALIVE: Duration = Duration::from_secs(10);
 
 type Service = TutorServiceClient<Channel>;
@@ -39,8 +40,8 @@ pub fn citation_label(title: &str, pages: &[u32]) -> String {
     if pages.is_empty() { title.to_owned() } else { format!("{title}, {}", cited_pages(pages)) }
 }
 
-/// Merges citations that share a page of the same material. Returns the merged citations, and the 1-based position of
-/// each input citation in the merged list.
+/// Merges citations that refer to the same page of the same material. Returns the merged list. Also returns, for each
+/// input citation, its 1-based position in that list.
 pub fn merge_citations(citations: &[v1::Citation]) -> (Vec<v1::Citation>, Vec<usize>) {
     let (mut merged, mut numbers) = (Vec::<v1::Citation>::new(), Vec::new());
     for citation in citations {
@@ -62,7 +63,8 @@ pub fn merge_citations(citations: &[v1::Citation]) -> (Vec<v1::Citation>, Vec<us
     (merged, numbers)
 }
 
-/// Returns the disclaimer to show with a language model's answer, depending on whether the answer has citations.
+/// Returns the disclaimer to show with a language model's answer. The wording depends on whether the answer has
+/// citations.
 pub fn model_disclaimer(citation_count: usize) -> &'static str {
     if citation_count == 0 {
         "A language model wrote this. It is not from your course and can be wrong."
@@ -94,8 +96,8 @@ impl DraftStream {
 }
 
 impl Client {
-    /// Asks a tutor to answer the last message of thread `number`. The cluster issues a delegation token, with which
-    /// the tutor can read on this user's behalf.
+    /// Asks a tutor to answer the last message of thread `number`. The cluster issues a delegation token, which lets
+    /// the tutor read data on this user's behalf.
     pub async fn ask_tutor(&self, course: &str, number: u64) -> Result<AnswerStream, ClientError> {
         let request = v1::AskRequest { course: course.into(), number };
         let advice = "your question is saved, and you can send it to your instructor";
@@ -147,7 +149,8 @@ impl Client {
         Err(busy.unwrap_or(unavailable))
     }
 
-    /// Adds the delegation token to a request. Falls back to the user's own token if the cluster didn't issue one.
+    /// Adds the delegation token to a request. Uses the user's own token instead if the cluster didn't issue a
+    /// delegation token.
     fn with_authorization<Q>(&self, request: Q, delegation_token: &str) -> Result<Request<Q>, ClientError> {
         let mut request = Request::new(request);
         let token = if delegation_token.is_empty() { self.token() } else { Some(Secret::new(delegation_token)) };

@@ -1,5 +1,5 @@
-//! Uploads files in chunks. Missing chunks are sent concurrently, and errors are retried while the upload makes
-//! progress.
+//! Uploads files in chunks. Missing chunks are sent concurrently. After an error, the upload is retried as long as it
+//! keeps making progress.
 
 use std::collections::VecDeque;
 use std::io::{self, Read as _, Seek as _, SeekFrom};
@@ -15,11 +15,12 @@ use crate::backoff::Backoff;
 use crate::local::{LocalFile, declare, open_regular};
 use crate::{Client, ClientError};
 
-/// The number of chunks to send concurrently. This is enough to fill the leader's group commit.
+/// The number of chunks to send concurrently. This is enough to fill a batch of writes that the leader commits
+/// together.
 const IN_FLIGHT: usize = 8;
 /// The number of chunks to send concurrently over a slow connection.
 const SLOW_LINK_IN_FLIGHT: usize = 2;
-/// The timeout per chunk on a slow connection. Nodes wait at most 1.5 times this long.
+/// The timeout per chunk on a slow connection. A node's own timeout is at most 1.5 times this value.
 pub(crate) const SLOW_LINK_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// The progress of a transfer.
@@ -42,7 +43,7 @@ struct MissingChunk {
     bytes: u64,
 }
 
-/// Sends the missing chunks of an upload session. `sources` must list the session's files in the same order.
+/// Sends the missing chunks of an upload session. `sources` must list the files in the same order as the session does.
 ///
 /// After a transient error, such as a leader crash, asks the cluster which chunks are still missing and continues.
 /// Gives up if there is no progress for [`crate::ClientOptions::transfer_timeout`].
@@ -97,8 +98,8 @@ pub async fn upload(
     }
 }
 
-/// Hashes and uploads `files` for use as materials or attachments in `course`. Returns the upload id, to pass to the
-/// call that uses the files.
+/// Hashes and uploads `files` for use as materials or attachments in `course`. Returns the upload id. Pass that id to
+/// the call that uses the files.
 pub async fn upload_files(
     client: &Client,
     course: &str,

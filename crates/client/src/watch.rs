@@ -20,7 +20,7 @@ use crate::{Client, ClientError, Link};
 
 /// How long to wait for a message before treating the node as dead. Nodes send a heartbeat every 15 seconds.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(35);
-/// The number of items to buffer for a slow reader. Beyond this, backpressure makes the node wait.
+/// The number of items to buffer for a slow reader. When the buffer is full, backpressure makes the node wait.
 const CHANNEL_CAPACITY: usize = 256;
 
 /// An item yielded by an `EventStream`.
@@ -36,8 +36,8 @@ pub enum WatchItem {
     },
 }
 
-/// A stream of change events. If the cluster refuses the watch, the stream yields an error and ends. It yields no other
-/// errors.
+/// A stream of change events. If the cluster refuses the watch, the stream yields an error and ends. That refusal is
+/// the only error that the stream yields.
 #[derive(Debug)]
 pub struct EventStream {
     items: mpsc::Receiver<Result<WatchItem, ClientError>>,
@@ -130,12 +130,13 @@ trait Subscription: Send {
     fn on_refusal(&mut self, error: ClientError) -> impl Future<Output = ()> + Send;
 }
 
-/// Keeps a subscription open, reconnecting with backoff, until the cluster refuses it or the reader is dropped.
+/// Keeps a subscription open, reconnecting with backoff. Stops when the cluster refuses the subscription or the reader
+/// is dropped.
 async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) {
     let mut backoff = Backoff::new(client.options().max_backoff);
     let mut avoid = Vec::new();
-    // True if the previous node responded with BUSY. A single failure after that doesn't mean the cluster is
-    // unreachable.
+    // True if the previous node responded with BUSY. That response shows that the cluster is reachable, even if the
+    // next node fails.
     let mut previous_node_was_busy = false;
     loop {
         client.discover();
@@ -169,7 +170,7 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
     }
 }
 
-/// Reads from `node` until the stream breaks. Returns `Ok` if the reader has been dropped.
+/// Reads from `node` until the stream breaks. Returns `Ok` if the subscription's reader has been dropped.
 async fn read_from<F: Subscription>(
     client: &Client,
     node: &Node,
@@ -233,8 +234,8 @@ impl Subscription for EventSubscription {
             // The position may move backwards here, because a recovered cluster can lose recent entries.
             v1::EventKind::Resync => event.index,
             v1::EventKind::Heartbeat => event.index.max(self.position),
-            // A log entry can produce several events, so only the entries before this event's entry are known to be
-            // complete.
+            // A log entry can produce several events, so more events may follow for this entry. Only the earlier
+            // entries are known to be complete.
             _ => event.index.saturating_sub(1).max(self.position),
         };
         let item = match event.kind() {
@@ -246,7 +247,8 @@ impl Subscription for EventSubscription {
     }
 
     fn on_disconnect(&mut self) {
-        // Position 0 means "start from now", so reconnecting would miss the events sent in between.
+        // Position 0 means "start from now", so reconnecting at that position would miss the events sent while
+        // disconnected.
         self.needs_resync = self.position == 0;
     }
 

@@ -14,7 +14,7 @@ fn sign_in() -> v1::SignInRequest {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn retries_reuse_idempotency_key() {
+async fn idempotency_key_is_reused_for_retries() {
     let cluster = Cluster::start(1);
     cluster.fail::<v1::RevokeTokenRequest>([
         Fault::LoseReply,
@@ -46,7 +46,7 @@ async fn each_write_gets_unique_idempotency_key() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn writes_go_to_reported_leader() {
+async fn writes_are_sent_to_reported_leader() {
     let cluster = Cluster::start(3);
     cluster.world().leader = Some(2);
     let client = cluster.client(&[0]);
@@ -130,9 +130,10 @@ async fn error_for_unknown_outcome_includes_idempotency_key() {
     assert_eq!(cluster.applied_count::<v1::RevokeTokenRequest>(), 1);
 }
 
-/// The first attempt succeeded but lost its reply, so the later internal errors must not be reported as a refusal.
+/// The first attempt succeeded but its reply was lost. The internal errors from later attempts must therefore not be
+/// reported as a refusal.
 #[tokio::test(flavor = "multi_thread")]
-async fn internal_errors_leave_write_outcome_unknown() {
+async fn outcome_of_write_is_unknown_after_internal_errors() {
     let cluster = Cluster::start(1);
     cluster.fail::<v1::RevokeTokenRequest>([Fault::LoseReply]);
     cluster.fail::<v1::RevokeTokenRequest>(std::iter::repeat_n(Fault::Refuse(Code::Internal, "INTERNAL"), 4));
@@ -160,7 +161,8 @@ async fn lost_majority_is_reported_as_no_quorum() {
     cluster.kill(2);
     cluster.fail::<v1::WhoAmIRequest>(std::iter::repeat_n(Fault::Hang, 1000));
     let mut error = client.call(v1::WhoAmIRequest {}).await.unwrap_err();
-    // Retry, because the remaining node only gets one second to report its status. A busy machine may need longer.
+    // Retry, because the client waits only one second for the remaining node's status. On a busy machine, the node may
+    // need longer.
     for _ in 0..3 {
         if error.reason() == "UNREACHABLE" {
             error = client.call(v1::WhoAmIRequest {}).await.unwrap_err();
@@ -179,7 +181,7 @@ fn start_fake_server(response: &'static [u8]) -> String {
         for stream in listener.incoming() {
             let Ok(mut stream) = stream else { return };
             let mut buffer = [0; 16];
-            // Ignore errors. If the client hung up, it gets the response on its next connection.
+            // Ignore errors. If the client hung up, it will get the response when it reconnects.
             let _ = stream.read(&mut buffer).and_then(|_| stream.write_all(response));
         }
     });

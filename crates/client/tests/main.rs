@@ -1,4 +1,4 @@
-//! Fault injection tests for the client. They run it against in-process fake nodes (see `support.rs`) that lose
+//! Fault injection tests for the client. The client runs against in-process fake nodes (see `support.rs`) that lose
 //! replies, have no leader, drop streams or crash.
 
 mod calls;

@@ -91,7 +91,7 @@ async fn rerun_succeeds_when_deletion_was_already_applied() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn rerun_resumes_without_rebuilding_request() {
+async fn request_is_not_rebuilt_when_command_is_rerun() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     lose_replies::<v1::RevokeTokenRequest>(&cluster);
     let prepare_calls = std::cell::Cell::new(0);

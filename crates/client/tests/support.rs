@@ -74,7 +74,8 @@ pub struct World {
     pub watched_from: Vec<u64>,
     /// The tokens created with `CreateToken` and not yet revoked.
     pub tokens: Vec<v1::Token>,
-    /// How many of the next watch streams the node will end early, after at most one event.
+    /// The number of upcoming watch streams that the node will end early. Each of those streams delivers at most one
+    /// event.
     pub watches_to_end: usize,
     /// How many of the next watch requests the node will refuse with `BUSY`.
     pub watches_to_refuse: usize,

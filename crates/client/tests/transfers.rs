@@ -128,7 +128,7 @@ fn homework(files: Vec<LocalFile>) -> NewSubmission {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn rerun_reuses_pledge() {
+async fn pledge_is_reused_when_command_is_rerun() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let work = homework(vec![fixture.file("a", &bytes(3 * CHUNK_BYTES))]);
     cluster.fail::<v1::PutChunkRequest>(std::iter::repeat_n(Fault::Refuse(Code::Unavailable, "NO_LEADER"), 10_000));
@@ -154,7 +154,7 @@ async fn rerun_reuses_pledge() {
 
 /// A pledge can expire while the student's machine is asleep.
 #[tokio::test(flavor = "multi_thread")]
-async fn submit_restarts_after_pledge_expires() {
+async fn submission_is_restarted_after_pledge_expires() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let work = homework(vec![fixture.file("a", b"1")]);
     cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "UPLOAD_EXPIRED")]);
@@ -196,8 +196,8 @@ async fn rerun_does_not_duplicate_text_submission() {
     assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 2);
 }
 
-/// The reply to the old version's first submission was lost. That submission's journal therefore still exists when the
-/// old version is submitted again.
+/// The old version of the work is submitted twice. The first reply is lost, so the journal from the first submission
+/// still exists at the second.
 #[tokio::test(flavor = "multi_thread")]
 async fn resubmitted_old_version_becomes_latest() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
@@ -236,7 +236,7 @@ async fn undeletable_outbox_item_is_submitted_once() {
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
     let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
     let item = outbox.queue(&homework(vec![fixture.file("a", b"1")]), &unavailable).await.unwrap();
-    // Replace the item's file with a directory, so that deleting it fails even for root.
+    // Replace the item's file with a directory, so that deleting the file fails even for root.
     let item_path = fixture.path("state/outbox").join(&item.id).join("item.json");
     fs::remove_file(&item_path).unwrap();
     fs::create_dir(&item_path).unwrap();
@@ -347,10 +347,10 @@ async fn sent_item_does_not_block_next_item() {
     assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 2);
 }
 
-/// A refusal only counts if the item's owner sent the item. After a refusal for another user, the item is still sent
-/// automatically for its owner.
+/// A refusal only stops automatic sending if the item's owner was the sender. If another user sent the item and was
+/// refused, the item is still sent automatically for its owner.
 #[tokio::test(flavor = "multi_thread")]
-async fn refusal_stops_automatic_resend() {
+async fn refused_item_is_not_resent_automatically() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let outbox = Outbox::new(&fixture.dirs(), "ada in C1");
     let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
@@ -444,7 +444,7 @@ async fn pledge_is_withdrawn_if_file_changes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn save_skips_identical_file_and_protects_modified_file() {
+async fn saving_skips_identical_file_and_protects_modified_file() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let content = bytes(1000);
     cluster.world().download = content.clone();
@@ -469,7 +469,7 @@ fn names_in(path: &Path) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn download_resumes_at_chunk_boundary() {
+async fn download_is_resumed_at_chunk_boundary() {
     let (cluster, fixture) = (Cluster::start(2), Fixture::new());
     let content = bytes(3 * CHUNK_BYTES + 5);
     cluster.world().download = content.clone();
@@ -551,7 +551,7 @@ fn event(index: u64, kind: v1::EventKind) -> v1::WatchEvent {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn watch_resumes_after_disconnect() {
+async fn watch_is_resumed_after_disconnect() {
     let cluster = Cluster::start(2);
     cluster.world().events = vec![
         event(5, v1::EventKind::Heartbeat),
@@ -561,7 +561,8 @@ async fn watch_resumes_after_disconnect() {
     ];
     cluster.world().watches_to_end = 2;
     let mut stream = cluster.client(&[0, 1]).watch(4, vec!["cs101".into()]);
-    // The second watch breaks between the two events of entry 6, so the first event is delivered twice.
+    // The second watch stream breaks between the two events of entry 6. The client resumes at the start of that entry,
+    // so the first event is delivered twice.
     for kind in [v1::EventKind::Grade, v1::EventKind::Grade, v1::EventKind::Submission] {
         let Some(Ok(WatchItem::Event(event))) = stream.next().await else { panic!("an event") };
         assert_eq!((event.index, event.kind()), (6, kind));
@@ -603,7 +604,7 @@ async fn link_stays_up_when_watch_gets_busy_error() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn link_is_up_if_only_live_node_is_busy() {
+async fn link_is_up_when_the_one_live_node_is_busy() {
     let cluster = Cluster::start(2);
     cluster.kill(1);
     cluster.world().watches_to_refuse = usize::MAX;

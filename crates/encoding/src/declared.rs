@@ -2,8 +2,8 @@
 
 use encoding_rs::{Encoding, UTF_8};
 
-/// How many bytes to search for a declaration. Browsers stop at this limit, and other programs declare the encoding
-/// earlier.
+/// How many bytes at the start of a file are searched for an encoding declaration. Browsers use the same limit. Files
+/// for other programs have their declaration even closer to the start.
 const SNIFF_BYTES: usize = 1024;
 
 /// Returns the encoding named in an XML declaration, an HTML `<meta>` tag, or a source file's opening comment.

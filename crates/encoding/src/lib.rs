@@ -33,7 +33,7 @@ pub struct Decoded<'a> {
     pub text: Cow<'a, str>,
     /// The name of the encoding, such as `UTF-8` or `windows-1252`.
     pub encoding: &'static str,
-    /// True if the encoding was guessed from the content, because the file does not declare one.
+    /// True if the file does not declare an encoding, so the encoding was guessed from the content.
     pub is_guess: bool,
     /// The byte offset in `text` of the first character that was invalid in the file's encoding.
     pub first_invalid: Option<usize>,
@@ -79,7 +79,7 @@ impl Decoded<'_> {
 pub struct EncodingWarning {
     /// The first affected line, counted from 1.
     pub line: usize,
-    /// The warning's text, worded to follow the file's name: "is not UTF-8 and …".
+    /// The warning's text, such as "is not UTF-8 and …". It is meant to be printed after the file's name.
     pub message: String,
 }
 
@@ -90,7 +90,7 @@ fn line_of(text: &str, offset: usize) -> usize {
 }
 
 /// Detects the encoding of `bytes` and decodes them. In UTF-8 text, invalid bytes are read as Windows-1252. In other
-/// encodings, they are replaced with U+FFFD.
+/// encodings, invalid bytes are replaced with U+FFFD.
 pub fn decode(bytes: &[u8]) -> Decoded<'_> {
     match Encoding::for_bom(bytes) {
         Some((encoding, bom_len)) if encoding == UTF_8 => return decode_utf8(&bytes[bom_len..]),
@@ -112,8 +112,8 @@ pub fn decode(bytes: &[u8]) -> Decoded<'_> {
 
 /// Decodes a table of people's names.
 ///
-/// Unlike `decode`, this also detects the classic Mac and DOS code pages and repairs double-encoded characters. That is
-/// only safe for names: in other text, the odd characters could be intentional.
+/// Unlike `decode`, this also detects the classic Mac and DOS code pages and repairs double-encoded characters. These
+/// extra steps are only safe for names. In other text, characters that look garbled could be intentional.
 pub fn decode_names(bytes: &[u8]) -> Decoded<'_> {
     let decoded = decode(bytes);
     let is_western = decoded.is_guess && decoded.encoding == WINDOWS_1252.name();
@@ -154,8 +154,8 @@ fn decode_utf8(bytes: &[u8]) -> Decoded<'_> {
     decoded(Cow::Owned(text), first_invalid)
 }
 
-/// Returns true if valid non-ASCII UTF-8 characters are at least as common as invalid sequences. Such a file is either
-/// UTF-8 with a few corrupt bytes, or two files joined together.
+/// Returns true if the bytes contain at least as many valid non-ASCII UTF-8 characters as invalid sequences. Such a
+/// file is either UTF-8 with a few corrupt bytes, or two files joined together.
 fn is_mostly_utf8(bytes: &[u8]) -> bool {
     let (mut valid, mut invalid) = (0, 0);
     for chunk in bytes.utf8_chunks() {
@@ -183,8 +183,8 @@ fn is_control(c: char) -> bool {
 
 /// Detects UTF-16 without a byte order mark, and returns its byte order.
 ///
-/// In UTF-16, each ASCII character has a zero byte next to it, always on the same side. Mostly ASCII data with
-/// occasional zero bytes does not qualify.
+/// In UTF-16, each ASCII character has a zero byte next to it, always on the same side. ASCII data with only occasional
+/// zero bytes is not treated as UTF-16.
 fn detect_utf16_without_bom(bytes: &[u8]) -> Option<&'static Encoding> {
     let pairs = bytes[..bytes.len().min(UTF16_SNIFF_BYTES)].chunks_exact(2);
     let (mut zero_first, mut zero_second, mut ascii, total) = (0, 0, 0, pairs.len());
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn warning_reports_line_of_suspect_character() {
+    fn warning_includes_line_number_of_suspect_character() {
         for (bytes, text, expected_message) in [
             (&b"Zo\xc3\xab\r\nNo\xc3\xa9mie\r\nM\xfcller\r\n"[..], "Zoë\r\nNoémie\r\nMüller\r\n", "is UTF-8, except"),
             (b"one\rtwo\r\x93caf\xe9\x94", "one\rtwo\r“café”", "was read as windows-1252"),

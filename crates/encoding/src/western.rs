@@ -1,7 +1,7 @@
 //! Distinguishes the code pages of Western Europe and the Americas.
 //!
-//! Excel saves "CSV", "CSV (Macintosh)" and "CSV (MS-DOS)" in three different code pages. The only way to tell them
-//! apart is to check which one yields plausible words.
+//! Excel saves "CSV", "CSV (Macintosh)" and "CSV (MS-DOS)" in three different code pages. The only way to tell the code
+//! pages apart is to check which one yields plausible words.
 
 use encoding_rs::{MACINTOSH, WINDOWS_1252};
 

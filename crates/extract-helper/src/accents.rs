@@ -1,11 +1,11 @@
 //! Reattaches accents to their letters when a PDF draws the two as separate glyphs.
 //!
 //! Without T1 fonts, LaTeX typesets `ó` as two glyphs: `´` and an `o` below it. The parser orders glyphs by position,
-//! so the accent can end up before the letter, after the word, or at the end of the line. The glyph positions show
-//! which letter each accent belongs to.
+//! so in the extracted text the accent can end up before the letter, after the word, or at the end of the line. This
+//! module uses the glyph positions to find the letter that each accent belongs to.
 //!
-//! The parser's line order is kept. Each line of text is matched against the page's glyphs and rebuilt from them. A
-//! line without a match is left unchanged.
+//! The parser's line order is kept. Each line of extracted text is matched against the page's glyphs, and then rebuilt
+//! from those glyphs. A line without a match is left unchanged.
 
 mod jumble;
 
@@ -16,8 +16,8 @@ use unicode_normalization::UnicodeNormalization as _;
 
 /// The maximum horizontal distance between the centres of an accent and its letter, as a fraction of the font size.
 const MAX_ACCENT_OFFSET: f32 = 0.2;
-/// How far an accent may be raised above its letter's baseline, as a fraction of the font size. Accents on capitals are
-/// raised.
+/// The maximum height of an accent above its letter's baseline, as a fraction of the font size. The allowance is needed
+/// because accents on capitals are raised.
 const MAX_ACCENT_RAISE: f32 = 0.7;
 /// Glyphs are on the same line if their baselines differ by less than this fraction of the font size.
 const BASELINE_TOLERANCE: f32 = 0.45;
@@ -26,7 +26,8 @@ const WORD_GAP: f32 = 0.15;
 /// A gap wider than this fraction of the font size separates two columns. A line of extracted text covers either a
 /// whole line of the page, or the part of that line that lies in one column.
 const COLUMN_GAP: f32 = 0.8;
-/// The maximum number of comparisons per page. A page that needs more is not ordinary text, and is left unchanged.
+/// The maximum number of comparisons per page. A page that would need more comparisons is not ordinary text, and is
+/// left unchanged.
 const MAX_COMPARISONS: usize = 50_000_000;
 
 /// A character and its position on the page.
@@ -89,7 +90,8 @@ struct PageLine {
 }
 
 impl PageLine {
-    /// Returns true if the line or one of its columns starts or ends just before index `at`.
+    /// Returns true if there is a boundary just before index `at`. A boundary is the start or end of the line or of a
+    /// column.
     fn is_boundary(&self, at: usize) -> bool {
         let (Some(before), Some(after)) = (at.checked_sub(1).and_then(|at| self.letters.get(at)), self.letters.get(at))
         else {
@@ -149,7 +151,8 @@ fn distance(accent: &Glyph, letter: &Glyph) -> Option<f32> {
         .then_some(horizontal + vertical.abs())
 }
 
-/// Splits a ligature into its letters, to match the extracted text. Any other glyph gives a single letter.
+/// Splits a ligature into its letters, because the extracted text has them as separate letters. Any other glyph gives a
+/// single letter.
 fn split_ligature(glyph: Glyph) -> Vec<Letter> {
     let letters = expand_ligature(glyph.letter);
     let width = glyph.width / f32::from(u8::try_from(letters.len()).unwrap_or(1));
@@ -163,8 +166,8 @@ fn expand_ligature(c: char) -> Vec<char> {
     if ('\u{fb00}'..='\u{fb06}').contains(&c) { c.nfkd().collect() } else { vec![c] }
 }
 
-/// Finds a line of text on the page and rebuilds it with the accents on their letters. Returns `None` if there is no
-/// match.
+/// Finds the glyphs on the page that match a line of extracted text, and rebuilds the line with the accents on their
+/// letters. Returns `None` if there is no match.
 fn recompose_line(line: &str, lines: &mut [PageLine], accent_counts: &mut BTreeMap<char, usize>) -> Option<String> {
     let line: String = line.chars().flat_map(expand_ligature).collect();
     let visible: Vec<(usize, char)> = line.char_indices().filter(|(_, c)| !c.is_whitespace()).collect();
@@ -210,8 +213,8 @@ fn consume_accents(accents: &[(usize, char)], accent_counts: &mut BTreeMap<char,
 
 /// Matches a line's characters against the start of `letters`.
 ///
-/// Returns one entry per character: its index in `letters`, or `None` if it is a standalone accent. The whole result is
-/// `None` if the line does not match.
+/// Returns one entry per character. The entry is the character's index in `letters`, or `None` for a standalone accent.
+/// The whole result is `None` if the line does not match.
 fn match_letters(visible: &[(usize, char)], letters: &[Letter]) -> Option<Vec<Option<usize>>> {
     let (mut at, mut matches) = (0, Vec::new());
     for (_, c) in visible {
@@ -247,8 +250,8 @@ fn base_letter(c: char) -> char {
     }
 }
 
-/// Rebuilds a line with the accents combined with their letters. Where a standalone accent is removed, the gap between
-/// the neighbouring glyphs decides whether to insert a space.
+/// Rebuilds a line, combining each accent with its letter. Where a standalone accent is removed, a space is inserted if
+/// the neighbouring glyphs are far enough apart.
 fn rebuild_line(line: &str, visible: &[(usize, char)], matches: &[Option<usize>], letters: &[Letter]) -> String {
     let mut text = String::new();
     let mut previous: Option<(usize, usize)> = None;

@@ -7,7 +7,8 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 /// Irreversibly limits this process's CPU time and address space, and disables core dumps.
 pub fn confine(cpu_seconds: u64, address_space_bytes: u64) -> io::Result<()> {
     raise_oom_score();
-    // At the soft limit the kernel sends SIGXCPU, which kills the process and lets the parent see why.
+    // At the soft CPU limit, the kernel kills the process with SIGXCPU. That signal tells the parent why the process
+    // died.
     lower(Resource::Cpu, cpu_seconds, cpu_seconds.saturating_add(1))?;
     lower(Resource::Core, 0, 0)?;
     match lower(Resource::As, address_space_bytes, address_space_bytes) {
@@ -24,7 +25,7 @@ fn lower(resource: Resource, soft: u64, hard: u64) -> io::Result<()> {
     Ok(())
 }
 
-/// Asks the kernel to kill this process rather than its parent if memory runs out.
+/// Asks the kernel to kill this process, and not the parent process, if memory runs out.
 fn raise_oom_score() {
     // This file exists only on Linux, so errors are ignored.
     let _no_such_file = std::fs::write("/proc/self/oom_score_adj", "1000");

@@ -1,6 +1,7 @@
 //! `lectern-extract FILE` prints the text of a PDF page by page, in a process that limits its own resources.
 //!
-//! The server runs it for each PDF through the `lectern_extract` library. It can also be run by hand.
+//! The server runs this program for each PDF, through the `lectern_extract` library. The program can also be run by
+//! hand.
 //!
 //! Start at `main`. The `confine` module sets the limits, `parse` calls the PDF parser, and `accents` repairs accented
 //! letters.
@@ -16,8 +17,8 @@ use std::process::ExitCode;
 use clap::Parser;
 use lectern_extract::{Answer, DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Failure, FailureKind, Page};
 
-/// The stack size of the parser thread, which is enough for deeply nested valid documents. Unbounded recursion
-/// overflows the stack and kills the process.
+/// The stack size of the parser thread. This is enough for valid documents, even deeply nested ones. Unbounded
+/// recursion overflows the stack and kills the process.
 const STACK_BYTES: usize = 64 << 20;
 
 /// Print the text of a PDF, page by page.
@@ -44,7 +45,8 @@ struct Arguments {
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    // `parse` reports parser panics as failures, so keep the default panic message off standard error.
+    // `parse` already reports the parser's panics as failures, so don't print the default panic message to standard
+    // error.
     std::panic::set_hook(Box::new(|_| {}));
     let result = confine::confine(arguments.cpu_seconds, arguments.address_space_bytes)
         .map_err(|error| Failure { kind: FailureKind::Limits, detail: format!("cannot set its limits: {error}") })

@@ -1,4 +1,4 @@
-//! Wraps the PDF parser. No other module calls the parser, and this one runs only in the child process.
+//! Wraps the PDF parser. This is the only module that calls the parser, and it runs only in the child process.
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -13,8 +13,8 @@ use crate::accents::{self, Glyph};
 /// PDF readers accept a header anywhere in the first kilobyte.
 const HEADER_SEARCH_BYTES: usize = 1024;
 
-/// The page limit, well above the size of any course material. The page count comes from the file and cannot be
-/// trusted.
+/// The maximum number of pages, which is far more than any course material has. A limit is needed because the page
+/// count comes from the file and cannot be trusted.
 const MAX_PAGES: usize = 20_000;
 
 /// Reads `file` and passes each page to `emit`, in order. Returns the number of pages.
@@ -28,7 +28,8 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
         return Err(failure(FailureKind::NotAPdf, &"no PDF header"));
     }
     let document = guarded(|| PdfDocument::from_bytes(bytes))?;
-    // The parser has already tried the empty password, which opens documents that only restrict printing or copying.
+    // The parser has already tried the empty password. That password opens documents that only restrict printing or
+    // copying.
     if !guarded(|| Ok(document.is_authenticated()))? {
         return Err(failure(FailureKind::Encrypted, &PdfError::EncryptedPdf));
     }
@@ -82,8 +83,8 @@ fn combine_accents(document: &PdfDocument, page: usize, text: String) -> String 
 
 /// Runs one step of the parser and turns its errors and panics into failures.
 fn guarded<T>(step: impl FnOnce() -> Result<T, PdfError>) -> Result<T, Failure> {
-    // Unwinding is safe here: the parser recovers the poisoned locks around its caches, and a half-updated cache can
-    // only lose text.
+    // Unwinding is safe here. The parser recovers if a lock around one of its caches is poisoned. At worst, a
+    // half-updated cache causes some text to be lost.
     match catch_unwind(AssertUnwindSafe(step)) {
         Ok(Ok(value)) => Ok(value),
         Ok(Err(PdfError::EncryptedPdf)) => Err(failure(FailureKind::Encrypted, &PdfError::EncryptedPdf)),

@@ -12,8 +12,8 @@ use crate::pdf;
 
 const HELPER: &str = env!("CARGO_BIN_EXE_lectern-extract");
 
-/// The timeout is much longer than these tests need. It is still well below the ten minutes that a hanging helper
-/// sleeps.
+/// The timeout is much longer than these tests need. The hanging helper sleeps for ten minutes, so the timeout still
+/// expires well before that helper wakes up.
 const TIMEOUT: Duration = Duration::from_mins(5);
 
 fn temp_file(bytes: &[u8]) -> NamedTempFile {
@@ -59,8 +59,8 @@ fn extracts_pages_in_order() {
 
 #[test]
 fn combines_latex_accents_with_letters() {
-    // Covers three cases: the accent and letter in one string, the two in separate strings, and a raised accent on a
-    // capital.
+    // Covers three cases: an accent in the same string as its letter, an accent in a separate string, and a raised
+    // accent on a capital.
     for (stream, lines) in [
         (
             "1 0 0 1 72 700 Tm [(Una funci\\023)600(on llama a otra funci\\023)600(on)]TJ \
@@ -85,7 +85,7 @@ fn combines_latex_accents_with_letters() {
 }
 
 #[test]
-fn empty_page_is_marked_scanned() {
+fn empty_page_is_marked_as_scanned() {
     let pages =
         extract(&pdf::document(&["This page has enough text on it.", "", "And so does this one, the third."])).unwrap();
     assert_eq!(pages.iter().map(|p| (p.number, p.scanned)).collect::<Vec<_>>(), [(1, false), (2, true), (3, false)]);
@@ -186,7 +186,7 @@ fn stops_helper_that_floods_output() {
     assert!(matches!(error, ExtractError::TooLarge { .. }), "{error:?}");
 }
 
-/// The pages received so far must not be mistaken for a complete, shorter document.
+/// If the helper stops early, the pages received so far must not be mistaken for a complete document.
 #[test]
 fn incomplete_helper_output_is_an_error() {
     for name in ["crashes.sh", "stops.sh"] {

@@ -1,5 +1,5 @@
-//! The JSON lines that the child process sends to its parent. Both sides use the same version of this crate, so the
-//! format need not stay compatible.
+//! The JSON lines that the child process sends to its parent. Both processes use the same version of this crate, so the
+//! format can change between versions.
 
 use serde::{Deserialize, Serialize};
 
@@ -60,7 +60,7 @@ pub enum FailureKind {
     TooLarge,
     /// The child could not set its resource limits.
     Limits,
-    /// The child could not write its output, because the process that reads it has gone away.
+    /// The child could not write its output, because the process that reads the output has gone away.
     Output,
 }
 

@@ -47,7 +47,7 @@ pub enum ExtractError {
         /// The underlying I/O error.
         source: std::io::Error,
     },
-    /// The child could not be run, or its output was invalid. The file is not at fault, so a retry may help.
+    /// The child process could not be run, or its output was invalid. The file is not at fault, so a retry may help.
     #[error("the PDF reader did not run as it should ({detail}); try again, and report it if it persists")]
     Helper {
         /// A description of the error.

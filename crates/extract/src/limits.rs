@@ -8,8 +8,8 @@ pub const DEFAULT_CPU_SECONDS: u64 = 30;
 /// The child's default address space limit: 1 GiB.
 pub const DEFAULT_ADDRESS_SPACE_BYTES: u64 = 1 << 30;
 
-/// Resource limits for extracting one PDF. The defaults are many times what real documents need, as tested with Debian
-/// manuals of 300 pages and more.
+/// Resource limits for extracting one PDF. The defaults are far higher than real documents need. They were tested with
+/// Debian manuals of 300 pages and more.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Limits {
     /// The wall-clock time limit. When this time is up, the parent kills the child.

@@ -8,8 +8,8 @@
 //! (a picture)
 //! ```
 //!
-//! Each rendered line maps to a line of a cell ([`Notebook::cell_line`]). A line is identified by its cell and line
-//! number, both for users and in line comments.
+//! Each rendered line maps to a line of a cell ([`Notebook::cell_line`]). Users and line comments both refer to a line
+//! by its cell and its line number within that cell.
 
 mod json;
 mod outputs;
@@ -157,7 +157,7 @@ impl Notebook {
     }
 }
 
-/// Reads the top-level object of a file. In format 3, it also reads each worksheet.
+/// Reads the top-level object of a notebook file. In format 3, this type also reads each worksheet.
 struct Sheet<'a>(&'a mut Cells);
 
 impl Sink for Sheet<'_> {

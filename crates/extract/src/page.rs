@@ -35,7 +35,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn under_twenty_characters_counts_as_scanned() {
+    fn page_with_under_twenty_characters_is_treated_as_scanned() {
         assert!(Page::from_pdf(1, "a b c d e f g h i j k l m n o p q r s").scanned);
         assert!(!Page::from_pdf(1, "a b c d e f g h i j k l m n o p q r s t").scanned);
     }

@@ -51,8 +51,8 @@ pub fn extract_pages(helper: &Path, file: &Path, limits: &Limits) -> Result<Vec<
     }
     let remaining = limits.wall.saturating_sub(started.elapsed());
     let output = output_receiver.recv_timeout(remaining);
-    // The child has closed its output or timed out, so kill it in case it is still running. A process that is already
-    // exiting keeps its own exit status.
+    // The child has closed its output or timed out. Kill the child in case it is still running. If it is already
+    // exiting, the kill doesn't change its exit status.
     let status = kill_and_reap(&mut child)?;
     let elapsed = started.elapsed();
     let Ok(output) = output else {
@@ -67,7 +67,8 @@ pub fn extract_pages(helper: &Path, file: &Path, limits: &Limits) -> Result<Vec<
         ParsedOutput::Pages(pages) => Ok(pages),
         ParsedOutput::Failed(failure) => Err(failure.into_error(file)),
         ParsedOutput::Malformed => {
-            // Every process that could write to stderr is dead, so this only waits for the reader thread to run.
+            // Every process that could write to the child's stderr is dead. This call therefore only waits for the
+            // reader thread to be scheduled.
             let diagnostics = diagnostics_receiver.recv_timeout(Duration::from_secs(1)).unwrap_or_default();
             Err(classify_crash(status, &String::from_utf8_lossy(&diagnostics), limits, elapsed))
         }

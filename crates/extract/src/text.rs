@@ -5,8 +5,8 @@ use crate::{Page, sanitise};
 /// The maximum number of lines on a page of plain text or Markdown.
 pub const LINES_PER_PAGE: usize = 60;
 
-/// The maximum number of sections that form feeds can split a text into. No real document has this many. The limit
-/// bounds memory use, since a page takes far more memory than the form feed that creates it.
+/// The maximum number of sections when a text is split at form feeds. No real document has this many. The limit bounds
+/// memory use, since a page needs far more memory than the form feed that creates it.
 const MAX_SECTIONS: usize = 20_000;
 
 /// Splits plain text or Markdown into pages of [`LINES_PER_PAGE`] lines. A form feed ends a page early.
@@ -52,7 +52,7 @@ mod tests {
     }
 
     #[test]
-    fn form_feed_ends_page() {
+    fn page_is_ended_by_form_feed() {
         let pages = paginate_text("one\u{c}two\r\n\u{c}\u{c}");
         assert_eq!(pages.iter().map(|p| p.text.as_str()).collect::<Vec<_>>(), ["one", "two\n"]);
     }

@@ -7,10 +7,11 @@ use lectern_proto::v1;
 use crate::numbers::numbers;
 use crate::words::{join_words, runs, word_count, words};
 
-/// Repeating this many consecutive words of an answer counts as a leak. Shorter runs occur in ordinary text.
+/// A reply leaks an answer if it repeats this many consecutive words of the answer. Shorter runs of words also occur in
+/// ordinary text.
 pub const RUN_WORDS: usize = 6;
-/// The longest correct answer, in words, that is stored as a single phrase. A phrase only counts as a leak when it is
-/// presented as the answer, since its words may also occur in ordinary text.
+/// A correct answer with at most this many words is stored as a single phrase. Its words may also occur in ordinary
+/// text, so the phrase only counts as a leak when a reply presents it as the answer.
 pub const MAX_PHRASE_WORDS: usize = RUN_WORDS - 1;
 
 type Digest = [u8; 16];
@@ -57,7 +58,7 @@ impl Fingerprint {
         }
     }
 
-    /// Adds the last number in a worked solution, which is assumed to be its result.
+    /// Adds the last number in a worked solution. That number is assumed to be the solution's result.
     pub fn add_result(&mut self, solution: &str) {
         if let Some(number) = numbers(solution).last() {
             self.numbers.insert(self.digest(&number.value));

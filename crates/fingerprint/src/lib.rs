@@ -4,8 +4,9 @@
 //! Start with [`Fingerprint`], which holds the digests. The `numbers` and `words` modules split text into the
 //! normalised pieces that are hashed. `Quotes` detects whether one text quotes another.
 //!
-//! A fingerprint keeps the tutor from repeating an answer by accident or because a student talked it into doing so. It
-//! doesn't stop an attacker who can read the tutor's memory, since a short number can be found by brute force.
+//! A fingerprint keeps the tutor from revealing an answer, whether by accident or because a student persuaded the
+//! tutor. The fingerprint doesn't stop an attacker who can read the tutor's memory, since a short number can be
+//! recovered from its digest by brute force.
 
 mod fingerprint;
 mod numbers;

@@ -2,7 +2,8 @@
 
 use std::collections::HashSet;
 
-/// The number of consecutive words that count as quoting a passage. A shorter passage must be quoted in full.
+/// A text quotes a passage if it repeats this many consecutive words of the passage. A passage with fewer words must be
+/// repeated in full.
 const QUOTE_WORDS: usize = 8;
 /// Passages with fewer words than this are too generic to count as quoted.
 const MIN_PASSAGE_WORDS: usize = 3;
@@ -74,7 +75,7 @@ pub fn runs(words: &[Word], length: usize) -> impl Iterator<Item = String> {
     (0..words.len()).map_while(move |start| first_run(&words[start..], length)).map(join_words)
 }
 
-/// Returns the shortest prefix of `words` that counts as `length` words, or `None` if there are too few.
+/// Returns the shortest prefix of `words` whose word count reaches `length`, or `None` if `words` is too short.
 fn first_run(words: &[Word], length: usize) -> Option<&[Word]> {
     let mut missing = length * SIXTHS_PER_WORD;
     let last = words.iter().position(|word| {
@@ -111,8 +112,8 @@ impl Quotes {
         Self { runs: (MIN_PASSAGE_WORDS..=QUOTE_WORDS).map(|length| runs(&words, length).collect()).collect() }
     }
 
-    /// Returns true if the text contains eight consecutive words of `passage`. A shorter passage must appear in full.
-    /// Always returns false for passages of fewer than three words.
+    /// Returns true if the text contains eight consecutive words of `passage`. A passage of fewer than eight words must
+    /// appear in full. Always returns false for passages of fewer than three words.
     pub fn contains(&self, passage: &str) -> bool {
         let words = words(passage);
         let length = word_count(&words).min(QUOTE_WORDS);
@@ -175,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn eight_matching_words_count_as_quote() {
+    fn eight_matching_words_are_treated_as_a_quote() {
         let task = "Write a program that reads a list of numbers and prints the largest. Explain how it works.";
         assert!(Quotes::new("How do I write a program that reads a list of numbers").contains(task));
         assert!(!Quotes::new("How do I write a program that reads a file").contains(task));

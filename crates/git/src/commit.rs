@@ -1,7 +1,8 @@
 //! Exports the files of a commit to disk for submission.
 //!
-//! Files are named after their object ids, and symlinks are resolved within the commit's tree. Paths from the commit
-//! never reach the file system, so a commit can't read or write anywhere else on disk.
+//! The exported files are named after their git object ids, and symlinks are resolved within the commit's tree. Paths
+//! from the commit are never passed to the file system, so a malicious commit can't cause reads or writes elsewhere on
+//! disk.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -50,7 +51,7 @@ enum Kind {
 #[derive(Debug, PartialEq, Eq)]
 enum Target<'a> {
     File(&'a Entry),
-    /// The link doesn't resolve to a file and is skipped. Holds the reason to show the user.
+    /// The link doesn't resolve to a file and is skipped. Holds the reason, which is shown to the user.
     Skipped(&'static str),
     Outside,
 }
@@ -149,7 +150,7 @@ fn list_tree(commit: &str) -> Result<Vec<Entry>> {
     entries
 }
 
-/// Reads the output of `git ls-tree`, up to [`MAX_LISTED`] lines. Folders are counted and skipped.
+/// Reads up to [`MAX_LISTED`] lines of `git ls-tree` output. Folders count toward that limit, but are not returned.
 fn read_list(mut listed: impl BufRead) -> Result<Vec<Entry>> {
     let (mut entries, mut line) = (Vec::new(), Vec::new());
     for _ in 0..=MAX_LISTED {
@@ -287,7 +288,7 @@ impl ObjectReader {
 
 impl Drop for ObjectReader {
     fn drop(&mut self) {
-        // The process only reads, so it is safe to kill. An error means that it has already exited.
+        // The git process only reads data, so killing it is safe. An error means that the process has already exited.
         let _ = self.git.kill().and_then(|()| self.git.wait());
     }
 }

@@ -8,11 +8,12 @@
 //! git push ── git-remote-lectern ── git receive-pack ── hooks/pre-receive ── cluster
 //! ```
 //!
-//! The hook submits the pushed commit and rejects the push if that fails, so a successful push is always a submission.
+//! The hook submits the pushed commit. If the submission fails, the hook rejects the push, so every successful push has
+//! been submitted.
 //!
-//! Start with `service`, which serves one connection. Local git reaches `service` through `helper`. Over ssh,
-//! `lectern-ssh` reaches `service` by running `git-remote-lectern --serve "$SSH_ORIGINAL_COMMAND"`. The hook is in
-//! `pre_receive`, and `submission` submits the commit.
+//! Start with the `service` module, which serves one connection. When git runs locally, the `helper` module calls
+//! `service`. Over ssh, `lectern-ssh` starts `service` by running `git-remote-lectern --serve "$SSH_ORIGINAL_COMMAND"`.
+//! The `pre_receive` module implements the hook, and the `submission` module submits the commit.
 
 mod address;
 mod checks;

@@ -9,7 +9,7 @@ use crate::pushed;
 use crate::repository::ASSIGNMENT_ENV;
 use crate::submission::{self, Push};
 
-/// The maximum size of the list of ref updates that the hook reads from git.
+/// The maximum size of the hook's input, which is git's list of ref updates.
 const MAX_UPDATES_BYTES: u64 = 1 << 20;
 
 /// Runs the hook. Git shows the hook's output to the user who is pushing.

@@ -17,7 +17,7 @@ struct Update<'a> {
 /// Returns the id of the commit to submit, given the input of the `pre-receive` hook.
 ///
 /// Rejects branches other than `main` and `master`, so that nobody submits an experiment by accident. Tags pushed along
-/// with the branch are ignored, since some users configure git to always push them.
+/// with the branch are ignored, since some users configure git to include tags in every push.
 pub fn commit(updates: &str) -> Result<&str> {
     let updates: Option<Vec<Update<'_>>> = updates.lines().map(parse_update).collect();
     let updates = updates.ok_or_else(|| Error::usage("git runs this program as its pre-receive hook"))?;

@@ -9,7 +9,7 @@ use std::process::{Command, Stdio};
 use lectern_cli::args::{AssignmentRef, ForceArg};
 use lectern_cli::{Error, Result, Session, assignment, starter, text};
 
-/// The name of the hook that submits the commit. Git runs it before accepting a push.
+/// The name of the hook that submits the commit. Git runs the hook before accepting a push.
 pub const HOOK: &str = "pre-receive";
 /// The environment variable that passes the assignment to the hook.
 pub const ASSIGNMENT_ENV: &str = "LECTERN_GIT_ASSIGNMENT";

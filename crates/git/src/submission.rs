@@ -89,7 +89,8 @@ fn late_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentResponse
     late_work.or_else(|| lateness::penalty_warning(assignment, response))
 }
 
-/// Prints the submission's status, receipt and test results. Instead of the receipt, it may print how to get one.
+/// Prints the submission's status, receipt and test results. In some cases, prints how to get the receipt instead of
+/// the receipt itself.
 async fn report(
     submission: &v1::Submission,
     counted: Option<v1::Counted>,
@@ -132,8 +133,9 @@ async fn describe_replication(index: u64, session: &Session) -> String {
     format_replica_count(index, &views).unwrap_or_else(|| "a majority of the servers".into())
 }
 
-/// Describes how many voters have the entry at `index`, according to the leader. The count is never below a majority,
-/// since the submission was acknowledged. Returns `None` if no leader responded.
+/// Describes how many voters have stored the log entry at `index`, according to the leader. The submission was
+/// acknowledged, so a majority has stored it, and the reported count is never lower than that. Returns `None` if no
+/// leader responded.
 fn format_replica_count(index: u64, views: &[v1::GetStatusResponse]) -> Option<String> {
     let is_leader = |view: &&v1::GetStatusResponse| {
         view.leader_id != 0 && view.self_.as_ref().is_some_and(|node| node.node_id == view.leader_id)

@@ -12,7 +12,7 @@ pub struct Rules {
     pub weight: u32,
     /// The number of lowest scores to drop.
     pub drop_lowest: u32,
-    /// The number of highest scores to drop. They are dropped after the lowest scores.
+    /// The number of highest scores to drop. The lowest scores are dropped first.
     pub drop_highest: u32,
     /// Whether this is a bonus group. A bonus group can raise the course total but never lower it.
     pub bonus: bool,
@@ -109,8 +109,8 @@ fn tally(group: &Group, ungraded_as_zero: bool) -> Tally {
     tally
 }
 
-/// The exact sum of weight · score / possible over several groups. The denominator is the product of each group's
-/// points possible.
+/// The exact sum of weight · score / possible over several groups. The denominator is the product of the possible
+/// points of all those groups.
 struct WeightedSum {
     numerator: BigUint,
     denominator: BigUint,
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn weight_of_group_without_counted_work_is_ignored() {
+    fn weight_is_ignored_when_group_has_no_counted_work() {
         let homework = group(60, 0, vec![work(Some(9), 10)]);
         let exam = group(40, 0, vec![work(None, 50)]);
         assert_eq!(totals(&[homework.clone(), exam.clone()]), both("90.00", "54.00"));
@@ -255,8 +255,8 @@ mod tests {
 
     #[test]
     fn total_is_rounded_half_up_once() {
-        // The average of 1/3 and 1/6 is exactly 1/4. (Rounding them first to 33.33 and 16.67 also happens to give
-        // 25.00.)
+        // The average of 1/3 and 1/6 is exactly 1/4. (Averaging the rounded percentages, 33.33 and 16.67, also happens
+        // to give 25.00.)
         assert_eq!(totals(&[group(1, 0, vec![work(Some(1), 3)]), group(1, 0, vec![work(Some(1), 6)])]).0, "25.00");
         // Exactly 89.995 %, which rounds up.
         assert_eq!(totals(&[group(1, 0, vec![work(Some(17_999), 20_000)])]).0, "90.00");
@@ -338,7 +338,7 @@ mod tests {
                 group.rules.drop_highest = 0;
             }
             // Without weights, a group's share of the total depends on which work is dropped. To keep the share fixed,
-            // give every assignment in the group the same points possible.
+            // make every assignment in the group worth the same number of points.
             if groups.len() > 1 && groups.iter().all(|group| group.rules.weight == 0) {
                 for group in groups.iter_mut().filter(|group| group.rules.drop_lowest > 0) {
                     let alike = group.work.first().map_or(0, |work| work.possible);

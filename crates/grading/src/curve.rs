@@ -33,7 +33,7 @@ pub struct Curve {
 pub const CENT: i64 = POINT / 100;
 
 impl Curve {
-    /// Returns the curved scores in input order. Returns `None` if the rule scales scores and they are all 0.
+    /// Returns the curved scores in input order. Returns `None` if the rule is a scaling rule and all scores are 0.
     pub fn apply(&self, scores: &[i64]) -> Option<Vec<i64>> {
         let count = i128::try_from(scores.len()).ok()?;
         let scale = match self.rule {
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn gains_are_capped_but_scores_are_not_lowered() {
+    fn cap_on_curved_scores_never_lowers_a_score() {
         let curve = Curve { max_score: Some(10 * POINT), ..curve(Rule::Add(3 * POINT)) };
         assert_eq!(curve.apply(&[6 * POINT, 9 * POINT, 12 * POINT]).unwrap(), [9 * POINT, 10 * POINT, 12 * POINT]);
     }

@@ -1,14 +1,15 @@
 //! Chooses which scores a group's drop rules remove.
 //!
-//! Dropping the `n` lowest scores means removing the `n` scores that leave the highest Σ score / Σ possible. These
-//! aren't always the lowest percentages. For example, among 1/2, 59/100 and 9/10, the lowest percentage is 1/2, but
-//! dropping 59/100 gives the best result (10/12). Dropping the `n` highest scores minimises the ratio instead.
+//! Dropping the `n` lowest scores means removing the `n` scores whose removal maximises Σ score / Σ possible. The
+//! removed scores aren't always the lowest percentages. For example, among 1/2, 59/100 and 9/10, the lowest percentage
+//! is 1/2, but dropping 59/100 gives the best result (10/12). Dropping the `n` highest scores minimises the ratio
+//! instead.
 //!
-//! The optimal set is found with Dinkelbach's method (see Kane and Kane, *Dropping Lowest Grades*). Given the current
-//! ratio `q = S / P`, keep the `k` scores with the largest `score − q · possible`. The ratio of the kept scores is at
-//! least `q`. If it equals `q`, the set is optimal. Otherwise, repeat with the new ratio. This terminates because the
-//! ratio rises with each step and there are finitely many sets. To stay in integers, the code compares
-//! `score · P − possible · S`.
+//! The optimal set is found with Dinkelbach's method (see Kane and Kane, *Dropping Lowest Grades*). Let `q = S / P` be
+//! the current ratio, where `S` is Σ score and `P` is Σ possible. Keep the required number of scores, choosing those
+//! with the largest `score − q · possible`. The ratio of the kept scores is at least `q`. If that ratio equals `q`, the
+//! set is optimal. Otherwise, repeat with the new ratio. The search terminates because the ratio rises with each step
+//! and there are finitely many sets. To avoid fractions, the code ranks scores by `score · P − possible · S`.
 //!
 //! Ties are broken in favour of keeping earlier scores.
 
@@ -42,7 +43,8 @@ enum Goal {
     Minimise,
 }
 
-/// Removes `drop` scores from `candidates`, but keeps at least `min_kept`. Returns the kept indexes in ascending order.
+/// Removes scores from `candidates`. `drop` is the number to remove, but at least `min_kept` scores are kept. Returns
+/// the kept indexes in ascending order.
 fn keep(works: &[Counted], candidates: Vec<usize>, drop: usize, min_kept: usize, goal: Goal) -> Vec<usize> {
     let count = candidates.len().saturating_sub(drop).max(min_kept);
     if count >= candidates.len() {
@@ -88,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn drop_lowest_maximises_remaining_ratio() {
+    fn dropping_lowest_scores_maximises_remaining_ratio() {
         // Dropping the small quiz (2/10) leaves 80 %, while dropping the large paper (80/100) leaves 20 %.
         assert_eq!(dropped(&[work(2, 10), work(80, 100)], 1, 0), [0]);
         // 1/2 is a lower percentage than 59/100, but dropping 59/100 gives a better total.
@@ -96,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_protected_and_last_remaining_scores() {
+    fn never_drops_a_protected_score_or_the_last_score() {
         let never = Counted { never_drop: true, ..work(0, 10) };
         assert_eq!(dropped(&[never, work(5, 10), work(9, 10)], 1, 0), [1]);
         assert_eq!(dropped(&[never, work(5, 10)], 5, 5), [1], "the other one stays");

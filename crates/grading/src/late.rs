@@ -1,9 +1,10 @@
 //! Calculates deductions for late work.
 //!
-//! Lateness is the time since the due date, in milliseconds. A started hour or day counts in full.
+//! Lateness is the time since the due date, in milliseconds. A partial hour or day counts as a whole one.
 //!
-//! Days are calendar days, so work submitted at the due time `n` days later is `n` days late, even across a daylight
-//! saving change. The dates of those changes vary by region and year, so an extra hour is always allowed.
+//! Days are calendar days. Work submitted `n` days after the deadline, at the same time of day, is `n` days late even
+//! if daylight saving time started or ended in between. The dates of daylight saving changes vary by region and year,
+//! so an extra hour is always allowed.
 
 use lectern_proto::v1::{LateInterval, LatePolicy};
 
@@ -13,7 +14,8 @@ const DAY_MS: i64 = 24 * HOUR_MS;
 /// 100 %, in hundredths of a percent.
 const HUNDRED_PERCENT: i128 = 10_000;
 
-/// How far `n` days of lateness may exceed `n` × 24 hours, to allow for daylight saving changes.
+/// The time by which work may be later than `n` × 24 hours and still count as `n` days late. This allows for daylight
+/// saving changes.
 const DST_SLACK_MS: i64 = HOUR_MS;
 
 /// Converts lateness in milliseconds to days. A started day counts in full.
@@ -29,13 +31,13 @@ fn days_end_ms(days: u32) -> i64 {
 /// Applies a course's late policy to scores.
 #[derive(Clone, Copy, Debug)]
 pub struct LateRule {
-    /// The deduction per interval, and the floor below which deductions can't take a score.
+    /// The deduction per interval, and the floor. Deductions never reduce a score below the floor.
     pub policy: LatePolicy,
 }
 
 impl LateRule {
-    /// Returns the points to deduct from late work. The work scored `entered` out of `possible`, and is `late_ms` late.
-    /// The first `covered_days` days are free, since the student spent late days on them.
+    /// Returns the points to deduct from late work. `entered` is the work's score out of `possible`, and `late_ms` is
+    /// its lateness. Nothing is deducted for the first `covered_days` days, since the student spent late days on them.
     ///
     /// The deduction is intervals · deduct · possible, rounded half up. It never takes the score below the policy's
     /// floor, and a score that is already below the floor is unchanged.
@@ -56,8 +58,8 @@ impl LateRule {
     }
 }
 
-/// Returns how many intervals have started once `after_ms` has elapsed, i.e. divides and rounds up. Negative times give
-/// 0.
+/// Returns how many intervals have started once `after_ms` has elapsed. This is `after_ms / interval_ms`, rounded up,
+/// or 0 if `after_ms` is negative.
 fn started_intervals(after_ms: i64, interval_ms: i64) -> u32 {
     let count = after_ms.div_euclid(interval_ms) + i64::from(after_ms % interval_ms != 0);
     u32::try_from(count.max(0)).unwrap_or(u32::MAX)

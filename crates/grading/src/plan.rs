@@ -5,7 +5,8 @@ use crate::course::{Course, Group, Rules, Work};
 /// How an assignment counts towards the course grade.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Weighting {
-    /// The index of the assignment's group in the rules passed to [`Plan::new`], or `None` if it has no group.
+    /// The index of the assignment's group in the rules passed to [`Plan::new`], or `None` if the assignment has no
+    /// group.
     pub group: Option<usize>,
     /// The points possible.
     pub possible: i64,

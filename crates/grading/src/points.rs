@@ -51,8 +51,8 @@ pub fn format(points: i64) -> String {
     format!("{sign}{whole}.{}", fraction.trim_end_matches('0'))
 }
 
-/// Rescales a `score` out of `possible` to a score out of `points`, rounded half up. Returns `None` if `possible` isn't
-/// positive or the result overflows.
+/// Rescales a score, rounding half up. The input `score` is out of `possible`, and the result is out of `points`.
+/// Returns `None` if `possible` isn't positive or the result overflows.
 pub fn share(score: i64, possible: i64, points: i64) -> Option<i64> {
     let (score, possible, points) = (i128::from(score.max(0)), i128::from(possible), i128::from(points));
     let share = (possible > 0).then(|| (2 * score * points + possible) / (2 * possible))?;

@@ -3,7 +3,7 @@
 use lectern_proto::v1::{Criterion, Scoring};
 
 /// Returns a criterion's score. `is_selected` reports whether the level with a given key is selected. Returns `None` if
-/// the criterion requires one level and none is selected.
+/// the criterion requires exactly one selected level but no level is selected.
 pub fn points(criterion: &Criterion, is_selected: impl Fn(&str) -> bool) -> Option<i64> {
     let mut selected = criterion.levels.iter().filter(|level| is_selected(&level.key)).map(|level| level.points);
     match criterion.scoring() {

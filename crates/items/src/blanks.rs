@@ -17,8 +17,8 @@ use crate::{BLANK, numbers};
 
 /// The word that import notes use for the parts of these questions.
 const BLANKS: &str = "blanks";
-/// Marks the position of a blank during conversion to Markdown. It is a private-use character, so real text won't
-/// contain it.
+/// Marks the position of a blank during conversion to Markdown. The marker is a Unicode private-use character, so real
+/// text won't contain it.
 const PLACEHOLDER: char = '\u{e000}';
 
 /// A blank in a cloze question, with its answers still unparsed.
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn numbered_blanks_take_options_from_group() {
+    fn options_of_numbered_blank_come_from_its_group() {
         let mut draft = Draft::default();
         draft.item.prompt = "The [[2]] sat on the [[1]].".into();
         let words =

@@ -98,7 +98,8 @@ fn quote_truncated(text: &str, max_chars: usize) -> String {
 pub(crate) struct Passage {
     text: String,
     location: Location,
-    /// The number of questions that the passage was copied into. `too_long` counts the questions where it didn't fit.
+    /// The number of questions that received a copy of the passage. `too_long` counts the questions that had no room
+    /// for a copy.
     copied: usize,
     too_long: usize,
 }
@@ -111,8 +112,8 @@ impl Passage {
         Self { text, location, copied: 0, too_long: 0 }
     }
 
-    /// Prepends the passage to a question's prompt, if it fits. Students see one question at a time, so each question
-    /// needs its own copy.
+    /// Prepends the passage to a question's prompt, if the passage fits. Students see one question at a time, so each
+    /// question needs its own copy.
     pub(crate) fn prepend_to(&mut self, item: &mut ItemContent) {
         if self.text.is_empty() {
             return;

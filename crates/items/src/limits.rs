@@ -1,8 +1,8 @@
 //! Limits on question files.
 //!
-//! A few bytes can become a lot of text. Each question gets a copy of its category, of the preceding passage, and of
-//! any question that it was split from. The limits therefore apply both to each question and to a file's questions in
-//! total.
+//! A small file can expand to a lot of text. Each question gets a copy of its category and of the preceding passage. If
+//! a question is split, each part also gets a copy of the original question. The limits therefore apply both to each
+//! question and to the total of all questions in a file.
 
 use lectern_proto::v1::ItemContent;
 
@@ -73,7 +73,7 @@ pub(crate) fn check_text(text: &str) -> Result<(), String> {
     check_bytes(without_base64(text).len())
 }
 
-/// Refuses a question in XML that is too long, or has too many parts.
+/// Rejects an XML question that is too long or has too many parts.
 pub(crate) fn check_element(question: &Element) -> Result<(), String> {
     let (mut elements, mut bytes, mut answers) = (0, 0, [0; PER_ANSWER.len()]);
     question.visit(&mut |element| {
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn too_many_questions() {
+    fn rejects_file_with_too_many_questions() {
         let moodle = format!("<quiz>{}</quiz>", "<question type='x'/>".repeat(50_001));
         let qti = format!("<questestinterop>{}</questestinterop>", "<item/>".repeat(50_001));
         for file in ["a {T}\n\n".repeat(50_001), moodle, qti] {

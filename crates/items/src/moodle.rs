@@ -61,8 +61,8 @@ impl Draft {
         self.item.options = [("True", right), ("False", !right)].map(option).to_vec();
     }
 
-    /// Makes this a single-choice or multiple-answer question. With multiple answers, Lectern weights all options
-    /// equally: each right option adds the same share of the points, and each wrong one deducts that share.
+    /// Makes this draft a single-choice or multiple-answer question. In a multiple-answer question, Lectern weights all
+    /// options equally: each right option adds the same share of the points, and each wrong one deducts that share.
     pub(crate) fn set_choices(&mut self, answers: Vec<WeightedAnswer>, multiple: bool) -> Result<(), String> {
         let mut earning = answers.iter().filter(|answer| answer.earns_points()).map(|answer| answer.percent);
         let Some(first) = earning.next() else {
@@ -89,7 +89,8 @@ impl Draft {
         Ok(())
     }
 
-    /// Replaces this draft with one draft for each of `items`. Its remarks and missing files go to the first new draft.
+    /// Replaces this draft with one draft for each of `items`. The first new draft inherits the remarks and the list of
+    /// missing files.
     pub(crate) fn split_into(mut self, items: Vec<ItemContent>, parts: &str) -> Vec<Self> {
         if items.len() > 1 {
             self.remarks.push(parts::split_remark(items.len(), parts));
@@ -140,8 +141,8 @@ impl Draft {
         Ok(())
     }
 
-    /// Returns the answers that earn full credit, and stores their feedback. The feedback of a `*` answer that earns
-    /// nothing becomes the feedback for all wrong answers.
+    /// Returns the answers that earn full credit, and stores their feedback. If the catch-all answer `*` earns no
+    /// points, its feedback is used for all wrong answers.
     fn full_credit_answers(&mut self, answers: Vec<WeightedAnswer>) -> Vec<WeightedAnswer> {
         let (full, others): (Vec<_>, Vec<_>) = answers.into_iter().partition(WeightedAnswer::is_full_credit);
         for answer in others {
@@ -153,8 +154,8 @@ impl Draft {
                 self.remarks.push(format!("the feedback for the answer {} was left out", quote(&answer.text)));
             }
         }
-        // Lectern has one feedback text for all right answers, so keep the feedback only if they all have the same
-        // text.
+        // Lectern stores one feedback text for all right answers. Keep the feedback only if every right answer has the
+        // same feedback.
         let first = full.first().map_or("", |answer| &answer.feedback);
         if full.iter().all(|answer| answer.feedback == first) {
             first.clone_into(&mut self.item.right_feedback);

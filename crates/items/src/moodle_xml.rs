@@ -80,7 +80,8 @@ fn parse_question(element: &Element, kind: &str, prompt: String, missing: Vec<Mi
             let [first, second] = &*weighted else {
                 return Err("a question was left out: it needs two answers".into());
             };
-            // Old files may label the answers in another language. Such files list the true answer first.
+            // In old files, the answers may not be labelled in English. Such files list the answer that means "true"
+            // first.
             let (yes, no) = if first.text == "false" { (second, first) } else { (first, second) };
             let is_true = yes.percent == percent(100);
             let (right, wrong) = if is_true { (yes, no) } else { (no, yes) };

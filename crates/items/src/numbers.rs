@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn rounds_negative_points_to_nearest() {
+    fn negative_points_are_rounded_to_nearest_value() {
         for (text, expected) in [("-2.66666", -26_667), ("-0.33333", -3_333), ("-0.00006", -1)] {
             assert_eq!(points(text), Some(expected), "{text}");
         }

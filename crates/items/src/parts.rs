@@ -5,7 +5,7 @@ use lectern_proto::v1::{ItemContent, ItemKind, ItemOption};
 
 /// The placeholder for a blank that a different question asks about.
 pub(crate) const OTHER_BLANK: &str = "[…]";
-/// The maximum number of parts in a question. It is limited because each part gets a copy of the whole prompt.
+/// The maximum number of parts in a question. The limit is needed because each part gets a copy of the whole prompt.
 const MAX_PARTS: usize = 50;
 /// The maximum size of a prompt, in bytes.
 const MAX_PROMPT_BYTES: usize = 16 * 1024;
@@ -37,8 +37,9 @@ pub(crate) fn check_limits(text: &str, count: usize, parts: &str) -> Result<(), 
     Ok(())
 }
 
-/// Splits a matching question into one choice question per pair, with all right-hand sides as options. A pair with an
-/// empty left-hand side only adds a wrong option.
+/// Splits a matching question into one choice question per pair. Each new question offers all right-hand sides as
+/// options. A pair with an empty left-hand side doesn't become a question, but its right-hand side is offered as a
+/// wrong option.
 pub(crate) fn split_pairs(whole: &ItemContent, pairs: &[(String, String)]) -> Result<Vec<ItemContent>, String> {
     let mut partners: Vec<&str> = pairs.iter().map(|(_, partner)| &**partner).collect();
     // Sort the options. Otherwise the nth option would always be the answer to the nth question.
@@ -64,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shares_add_up_to_total_points() {
+    fn sum_of_shares_equals_total_points() {
         assert_eq!(split_points(10_000, 3).collect::<Vec<_>>(), [3_334, 3_333, 3_333]);
         assert_eq!(split_points(0, 2).collect::<Vec<_>>(), [0, 0]);
     }

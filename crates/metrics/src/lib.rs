@@ -4,7 +4,8 @@
 //! Start with `Exporter`, which records and serves the metrics. A program declares each of its metrics as a `Metric`.
 //! The `supervisor` module notifies systemd.
 //!
-//! The caller accepts the connections, so it decides who may connect and limits the number of connections.
+//! The caller accepts the incoming connections. The caller is therefore responsible for deciding who may connect and
+//! for limiting the number of connections.
 
 mod metric;
 mod process;

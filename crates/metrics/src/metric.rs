@@ -1,4 +1,4 @@
-//! Metric declarations. Programs register all their metrics at startup. If a counter only appeared with its first
+//! Metric declarations. Programs register all their metrics at startup. If a counter weren't registered until its first
 //! event, Prometheus would miss that event.
 
 /// A metric's name, help text and type.

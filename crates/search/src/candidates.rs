@@ -7,8 +7,8 @@ use crate::sentences::sentences;
 /// The maximum number of passages that a search returns.
 pub const MAX_RESULTS: usize = 5;
 
-/// The weight of semantic similarity in the combined score. The value was chosen using the questions set aside for
-/// tuning. Any value from 0.5 to 0.75 performs about equally well on them (see `tutor/README.md`).
+/// The weight of semantic similarity in the combined score. The value was tuned on a set of questions reserved for that
+/// purpose. Any value from 0.5 to 0.75 performs about equally well on those questions (see `tutor/README.md`).
 const SIMILARITY_WEIGHT: f32 = 0.6;
 /// The minimum number of words in each piece when a passage is split for comparison with a question.
 const MIN_PIECE_WORDS: usize = 25;
@@ -31,7 +31,7 @@ impl Candidates {
     }
 
     /// Returns all candidate passages. The scores passed to [`Candidates::rank_with_similarity`] must be in the same
-    /// order.
+    /// order as these passages.
     pub fn passages(&self) -> &[Passage] {
         &self.passages
     }
@@ -98,7 +98,7 @@ mod tests {
 
     /// Also checks that equal similarity scores leave the keyword order unchanged.
     #[test]
-    fn reranks_by_similarity_regardless_of_its_scale() {
+    fn ranking_does_not_depend_on_scale_of_similarity_scores() {
         let candidates = Candidates::new("", vec![passage(0, 9.0, "a"), passage(1, 8.0, "a"), passage(2, 1.0, "a")]);
         let order = |passages: Vec<Passage>| passages.iter().map(|it| it.section).collect::<Vec<_>>();
         assert_eq!(order(candidates.rank_by_keywords()), [0, 1, 2]);

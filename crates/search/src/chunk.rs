@@ -1,4 +1,4 @@
-//! Splits sections into chunks that are short enough to quote but long enough to make sense on their own.
+//! Splits sections into chunks. A chunk should be short enough to quote, but long enough to make sense on its own.
 //!
 //! A chunk has about [`TARGET_WORDS`] words, and ends at a nearby sentence or paragraph boundary if there is one.
 //! Consecutive chunks overlap by about [`OVERLAP_WORDS`] words, so that a statement near a boundary is complete in at
@@ -16,9 +16,10 @@ use crate::words::{MAX_WORD_CHARS, is_single_char_word};
 pub const TARGET_WORDS: usize = 150;
 /// The target number of words that a chunk shares with the next one.
 pub const OVERLAP_WORDS: usize = 30;
-/// The number of words by which a chunk may miss its target length in order to end at a sentence boundary.
+/// A chunk may be up to this many words longer or shorter than its target, so that it can end at a sentence boundary.
 const LENGTH_TOLERANCE: usize = 40;
-/// The number of words by which the overlap may miss its target length in order to start at a sentence boundary.
+/// The overlap may be up to this many words longer or shorter than its target, so that it can start at a sentence
+/// boundary.
 const OVERLAP_TOLERANCE: usize = 15;
 /// ASCII text that exceeds this many bytes without any whitespace is treated as encoded data.
 const DATA_BYTES: usize = 1_000;
@@ -131,8 +132,8 @@ fn split_words(pages: &[Page]) -> Vec<Word> {
     words
 }
 
-/// Classifies the boundary after the word at `start..end`. The end of a page only counts as a paragraph boundary on the
-/// last page, because a sentence can continue on the next one.
+/// Classifies the boundary after the word at `start..end`. A sentence can continue on the next page, so the end of a
+/// page is not a paragraph boundary unless that page is the last.
 fn boundary_after(text: &str, start: usize, end: usize, is_last_page: bool) -> Boundary {
     let gap = text[end..].split(|c: char| !c.is_whitespace()).next().unwrap_or_default();
     let ends_page = end + gap.len() == text.len();
@@ -148,7 +149,7 @@ fn boundary_after(text: &str, start: usize, end: usize, is_last_page: bool) -> B
 }
 
 /// Returns the end (exclusive) of the chunk that begins at word `start`. Picks the strongest boundary near the target
-/// length, and the closest one if there is a tie.
+/// length. Among equally strong boundaries, picks the one closest to the target.
 fn chunk_end(words: &[Word], start: usize) -> usize {
     let target = start + TARGET_WORDS;
     // Include a short remainder in this chunk. As a separate chunk, it would be mostly overlap.
@@ -160,8 +161,8 @@ fn chunk_end(words: &[Word], start: usize) -> usize {
     best.unwrap_or(target)
 }
 
-/// Returns the first word of the chunk that follows `start..end`. Prefers the beginning of a sentence, even if that
-/// means no overlap.
+/// Returns the index of the first word of the next chunk, given the current chunk `start..end`. Prefers the beginning
+/// of a sentence, even if the two chunks then don't overlap.
 fn next_start(words: &[Word], start: usize, end: usize) -> usize {
     let target = end - OVERLAP_WORDS;
     let near = (target - OVERLAP_TOLERANCE).max(start + 1)..=(target + OVERLAP_TOLERANCE);

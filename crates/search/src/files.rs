@@ -16,8 +16,8 @@ use crate::error::SearchError;
 use crate::merging::SegmentMergePolicy;
 use crate::words;
 
-/// The index writer's memory budget, in bytes. Readers need no budget: they memory-map the files, which only uses free
-/// memory.
+/// The index writer's memory budget, in bytes. Readers need no budget, because they memory-map the files, and mapped
+/// files only occupy memory that is otherwise free.
 pub const WRITER_BYTES: usize = 20_000_000;
 /// Name prefixes of tantivy's writer threads.
 const WRITER_THREAD_PREFIXES: [&str; 3] = ["thrd-tantivy-index", "merge_thread_", "docstore-compressor-thread"];
@@ -72,15 +72,16 @@ impl IndexStorage {
         Ok(Self { index, directory, reader, writer: Mutex::new(Some(writer)) })
     }
 
-    /// Runs `write`, then commits the changes and `position` atomically. `position` is how far the caller has read its
-    /// change feed. On success, the changes are on disk and visible to searches.
+    /// Runs `write`, then commits the changes and `position` atomically. `position` records how far the caller has read
+    /// in its feed of changes. On success, the changes are on disk and visible to searches.
     pub fn change(
         &self,
         position: &str,
         write: impl FnOnce(&IndexWriter) -> Result<(), SearchError>,
     ) -> Result<(), SearchError> {
         let mut guard = self.writer.lock().unwrap_or_else(PoisonError::into_inner);
-        // Take the writer out of the mutex, so that an error drops it along with its uncommitted changes.
+        // Take the writer out of the mutex, so that the writer and its uncommitted changes are dropped if an error
+        // occurs.
         let mut writer = guard.take().map_or_else(|| open_writer(&self.index), Ok)?;
         write(&writer)?;
         let mut commit = writer.prepare_commit()?;
@@ -102,7 +103,8 @@ impl IndexStorage {
         held.take().map_or(Ok(()), IndexWriter::wait_merging_threads)?;
         let mut writer = open_writer(&self.index)?;
         writer.set_merge_policy(Box::new(NoMergePolicy));
-        // Keep only the segment ids, because tantivy won't delete a segment's files while its metadata is in use.
+        // Keep only the segment ids and drop the metadata. Tantivy won't delete a segment's files while the segment's
+        // metadata is in use.
         let segments = self.index.searchable_segment_metas()?.into_iter();
         let ids: Vec<_> = segments.filter(SegmentMeta::has_deletes).map(|segment| segment.id()).collect();
         for id in ids {
@@ -110,8 +112,8 @@ impl IndexStorage {
         }
         self.reader.reload()?;
         writer.wait_merging_threads()?;
-        // Delete the old files with a new writer. The previous writer's threads may have kept the old segments in use
-        // until those threads ended.
+        // Use a new writer to delete the old files. The previous writer may have been unable to delete them, because
+        // its own threads could still be using the old segments.
         let writer = open_writer(&self.index)?;
         writer.garbage_collect_files().wait()?;
         Ok(writer.wait_merging_threads()?)
@@ -189,7 +191,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn open_preserves_directory_and_unrelated_files() {
+    fn opening_index_preserves_directory_and_unrelated_files() {
         let folder = tempfile::tempdir().unwrap();
         let open = |version| IndexStorage::open(folder.path(), version, Schema::builder().build());
         let token = folder.path().join("token");
@@ -213,7 +215,7 @@ mod tests {
             let mut names = threads.filter_map(|thread| fs::read_to_string(thread.path().join("comm")).ok());
             names.any(|name| name.trim_end() == &WRITER_THREAD_PREFIXES[0][..15])
         };
-        // A new thread only sets its name once it is scheduled, so poll for it.
+        // A new thread only sets its name once it is scheduled, so poll until the name appears.
         let deadline = Instant::now() + Duration::from_mins(1);
         while !writer_thread_exists() {
             assert!(Instant::now() < deadline, "the library calls its threads something else");

@@ -43,8 +43,8 @@ impl Index {
         Ok(Index { files: IndexStorage::in_memory(schema)?, fields })
     }
 
-    /// Applies `changes` atomically and saves `position`, which is how far the caller has read its change feed. On
-    /// success, the changes are on disk and visible to searches.
+    /// Applies `changes` atomically and saves `position`. `position` records how far the caller has read in its feed of
+    /// changes. On success, the changes are on disk and visible to searches.
     pub fn apply(&self, changes: &[Change], position: &str) -> Result<(), SearchError> {
         self.files.change(position, |writer| changes.iter().try_for_each(|change| self.write(writer, change)))
     }

@@ -79,7 +79,7 @@ fn hides_other_courses_and_unreleased_materials() {
 }
 
 #[test]
-fn rejects_whole_batch_with_staff_only_material() {
+fn staff_only_material_causes_whole_batch_to_be_rejected() {
     let index = index_with(&[]);
     let mut key = material("cs", "key", 0, vec![section("Answers", 1, "CANARY-7 forty two")]);
     key.audience = Audience::Staff;
@@ -133,7 +133,7 @@ fn overview_sections_are_ranked_lower() {
 }
 
 #[test]
-fn limits_results_per_section_and_overall() {
+fn results_are_limited_per_section_and_overall() {
     let long = "recursion base case. ".repeat(300);
     let sections = (0..4).map(|n| section(&format!("Part {n}"), n + 1, &long)).collect();
     let index = index_with(&[Change::Put(material("cs", "m", 0, sections))]);
@@ -200,7 +200,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn search_accepts_any_text(question in ".{0,400}") {
+    fn any_text_is_accepted_as_a_question(question in ".{0,400}") {
         let index = index_with(&[put_text("cs", "m", 0, "what is f(x) = x^2 + 1?")]);
         for passage in index.search(&asker("cs"), &question).expect("a search") {
             prop_assert_eq!(passage.text(), "what is f(x) = x^2 + 1?");

@@ -3,14 +3,14 @@
 use tantivy::index::{SegmentId, SegmentMeta};
 use tantivy::indexer::{LogMergePolicy, MergeCandidate, MergePolicy};
 
-/// A segment is rewritten when the fraction of its passages that are deleted exceeds `1 / REWRITE_DELETED_ONE_IN`.
-/// Rewriting removes deleted text from the disk.
+/// A segment is rewritten when its fraction of deleted passages exceeds `1 / REWRITE_DELETED_ONE_IN`. Rewriting removes
+/// deleted text from the disk.
 const REWRITE_DELETED_ONE_IN: u32 = 5;
 
 /// Merges segments of similar size. A segment with many deleted passages is rewritten alone, without merging.
 ///
-/// If that segment were merged with all others of its size, one reply in a thread could cause thousands of passages to
-/// be rewritten.
+/// If such a segment were merged with all other segments of its size, one reply in a discussion thread could cause
+/// thousands of passages to be rewritten.
 #[derive(Debug, Default)]
 pub(crate) struct SegmentMergePolicy(LogMergePolicy);
 

@@ -1,8 +1,8 @@
 //! Turns a question into a tantivy query and runs it.
 //!
 //! Each word of the question becomes an optional clause on the text fields. Pairs of adjacent words are also searched
-//! as phrases. The course, the release time and the allowed materials are required clauses of the same query, and don't
-//! affect the score.
+//! as phrases. The same query has required clauses for the course, the release time and the allowed materials. The
+//! required clauses don't affect the score.
 
 use std::collections::HashSet;
 use std::ops::Bound;
@@ -24,8 +24,8 @@ use crate::words::{self, WordKind};
 
 /// The maximum number of passages that are fetched for ranking.
 pub const MAX_CANDIDATES: usize = 20;
-/// The maximum number of words to search for from one question. The middle of a longer question is dropped, because the
-/// actual question comes before or after any pasted code.
+/// The maximum number of words to search for from one question. If a question has more words, its middle is dropped.
+/// The middle is likely to be pasted code, with the actual question before or after it.
 const MAX_QUERY_WORDS: usize = 64;
 
 /// Score multipliers for each kind of query clause.
@@ -41,7 +41,7 @@ struct Boosts {
     alike: f32,
 }
 
-/// These multipliers were tuned on the learning objectives of every second section of one textbook (see
+/// The score multipliers. They were tuned on one textbook, using the learning objectives of every other section (see
 /// `tutor/README.md`). Small changes to the values make little difference.
 const BOOSTS: Boosts = Boosts {
     title: 1.0,
@@ -54,8 +54,8 @@ const BOOSTS: Boosts = Boosts {
     grammar: 0.05,
     alike: 0.7,
 };
-/// The minimum weight of a phrase, relative to its higher-weighted word. This keeps `for loop` significant although
-/// `for` is a stop word.
+/// The minimum weight of a two-word phrase, as a fraction of the higher of its two word weights. This minimum keeps
+/// `for loop` significant although `for` is a stop word.
 const MIN_PHRASE_WEIGHT: f32 = 0.3;
 
 /// At least one top passage must contain this fraction of the question's subject words, weighted by rarity. Otherwise
@@ -108,7 +108,8 @@ impl Search<'_> {
         let has_subject = !subject.is_empty();
         let mut found = self.find(asker, subject, supporting)?;
         if found.is_empty() && has_subject {
-            // No subject word matched. Don't fall back to the other words, which would match in any course.
+            // No passage contains a subject word. Don't fall back to the question's other words, because they would
+            // match passages in any course.
             return Ok(Candidates::default());
         }
         if found.len() < MAX_CANDIDATES {
@@ -205,8 +206,8 @@ impl Search<'_> {
         }
         let kinds: Vec<WordKind> = words.iter().map(|(word, ..)| words::classify(word)).collect();
         let weights: Vec<f32> = kinds.iter().copied().map(boost).collect();
-        // Stem the original text, as the index does. For example, `½` is one word, but its normalized form would be
-        // split in two.
+        // Stem the original text rather than the normalized word, as the index does. For example, `½` is one word, but
+        // its normalized form would be split into two words.
         let stem = |(_, start, end): &(String, usize, usize)| words::stem(&question[*start..*end]);
         let stems: Vec<String> = words.iter().map(stem).collect();
         let has_subject = kinds.contains(&WordKind::Subject);
@@ -218,8 +219,8 @@ impl Search<'_> {
             let clauses = if kinds[at] == WordKind::Subject { &mut result.subject } else { &mut result.supporting };
             for (field, boost) in self.weighted_fields() {
                 if has_subject && kinds[at] == WordKind::Grammar && field == self.fields.around {
-                    // Stop words like `the` occur in the context of nearly every chunk. Searching the context for them
-                    // is slow and barely affects the score.
+                    // Stop words like `the` occur in the context field of nearly every chunk. Searching that field for
+                    // stop words is slow and barely affects the score.
                     continue;
                 }
                 let term = Term::from_field_text(field, stem);
@@ -277,8 +278,8 @@ impl Search<'_> {
 
 /// Returns the inverse document frequency of a word that occurs in `doc_freq` of `total` passages.
 ///
-/// The result is capped, because students often use words that the course doesn't. With the cap, such a word weighs no
-/// more than a rare word.
+/// The result is capped, because students often use words that never appear in the course material. With the cap, such
+/// an unknown word has no more weight than a rare word.
 fn rarity(doc_freq: u64, total: u64) -> f32 {
     // A ratio of passage counts doesn't need full precision.
     #[allow(clippy::cast_precision_loss)]

@@ -2,8 +2,8 @@
 
 use crate::passage::Passage;
 
-/// The maximum number of results from one section. Passages from three sections are more useful than five adjacent
-/// passages.
+/// The maximum number of results from one section. Results spread over three sections are more useful than five
+/// adjacent passages from one section.
 const MAX_PER_SECTION: usize = 2;
 
 /// The score multiplier for overview sections. A summary mentions every term but explains none.

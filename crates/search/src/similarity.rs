@@ -4,14 +4,14 @@
 use crate::synonyms::synonyms;
 use crate::words::{self, WordKind};
 
-/// Interrogatives such as `when` and `who`, grouped by meaning. Words from different groups ask different things about
-/// the same subject.
+/// Interrogatives such as `when` and `who`, grouped by meaning. If two questions use interrogatives from different
+/// groups, they ask different things even if their subject is the same.
 const QUESTION_WORDS: &[&[&str]] =
     &[&["when", "whens"], &["where", "wheres"], &["who", "whos"], &["how", "hows", "why", "whys"]];
 /// Stop words that count as subject words when followed by one of [`CONSTRUCTS`], as in `for loop`.
 const KEYWORDS: &[&str] = &["and", "for", "if", "in", "is", "not", "or", "with"];
 const CONSTRUCTS: &[&str] = &["keyword", "loop", "loops", "operator", "statement", "statements"];
-/// The minimum fraction of each question's subject words that the other question must contain.
+/// Two questions only match if each contains at least this fraction of the other's subject words.
 const MIN_OVERLAP: f32 = 0.75;
 
 /// The words that distinguish a question from other questions.
@@ -34,8 +34,8 @@ pub fn question_similarity(one: &str, other: &str) -> Option<f32> {
         return None;
     }
     let (one_overlap, other_overlap) = (one.overlap_with(&other), other.overlap_with(&one));
-    // One question may have a few extra words. If each has a word that the other lacks, such as `sort` and `copy`, the
-    // questions differ.
+    // One of the two questions may have a few extra words, but not both. If each question has a word that the other
+    // lacks, such as `sort` in one and `copy` in the other, the questions differ.
     Some(one_overlap.min(other_overlap)).filter(|share| *share >= MIN_OVERLAP && one_overlap.max(other_overlap) >= 1.0)
 }
 

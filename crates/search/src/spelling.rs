@@ -12,13 +12,15 @@ use crate::error::SearchError;
 use crate::synonyms::synonyms;
 use crate::words::{self, WordKind};
 
-/// The minimum length of a word to correct. Shorter words are one letter away from too many other words.
+/// Only words of at least this length are corrected. A shorter word has too many possible corrections that differ from
+/// it by one letter.
 const MIN_WORD_LEN: usize = 5;
 /// The number of letters at the start of a word that are assumed to be correct.
 const FIXED_PREFIX_LEN: usize = 2;
 /// The minimum length of each part when splitting two words that were typed as one.
 const MIN_PART_LEN: usize = 3;
-/// The maximum number of unknown words to try to correct in one question. Pasted code contains many unknown words.
+/// The maximum number of unknown words that the corrector examines in one question. The limit is needed because pasted
+/// code contains many unknown words.
 const MAX_UNKNOWN_WORDS: usize = 4;
 
 /// A spelling corrector that uses the terms of one index field as its dictionary.
@@ -58,7 +60,8 @@ impl SpellingCorrector<'_> {
     /// two words that are adjacent somewhere in the index.
     fn find_correction(&self, word: &str) -> Result<Option<String>, SearchError> {
         let known = self.stems_with_prefix(&word[..FIXED_PREFIX_LEN])?;
-        // Stemming is slow, so filter by prefix first. A stem without its last letter is always a prefix of the word.
+        // Stemming is slow, so first filter the candidates by prefix. A word always starts with its own stem, except
+        // perhaps for the stem's last letter.
         let prefixes: Vec<&str> = known.keys().map(|stem| &stem[..stem.len() - 1]).collect();
         let near = typo_candidates(word)
             .into_iter()

@@ -184,8 +184,8 @@ const OPERATORS: &[&str] = &[
     "!=", "!==", "%=", "&&", "&=", "**", "**=", "*=", "+=", "-=", "->", "//", "//=", "/=", "<<", "<=", "<>", "==",
     "===", "=>", ">=", ">>", "^=", "|=", "||",
 ];
-/// Single-character operators. The other operator characters are omitted because they are also used to separate
-/// sentences, words or table cells.
+/// Single-character operators. The other operator characters don't count as operators on their own, because they also
+/// separate sentences, words or table cells.
 const SINGLE_CHAR_OPERATORS: &[&str] = &["%", "*", "+", "/", "<", "=", ">", "^", "~"];
 
 /// Words that describe a task rather than a subject, mostly verbs from learning objectives and students' questions.
@@ -323,8 +323,8 @@ fn camel_case_parts(text: &str, start: usize, end: usize) -> Vec<(String, usize,
 
 /// Consumes the run of operator characters at `start`, and returns it if it is an operator.
 ///
-/// A run that touches text on only one side is not an operator, as in `**bold**`, `http://` and `-1`. Neither is a
-/// horizontal rule such as `=====`.
+/// A run is not an operator if it touches text on only one side, as in `**bold**`, `http://` and `-1`. A horizontal
+/// rule such as `=====` is not an operator either.
 fn operator(
     text: &str,
     start: usize,

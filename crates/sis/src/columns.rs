@@ -40,8 +40,8 @@ use Column::{
     SectionName, ShortName, SortableName, Start, Status, Team, User,
 };
 
-/// The accepted header names for each column, [folded](fold). If a file has several headers for the same column, the
-/// name listed first here is used.
+/// The accepted header names for each column, in [folded](fold) form. If a file has several headers for the same
+/// column, the header that comes first in this list is used.
 const NAMES: [(Column, &[&str]); 20] = [
     (Course, &["course id", "course", "course code"]),
     (

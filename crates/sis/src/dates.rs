@@ -31,7 +31,7 @@ fn parse_date(text: &str) -> Option<(Date, Date)> {
 }
 
 /// Returns true if the date in `text` is before the UTC date of `now`. Returns an error message if the date is invalid,
-/// or too ambiguous to decide.
+/// or if the result depends on how an ambiguous date is read.
 pub(crate) fn has_passed(text: &str, now: Timestamp) -> Result<bool, String> {
     let today = now.to_zoned_datetime(TimeZone::UTC).date();
     match parse_date(text) {

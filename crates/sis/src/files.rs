@@ -119,8 +119,8 @@ pub(crate) fn expand_zips(files: &[File]) -> Result<Vec<File>, FileError> {
         if archive.as_ref().is_some_and(|archive| archive.len() > MAX_ZIP_ENTRIES) {
             return Err(refused(format!("has more than {MAX_ZIP_ENTRIES} files; pack only the tables")));
         }
-        // Spreadsheet workbooks are zip files too. Leave them unexpanded, so that the error that later rejects a
-        // workbook shows its file name.
+        // Spreadsheet workbooks are zip files too. Don't unpack them: a workbook is rejected later, and that error
+        // should show the workbook's own file name.
         let Some(members) = archive.and_then(extract_tables).filter(|members| !members.is_empty()) else {
             all.push(file.clone());
             continue;

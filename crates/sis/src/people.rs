@@ -53,8 +53,8 @@ fn name(columns: &Columns, line: &Line) -> Option<String> {
     names.into_iter().find(|name| !name.is_empty())
 }
 
-/// Returns the person's name with the family name first. Uses the sortable name column, the separate name columns, or a
-/// name that contains a comma.
+/// Returns the person's name with the family name first. The name comes from the sortable name column, from the first
+/// and last name columns, or from a full name that contains a comma.
 fn sortable_name(columns: &Columns, line: &Line) -> String {
     let cell = |column| columns.cell(line, column);
     let parts = match (cell(Column::LastName), cell(Column::FirstName)) {

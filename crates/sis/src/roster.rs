@@ -1,7 +1,7 @@
 //! Imports rosters from class lists and from Canvas's SIS files, zipped or separate.
 //!
 //! A Canvas enrollment covers one section, so a person has one row per section. Rows refer to courses and sections by
-//! id. The names are in `courses.csv` and `sections.csv`.
+//! id. The names of the courses and sections are in `courses.csv` and `sections.csv`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -74,7 +74,7 @@ pub struct Enrollment {
     pub section_name: String,
     /// `active`, `completed`, `inactive`, `deleted` or `deleted_last_completed`.
     pub status: &'static str,
-    /// Whether a teaching assistant only sees their own sections. This is the unparsed value from the file.
+    /// Whether a teaching assistant can see only their own sections. Holds the unparsed text from the file.
     pub limited: String,
 }
 
@@ -226,8 +226,8 @@ impl Roster {
         if !has_roles {
             notes.add_once(0, "has no column `role`: new people become students, and the others keep their role");
         }
-        // A list with names or email addresses can describe new people. A list with only ids refers to existing
-        // accounts.
+        // A class list with names or email addresses can introduce people who have no account yet. A list with only ids
+        // refers to existing accounts.
         let names =
             [Column::FullName, Column::Name, Column::FirstName, Column::LastName, Column::SortableName, Column::Email];
         let describes_people = names.iter().any(|column| columns.has(*column));
@@ -335,8 +335,8 @@ fn parse_status(name: &str) -> Option<&'static str> {
     })
 }
 
-/// Returns true if an enrollment's end date has passed. As in Canvas, the dates only apply if both start and end are
-/// set.
+/// Returns true if an enrollment's end date has passed. As in Canvas, the end date is ignored unless a start date is
+/// also set.
 fn is_over(start: &str, end: &str, (line, identifier): (u64, &str), now: Timestamp, notes: &mut Notes<'_>) -> bool {
     if start.is_empty() && end.is_empty() {
         return false;

@@ -121,7 +121,7 @@ fn name_and_login_fall_back_to_other_columns() {
 }
 
 #[test]
-fn repairs_or_reports_ids_formatted_as_numbers() {
+fn ids_formatted_as_numbers_are_repaired_or_reported() {
     let roster = read("user_id,role,section_id\n1001.0,student,1.0\n1002.0,student,\n");
     let ids: Vec<_> = roster.enrollments.iter().map(|row| (row.identifier(), &*row.section_id)).collect();
     assert_eq!(ids, [("1001", "1"), ("1002", "")]);

@@ -1,5 +1,5 @@
-//! Handles one SSH connection, from the moment sshd runs its forced command until the connection's sessions are signed
-//! out.
+//! Handles one SSH connection. The work starts when sshd runs the forced command, and ends when the connection's
+//! Lectern sessions are signed out.
 //!
 //! This process stays outside the sandbox. The sandboxed program can't read the gate's files.
 
@@ -63,7 +63,8 @@ async fn run(
         let signed_in =
             keys::sign_in(client).await.map_err(|error| error.with_advice("nothing was done; try again later"))?;
         let person = signed_in.user.unwrap_or_default();
-        // Show which account is submitting, because anyone can add someone else's public key to their own account.
+        // Show which account is submitting. The account may not be the user's own, because another person can add the
+        // user's public key to a different account.
         if request.submits() {
             output::note(&format!("Signed in as {} ({}).", text::clean(&person.name), person.username));
         }
@@ -94,7 +95,8 @@ fn listen_for_interrupt() -> Result<impl Future<Output = ()>> {
     let listen = |kind| signal(kind).map_err(|error| Error::io("signals", error));
     let (mut hangup, mut terminate) = (listen(SignalKind::hangup())?, listen(SignalKind::terminate())?);
     let (mut interrupt, mut quit) = (listen(SignalKind::interrupt())?, listen(SignalKind::quit())?);
-    // Ask the kernel to send SIGHUP when sshd exits. Otherwise this process would get no signal if it has no terminal.
+    // Ask the kernel to send SIGHUP when sshd exits. Otherwise, when there is no terminal, this process would get no
+    // signal.
     rustix::process::set_parent_process_death_signal(Some(Signal::HUP))
         .map_err(|error| Error::io("signals", error.into()))?;
     Ok(async move {
@@ -117,10 +119,11 @@ async fn wait_for_expiry_or_removal() {
     let _ = tokio::time::timeout(Duration::from_millis(MAX_CONNECTION_MS.unsigned_abs()), removal).await;
 }
 
-/// Asks the program to exit, so that it can save drafts and restore the terminal. Kills the sandbox if the program is
-/// still running after the grace period.
+/// Asks the sandboxed program to exit, so that it can save drafts and restore the terminal. Kills the sandbox if the
+/// program is still running after the grace period.
 async fn stop(child: &mut Child) -> std::io::Result<ExitStatus> {
-    // Bubblewrap doesn't forward signals, so signal the program directly. It is Bubblewrap's grandchild.
+    // Bubblewrap doesn't forward signals, so signal the program directly. The program is Bubblewrap's grandchild
+    // process.
     let first_child = |pid: i32| -> Option<i32> {
         std::fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).ok()?.split(' ').next()?.parse().ok()
     };

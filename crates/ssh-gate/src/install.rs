@@ -58,7 +58,8 @@ fn set_up(settings: &Settings, secret: &Secret, key: &PassKey, sshd: &Sshd) -> R
     sandbox::check_usable(&settings.programs, &learn)?;
     sshd.configure(&program)?;
     settings.save(secret, key, (&learn, &me))?;
-    // Allow passwordless login last. Until sshd is configured, anyone who connects as `learn` could forward ports.
+    // Allow passwordless login only as the last step. If it were allowed before sshd is configured, anyone could
+    // connect as `learn` and forward ports.
     User::Learn.open_to_everybody()
 }
 

@@ -17,8 +17,8 @@ const MAX_SIGN_IN_ATTEMPTS: u32 = 3;
 /// Prints an `authorized_keys` line for a key. Prints nothing if the cluster reports that the key is unknown, so that
 /// the SSH client offers its next key.
 ///
-/// The key is also accepted if the cluster doesn't respond, so that the user sees the real error instead of "Permission
-/// denied". This grants no access, because no program runs until [`sign_in`] succeeds.
+/// If the cluster doesn't respond, the key is accepted anyway, so that the user sees the real error instead of
+/// "Permission denied". Accepting the key grants no access, because no program runs until [`sign_in`] succeeds.
 pub async fn authorize(kind: &str, key: &str) -> Result<()> {
     let Ok(key) = format!("{kind} {key}").parse::<PublicKey>() else { return Ok(()) };
     let request = v1::CheckGateRequest { secret: settings::secret()?.expose().into(), fingerprint: key.fingerprint() };

@@ -9,8 +9,9 @@
 //! There is no daemon. sshd runs this program as the shell of the users `learn` and `me`, and also runs it to look up
 //! public keys.
 //!
-//! Start with `connection`, which serves one connection. `request` parses its command and `sandbox` isolates the
-//! program. `install` sets up the machine, using `users`, `sshd` and `settings`.
+//! Start with the `connection` module, which serves one connection. `request` parses the connection's command, and
+//! `sandbox` isolates the program that the command runs. `install` sets up the machine, using `users`, `sshd` and
+//! `settings`.
 
 mod connection;
 mod install;
@@ -52,7 +53,7 @@ enum Command {
     Install {
         /// The cluster's address: `lectern://HOST[:PORT][#sha256:FINGERPRINT]`.
         address: ClusterAddress,
-        /// Maximum open connections for each of the two users. One IP address can use at most half.
+        /// Maximum open connections for each of the users `learn` and `me`. One IP address can use at most half.
         #[arg(long, default_value_t = 200, value_parser = clap::value_parser!(u16).range(2..=2000))]
         connections: u16,
     },

@@ -22,7 +22,7 @@ pub const GATE: &str = "lectern-ssh";
 
 const BIN_DIR: &str = "/usr/bin";
 const HOME: &str = "/home/guest";
-/// The size of the home directory. It must fit both a packed and an unpacked copy of the largest file.
+/// The size of the home directory. It must have room for both a packed and an unpacked copy of the largest file.
 const HOME_BYTES: u64 = 256 << 20;
 /// Host paths that are mounted read-only in the sandbox, if they exist.
 const READ_ONLY_PATHS: [&str; 11] = [
@@ -40,8 +40,8 @@ const READ_ONLY_PATHS: [&str; 11] = [
 ];
 /// Environment variables that are passed from the connection to the program.
 const FORWARDED_ENV_VARS: [&str; 7] = ["TERM", "COLORTERM", "NO_COLOR", "LANG", "LC_ALL", "LC_CTYPE", "GIT_PROTOCOL"];
-/// Resource limits. Each applies per process, except that the limit on processes and threads applies to the whole
-/// sandbox.
+/// Resource limits. The limit on the number of processes and threads applies to the whole sandbox. The other limits
+/// apply to each process.
 const LIMITS: [(Resource, u64); 5] = [
     (Resource::Data, 512 << 20),
     (Resource::Cpu, 10 * 60),
@@ -68,8 +68,8 @@ pub fn command(programs: &Programs, request: &Request) -> Command {
     bwrap.args(["--proc", "/proc", "--dev", "/dev", "--size", &HOME_BYTES.to_string(), "--tmpfs", HOME]);
     // /dev and / are also in memory but have no size limit, so make them read-only.
     bwrap.args(["--remount-ro", "/dev", "--remount-ro", "/", "--chdir", HOME]);
-    // Don't use `--new-session`. The program needs the terminal's signals, and no process outside the sandbox reads
-    // from that terminal.
+    // Don't use `--new-session`, because the program needs the terminal's signals. Omitting the option is safe, since
+    // no process outside the sandbox reads from that terminal.
     bwrap.arg("--").arg(inside(GATE)).args(["confine", "--"]).arg(inside(request.program)).args(&request.arguments);
     bwrap.env_clear().envs([("PATH", BIN_DIR), ("HOME", HOME), ("TMPDIR", HOME)]);
     bwrap.envs(FORWARDED_ENV_VARS.into_iter().filter_map(|name| Some((name, std::env::var_os(name)?))));
@@ -78,7 +78,8 @@ pub fn command(programs: &Programs, request: &Request) -> Command {
 
 /// Sets the resource limits and replaces this process with `program`. Only returns on failure.
 ///
-/// Must run inside the sandbox. Outside it, all connections would share one process limit.
+/// Must run inside the sandbox. If the limits were set outside, all connections would share one limit on the number of
+/// processes.
 pub fn confine(program: &[OsString]) -> Error {
     for (resource, limit) in LIMITS {
         let limit = Some(getrlimit(resource).maximum.map_or(limit, |hard| hard.min(limit)));

@@ -80,7 +80,8 @@ pub fn secret() -> Result<Secret> {
     read(SECRET).map(|text| Secret::new(text.trim()))
 }
 
-/// Loads the key that creates passes. `learn` reads it from `pass.key`, and `me` derives it from the secret.
+/// Loads the key used to create passes. The user `learn` reads the key from `pass.key`, and the user `me` derives it
+/// from the secret.
 pub fn pass_key(user: User) -> Result<PassKey> {
     let key = match user {
         User::Learn => PassKey::from_text(&read(PASS_KEY)?),

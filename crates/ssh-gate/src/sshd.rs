@@ -13,9 +13,10 @@ use rustix::process::{Pid, Signal};
 use crate::system;
 use crate::users::User;
 
-/// The forced command that sshd passes to a gate user's login shell. That shell is this program.
+/// The forced command that sshd passes to a gate user's login shell. The login shell is `lectern-ssh` itself.
 pub const FORCED_COMMAND: &str = "enter";
-/// The gate's drop-in file. Its name sorts first because sshd uses the first value of each setting.
+/// The gate's drop-in file. Its name is chosen to sort first, because sshd uses the first value that it reads for each
+/// setting.
 const DROP_IN: &str = "/etc/ssh/sshd_config.d/00-lectern-ssh.conf";
 const MAIN_CONFIG: &str = "/etc/ssh/sshd_config";
 
@@ -80,7 +81,8 @@ impl Sshd {
     /// Finds the sshd executable.
     pub fn find() -> Result<Self> {
         let sshd = Self(system::find("sshd", "openssh-server")?);
-        // sshd won't even check its configuration without this directory, which Debian's service normally creates.
+        // sshd needs this directory even to check its configuration. On Debian, the sshd service normally creates the
+        // directory.
         system::make_folder(Path::new("/run/sshd"))?;
         Ok(sshd)
     }
@@ -128,8 +130,8 @@ impl Sshd {
         checked
     }
 
-    /// Writes `text` to a temporary file and asks sshd to parse it. The real configuration is untouched, so a restart
-    /// of sshd can't pick up invalid text.
+    /// Writes `text` to a temporary file and asks sshd to parse it. The real configuration is not changed, so sshd
+    /// can't load invalid text if it restarts during the check.
     fn check_syntax(&self, text: &str) -> Result<()> {
         let scratch = lectern_cli::scratch::Scratch::new()?;
         let (ours, both) = (scratch.path().join("ours"), scratch.path().join("both"));

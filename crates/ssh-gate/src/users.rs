@@ -1,5 +1,5 @@
-//! The gate's two Unix users. Key authentication needs a separate user, because ssh never offers a key when it can log
-//! in without one.
+//! The gate's two Unix users, `learn` and `me`. Key authentication needs a separate user (`me`), because `learn`
+//! requires no authentication, and ssh never offers a key when it can log in without one.
 
 use std::path::Path;
 

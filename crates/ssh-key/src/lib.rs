@@ -35,7 +35,7 @@ pub struct PublicKey {
     pub comment: String,
 }
 
-/// An error from parsing a public key. It never quotes the input, which may be a private key.
+/// An error from parsing a public key. The message never quotes the input, because the input may be a private key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KeyError {
     /// The input is a private key.

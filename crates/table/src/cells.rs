@@ -21,8 +21,8 @@ pub fn unescape_formula(cell: &str) -> &str {
     cell.strip_prefix('\'').filter(|text| text.starts_with(FORMULA_PREFIXES)).unwrap_or(cell)
 }
 
-/// Strips the `.0` that programs append to an id when they treat it as a number. Returns `None` unless the cell is
-/// digits followed by `.0`.
+/// Strips the `.0` that programs append to an id when they treat the id as a number. Returns `None` unless the cell
+/// consists of digits followed by `.0`.
 pub fn strip_float_suffix(cell: &str) -> Option<&str> {
     cell.strip_suffix(".0").filter(|id| !id.is_empty() && id.bytes().all(|byte| byte.is_ascii_digit()))
 }

@@ -11,7 +11,7 @@ pub(crate) const DELIMITERS: [u8; 4] = [b'\t', b';', b'|', b','];
 /// The number of rows that are sampled to detect the delimiter.
 const SAMPLE_ROWS: usize = 500;
 
-/// Returns the delimiter that produces the largest number of rows with the same cell count.
+/// Returns the delimiter that splits the most rows into an equal number of cells.
 pub(crate) fn detect_delimiter(text: &str) -> u8 {
     let mut best = (0, b',');
     for delimiter in DELIMITERS {
@@ -43,7 +43,7 @@ pub(crate) fn take_separator_line(text: &mut String) -> Option<u8> {
 }
 
 /// Removes spaces before quoted cells, because the parser only recognizes a quote at the start of a cell. Fails on an
-/// unclosed quote, which would swallow the rows below it.
+/// unclosed quote, because the parser would read all following rows as part of that cell.
 pub(crate) fn trim_before_quotes(text: &str, delimiter: u8) -> Result<String, CsvError> {
     let bytes = text.as_bytes();
     let (mut trimmed, mut copied, mut at) = (String::with_capacity(text.len()), 0, 0);

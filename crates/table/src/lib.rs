@@ -3,8 +3,8 @@
 //! Start with [`Csv::open`], which detects a file's encoding and delimiter. [`NumberFormat`] distinguishes decimal
 //! separators from thousands separators. Ambiguous input is reported instead of being silently guessed.
 //!
-//! [`split`] splits text into rows with a known delimiter. It detects nothing, and its output for a given input never
-//! changes. This makes it safe to use in the replicated state machine.
+//! [`split`] splits text into rows, given a known delimiter. That function does no format detection, and its output for
+//! a given input never changes. It is therefore safe to use in the replicated state machine.
 
 mod cells;
 mod dialect;
@@ -22,7 +22,7 @@ pub use size::check_size;
 pub use split::{Line, Lines, Split, line_at, split};
 pub use write::{to_csv, to_csv_preserving_lines};
 
-/// The reason why a file can't be read as a table. The message is phrased to follow the file name.
+/// The reason why a file can't be read as a table. The message continues a sentence that starts with the file name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CsvError {
     /// The file has a binary format, such as an Excel workbook. Holds a description of the format.

@@ -1,7 +1,7 @@
 //! Parses numbers with the decimal and thousands separators of different countries.
 //!
 //! `8,5` is unambiguous, but `1,234` could be 1.234 or 1234. The other numbers in the file determine what a separator
-//! means. If they give no clear answer, the ambiguous number is rejected.
+//! means. If those numbers don't settle the meaning, the ambiguous number is rejected.
 
 use std::fmt;
 
@@ -29,14 +29,14 @@ impl fmt::Display for Number {
     }
 }
 
-/// The reason why a cell can't be read as a number. The message is phrased to follow the cell's text.
+/// The reason why a cell can't be read as a number. The message continues a sentence that starts with the cell's text.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NumberError {
     /// The separator could be either a decimal or a thousands separator.
     #[error("can be {decimal} or {thousands}; write one of these")]
     Ambiguous {
-        /// The value if the separator is a decimal separator. It is written with four decimal places, so that it is
-        /// unambiguous.
+        /// The number's value if the separator is a decimal separator. The value is written with four decimal places,
+        /// so that it is unambiguous.
         decimal: String,
         /// The value if the separator is a thousands separator.
         thousands: String,
@@ -166,7 +166,7 @@ impl Digits {
         if are_thousands { self.value(whole) } else { None }
     }
 
-    /// Returns the value, given that the first `whole` digits come before the decimal separator.
+    /// Returns the number's value. `whole` is the count of digits before the decimal separator.
     fn value(&self, whole: usize) -> Option<Number> {
         let zeros = self.values.iter().take_while(|digit| **digit == 0).count();
         let digits = &self.values[zeros..];

@@ -1,5 +1,5 @@
-//! Limits on the size of tables. An empty cell is just one delimiter in a file, but needs many times more memory once
-//! it is parsed.
+//! Limits on the size of tables. An empty cell takes up only one delimiter character in a file, but needs far more
+//! memory once it is parsed.
 
 use crate::{CsvError, Lines};
 
@@ -10,7 +10,8 @@ pub(crate) const MAX_CELLS: usize = 5_000_000;
 
 /// Fails if the files have too many rows or cells in total. Does not parse the files.
 ///
-/// A file's delimiter is not known yet, so cells are counted using its most frequent candidate delimiter.
+/// A file's delimiter is not known yet, so cells are counted using the candidate delimiter that occurs most often in
+/// that file.
 pub fn check_size<'a>(files: impl IntoIterator<Item = &'a [u8]>) -> Result<(), CsvError> {
     let (mut rows, mut separators) = (0, 0);
     for bytes in files {
@@ -30,8 +31,8 @@ pub fn check_size<'a>(files: impl IntoIterator<Item = &'a [u8]>) -> Result<(), C
 
 /// Refuses a table that would have too many cells if each row were as wide as the widest.
 ///
-/// Code that reads a table visits every column of every row. Under a wide header, short rows therefore cost as much as
-/// full rows.
+/// Code that reads a table visits every column of every row. If the header is wide, a short row therefore takes as long
+/// to process as a full row.
 pub(crate) fn check_area(lines: &Lines) -> Result<(), CsvError> {
     let widest = lines.iter().map(|line| line.cells.len()).max().unwrap_or(0);
     if widest.saturating_mul(lines.len()) > MAX_CELLS { Err(CsvError::TooManyCells) } else { Ok(()) }

@@ -62,8 +62,8 @@ struct LineCounter<'a> {
 }
 
 impl LineCounter<'_> {
-    /// Returns the line number at `offset`, after skipping any line breaks there. They are skipped because the CSV
-    /// reader reports a row as starting before the empty lines that precede it.
+    /// Returns the line number at `offset`, after skipping any line breaks there. Skipping is needed because, when
+    /// empty lines precede a row, the CSV reader reports the row as starting at the first empty line.
     fn line_of(&mut self, offset: usize) -> u64 {
         while let Some(byte) = self.text.get(self.at) {
             if self.at >= offset && !matches!(byte, b'\r' | b'\n') {

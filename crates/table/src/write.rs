@@ -11,8 +11,8 @@ pub fn to_csv<R: AsRef<[String]>>(delimiter: u8, rows: &[R]) -> Vec<u8> {
     writer.into_inner().expect("memory takes every row")
 }
 
-/// Encodes a header and rows as CSV, padding with blank lines so that each row lands on its given line number. Errors
-/// reported for the output then point to the right line of the original file.
+/// Encodes a header and rows as CSV. Inserts blank lines so that each row appears at its given line number. A line
+/// number in an error about the output then also applies to the original file.
 ///
 /// Line numbers must be ascending and at least 2. Line breaks inside cells become spaces.
 pub fn to_csv_preserving_lines(header: &[&str], rows: impl IntoIterator<Item = (u64, Vec<String>)>) -> Vec<u8> {

@@ -1,5 +1,5 @@
-//! Certificate fingerprints, which identify a cluster's CA. A fingerprint is secure, yet short enough to read out over
-//! the phone.
+//! Certificate fingerprints, which identify a cluster's CA. A fingerprint identifies the CA securely, and is short
+//! enough to read out over the phone.
 
 use std::fmt;
 use std::str::FromStr;

@@ -73,11 +73,13 @@ pub enum MaterialError {
 /// Selects which clients a listener accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Accepts {
-    /// Any client. A client certificate is optional, but must belong to this cluster if presented.
+    /// Any client. A client certificate is optional. If the client presents one, the certificate must belong to this
+    /// cluster.
     Everybody,
     /// Only clients that present a node certificate from this cluster.
     Nodes,
-    /// Metrics collectors, which use HTTP/1.1. They must present a certificate from this cluster, of any kind.
+    /// Metrics collectors, which use HTTP/1.1. They must present a certificate from this cluster. Any kind of
+    /// certificate is accepted.
     Collectors,
 }
 
@@ -149,8 +151,8 @@ pub struct Material {
 impl Material {
     /// Loads a node's TLS material.
     ///
-    /// Fails if other nodes would reject the certificate: it must be a node certificate, currently valid, signed by a
-    /// trusted CA, and match the key.
+    /// Fails if other nodes would reject the certificate. To be accepted, the certificate must be a currently valid
+    /// node certificate, be signed by a trusted CA, and match the private key.
     pub fn load(paths: &Paths) -> Result<Self, MaterialError> {
         let material = Self::read(paths)?;
         match material.name {
@@ -193,8 +195,8 @@ impl Material {
 
     /// Returns the fingerprint that clients and joining nodes should use to recognise the cluster.
     ///
-    /// Prefers the oldest CA in the certificate chain that is still trusted and valid. Some nodes may not have renewed
-    /// their certificates yet, and those nodes also present that CA.
+    /// Prefers the oldest CA in the certificate chain that is still trusted and valid. Nodes that haven't renewed their
+    /// certificates yet also present that CA, so its fingerprint works for them too.
     pub fn authority(&self) -> Option<Fingerprint> {
         let now = now();
         let is_valid = |ca: &CertificateDer<'_>| Validity::of(ca).and_then(|validity| validity.check(now)).is_ok();

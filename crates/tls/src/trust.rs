@@ -84,7 +84,7 @@ impl OwnCertificate {
     }
 
     /// Loads the certificate and key, and fails if the certificate is not currently valid. Nodes would reject such a
-    /// certificate anyway, but without giving a reason.
+    /// certificate anyway, but they wouldn't tell the user why.
     pub fn load_valid(certificate: &Path, key: &Path) -> Result<Self, MaterialError> {
         let own = Self::load(certificate, key)?;
         let refused = |reason| MaterialError::Unacceptable { path: certificate.to_owned(), reason };

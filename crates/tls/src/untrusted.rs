@@ -115,8 +115,8 @@ fn shown(found: &[Fingerprint]) -> String {
 }
 
 impl From<Untrusted> for rustls::Error {
-    /// Wraps the reason so that it can be recovered locally by downcasting. The peer only learns that its certificate
-    /// was rejected.
+    /// Wraps the rejection reason in a rustls error, so that local code can recover the reason by downcasting. The peer
+    /// only learns that its certificate was rejected.
     fn from(untrusted: Untrusted) -> Self {
         Self::InvalidCertificate(CertificateError::Other(rustls::OtherError(std::sync::Arc::new(untrusted))))
     }

@@ -53,8 +53,8 @@ pub(crate) fn verify_chain(
 
 fn classify_webpki_error(error: &webpki::Error) -> Untrusted {
     match error {
-        // An invalid signature means that a trusted CA has the same name as the issuer, but didn't sign the
-        // certificate.
+        // An invalid signature means that the certificate's issuer has the same name as a trusted CA, but is a
+        // different CA.
         webpki::Error::UnknownIssuer | webpki::Error::InvalidSignatureForPublicKey => Untrusted::UnknownAuthority,
         webpki::Error::CertExpired { .. } => {
             Untrusted::Other("a certificate authority in its chain has expired".into())
@@ -122,8 +122,8 @@ impl ExpectedServer {
     }
 }
 
-/// Builds the error for a chain that lacks the pinned CA. The error lists the chain's self-signed certificates, since
-/// one of them may be the CA that the user meant.
+/// Builds the error for a chain that lacks the CA with the `expected` fingerprint. The error lists the chain's
+/// self-signed certificates, since one of them may be the CA that the user meant.
 fn fingerprint_mismatch(expected: Fingerprint, intermediates: &[CertificateDer<'_>]) -> Untrusted {
     let is_self_signed = |certificate: &&CertificateDer<'_>| {
         EndEntityCert::try_from(*certificate).is_ok_and(|parsed| parsed.issuer() == parsed.subject())

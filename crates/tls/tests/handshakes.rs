@@ -128,7 +128,7 @@ async fn client_connects_to_node_with_trusted_ca() {
 }
 
 #[tokio::test]
-async fn fingerprint_mismatch_reports_both_fingerprints() {
+async fn mismatch_error_includes_both_fingerprints() {
     let (cluster, other) = (Cluster::new("C1"), Cluster::new("C1"));
     let (expected, found) = (other.authority().fingerprint(), cluster.authority().fingerprint());
     let results = handshake(
@@ -152,7 +152,7 @@ async fn rejects_node_signed_by_untrusted_ca() {
     )
     .await;
     assert_eq!(results.0, Err(Problem::Untrusted(Untrusted::UnknownAuthority)));
-    // A CA's certificate is public, so an impostor can append it to a chain that this CA didn't sign.
+    // A CA's certificate is public, so an impostor can append that certificate to a chain that the CA didn't sign.
     let issued = cluster.authority().issue_node(2, &[], ValidityPeriod::days(1), false).unwrap();
     let forged = std::fs::read_to_string(&issued.certificate).unwrap() + &std::fs::read_to_string(other.ca()).unwrap();
     std::fs::write(&issued.certificate, forged).unwrap();
@@ -260,7 +260,7 @@ async fn peers_need_certificate_from_trusted_ca() {
 }
 
 #[tokio::test]
-async fn rejects_other_cluster_despite_trusted_ca() {
+async fn rejects_other_cluster_even_if_its_ca_is_trusted() {
     let cluster = Cluster::new("C1");
     let other = Cluster::new("C2");
     let issued = other.authority().issue_node(2, &[], ValidityPeriod::days(1), false).unwrap();

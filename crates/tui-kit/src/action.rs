@@ -23,8 +23,8 @@ pub struct Action {
     pub help: &'static str,
     /// Whether the action is shown in the key bar.
     pub bar: bool,
-    /// Whether the action also works while a text field has focus. In a text field, keys that edit text never trigger
-    /// the action.
+    /// Whether the action also works while a text field has focus. Even if this is set, keys that edit the field's text
+    /// never trigger the action.
     pub in_text: bool,
 }
 
@@ -170,7 +170,7 @@ pub const NAVIGATION_ACTIONS: [Action; 10] =
 pub const LIST: Group =
     Group { name: "list", title: "Lists", actions: &[OPEN, DOWN, UP, TOP, BOTTOM, PAGE_DOWN, PAGE_UP, FILTER, SORT] };
 
-/// The actions for a table whose rows can't be opened, because they already show all details.
+/// The actions for a table whose rows already show all details and therefore can't be opened.
 pub const ROWS: Group =
     Group { name: "list", title: "Lists", actions: &[DOWN, UP, TOP, BOTTOM, PAGE_DOWN, PAGE_UP, FILTER, SORT] };
 

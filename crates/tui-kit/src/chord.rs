@@ -35,8 +35,8 @@ const MODIFIERS: &[(&str, KeyModifiers)] =
     &[("ctrl-", KeyModifiers::CONTROL), ("alt-", KeyModifiers::ALT), ("shift-", KeyModifiers::SHIFT)];
 
 impl Chord {
-    /// Converts a key event into a normalised chord. Shift is dropped for characters, because terminals differ in
-    /// whether they report it with upper-case letters and symbols.
+    /// Converts a key event into a normalised chord. The Shift modifier is dropped for characters, because only some
+    /// terminals report Shift for upper-case letters and symbols.
     pub fn of(event: &KeyEvent) -> Self {
         let supported = KeyModifiers::CONTROL | KeyModifiers::ALT | KeyModifiers::SHIFT;
         let (code, modifiers) = (event.code, event.modifiers & supported);
@@ -51,12 +51,12 @@ impl Chord {
         }
     }
 
-    /// Returns whether this is a character without Ctrl or Alt, which a text field would insert.
+    /// Returns whether this chord is a character typed without Ctrl or Alt. A text field would insert such a character.
     pub fn is_character(self) -> bool {
         matches!(self.code, KeyCode::Char(_)) && !self.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT)
     }
 
-    /// Returns whether a single-line text field uses this chord to insert, delete or move the cursor.
+    /// Returns whether a single-line text field uses this chord to edit text or to move the cursor.
     pub fn edits_text(self) -> bool {
         let moves = matches!(
             self.code,

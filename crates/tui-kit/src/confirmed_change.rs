@@ -29,7 +29,7 @@ impl<C: Clone + PartialEq> ConfirmedChange<C> {
         self.unconfirmed = Some((cx.confirm(question), change));
     }
 
-    /// Sends the pending change if `request` is the id of that change's confirmation dialog.
+    /// Sends the change that is awaiting confirmation, if `request` is the id of its confirmation dialog.
     pub fn confirmed<P: Program>(&mut self, request: RequestId, cx: &mut Cx<'_, P>)
     where
         C: SendChange<P>,
@@ -48,7 +48,7 @@ impl<C: Clone + PartialEq> ConfirmedChange<C> {
         self.mutation.start(change.send(key, cx));
     }
 
-    /// Handles a response. Returns the result if the pending request succeeded, and shows an error toast if it failed.
+    /// Handles the response to the pending request. On success, returns the result. On failure, shows an error toast.
     /// Ignores responses to other requests.
     pub fn finish<P: Program, R>(
         &mut self,

@@ -18,8 +18,8 @@ use crate::remote::Failure;
 /// How long to wait to see whether a viewer fails. A viewer that is still running after this time is assumed to have
 /// opened the file.
 const VIEWER_TIMEOUT: Duration = Duration::from_secs(2);
-/// Extensions of files that must not be opened. Instead of displaying such a file, some desktops would run it or the
-/// target that it links to.
+/// Extensions of files that must not be opened. Some desktops don't display such a file. Instead they run the file, or
+/// the target of its link.
 const EXECUTABLE_EXTENSIONS: [&str; 7] = ["desktop", "fileloc", "inetloc", "jar", "jnlp", "terminal", "webloc"];
 
 /// Returns the directory for the temporary files that the external editor works on.
@@ -81,12 +81,13 @@ pub async fn edit(dir: &Path, text: &str, extension: &str) -> Result<String, Fai
     edit_file(&new_edit_path(dir, "", extension), text).await
 }
 
-/// Runs the external editor for a screen. If a signal terminates the program meanwhile, returns the file's current
-/// contents so that the screen can save them.
+/// Runs the external editor for a screen. If Lectern receives a termination signal while the editor is open, returns
+/// the file's current contents so that the screen can save them.
 pub(crate) async fn edit_for_screen(dir: &Path, text: &str, subject: &str, extension: &str) -> KitAnswer {
     let path = new_edit_path(dir, subject, extension);
     tokio::select! {
-        // Check for signals first. Closing the terminal also kills the editor, which makes its exit status meaningless.
+        // Check for signals first. Closing the terminal also kills the editor, and the editor's exit status is then
+        // meaningless.
         biased;
         () = wait_for_termination() => KitAnswer::Interrupted(fs::read_to_string(&path).unwrap_or_else(|_| text.to_owned())),
         edited = edit_file(&path, text) => KitAnswer::Edited(edited),
@@ -121,7 +122,7 @@ async fn edit_file(path: &Path, text: &str) -> Result<String, Failure> {
         .into_iter()
         .find_map(|name| std::env::var(name).ok().filter(|value| !value.trim().is_empty()));
     let editor = editor.unwrap_or_else(|| default_editor(&std::env::var_os("PATH").unwrap_or_default()).into());
-    // Run the editor through a shell, as git does, because the setting may include arguments.
+    // Run the editor through a shell, as git does, because the editor command may include arguments.
     let status = Command::new("sh").arg("-c").arg(format!("{editor} \"$@\"")).arg(&editor).arg(path).status().await;
     match status {
         Ok(status) if status.success() => {}

@@ -1,5 +1,5 @@
-//! Disables some actions for guests, who run the program over ssh ([`lectern_cli::guest`]). These actions need access
-//! to the user's own machine.
+//! Disables the actions that need access to the user's own machine when the user is a guest. A guest runs the program
+//! over ssh ([`lectern_cli::guest`]).
 
 use lectern_cli::guest;
 

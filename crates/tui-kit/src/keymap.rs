@@ -101,8 +101,8 @@ impl Keymap {
         self.keys(scope, action).first().map(ToString::to_string).unwrap_or_default()
     }
 
-    /// Returns the key to display for an action while a text field has focus, skipping keys that edit text. Returns an
-    /// empty string if no key works there.
+    /// Returns the key to display for an action while a text field has focus. Keys that edit text are skipped. Returns
+    /// an empty string if none of the action's keys works in a text field.
     pub fn display_key_in_text(&self, scope: &Scope, action: &Action) -> String {
         let mut keys = self.keys(scope, action).iter().filter(|_| action.in_text);
         keys.find(|chord| !chord.edits_text()).map(ToString::to_string).unwrap_or_default()

@@ -27,8 +27,8 @@ pub struct InitialState<P: Program, S: Screen<P>> {
     pub first: S,
 }
 
-/// Runs a full-screen program and returns its exit code. `open` builds the initial state from the user's session, and
-/// is called inside the Tokio runtime.
+/// Runs a full-screen program and returns its exit code. `open` is called inside the Tokio runtime to build the initial
+/// state from the user's session.
 pub fn launch<P, S>(
     global: &GlobalArgs,
     args: TuiArgs,

@@ -13,7 +13,7 @@ use crate::widgets::Part;
 use crate::widgets::list::List;
 use crate::widgets::preview::{self, Preview};
 
-/// The list widget of a listing, which holds the loaded value and its rows.
+/// The widget that holds a listing's loaded value and its rows.
 pub type Rows<P, L> = List<<L as Listing<P>>::Row, <L as Listing<P>>::Value>;
 
 /// The parts of a list screen that differ from list to list.
@@ -42,7 +42,8 @@ pub trait Listing<P: Program>: Sized + 'static {
     /// Returns the screen's name for the title line, such as `terms`.
     fn title(&self) -> String;
 
-    /// Returns the heading on the list's border, such as `Join codes of cs101`. If it is empty, no border is drawn.
+    /// Returns the heading on the list's border, such as `Join codes of cs101`. If the heading is empty, no border is
+    /// drawn.
     fn heading(&self, _rows: &Rows<P, Self>) -> String {
         String::new()
     }
@@ -70,7 +71,8 @@ pub trait Listing<P: Program>: Sized + 'static {
         false
     }
 
-    /// Returns the reason why an action is currently disabled. The screen checks for a missing selection separately.
+    /// Returns the reason why an action is currently disabled. The screen itself checks whether a row is selected, so
+    /// this method doesn't have to.
     fn disabled(&self, _action: &Action, _rows: &Rows<P, Self>) -> Option<String> {
         None
     }
@@ -103,8 +105,8 @@ pub trait Listing<P: Program>: Sized + 'static {
         None
     }
 
-    /// Returns whether this screen should also close when the screen above it closes. A choice that the user made on
-    /// the upper screen then goes directly to the screen below this one.
+    /// Returns whether this screen should close together with the screen above it. If so, a choice that the user made
+    /// on the upper screen is passed directly to the screen below both.
     fn should_close(&self, _model: &P::Model) -> bool {
         false
     }

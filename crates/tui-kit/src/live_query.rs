@@ -4,8 +4,8 @@ use crate::program::Program;
 use crate::remote::{Failure, Remote, RequestId};
 use crate::screen::Cx;
 
-/// A remote value with at most one request in flight. Any number of reloads requested in the meantime are merged into
-/// one follow-up request.
+/// A remote value with at most one request in flight. All reloads requested while that request is in flight are merged
+/// into one follow-up request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveQuery<T> {
     remote: Remote<T>,
@@ -25,7 +25,7 @@ impl<T> LiveQuery<T> {
         Self { remote: value.map_or_else(Remote::default, Remote::known), needs_reload: false }
     }
 
-    /// Requests the value. If a request is already in flight, only notes that another one is needed afterwards.
+    /// Requests the value. If a request is already in flight, only records that another request is needed afterwards.
     pub fn load<P: Program>(&mut self, cx: &mut Cx<'_, P>, effect: P::Effect) {
         if self.remote.is_loading() {
             self.needs_reload = true;
@@ -34,14 +34,14 @@ impl<T> LiveQuery<T> {
         }
     }
 
-    /// Handles a response. Returns false if it doesn't belong to the pending request. Afterwards, the caller should
-    /// reload if [`LiveQuery::is_stale`] returns true.
+    /// Handles a response. Returns false if the response doesn't belong to the pending request. Afterwards, the caller
+    /// should reload if [`LiveQuery::is_stale`] returns true.
     pub fn finish(&mut self, request: RequestId, result: Result<T, Failure>) -> bool {
         self.remote.finish(request, result)
     }
 
-    /// Returns whether the value changed during the last request and so needs reloading. Clears the `needs_reload`
-    /// flag. Always returns false while a request is in flight.
+    /// Returns true if a reload was requested while the last request was in flight, and clears the `needs_reload` flag.
+    /// Always returns false while a request is in flight.
     pub fn is_stale(&mut self) -> bool {
         !self.remote.is_loading() && std::mem::take(&mut self.needs_reload)
     }

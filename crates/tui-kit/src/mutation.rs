@@ -3,8 +3,8 @@
 use crate::remote::{Failure, RequestId};
 use crate::screen::Unsaved;
 
-/// The state of a write: in flight, failed or done. `T` is the payload. Resending an equal payload reuses its
-/// idempotency key until the outcome is known.
+/// The state of a write: in flight, failed or done. `T` is the payload. While the outcome is unknown, sending an equal
+/// payload again reuses the idempotency key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mutation<T> {
     sent: Option<(String, T)>,
@@ -32,7 +32,8 @@ impl<T: PartialEq + Clone> Mutation<T> {
         }
     }
 
-    /// Restores a payload that was sent earlier with `key`, and whose outcome is still unknown.
+    /// Restores an earlier write whose outcome is still unknown. That write sent `payload` with the idempotency key
+    /// `key`.
     pub fn resume(&mut self, key: String, payload: T) {
         self.sent = Some((key, payload));
     }
@@ -86,7 +87,7 @@ impl<T: PartialEq + Clone> Mutation<T> {
         self.awaited.is_some()
     }
 
-    /// Returns the unsaved state to report if the screen is closed now. `what` describes the text being written.
+    /// Returns the `Unsaved` warning to show if the screen is closed now. `what` describes the user's text.
     pub fn unsaved(&self, what: impl Into<String>) -> Unsaved {
         if self.is_under_way() { Unsaved::InFlight(what.into()) } else { Unsaved::Typed(what.into()) }
     }
@@ -102,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn retry_reuses_key_until_outcome_is_known() {
+    fn key_is_reused_for_retries_until_outcome_is_known() {
         let lost = || Failure { transient: true, ..Failure::local("no answer") };
         let mut mutation = Mutation::default();
         let first = mutation.key(&"text");
@@ -117,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn rejected_write_gets_new_key() {
+    fn new_key_is_used_after_write_is_rejected() {
         let mut mutation = Mutation::default();
         let first = mutation.key(&1);
         mutation.start(RequestId(1));

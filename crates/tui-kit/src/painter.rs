@@ -1,5 +1,5 @@
-//! Writes frames to the terminal. Only changed cells are written, inside a synchronised update. An unchanged frame
-//! writes nothing.
+//! Writes frames to the terminal. Only changed cells are written, inside a synchronised update. Nothing is written for
+//! an unchanged frame.
 
 use std::io::{self, Write};
 
@@ -20,7 +20,7 @@ pub struct Painter<W: Write> {
     shown: Buffer,
     next: Buffer,
     cursor: Option<Position>,
-    /// Whether the terminal's contents are unknown, so that the next frame must be drawn in full.
+    /// True if the terminal's contents are unknown. The next frame must then be drawn in full.
     stale: bool,
 }
 
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn unchanged_frame_writes_nothing() {
+    fn nothing_is_written_for_an_unchanged_frame() {
         let written = CapturedOutput::default();
         let mut painter = Painter::new(written.clone());
         assert!(draw(&mut painter, "hello", None));

@@ -9,8 +9,8 @@ use crate::text;
 
 /// Draws the loading or error state of `remote`, using `what` to name the value.
 ///
-/// If a value is available, returns the area in which to draw it. If the last reload failed, the bottom row holds a
-/// warning and is excluded from that area.
+/// If a value is available, returns the area in which to draw it. If the last reload failed, that area excludes the
+/// bottom row, which shows a warning.
 pub fn draw_load_state<T>(remote: &Remote<T>, what: &str, area: Rect, canvas: &mut Canvas<'_>) -> Option<Rect> {
     match remote.state() {
         RemoteState::Idle | RemoteState::Loading => {

@@ -23,7 +23,8 @@ use crate::screen::{Cx, ScreenId, Unsaved};
 pub trait Program: Debug + Sized + 'static {
     /// The state that all screens share, such as the signed-in user and cached data.
     type Model: 'static;
-    /// A description of background work. The runtime performs effects, and tests can inspect them instead.
+    /// A description of background work. The runtime performs each effect. Tests can inspect an effect without
+    /// performing it.
     type Effect: Debug + Send + 'static;
     /// The result of an effect.
     type Message: Debug + Send + 'static;
@@ -34,17 +35,18 @@ pub trait Program: Debug + Sized + 'static {
     const NAME: &'static str;
     /// The scopes of all the program's screens. Their key bindings are validated at startup.
     const SCOPES: &'static [Scope];
-    /// Whether the kit reports connection problems. A program that shows the status of every node reports such problems
-    /// itself.
+    /// Whether this crate should report connection problems to the user. Set it to false in a program that already
+    /// reports them by showing the status of every node.
     const REPORTS_CONNECTION: bool = true;
     /// The actions that are disabled for guests (users connected over ssh), each with the reason to show.
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
 
-    /// Performs an effect in its own task. A read is cancelled when the screen that requested it closes.
+    /// Performs an effect in its own task. An effect that only reads is cancelled when the screen that requested it
+    /// closes.
     fn perform(env: Self::Env, effect: Self::Effect, reply: Reply<Self>) -> impl Future<Output = ()> + Send + 'static;
 
     /// Returns true if the effect is a write. A write keeps running after its screen closes, and the program waits for
-    /// it before quitting.
+    /// the write to finish before quitting.
     fn is_change(effect: &Self::Effect) -> bool;
 
     /// Handles a message that no screen is waiting for. Either the effect was started for the model, or the screen that
@@ -56,8 +58,8 @@ pub trait Program: Debug + Sized + 'static {
         None
     }
 
-    /// Returns true if `text` is saved on this machine as a draft, so a leftover editor file with this text can be
-    /// deleted.
+    /// Returns true if `text` is saved on this machine as a draft. If so, a leftover editor file that contains the same
+    /// text can be deleted.
     fn has_saved_draft(_dirs: &Dirs, _text: &str) -> bool {
         false
     }
@@ -83,8 +85,8 @@ pub trait Program: Debug + Sized + 'static {
 /// A notification that something changed on the server. Screens respond by reloading the affected data.
 pub type Change = WatchItem;
 
-/// Returns true if `change` is an event in the course `course_id` and its kind is in `kinds`. The course is not
-/// compared if `course_id` is `None` or the event has no course.
+/// Returns true if `change` is an event in the course `course_id` and the event's kind is in `kinds`. Any course
+/// matches if `course_id` is `None` or the event has no course.
 pub fn concerns(change: &Change, course_id: Option<&str>, kinds: &[v1::EventKind]) -> bool {
     match change {
         // Events were missed, so anything may have changed.
@@ -174,8 +176,8 @@ impl<P: Program> Reply<P> {
         Self { screen_closed, ..self }
     }
 
-    /// Runs a write. If the requesting screen has closed, the user can't resend the write. In that case, retries after
-    /// transient failures until the cluster accepts or refuses the write.
+    /// Runs a write. If the requesting screen has closed, the user can't resend the write. This method then retries
+    /// after each transient failure, until the cluster accepts or refuses the write.
     pub async fn retry_if_closed<T, A>(&self, mut attempt: impl FnMut() -> A) -> Result<T, Failure>
     where
         A: Future<Output = Result<T, Failure>>,
@@ -201,7 +203,7 @@ impl<P: Program> Reply<P> {
         self.feed.try_send(Incoming::Message { to: self.to, request: self.request, message });
     }
 
-    /// Returns the feed, for sending inputs that don't answer this request, such as server events and connection
+    /// Returns the feed. Use it to send inputs other than this request's response, such as server events and connection
     /// changes.
     pub fn feed(&self) -> &Feed<P> {
         &self.feed

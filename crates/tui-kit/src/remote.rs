@@ -128,7 +128,8 @@ impl<T> Remote<T> {
         self.value.as_mut()
     }
 
-    /// Stores a value obtained another way, such as from the response to a write. A pending request stays pending.
+    /// Stores a value that didn't come from loading, such as one from the response to a write. A pending request stays
+    /// pending.
     pub fn put(&mut self, value: T) {
         self.value = Some(value);
         self.failure = None;
@@ -175,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn failure_keeps_old_value() {
+    fn old_value_is_kept_after_failure() {
         let mut remote = Remote::known(1);
         remote.start(RequestId(1));
         assert!(remote.finish(RequestId(1), Err(Failure::local("gone"))));

@@ -23,7 +23,7 @@ pub struct Glyphs {
     pub unread: &'static str,
     /// Marks a success.
     pub done: &'static str,
-    /// Marks unfinished work. As wide as `done`, so the layout doesn't shift when the work finishes.
+    /// Marks unfinished work. This symbol is as wide as `done`, so the layout doesn't shift when the work finishes.
     pub pending: &'static str,
     /// Marks a failure.
     pub failed: &'static str,
@@ -61,7 +61,8 @@ impl Glyphs {
         descending: "▼",
         dash: "–",
     };
-    /// For `--plain` and terminals without Unicode. A screen reader either reads these symbols sensibly or skips them.
+    /// The symbols for `--plain` and for terminals without Unicode. A screen reader either reads these symbols sensibly
+    /// or skips them.
     pub const ASCII: Self = Self {
         ellipsis: "...",
         pointer: ">",

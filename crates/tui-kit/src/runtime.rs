@@ -1,5 +1,5 @@
-//! The event loop. It handles signals first, then terminal input, then effect results, and then draws a frame. Only the
-//! runtime waits, reads the clock and owns the terminal.
+//! The event loop. It handles signals first, then terminal input, then effect results, and then draws a frame. No code
+//! outside this runtime waits, reads the clock or controls the terminal.
 
 use std::io;
 use std::path::PathBuf;
@@ -76,7 +76,7 @@ pub enum ExitReason {
 pub struct Setup<P: Program> {
     /// The environment passed to effects.
     pub env: P::Env,
-    /// The sending end of the input queue. Tasks started earlier may already hold clones.
+    /// The sending end of the input queue. Tasks that were started before the event loop may already hold clones of it.
     pub feed: Feed<P>,
     /// The receiving end of the input queue.
     pub incoming: mpsc::Receiver<Incoming<P>>,
@@ -177,8 +177,8 @@ impl<P: Program> EventLoop<P> {
                     self.dirty = true;
                 }
             }
-            // The user meant this signal for the external editor, which also receives it. Consume the signal here.
-            // Otherwise it would stay pending and end the program once the editor exits.
+            // The user meant this signal for the external editor, which also receives it. If the signal weren't
+            // consumed here, it would stay pending and end this program once the editor exits.
             LoopEvent::Signal(Signal::INT) if self.input.is_none() => {}
             LoopEvent::Signal(signal) => return self.shut_down(signal).await.map(Some),
             LoopEvent::Received(None | Some(Err(_))) => return self.shut_down(Signal::HUP).await.map(Some),
@@ -396,7 +396,7 @@ mod tests {
         }
     }
 
-    /// A screen that holds the number of unsaved letters and saves them one at a time.
+    /// A screen that counts its unsaved letters and saves them one at a time.
     struct Letters(u32);
 
     impl Letters {
@@ -435,7 +435,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn shutdown_finishes_queued_saves() {
+    async fn queued_saves_are_finished_at_shutdown() {
         let saved = Arc::new(AtomicU32::new(0));
         let (feed, mut incoming) = Feed::<Typist>::new();
         let mut tasks = Tasks::new(Arc::clone(&saved), feed, PathBuf::new());

@@ -11,8 +11,8 @@ use crate::remote::RequestId;
 use crate::render_context::Canvas;
 use crate::widgets::{Outcome, Part};
 
-/// Identifies an open screen. Reopening a screen gives it a new id, so it never receives responses meant for the
-/// earlier instance.
+/// Identifies an open screen. A reopened screen gets a new id, so it never receives responses meant for its earlier
+/// instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ScreenId(pub u64);
 
@@ -38,8 +38,8 @@ pub trait Screen<P: Program> {
     /// Called when the screen above this one closes.
     fn resumed(&mut self, _cx: &mut Cx<'_, P>) {}
 
-    /// Performs an action from the screen's scope. Returns false if the screen didn't handle it, in which case the
-    /// kit's default behaviour applies.
+    /// Performs an action from the screen's scope. Returns false if the screen didn't handle the action. The
+    /// framework's default behaviour then applies.
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool;
 
     /// Returns the focused widget, which receives keys, pastes and mouse events.
@@ -121,8 +121,8 @@ pub trait Screen<P: Program> {
         self.on_quit(cx);
     }
 
-    /// Called just before the screen closes. The screen won't receive any more responses, so it should hand any work
-    /// that needs a response over to the model.
+    /// Called just before the screen closes. The screen won't receive any more responses. If some work still needs a
+    /// response, the screen should hand that work over to the model.
     fn closing(&mut self, _cx: &mut Cx<'_, P>) {}
 
     /// Returns the text that would be lost if the screen closed now, if any.
@@ -130,7 +130,7 @@ pub trait Screen<P: Program> {
         None
     }
 
-    /// Returns the cluster time at which the screen next needs a redraw, such as for the next tick of a countdown.
+    /// Returns the cluster time of the screen's next redraw, such as the next tick of a countdown.
     fn wakes_at(&self, _model: &P::Model, _now_ms: i64) -> Option<i64> {
         None
     }
@@ -288,7 +288,7 @@ impl<P: Program> Cx<'_, P> {
         self.issue(self.screen, Work::Kit(work))
     }
 
-    /// Opens a screen directly above this one. If other screens already cover this one, they stay on top.
+    /// Opens a screen directly above the current screen. Any screens that already cover the current screen stay on top.
     pub fn push(&mut self, screen: impl Screen<P> + 'static) {
         self.navigate(Navigation::Push(Box::new(screen)));
     }
@@ -313,15 +313,16 @@ impl<P: Program> Cx<'_, P> {
         self.navigate(Navigation::Quit);
     }
 
-    /// Shows a message at the bottom of the screen for a few seconds. An error from a background task stays until the
-    /// user is active again.
+    /// Shows a message at the bottom of the screen for a few seconds. An error from a background task stays visible
+    /// until the user is active again.
     pub fn toast(&mut self, tone: Tone, message: impl Into<String>) {
         self.out.toasts.push((self.screen, tone, message.into()));
     }
 
     /// Asks the user to confirm an action that can't be undone. If they accept, [`Screen::confirmed`] is called.
     ///
-    /// The prompt waits until this screen is on top, so that a key meant for another screen can't answer it.
+    /// The prompt doesn't appear until this screen is on top, so that a key meant for another screen can't answer the
+    /// prompt.
     pub fn confirm(&mut self, question: Confirm) -> RequestId {
         let request = RequestId(self.out.next_request);
         self.out.next_request += 1;

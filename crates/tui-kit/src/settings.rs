@@ -1,5 +1,5 @@
-//! Loads the user's settings from `tui.toml` and `keys.toml` in the configuration directory, the `--plain` and
-//! `--theme` flags, and `NO_COLOR`.
+//! Loads the user's settings. They come from the `--plain` and `--theme` flags, from `NO_COLOR`, and from the files
+//! `tui.toml` and `keys.toml` in the configuration directory.
 
 use std::fs;
 use std::path::Path;
@@ -76,7 +76,7 @@ impl Settings {
     }
 }
 
-/// Picks a theme from `TERM` for the Linux console, which can't be queried for its colours.
+/// Returns the console theme if `TERM` names the Linux console, which can't be queried for its colours.
 fn theme_from_term() -> Option<ThemeName> {
     std::env::var("TERM").is_ok_and(|term| term.starts_with("linux")).then_some(ThemeName::Console)
 }

@@ -1,4 +1,5 @@
-//! Runs effects as background tasks. Closing a screen cancels its reads, but its writes keep running.
+//! Runs effects as background tasks. When a screen closes, its read requests are cancelled, but its write requests keep
+//! running.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -26,7 +27,7 @@ pub(crate) struct Tasks<P: Program> {
     edit_dir: PathBuf,
     running: JoinSet<RequestId>,
     reads: HashMap<ScreenId, Vec<AbortHandle>>,
-    /// One flag for each screen that has sent a change. A screen's flag is set when that screen closes.
+    /// One flag for each screen that has sent a write request. A screen's flag is set when that screen closes.
     closed_flags: HashMap<ScreenId, Arc<AtomicBool>>,
 }
 
@@ -77,8 +78,8 @@ impl<P: Program> Tasks<P> {
                     let listed = tokio::task::spawn_blocking(move || files::list(&dir)).await;
                     KitAnswer::Listed(listed.unwrap_or_else(|error| Err(Failure::local(error.to_string()))))
                 }
-                // The runtime has already sent the copied text to the terminal, and `watch_cluster` spawns its own
-                // task.
+                // There is nothing to do here. The runtime has already sent the copied text to the terminal, and
+                // `watch_cluster` spawns its own task.
                 KitWork::Copy(_) | KitWork::WatchCluster => return request,
             };
             feed.send(Incoming::Kit { to, request, answer }).await;
@@ -177,7 +178,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn retries_change_after_screen_closes() {
+    async fn write_is_retried_after_its_screen_closes() {
         let (feed, mut incoming) = Feed::<TestProgram>::new();
         let is_available = Arc::new(AtomicBool::new(false));
         let mut tasks = Tasks::new(Arc::clone(&is_available), feed, PathBuf::new());

@@ -1,7 +1,7 @@
 //! Sets up the terminal for full-screen use and restores it afterwards.
 //!
-//! The terminal is restored on exit, on a panic, on a signal, and while the program is suspended or the user's external
-//! editor is open.
+//! The terminal is restored on exit, on a panic and on a signal. It is also restored temporarily while the program is
+//! suspended or the user's external editor is open.
 
 use std::io::{self, BufWriter, IsTerminal, Stdout, Write};
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -1,7 +1,7 @@
 //! Reads input from the terminal.
 //!
-//! The terminal's reply to a colour query arrives as ordinary key events. This module separates such colour reports
-//! from real key presses, however late they arrive.
+//! The terminal's reply to a colour query, called a colour report, arrives as ordinary key events. This module
+//! separates colour reports from real key presses, even if a report arrives late.
 
 use std::collections::VecDeque;
 use std::io;
@@ -36,7 +36,8 @@ pub(crate) struct TerminalInput<S = EventStream> {
     events: S,
     /// Buffered keys that may be the start of a colour report.
     held: Vec<KeyEvent>,
-    /// Events that turned out not to be part of a colour report, waiting to be returned.
+    /// Buffered events that turned out not to be part of a colour report. They are queued here until `next` returns
+    /// them.
     released: VecDeque<Event>,
 }
 
@@ -116,7 +117,7 @@ enum ReportPart {
     End,
 }
 
-/// Classifies a key as part of a colour report, if it could be one.
+/// Returns the part of a colour report that this key could represent, if any.
 ///
 /// A report looks like `ESC ] 11;rgb:2e2e/3434/4040 BEL`. Decoded as keys, it starts with Alt-] and ends with Ctrl-G.
 fn report_part(key: &KeyEvent) -> Option<ReportPart> {

@@ -37,7 +37,8 @@ pub fn folded(text: &str) -> String {
     folded
 }
 
-/// Truncates `text` to `max_width` columns, ending with `ellipsis` if it was cut. Never splits a character.
+/// Truncates `text` to `max_width` columns. If the text was cut, the result ends with `ellipsis`. Never splits a
+/// character.
 pub fn fit(text: &str, max_width: usize, ellipsis: &str) -> String {
     if text.width() <= max_width { text.to_owned() } else { cut(text, max_width, ellipsis) }
 }
@@ -148,7 +149,7 @@ fn wrap_paragraph(paragraph: &str, max_width: usize, lines: &mut Vec<String>) {
 }
 
 /// Splits a full line at its last space, so that `(end,` isn't broken into `(` and `end,`. Returns the finished line
-/// and the text to carry over.
+/// and the text that moves to the next line.
 fn split_at_last_space(line: &str, word: &str) -> (String, String) {
     match line.rfind(' ') {
         Some(at) if at + 1 < line.len() && line[at + 1..].width() + word.width() < line.width() => {
@@ -192,7 +193,7 @@ pub fn zone_name(ms: i64, zone: &TimeZone) -> String {
         .map_or_else(|_| String::new(), |at| at.to_zoned_datetime(zone.clone()).strftime("%Z").to_string())
 }
 
-/// Returns the next time at which the relative time text for `ms` changes. All times are Unix milliseconds.
+/// Returns when the text that describes `ms` relative to now will next change. All times are Unix milliseconds.
 ///
 /// The text changes every second if `ms` is within an hour of now, every minute if it is within a day, and every hour
 /// otherwise.
@@ -205,8 +206,8 @@ pub fn relative_time_changes_at(ms: i64, now_ms: i64) -> i64 {
     now_ms + (ms - now_ms).rem_euclid(step) + 1
 }
 
-/// Replaces typographic symbols with ASCII, since screen readers read them as noise and plain terminals may lack them.
-/// Letters are unchanged.
+/// Replaces typographic symbols with ASCII, since screen readers read such symbols as noise and plain terminals may be
+/// unable to show them. Letters are unchanged.
 pub fn with_ascii_symbols(line: Line<'_>) -> Line<'_> {
     const REPLACEMENTS: [(char, &str); 12] = [
         ('…', "..."),
@@ -315,7 +316,8 @@ mod tests {
         assert_eq!(count(2_u32, "answer"), "2 answers");
     }
 
-    /// Guards against quadratic time: measuring the rest of the word again for each line would take 25 billion steps.
+    /// Guards against quadratic running time. If the rest of the word were measured again for each line, this test
+    /// would take 25 billion steps.
     #[test]
     fn wraps_very_long_word() {
         let lines = wrap(&"x".repeat(1_000_001), 20);

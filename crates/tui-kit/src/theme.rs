@@ -71,7 +71,7 @@ struct Palette {
     info: Color,
 }
 
-/// Uses fixed colours for red and magenta, because the ANSI ones are hard to read on many dark backgrounds.
+/// Uses fixed colours for red and magenta, because ANSI red and magenta are hard to read on many dark backgrounds.
 const ON_DARK: Palette = Palette {
     accent: Color::Cyan,
     good: Color::Green,
@@ -79,7 +79,7 @@ const ON_DARK: Palette = Palette {
     bad: Color::Indexed(210),
     info: Color::Indexed(141),
 };
-/// Uses only fixed colours, because few ANSI colours are readable on white in common schemes.
+/// Uses only fixed colours, because in common colour schemes few ANSI colours are readable on white.
 const ON_LIGHT: Palette = Palette {
     accent: Color::Indexed(25),
     good: Color::Indexed(22),
@@ -194,8 +194,8 @@ const UNIFORM: Style = Style::new().fg(Color::Reset).bg(Color::Reset).remove_mod
 /// Black on amber, regardless of the terminal's background.
 const SEARCH_MATCH: Style = Style::new().fg(Color::Indexed(16)).bg(Color::Indexed(220));
 
-/// Returns the faintest grey that is readable on this background. Returns `None` if the normal text colour is unknown,
-/// or has barely more contrast than that grey.
+/// Returns the faintest grey that is readable on this background. Returns `None` if the normal text colour is unknown.
+/// Also returns `None` if normal text has barely more contrast than that grey.
 fn faintest_readable_grey(ground: TerminalColours) -> Option<Color> {
     let contrast_of = |(_, grey): &(u8, Rgb)| grey.contrast(ground.background);
     let readable = greys().filter(|grey| contrast_of(grey) >= MIN_CONTRAST);
@@ -366,7 +366,7 @@ mod tests {
             for chosen in [None, Some(ThemeName::HighContrast), Some(ThemeName::Mono)] {
                 scheme.assert_readable(&Theme::for_background(ground, chosen));
             }
-            // This theme applies until the terminal reports its colours, which some terminals never do.
+            // This theme applies until the terminal reports its colours. Some terminals never report them.
             scheme.assert_readable(&Theme::named(if ground.is_light() { ThemeName::Light } else { ThemeName::Dark }));
         }
         CONSOLE.assert_readable(&Theme::named(ThemeName::Console));
@@ -380,7 +380,7 @@ mod tests {
     }
 
     #[test]
-    fn chosen_theme_overrides_detected_background() {
+    fn chosen_theme_is_used_regardless_of_background() {
         let light = SCHEMES[1].ground();
         let accent = |chosen| Theme::for_background(light, chosen).accent;
         assert_eq!(accent(Some(ThemeName::Dark)), Theme::named(ThemeName::Dark).accent);
@@ -396,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn selection_overrides_cell_colours() {
+    fn cell_colours_are_overridden_by_selection() {
         for name in NAMES {
             let theme = Theme::named(name);
             assert!(theme.selected.add_modifier.contains(Modifier::REVERSED));

@@ -178,7 +178,7 @@ fn ignores_unexpected_response() {
 }
 
 #[test]
-fn failed_reload_keeps_old_rows() {
+fn old_rows_are_kept_when_reload_fails() {
     let mut people = loaded_harness(Roster::default(), &["ada"]);
     people.advance_time(10_000);
     people.keys("ctrl-r");

@@ -327,7 +327,7 @@ fn asks_before_discarding_text_if_send_fails_while_quitting() {
 }
 
 #[test]
-fn leaving_screen_while_sending_needs_confirmation() {
+fn asks_before_leaving_a_screen_that_is_sending() {
     let mut app = harness();
     app.keys("w ctrl-s esc");
     app.assert_shows("Leave this letter while it is being sent?");

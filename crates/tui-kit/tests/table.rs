@@ -27,7 +27,7 @@ fn submission(student: &str, title: &str, points: u32, unread: bool) -> Submissi
     Submission { student: student.into(), title: title.into(), points, unread }
 }
 
-/// Returns rows for 30 students. The first four are the interesting cases for the snapshots.
+/// Returns rows for 30 students. The first four rows hold the special cases that the snapshots test.
 fn class() -> Vec<Submission> {
     let mut rows = vec![
         submission("cleo", "Leader election, with a title that no terminal of forty columns shows whole", 75, true),
@@ -112,7 +112,7 @@ fn filter_shows_number_of_matches() {
 }
 
 #[test]
-fn filter_searches_times_as_displayed() {
+fn times_are_filtered_by_their_displayed_text() {
     let due = Column::new("due", Width::Fill(1), |due: &i64, ctx: &RenderContext| Line::raw(ctx.relative_time(*due)));
     let mut table = Table::new(vec![due], i64::to_string, "");
     table.set_rows(vec![200_000_000, 500_000_000, 900_000_000]);

@@ -1,5 +1,5 @@
-//! A codec for messages that are already encoded. With it, code that handles every method is compiled only once, rather
-//! than for each of about 200 request and response pairs.
+//! A codec for messages that are already encoded. It lets all methods share code that is compiled only once, instead of
+//! once for each of about 200 pairs of request and response types.
 
 use bytes::{Buf as _, BufMut as _, Bytes};
 use tonic::Status;

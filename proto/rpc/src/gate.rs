@@ -5,8 +5,8 @@
 //! ```
 //!
 //! With the secret, a gate can sign users in by their public keys. The cluster stores only the pass key. A pass is a
-//! token that identifies one connection and its client address. It grants no rights: a session created with a pass has
-//! fewer rights than a normal one.
+//! token that identifies one connection and the client's address. A pass grants no rights. On the contrary, a session
+//! created with a pass has fewer rights than a normal session.
 
 use std::fmt;
 use std::net::IpAddr;

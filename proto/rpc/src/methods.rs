@@ -12,10 +12,10 @@ pub enum Kind {
     Keyed,
     /// A write that is idempotent by itself, so it takes no idempotency key.
     Repeatable,
-    /// A write that creates or checks a secret. Its response isn't recorded, so it takes no idempotency key. A retry is
-    /// harmless, and its response supersedes the first one.
+    /// A write that creates or checks a secret. The response isn't recorded, so the write takes no idempotency key. A
+    /// retry is harmless, and the retry's response supersedes the first response.
     Secret,
-    /// An idempotent write that checks a code, with wrong guesses counted. Takes no idempotency key.
+    /// An idempotent write that checks a code and counts wrong guesses. Takes no idempotency key.
     Code,
 }
 

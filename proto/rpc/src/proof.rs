@@ -1,8 +1,8 @@
 //! Authenticates call metadata with a shared key.
 //!
 //! Any client can send metadata, so a node only trusts a value that comes with a *proof*. A proof is a keyed BLAKE3
-//! hash of the subject (the claimed value), the time, the method and the request. It is only valid for that call, and
-//! only for a minute. The key itself is never sent.
+//! hash of the subject (the claimed value), the time, the method and the request. A proof is only valid for one call,
+//! and only for a minute. The key itself is never sent.
 //!
 //! Proofs have two uses:
 //! - A node that forwards a call proves its client's address, or which operator's certificate it saw.

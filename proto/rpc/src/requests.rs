@@ -1,4 +1,5 @@
-//! The server-side codec. It rejects requests that would take many times their encoded size in memory.
+//! The server-side codec. It rejects a request if the decoded form would take many times more memory than the encoded
+//! form.
 
 use std::marker::PhantomData;
 
@@ -10,8 +11,8 @@ use tonic::codec::{BufferSettings, Codec, DecodeBuf, Decoder};
 use tonic_prost::{ProstDecoder, ProstEncoder};
 
 /// The initial buffer size for each request and response, in bytes. The buffer grows for the few messages that are
-/// larger. This size is just under 1 KiB because allocators cache many such blocks, but few blocks of tonic's default
-/// size, 8 KiB.
+/// larger. Allocators cache many blocks of just under 1 KiB, like this one, but only a few blocks of tonic's default
+/// size (8 KiB).
 const BUFFER_BYTES: usize = 896;
 /// A stream's buffered responses are flushed once they reach this many bytes.
 const FLUSH_THRESHOLD_BYTES: usize = 32 << 10;

@@ -1,5 +1,5 @@
-//! lectern-check: a wrapper that checkers use to start a student's program. It stops that program from reading the
-//! tests or writing the result.
+//! lectern-check: a wrapper that checkers use to start a student's program. The wrapper prevents the student's program
+//! from reading the tests or writing the result.
 //!
 //! The student's program can read system folders and the submission, and can write to `/tmp`. The kernel enforces this
 //! with Landlock, for the program and all its child processes.
@@ -77,8 +77,8 @@ fn find_inherited_file() -> Option<String> {
 /// Permanently restricts this process to the folders in `READABLE` and `WRITABLE`.
 fn confine() -> Result<(), RulesetError> {
     let (all, read) = (AccessFs::from_all(ABI::V6), AccessFs::from_read(ABI::V6));
-    // Require Landlock ABI v1, without which there is no protection. Rights from later versions apply only if the
-    // kernel supports them.
+    // Require Landlock ABI v1, because there is no protection without it. Restrictions from later ABI versions apply
+    // only if the kernel supports them.
     let mut rules = Ruleset::default()
         .set_compatibility(CompatLevel::HardRequirement)
         .handle_access(AccessFs::from_all(ABI::V1))?

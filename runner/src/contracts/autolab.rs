@@ -52,7 +52,7 @@ impl Lab {
         Ok(Some(Self::default()))
     }
 
-    /// Parses the lab's YAML file. Returns `None` for unrelated YAML files, which have no `problems` list.
+    /// Parses the lab's YAML file. Returns `None` if the file has no `problems` list and is therefore unrelated.
     fn parse(text: &str) -> Option<Self> {
         let lab: Value = serde_saphyr::from_str(text).ok()?;
         let problems = lab.get("problems")?.as_array()?.iter();
@@ -66,8 +66,8 @@ impl Lab {
         Some(Self { file: file.map(str::to_owned), problems: problems.collect() })
     }
 
-    /// Copies the tests into the submission folder. If the submission is a single file, renames it to the name that the
-    /// tests expect.
+    /// Copies the tests into the submission folder. If the submission is a single file, gives that file the name that
+    /// the tests expect.
     pub fn prepare(&self, workspace: &Workspace) -> Result<()> {
         let submission = workspace.autograder().join("submission");
         let io_error = |error| Error::io(&submission, error);

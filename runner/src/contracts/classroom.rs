@@ -34,7 +34,7 @@ const MAX_COMMANDS: usize = 1_000;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tests {
     commands: Vec<TestCommand>,
-    /// True if the bundle is a whole repository. Its starter code must not overwrite the student's files.
+    /// True if the bundle is a whole repository. The repository's starter code must not overwrite the student's files.
     is_repository: bool,
     /// True if the bundle contains files other than the test definitions and `setup.sh`.
     has_other_files: bool,
@@ -94,8 +94,8 @@ impl Tests {
         self.commands.iter().flat_map(|test| [test.setup.clone(), test.run.clone()]).collect()
     }
 
-    /// Returns true if the sandbox holds no test files that a student's program could read or change. This requires
-    /// that every test only compares output.
+    /// Returns true if the sandbox holds no test files that a student's program could read or change. That is only the
+    /// case if every test just compares output.
     pub fn are_protected(&self) -> bool {
         let compares_output = |test: &TestCommand| {
             matches!(test.condition, PassCondition::Prints(_) | PassCondition::Includes(_) | PassCondition::Matches(_))
@@ -231,7 +231,8 @@ fn parse_json(json: &str) -> Parsed<Vec<TestCommand>> {
         .collect()
 }
 
-/// Returns the pytest command. It first deletes any old report, which a student's program could have planted.
+/// Returns the command that runs pytest. The command first deletes any existing report, because a student's program
+/// could have planted one.
 fn pytest_command() -> String {
     format!("rm -rf /autograder/{REPORT}; python3 -m pytest --junitxml=/autograder/{REPORT}")
 }

@@ -19,7 +19,7 @@ use crate::{LimitReached, Outcome, Report, StateDir, Status, Test, Visibility, p
 pub const PROGRAM: &str = "run_autograder";
 /// The maximum size of `results.json`, in bytes. Also limits the size of `run_autograder`.
 const MAX_RESULT_BYTES: u64 = 16 << 20;
-/// The maximum length of the name of a default text format, such as `md`. The name is copied into each test.
+/// The maximum length of the default text format's name, such as `md`. The name is copied into each test.
 const MAX_FORMAT_BYTES: usize = 64;
 /// Test fields that are copied to the report unchanged.
 const EXTRA_FIELDS: [&str; 5] = ["number", "tags", "name_format", "output_format", "extra_data"];
@@ -69,7 +69,8 @@ fn placeholder_metadata() -> Value {
 /// Runs `run_autograder` and parses its result.
 pub fn check(workspace: &Workspace) -> Result<Outcome> {
     let ended = workspace.run(Step {
-        // Use a shell. Otherwise a missing script interpreter would look like a broken sandbox.
+        // Start the script through a shell. Otherwise, if the script's interpreter were missing, the sandbox would
+        // appear to be broken.
         command: shell(format!("exec /autograder/{PROGRAM}")),
         directory: "/autograder",
         input: Vec::new(),
@@ -130,7 +131,8 @@ fn parse(bytes: &[u8]) -> Parsed<Report> {
     let mut tests = Vec::new();
     let listed: &[Value] = match result.get("tests") {
         None | Some(Value::Null) => &[],
-        // Reject a `tests` value that isn't a list. Ignoring it would show a score that may include hidden tests.
+        // Reject a `tests` value that isn't a list. If the value were ignored, students could see a score that includes
+        // hidden tests.
         Some(listed) => listed.as_array().ok_or("`tests` is not a list")?,
     };
     for (at, test) in listed.iter().enumerate() {
@@ -183,7 +185,7 @@ fn read_test(fields: &Map<String, Value>, index: usize) -> std::result::Result<T
     })
 }
 
-/// Parses an optional score field. The error is the name of the invalid field.
+/// Parses an optional score field. If the field is invalid, returns its name as the error.
 fn score(fields: &Map<String, Value>, name: &'static str) -> std::result::Result<Option<i64>, &'static str> {
     match fields.get(name) {
         None | Some(Value::Null) => Ok(None),

@@ -63,7 +63,7 @@ impl Contract {
         }
     }
 
-    /// Returns the shell commands that start the tests. They may name scripts of the bundle.
+    /// Returns the shell commands that start the tests. The commands may refer to scripts in the bundle.
     pub(crate) fn commands(&self) -> Vec<String> {
         match self {
             Self::Gradescope => vec![format!("./{}", gradescope::PROGRAM)],

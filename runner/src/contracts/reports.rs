@@ -223,7 +223,7 @@ mod tests {
         }
     }
 
-    /// Parsing must not copy the test's output for each failure. With this input, that would copy 500 GB.
+    /// The parser must not copy the test's output once per failure. With this input, the copies would add up to 500 GB.
     #[test]
     fn parses_test_with_many_failures() {
         let failure = format!("<failure message='{}'/>", "x".repeat(19));

@@ -35,7 +35,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn strings_count_as_one_value() {
+    fn json_string_is_counted_as_one_value() {
         let zeros = "0,".repeat(MAX_JSON_VALUES);
         assert_eq!(check_json(format!("[{zeros}0]").as_bytes()).unwrap_err(), "it has more than 500000 JSON values");
         assert_eq!(check_json(format!(r#"["\"{zeros}"]"#).as_bytes()), Ok(()));

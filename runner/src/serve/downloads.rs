@@ -1,5 +1,5 @@
 //! Downloads files from the cluster. Test files are cached by digest until they have been unused for a day. Students'
-//! work is never cached, so that it is deleted from this machine when the check ends.
+//! work is never cached, so that none of it remains on this machine after the check ends.
 
 use std::fs::{self, File};
 use std::io;

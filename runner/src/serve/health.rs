@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-/// How many distinct checks must fail in a row to pause the runner. Repeated failures of one check count once, since
+/// The runner pauses after this many distinct checks fail in a row. Repeated failures of one check count once, since
 /// that check may be the cause.
 const FAILURE_THRESHOLD: usize = 3;
 /// The length of the first pause. Each further pause is twice as long.
@@ -20,8 +20,8 @@ pub struct Health {
 }
 
 impl Health {
-    /// Records a finished check. `error` is set if this machine failed to run it. If this starts a pause, returns the
-    /// length of the pause.
+    /// Records a finished check. `error` is set if this machine failed to run the check. If that failure pauses the
+    /// runner, returns the length of the pause.
     pub fn record(&mut self, check_id: String, error: Option<&str>, now: Instant) -> Option<Duration> {
         if error.is_none() {
             *self = Self::default();
@@ -29,7 +29,8 @@ impl Health {
         }
         self.failed.insert(check_id);
         let should_pause = self.last_pause.is_some() || self.failed.len() >= FAILURE_THRESHOLD;
-        // Checks that started before the pause may fail during it. They don't extend the pause.
+        // Checks that started before the pause may fail while the runner is paused. Those failures don't extend the
+        // pause.
         if !should_pause || self.remaining_pause(now).is_some() {
             return None;
         }
@@ -54,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pauses_after_three_failures_until_success() {
+    fn pauses_after_three_failures_and_recovers_after_a_success() {
         let (mut health, now) = (Health::default(), Instant::now());
         let fail = |health: &mut Health, check: &str, now| health.record(check.into(), Some("no sandbox"), now);
         for check in ["a", "a", "a", "b"] {

@@ -6,8 +6,8 @@
 //!                        └──► health: three failures of this machine in a row, and it pauses
 //! ```
 //!
-//! A failure counts against this machine only if the machine's self-test also fails. If the runner is killed, its
-//! leased checks go to another runner once the leases expire or this program restarts.
+//! A failure counts against this machine only if the machine's self-test also fails. If this runner is killed, its
+//! leased checks go to another runner once the leases expire or this runner restarts.
 
 mod config;
 mod connect;
@@ -36,14 +36,15 @@ use processes::Processes;
 pub use report::to_proto_report;
 use worker::{Verdict, Worker};
 
-/// How long running checks may take to finish on shutdown. Both this wait and the final report to the cluster must end
-/// before the service manager's timeout kills the process.
+/// How long to wait for running checks to finish on shutdown. Both this wait and the final report to the cluster must
+/// end before the service manager times out and kills the process.
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(45);
 /// The delay before retrying when the cluster is unreachable. Also limits the wait for final reports on shutdown.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
 /// How often a fully busy runner contacts the cluster to show that it is still alive.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(30);
-/// The bounds on the polling delay. The cluster requests this delay when it has no work.
+/// The minimum and maximum polling delay. When the cluster has no work, it tells the runner how long to wait before
+/// polling again.
 const POLL_DELAY_RANGE: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(30));
 
 /// Leases and runs checks until `shutdown` completes.
@@ -137,7 +138,8 @@ struct Service {
     health: Health,
     /// The fault that began the current pause.
     pause_reason: Option<String>,
-    /// The running checks. Each returns its check ID and, if this machine failed, the error message.
+    /// The running checks. Each returns its check ID, along with the error message if this machine failed to run the
+    /// check.
     running: JoinSet<(String, Option<String>)>,
     /// Set to true to abort the running checks and return them to the cluster.
     abort: watch::Sender<bool>,
@@ -221,8 +223,8 @@ impl Service {
     }
 }
 
-/// Checks one submission and reports the result to the cluster. Returns the check ID and, if this machine failed, the
-/// error message.
+/// Checks one submission and reports the result to the cluster. Returns the check ID, along with the error message if
+/// this machine failed to run the check.
 async fn check(
     worker: Arc<Worker>,
     lease: v1::CheckLease,

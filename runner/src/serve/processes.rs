@@ -1,5 +1,6 @@
 //! Records each runner process in a marker file. After a restart, the new process tells the cluster which earlier
-//! processes have exited. Otherwise their checks would wait minutes for their leases to expire.
+//! processes have exited. Otherwise the checks leased to those processes would be stuck for minutes, until the leases
+//! expire.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -22,7 +22,8 @@ pub async fn send(client: &Client, lease: &v1::CheckLease, verdict: &Verdict) {
             Ok(_) => return tracing::info!("the result came too late, or another runner was faster"),
             Err(error) if error.is_transient() && now_ms() < lease.ends_at_ms => tokio::time::sleep(RETRY_DELAY).await,
             Err(error) if request.report.is_some() && !error.is_transient() => {
-                // The server refused the result. Report that as a failure, so the staff can see why there is no result.
+                // The server refused the result. Report the refusal as a failure of the check, so the staff can see why
+                // there is no result.
                 request.report = None;
                 request.failure = format!("the server refused the result: {error}");
                 key = new_key();
@@ -58,9 +59,9 @@ pub fn to_proto_report(mut report: Report, protected: bool) -> v1::CheckReport {
     }
 }
 
-/// If students may not see the overall result yet, moves it into a separate test. The overall result is the report's
-/// text and any points that belong to no test. This works with servers of every release, since they all omit hidden
-/// tests and sum only the visible ones.
+/// Moves the overall result into a separate test if students may not see that result yet. The overall result is the
+/// report's text and any points that belong to no test. This works with servers of every release, since they all omit
+/// hidden tests and sum only the visible ones.
 fn hide_overall_result(report: &mut Report) {
     let of_tests = report.tests.iter().map(|test| test.score).fold(0, i64::saturating_add);
     let score = report.score.saturating_sub(of_tests);

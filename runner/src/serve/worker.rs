@@ -117,13 +117,13 @@ impl Worker {
             Err(Verdict::RunnerFailed(error)) => {
                 self.diagnose(format!("the tests can't run on this submission\n{error}")).await
             }
-            // The tests may be fine: a faulty machine can also make unpacking them fail.
+            // The tests may be fine, since unpacking can also fail because the machine is faulty.
             Err(Verdict::TestsFailed(error)) => self.diagnose(error).await,
             Ok(verdict) | Err(verdict) => verdict,
         }
     }
 
-    /// Decides whether the machine caused an error, by running the self-test.
+    /// Runs the self-test to decide whether the machine caused an error.
     ///
     /// The error alone doesn't show the cause, because submissions and checkers can provoke almost any error. If the
     /// machine is faulty, the verdict contains the self-test's error, which doesn't mention any user's files.
@@ -148,8 +148,8 @@ impl Worker {
             let check = || runner.check(&prepared.bundle, &prepared.environment, &work, &limits);
             let began_ms = now_ms();
             let first = check()?;
-            // A wall-clock timeout may only mean that the machine was busy, so retry once. Assume that the retry takes
-            // equally long, and skip it if it would outlast the lease.
+            // A wall-clock timeout may just mean that the machine was busy, so retry once. Assume that the retry takes
+            // as long as the first run, and skip the retry if it would outlast the lease.
             let is_time_left = 2 * now_ms() - began_ms + REPORT_MARGIN_MS < ends_at_ms;
             let outcome = if hit_wall_limit(&first) && is_time_left { check()? } else { first };
             Ok::<_, Error>((outcome, prepared.bundle.is_protected))
@@ -198,7 +198,7 @@ impl Worker {
                     "the tests have a setup.sh, which runs with network, and no administrator has approved it".into(),
                 ));
             }
-            // `setup.sh` is part of the tests, so its failure doesn't count against this machine.
+            // `setup.sh` is part of the tests, so a failure of that script doesn't count against this machine.
             let failed = |error: Error| {
                 if needs_setup { Verdict::TestsFailed(error.to_string()) } else { runner_failure(error) }
             };
@@ -222,8 +222,8 @@ impl Worker {
         Ok(folder)
     }
 
-    /// Downloads files into a scratch folder, under their own names. Each file is first downloaded to `temporary`, or
-    /// to the cache if `temporary` is `None`.
+    /// Downloads files into a scratch folder, keeping their names. Each file is first downloaded to `temporary`, or to
+    /// the cache if `temporary` is `None`.
     async fn download_files(&self, files: &[v1::FileRef], temporary: Option<&Path>) -> Result<ScratchDir, Verdict> {
         let state = self.runner.state();
         let folder = state.create_scratch().map_err(runner_failure)?;
@@ -298,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn only_wall_timeout_triggers_retry() {
+    fn retries_only_after_wall_clock_timeout() {
         let ended_by = |limit_reached| Outcome::Checked(Report { limit_reached, ..Report::default() });
         assert!(hit_wall_limit(&ended_by(Some(LimitReached::Wall(MAX_WALL_TIME)))));
         for reached in [None, Some(LimitReached::Cpu(MAX_WALL_TIME)), Some(LimitReached::Memory)] {

@@ -4,10 +4,12 @@
 //! evidence instead:
 //!
 //! 1. It looks up the programs used by the checker's scripts ([`needs`]) in a sandbox without a submission.
-//! 2. It replaces each missing program or Python module with a stand-in that records being started. This way, tools in
-//!    branches that never run don't count. A program given by its path can't have a stand-in. It counts only if the
-//!    trial run fails to find it, or if it is a script's interpreter.
-//! 3. A [`trial`] run on empty files finds failed downloads, and missing tools that other programs start.
+//! 2. It replaces each missing program or Python module with a stand-in that records whether it was started. This way,
+//!    a tool doesn't count as missing if it only appears in a branch that never runs. A program given by its path can't
+//!    have a stand-in. Such a program counts as missing only if the trial run fails to find it, or if it is a script's
+//!    interpreter.
+//! 3. A [`trial`] run on empty files detects failed downloads. It also detects missing tools that other programs try to
+//!    start.
 //!
 //! A result with full points is always kept, since any missing tool did no harm.
 
@@ -35,8 +37,8 @@ const MAX_LIST_BYTES: u64 = 1 << 20;
 /// The name prefix of the marker file that a stand-in creates in `/tmp`.
 const STARTED: &str = ".lectern-missing-";
 
-/// A script that prints those of its arguments that aren't installed. Each argument is a program or
-/// `INTERPRETER MODULE`. `$0` holds extra folders for `PATH`.
+/// A script that prints each argument that isn't installed. An argument is a program name or `INTERPRETER MODULE`. `$0`
+/// holds extra folders for `PATH`.
 const PROBE: &str = r#"PATH=$PATH:$0
 for name; do
     case $name in
@@ -92,7 +94,8 @@ impl<'a> Tools<'a> {
         if !environment.verified.programs.load(Ordering::Relaxed) {
             let needs = &bundle.needs;
             let programs = needs.programs.iter().filter(|name| !needs.may_be_submitted(name));
-            // Skip modules if the checker may change `PATH`, since it could then run a different Python.
+            // Don't look up Python modules if the checker may change `PATH`, since the checker could then run a
+            // different Python.
             let modules = needs.modules.iter().filter(|_| needs.path.is_empty() && !needs.has_student_commands);
             let modules = modules.map(|(python, module)| format!("{python} {module}"));
             tools.missing = tools.find_missing(programs.cloned().chain(modules).take(MAX_PROGRAMS), &needs.path)?;
@@ -118,7 +121,8 @@ impl<'a> Tools<'a> {
         Ok(())
     }
 
-    /// Turns an outcome without full points into a checker failure if a needed tool was missing or a download failed.
+    /// Turns the outcome into a checker failure if a needed tool was missing or a download failed. An outcome with full
+    /// points is kept as it is.
     pub(crate) fn verify(&self, stage: &Workspace, outcome: Outcome, total: i64) -> Result<Outcome> {
         if is_full(&outcome, total) {
             return Ok(outcome);
@@ -182,9 +186,9 @@ impl<'a> Tools<'a> {
     }
 }
 
-/// Returns the stand-in script for a missing program. The script first looks for the real program on `PATH`, which the
-/// checker may have extended, and runs it. If there is none, the script records that it was started, and fails as a
-/// missing program would. When called as `NAME -m MODULE`, it also records the module.
+/// Returns the stand-in script for a missing program. The checker may have extended `PATH`, so the script first looks
+/// for the real program there and runs it. If the program is still missing, the script records the attempt to start it,
+/// and fails as a missing program would. When called as `NAME -m MODULE`, the script also records the module.
 fn stand_in(name: &str) -> String {
     format!(
         r#"#!/bin/sh

@@ -86,7 +86,8 @@ pub const PYTHON_PACKAGES: [&str; 19] = [
     "sklearn",
 ];
 
-/// Matches a Python call that starts a program or looks for one, and captures the function and its first string.
+/// Matches a Python call that starts a program or looks for one. Captures the function's name and its first string
+/// argument.
 static PYTHON_CALL: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r#"(subprocess\.\w+|Popen|check_output|os\.system|which)\(\s*\[?\s*f?["']([^"'\n]+)"#).expect("valid")
 });
@@ -100,8 +101,8 @@ pub struct Needs {
     pub interpreters: BTreeSet<String>,
     /// The packages that run with `python -m`, with their interpreters.
     pub modules: BTreeSet<(String, String)>,
-    /// The commands that are allowed to be missing: shell functions, and programs that the checker tests for or has a
-    /// fallback for.
+    /// The commands that are allowed to be missing. These are shell functions, programs whose presence the checker
+    /// tests first, and programs that have a fallback.
     pub optional: BTreeSet<String>,
     /// The folders that the checker adds to `PATH`.
     pub path: Vec<String>,
@@ -190,7 +191,7 @@ impl Scan<'_> {
         } else if name.ends_with("akefile") {
             let recipes = text.lines().filter_map(|line| line.strip_prefix('\t'));
             let recipes: Vec<&str> = recipes.map(|line| line.trim_start_matches(['@', '-', '+'])).collect();
-            // `$(CC)` is a make variable. Add an extra `$` so that `CC` isn't taken for a program.
+            // `$(CC)` is a Makefile variable. Add an extra `$` so that `CC` isn't mistaken for a program.
             self.pending.push(recipes.join("\n").replace("$(", "$($"));
         } else if interpreter.contains("sh")
             || !extension.is_empty()
@@ -352,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn known_tools_are_never_submitted() {
+    fn known_tools_are_never_expected_from_students() {
         for (command, tool) in [("bats test.bats", "bats"), ("export PATH=$JAVA_HOME/bin:$PATH; javac A.java", "javac")]
         {
             let needs = scan(command, &[]);
@@ -362,7 +363,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_student_commands() {
+    fn detects_when_submission_can_define_commands() {
         for (command, expected) in [
             ("source submission/lib.sh; greet", true),
             ("PATH=$PATH:. hello", true),

@@ -6,7 +6,8 @@
 use std::iter::Peekable;
 use std::str::Chars;
 
-/// The maximum depth of subshells and substitutions. Deeper ones are read as part of the outer command.
+/// The maximum nesting depth of subshells and substitutions. Anything nested deeper is read as part of the outer
+/// command.
 const MAX_DEPTH: usize = 32;
 
 /// A simple command.
@@ -19,7 +20,8 @@ pub struct Command {
     pub has_fallback: bool,
 }
 
-/// Returns the commands of a script. A substitution comes before the command that contains it.
+/// Returns the commands of a script. A command inside a substitution is listed before the command that contains the
+/// substitution.
 pub fn commands(script: &str) -> Vec<Command> {
     let mut scanner =
         Scanner { chars: script.chars().peekable(), commands: Vec::new(), heredocs: Vec::new(), depth: 0 };

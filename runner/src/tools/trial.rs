@@ -44,8 +44,8 @@ static MISSING_MODULE: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"No module
 
 /// Returns a wrapper script that runs the real program with the same name, and records the command if a download fails.
 ///
-/// A command isn't recorded if its manifest, such as `requirements.txt`, is missing. Students supply that file, so a
-/// trial run doesn't have it.
+/// A command isn't recorded if its manifest, such as `requirements.txt`, is missing. Students supply the manifest, so
+/// it doesn't exist in a trial run.
 pub fn wrapper() -> String {
     format!(
         r#"#!/bin/sh

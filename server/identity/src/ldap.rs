@@ -15,8 +15,8 @@ use tokio::time::{Instant, timeout_at};
 use crate::settings::{LdapSettings, USERNAME_PLACEHOLDER};
 use crate::{Claims, ProviderError, trust};
 
-/// LDAP result codes that mean the user was rejected: no such entry, no password to compare, wrong password, account
-/// locked, and unwilling to perform.
+/// LDAP result codes that mean the user was rejected. They stand for "no such entry", "no password to compare", "wrong
+/// password", "account locked" and "unwilling to perform".
 const REJECTION_CODES: [u32; 5] = [32, 48, 49, 19, 53];
 /// A filter that matches any entry, for reading an entry whose DN is known.
 const MATCH_ALL_FILTER: &str = "(objectClass=*)";
@@ -119,7 +119,8 @@ impl Directory {
         Ok(ldap)
     }
 
-    /// Binds as the service account. Does nothing if none is configured, so a new connection stays anonymous.
+    /// Binds as the service account. If no service account is configured, does nothing, and a new connection stays
+    /// anonymous.
     async fn bind_service(&self, ldap: &mut Ldap) -> Result<(), ProviderError> {
         let Some(path) = &self.settings.service_password_file else { return Ok(()) };
         let unusable = |problem: &str| ProviderError::Misconfigured(format!("{}: {problem}", path.display()));
@@ -134,8 +135,8 @@ impl Directory {
             .map_err(|error| self.classify_error(&format!("the service account {}", self.settings.service_dn), error))
     }
 
-    /// Looks up the user's entry, which must be unique. Searches under `search_base` if it is set, and otherwise reads
-    /// `dn` directly.
+    /// Looks up the user's entry, which must be unique. If `search_base` is set, searches under that base. Otherwise
+    /// reads `dn` directly.
     async fn find_entry(&self, ldap: &mut Ldap, username: &str, dn: &str) -> Result<SearchEntry, ProviderError> {
         let LdapSettings { search_base, filter, .. } = &self.settings;
         let filter = if filter.is_empty() {

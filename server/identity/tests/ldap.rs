@@ -142,7 +142,7 @@ async fn certificate_must_come_from_configured_ca() {
     assert!(matches!(result, Err(ProviderError::Unreachable { .. })), "{result:?}");
 }
 
-/// The tests for password guessing rely on the test directory locking accounts like this.
+/// The password-guessing tests rely on this behaviour of the test directory.
 #[tokio::test]
 async fn directory_locks_account_after_wrong_passwords() {
     let slapd = Slapd::start(None);

@@ -1,4 +1,5 @@
-//! Safe wrappers for system calls that no well-maintained crate covers. The only one is `max_clock_error`.
+//! Safe wrappers for system calls that no well-maintained crate covers. Currently, the only wrapper is
+//! `max_clock_error`.
 //!
 //! `rustix` and `nix` don't wrap `adjtimex`, and `clock-steering` only sets clocks. This is a separate crate because
 //! the rest of the workspace forbids unsafe code.

@@ -114,8 +114,8 @@ pub fn apply(
     Ok(Applied { outcome, events, changes_digest, now_ms: context.now_ms })
 }
 
-/// Authenticates the actor and runs the command's handler, unless an outcome is already recorded under the idempotency
-/// key. Returns the outcome and events.
+/// Authenticates the actor and runs the command's handler. Skips the handler if an outcome is already recorded under
+/// the idempotency key. Returns the outcome and events.
 ///
 /// A refusal by the handler is returned as an `Ok` outcome, and is recorded under the idempotency key like a success.
 fn run(context: &Context, command: &Command, body: &Body, store: &mut Overlay<'_>) -> Result<(Outcome, Vec<Event>)> {
@@ -169,7 +169,7 @@ fn find_actor(context: &Context, command: &Command, body: &Body, store: &Overlay
         | Body::FoundCluster(_)
         | Body::NoteAccesses(_)
         | Body::NoteMail(_) => Ok(Actor::System),
-        // The leader sends this command without a token. If the command has a token, an administrator sent it.
+        // When the leader sends this command, it has no token. If there is a token, an administrator sent the command.
         Body::SetReceiptKey(_) if command.token_id.is_empty() => Ok(Actor::System),
         Body::SetAdminCode(it) => Ok(Actor::Operator(it.operator.clone())),
         Body::CorrectTime(it) => Ok(Actor::Operator(it.operator.clone())),
@@ -185,7 +185,7 @@ fn find_actor(context: &Context, command: &Command, body: &Body, store: &Overlay
 
 /// Runs a command's handler and encodes the response.
 ///
-/// The commands listed here have responses with long texts, which the idempotency record leaves out.
+/// The responses to the commands listed here contain long texts, and the idempotency record omits those texts.
 /// `recorded_texts::restore_outcome` must list the same commands.
 fn handle(tx: &mut Tx<'_, '_>, body: &Body) -> Result<Encoded> {
     Ok(match body {

@@ -62,10 +62,10 @@ fn unknown_command_stops_the_node() {
     assert!(store == MemoryStore::default());
 }
 
-/// A cluster created by the first release can be raised to the minimum feature level. Course data from below that level
-/// stops the node.
+/// A cluster created by the first release can be raised to the minimum feature level. If the cluster already holds
+/// course data while it is below that level, the node stops instead.
 #[test]
-fn old_cluster_upgrades_unless_it_has_coursework() {
+fn old_cluster_can_be_upgraded_unless_it_has_coursework() {
     let mut store = MemoryStore::default();
     let bootstrap = FoundCluster { cluster_id: "c".into(), admin_username: "root".into(), ..FoundCluster::default() };
     let sign_out = command(2, Body::SignOut(SignOutRequest {})).encode_to_vec();
@@ -108,7 +108,7 @@ fn rejects_invalid_id_seed() {
 }
 
 #[test]
-fn refusal_rolls_back_handler_writes() {
+fn writes_of_refused_command_are_rolled_back() {
     let mut store = MemoryStore::default();
     // The `FoundCluster` handler writes the cluster record before it validates the admin username, which is empty here.
     let bootstrap = Body::FoundCluster(FoundCluster { cluster_id: "c".into(), ..FoundCluster::default() });

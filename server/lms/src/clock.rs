@@ -16,8 +16,8 @@ pub(crate) fn record_time(store: &mut Overlay<'_>, now_ms: i64) -> StoreResult<(
     Ok(())
 }
 
-/// Handles `Advance`: expires old idempotency keys and runs due jobs. At the start of a term, also records the time
-/// without a leader as an outage.
+/// Handles `Advance` by expiring old idempotency keys and running due jobs. At the start of a Raft term, also records
+/// an outage for the period in which the cluster had no leader.
 pub(crate) fn advance(tx: &mut Tx<'_, '_>, command: &Advance) -> Result<()> {
     let now_ms = tx.now_ms();
     outage::record(tx, command.leaderless_since_ms)?;

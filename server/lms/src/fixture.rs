@@ -67,8 +67,8 @@ impl Class {
         self.put(Table::Courses, key, &course);
     }
 
-    /// Creates a published assignment worth `points` and returns its id. It is due in an hour and its grades are posted
-    /// manually, unless `change` modifies these settings.
+    /// Creates a published assignment worth `points` and returns its id. The assignment is due in an hour and its
+    /// grades are posted manually, unless `change` modifies these settings.
     pub(crate) fn assignment(
         &mut self,
         slug: &str,
@@ -113,7 +113,7 @@ impl Class {
         self.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
     }
 
-    /// Creates a team assignment whose grades are posted automatically, and has ada submit it for herself and bob.
+    /// Creates a team assignment whose grades are posted automatically. Ada then submits work for herself and bob.
     pub(crate) fn submit_as_team(&mut self, slug: &str) {
         let sets = self.world.store.prefix(Table::TeamSets, &key1(&self.course_id), None, Order::Ascending, 1).unwrap();
         let set_id = String::from_utf8(sets[0].0[self.course_id.len()..].to_vec()).unwrap();

@@ -4,7 +4,8 @@
 //! `UpdateAnnouncement`, and the server calls `list_announcements` for the method `ListAnnouncements`. A new file in
 //! `requests/` needs an entry below. A new function in a listed file does not.
 
-// The globs also bring in helpers, whose names may clash. A clash on a handler's name is still a compile error.
+// The glob re-exports also include helper functions, whose names may clash. If a handler's name clashes, that is still
+// a compile error.
 #![allow(ambiguous_glob_reexports)]
 // Some modules only have command handlers, which are private to this crate.
 #![allow(unused_imports)]

@@ -1,11 +1,11 @@
 //! Runs the jobs in the replicated schedule, such as expiring uploads and tokens, deleting unreferenced chunks,
 //! releasing content and ending quiz attempts.
 //!
-//! Schedule entries are never cancelled. Instead, a job checks its target when it runs, and does nothing if the target
+//! Schedule entries are never cancelled. Instead, a running job first checks its target, and does nothing if the target
 //! has ended or been rescheduled.
 //!
 //! Background jobs have no due time (`LOW_PRIORITY`). They only run when an `Advance` has capacity left after the due
-//! jobs, so that quizzes end on time however many files are being deleted.
+//! jobs. This way, quizzes end on time even while many files are being deleted.
 
 use lectern_proto::internal::v1::{AssignmentRecord, ScheduleRecord, ScheduledRelease, schedule_record::What};
 use lectern_proto::v1::EventKind;
@@ -117,8 +117,8 @@ fn announce_release(tx: &mut Tx<'_, '_>, time_ms: i64, release: &ScheduledReleas
             tx.event(EventKind::Material, course_id, id, audience);
         }
     } else if let Some(assignment) = tx.store.record(tables::Assignments, &key)? {
-        // The job may be for an extension's date, so don't compare times. A spurious event only makes clients read
-        // again.
+        // The job may have been scheduled for an extension's date, so don't compare the job's time with the
+        // assignment's dates. A spurious event only makes clients read the assignment again.
         if is_published(&assignment) {
             tx.event(EventKind::Assignment, course_id, id, Audience::Course);
         }

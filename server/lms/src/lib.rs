@@ -8,8 +8,8 @@
 //! * No randomness: ids come from the command's seed ([`ids::IdSource`]). The API layer generates and hashes secrets.
 //! * No hash-map order: code only iterates over a `BTreeMap`, a `Vec` or a table.
 //! * No floating-point numbers in stored data.
-//! * A refused command changes nothing but its idempotency record. Handlers write to a separate overlay, which is
-//!   dropped if they refuse.
+//! * A refused command changes nothing but its idempotency record. A handler writes to a separate overlay, which is
+//!   dropped if the handler refuses the command.
 //! * Permissions are checked when a command is applied, using the tables at that log entry. A user who has just lost a
 //!   role can't write, even if the API layer accepted the request.
 //!

@@ -3,11 +3,12 @@
 //! Only two things change:
 //!
 //! * **The cluster id is replaced.** The old cluster's nodes and certificates don't belong to the new cluster. The
-//!   users are unchanged, so the old id is stored next to the new one. This lets the programs find the data that they
-//!   saved under the old id.
-//! * **All tokens are revoked.** A token that was revoked after the backup (a lost laptop, a person who left, a changed
-//!   password) would be valid again, and there is no way to tell which tokens are affected. Users must sign in again,
-//!   and scripts need new tokens. The secrets of ssh gates are revoked for the same reason.
+//!   users are unchanged, so the old id is stored next to the new one. This lets Lectern's programs find the data that
+//!   they saved under the old id.
+//! * **All tokens are revoked.** A token may have been revoked after the backup, for example because a laptop was lost,
+//!   a person left or a password changed. The restore would make that token valid again, and there is no way to tell
+//!   which tokens are affected. Users must sign in again, and scripts need new tokens. The secrets of ssh gates are
+//!   revoked for the same reason.
 //!
 //! Passwords, ssh keys and one-time codes are kept, because nobody could sign in without them. Cluster time stays at
 //! the time of the backup. The first leader therefore records an outage from then until now, which extends the
@@ -109,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn restore_records_all_previous_cluster_ids() {
+    fn all_previous_cluster_ids_are_recorded_on_restore() {
         let mut world = World::new();
         let cluster = ClusterRecord { cluster_id: "A".into(), ..lookup::cluster(&world.store).unwrap() };
         let record = Change { table: Table::Cluster, key: CLUSTER_KEY.to_vec(), value: Some(encode(&cluster)) };
@@ -124,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn restore_changes_id_and_revokes_tokens() {
+    fn restoring_replaces_cluster_id_and_revokes_tokens() {
         let mut world = World::new();
         let root = world.person("root", AccountRights { admin: true, ..AccountRights::default() });
         let body = Body::IssueToken(IssueToken {

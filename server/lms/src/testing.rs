@@ -71,7 +71,8 @@ impl World {
         self.run::<()>("", Body::RaiseFeatureLevel(RaiseFeatureLevel { level })).expect("the level is raised");
     }
 
-    /// Returns a new id. The ids are spaced far apart, so the ids that a command derives from its seed never collide.
+    /// Returns a new id. The ids are spaced far apart, because a command counts up from its seed id and must never
+    /// reach another command's ids.
     pub fn id(&mut self) -> String {
         self.seeds += 1;
         format!("01K4{:016}000000", self.seeds)

@@ -17,8 +17,8 @@ use prost::Message;
 
 const PEOPLE: [&str; 4] = ["root", "ines", "ada", "p1"];
 
-/// Random numbers that select a command: its kind, the caller, the target user and a variation. Most commands can
-/// succeed, and all can be refused.
+/// Random numbers that select a command: its kind, the caller, the target user and a variation. Most of the generated
+/// commands can succeed, and any of them can be refused.
 type Choice = (u8, u8, u8, u8);
 
 fn choices() -> impl Strategy<Value = Vec<Choice>> {

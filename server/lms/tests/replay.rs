@@ -3,9 +3,9 @@
 //! The file `replay/0.1.0` was recorded from that release's own tests, and from some tests that create a cluster. It
 //! holds scenarios that each start with empty tables.
 //!
-//! The file is a sequence of parts. Each part starts with its length as a 4-byte little-endian number. If the highest
-//! bit is set, the number is instead the index of an identical earlier part. Several parts form a step, and the first
-//! part gives the step's type:
+//! The file is a sequence of parts. Each part starts with a 4-byte little-endian number, which is normally the part's
+//! length. If the highest bit is set, the number is instead the index of an identical earlier part. Several parts form
+//! a step, and the first part gives the step's type:
 //!
 //! | step | parts |
 //! |---|---|
@@ -56,8 +56,8 @@ fn kind(command: &Command) -> String {
     body.split('(').next().unwrap_or_default().to_owned()
 }
 
-/// Applies a command and compares the result with the recording. Commits the changes if they match, and otherwise
-/// returns a description of the difference.
+/// Applies a command and compares the result with the recording. If the two match, commits the command's changes.
+/// Otherwise returns a description of the difference.
 fn replay(store: &mut MemoryStore, index: u64, command: &[u8], digest: &[u8], outcome: &[u8]) -> Option<String> {
     let mut overlay = Overlay::new(store);
     let applied = match apply(index, 1, command, &mut overlay) {

@@ -25,7 +25,8 @@ use prost::Message;
 /// enrolled later.
 const STUDENTS: u64 = 8;
 const OUTSIDERS: u64 = 16;
-/// Assignments open at most this many milliseconds after the start, and are due at most this long after opening.
+/// The maximum time in milliseconds from the start of a run until an assignment opens. Also the maximum time from its
+/// opening until it is due.
 const TERM_MS: u64 = 60_000;
 /// The Unix time at which the simulation starts.
 const EPOCH_MS: i64 = 1_788_264_000_000;
@@ -223,7 +224,8 @@ fn change_enrolment(_: u64, rng: &mut Rng) -> (String, Body) {
     (instructor(), Body::UpdateEnrollment(request))
 }
 
-/// Half of these assignments open during the run, which gives the cluster a reason to advance time.
+/// Generates a request to create an assignment. Half of the assignments open during the run, which gives the cluster a
+/// reason to advance time.
 fn create_another_assignment(request: u64, rng: &mut Rng) -> (String, Body) {
     let unlock = rng.chance(500).then(|| EPOCH_MS.saturating_add_unsigned(rng.below(TERM_MS)));
     let due = unlock.map(|unlock| unlock.saturating_add_unsigned(rng.below(TERM_MS)));
@@ -357,7 +359,7 @@ impl Machine for Lms {
         idempotency_record(&self.tables, &generate_request(request).0, request).is_some()
     }
 
-    /// Checks that each kind of row exists once for each successful request that creates such a row.
+    /// Checks that the number of rows of each kind equals the number of successful requests that create such a row.
     fn audit(&self, effective: &BTreeMap<u64, u64>) -> Result<(), String> {
         let mut succeeded: BTreeMap<&str, usize> = BTreeMap::new();
         for (request, index) in effective {

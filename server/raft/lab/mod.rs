@@ -18,7 +18,8 @@ use lectern_raft::sim::{Counters, Ledger, Machine as _, Options, Report, Violati
 
 pub use lms::Lms;
 
-/// One in this many seeds uses the ledger state machine, whose runs are faster and longer. The rest use the LMS.
+/// One out of every `LEDGER_EVERY` seeds uses the ledger state machine, which runs faster and for more ticks. The rest
+/// use the LMS.
 const LEDGER_EVERY: u64 = 4;
 /// No more seeds are started once this many have failed.
 const MAX_VIOLATIONS: usize = 5;

@@ -1,4 +1,4 @@
-//! Decides whether this node's clock may timestamp (stamp) commands, by comparing it with the median of the voters'
+//! Decides whether this node may timestamp (stamp) commands, by comparing its clock with the median of the voters'
 //! clocks.
 //!
 //! A node has two clocks. The *stamping clock* advances with the machine's monotonic clock and never jumps by itself.
@@ -14,13 +14,13 @@
 //!
 //! The median of two clocks that disagree is meaningless. The stamping clock wins such a tie, because it was right
 //! before. However, a node that has just started has never checked its stamping clock. So with three or more voters, a
-//! majority must agree with the stamping clock, or with the system clock if the node is about to adopt that time. With
-//! two voters, there is no way to tell which clock is wrong.
+//! majority must also agree with the stamping clock. If the node is about to adopt the system clock's time, the
+//! majority must agree with the system clock instead. With two voters, there is no way to tell which clock is wrong.
 //!
 //! Non-voters never prevent stamping. Machines that have just joined often have unchecked clocks, and a few wrong
 //! clocks would otherwise stop the working nodes. A non-voter's clock only counts when there are fewer than three
-//! voters, and only while that node is connected. In that case it is consulted before a jump of the system clock is
-//! adopted, because cluster time can never run backwards.
+//! voters, and only while the non-voter is connected. In that case this node consults the non-voter's clock before
+//! adopting a jump of its own system clock. This caution is needed because cluster time can never run backwards.
 //!
 //! # Confirmed time
 //!
@@ -30,8 +30,8 @@
 //! * A majority of the voters' clocks have run without a jump since time was last confirmed.
 //! * A trusted clock agrees, no trusted clock disagrees, and this node is not waiting for any voter's clock.
 //!
-//! Until time is confirmed, the driver accepts commands, but they don't advance cluster time. It is therefore safe for
-//! a node to lead even when no majority of the clocks agree with each other.
+//! Until time is confirmed, the driver accepts commands, but those commands don't advance cluster time. It is therefore
+//! safe for a node to lead even when no majority of the clocks agree with each other.
 
 use std::collections::BTreeMap;
 
@@ -76,8 +76,8 @@ pub struct ClockVerdict {
     pub compared: bool,
     /// True if a majority of the voters' clocks agree with this node's clock.
     pub agreed: bool,
-    /// True if this node may lead. Either a majority of the clocks agree with its clock, or no majority agree with each
-    /// other.
+    /// True if this node may lead. It may lead if a majority of the clocks agree with its own, or if the clocks differ
+    /// so much that no majority agrees on any time.
     pub good: bool,
     /// True if the stamping clock's time is confirmed, so it may advance cluster time.
     pub confirmed: bool,
@@ -90,7 +90,8 @@ pub(crate) enum Correction {
     None,
     /// Move the stamping clock a few milliseconds towards the system clock.
     Drift(i64),
-    /// Jump by this many milliseconds to the system clock, because the cluster agrees with the system clock.
+    /// Move the stamping clock by this many milliseconds to match the system clock, because the cluster agrees with the
+    /// system clock.
     Adopt(i64),
 }
 
@@ -155,7 +156,8 @@ impl Clock {
         }
     }
 
-    /// Decides how to correct the stamping clock. A drift moves it by at most `max_drift_ms`.
+    /// Decides how to correct the stamping clock. A gradual correction (a drift) moves the clock by at most
+    /// `max_drift_ms`.
     pub(crate) fn correction(&self, me: NodeId, voters: &[NodeId], max_drift_ms: i64) -> Correction {
         let median = self.median(if voters.len() < 3 { &[] } else { voters });
         if self.system.unsigned_abs() <= NOISE_MS
@@ -210,7 +212,8 @@ impl Clock {
         !awaited && !clocks.iter().any(|clock| agree(clock) > voters.len() / 2)
     }
 
-    /// Returns a voter's last clock reading, if any. For this node, that is the system clock.
+    /// Returns a voter's last clock reading, if any. If the voter is this node, returns the reading of the system
+    /// clock.
     fn reading(&self, me: NodeId, voter: NodeId) -> Option<Reading> {
         let own = || Reading { ahead_ms: self.system, trust: self.trust, at: self.now };
         if voter == me { Some(own()) } else { self.peers.get(&voter).copied() }
@@ -221,8 +224,8 @@ impl Clock {
         self.now.saturating_sub(at) >= VOTER_TIMEOUT_MS
     }
 
-    /// Returns how far a peer's clock is ahead of the median, or `None` unless the offset is too large for the peer to
-    /// lead.
+    /// Returns how far a peer's clock is ahead of the median, if the offset is too large for the peer to lead.
+    /// Otherwise returns `None`.
     pub(crate) fn excessive_offset(&self, me: NodeId, peer: NodeId, voters: &[NodeId]) -> Option<i64> {
         let ahead_ms = self.peers.get(&peer)?.ahead_ms.saturating_sub(self.median(voters));
         (!self.near(ahead_ms) && !self.is_split(me, voters)).then_some(ahead_ms)
@@ -231,8 +234,8 @@ impl Clock {
     /// Returns the median offset among a set of clocks: this node's system clock and the clocks of `nodes`. An empty
     /// `nodes` means all peers.
     ///
-    /// With an even count, picks the middle value closer to the stamping clock, which was right when it was last
-    /// checked.
+    /// An even number of clocks has two middle values. This function picks the one closer to the stamping clock,
+    /// because that clock was right when it was last checked.
     fn median(&self, nodes: &[NodeId]) -> i64 {
         let counts = |peer: &NodeId| nodes.is_empty() || nodes.contains(peer);
         let peers = self.peers.iter().filter(|(peer, _)| counts(peer)).map(|(_, clock)| clock.ahead_ms);
@@ -249,7 +252,7 @@ impl Clock {
         voters.is_empty() || known > voters.len() / 2
     }
 
-    /// Returns true if a majority of voters agree with a clock that is `ahead_ms` ahead of the stamping clock. Always
+    /// Returns true if a majority of voters agree with the time given by the stamping clock plus `ahead_ms`. Always
     /// true with fewer than three voters.
     fn majority_agrees(&self, me: NodeId, voters: &[NodeId], ahead_ms: i64) -> bool {
         let near = |peer: &Reading| self.near(peer.ahead_ms.saturating_sub(ahead_ms));
@@ -349,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn unconfirmed_clock_jump_is_not_adopted() {
+    fn clock_jump_is_not_adopted_if_peers_disagree() {
         let mut clock = clock(&[3, -2]);
         clock.set_system_offset(HOUR);
         assert_eq!(check(&clock), (3 - HOUR, false));

@@ -1,7 +1,7 @@
 //! Encodes and decodes raft-rs's protobuf messages.
 //!
-//! raft-rs uses a different version of `prost` than the rest of Lectern, so its messages are embedded as opaque bytes
-//! in Lectern's messages and records. Only this file uses that version.
+//! raft-rs uses a different version of `prost` than the rest of Lectern, so raft-rs messages are embedded as opaque
+//! bytes in Lectern's messages and records. Only this file uses raft-rs's version of `prost`.
 
 use std::fmt::Write as _;
 
@@ -29,16 +29,16 @@ pub(crate) fn decode_message(bytes: &[u8]) -> Option<Message> {
     Some(message)
 }
 
-/// Detects an append whose entries don't directly follow `message.index`, and returns the index just before its first
-/// entry. Returns `None` for any other message.
+/// Detects an append whose entries don't directly follow `message.index`, and returns the index just before the
+/// append's first entry. Returns `None` for any other message.
 pub(crate) fn mismatched_prev_index(message: &Message) -> Option<u64> {
     let first = message.entries.first()?.index;
     let follows = message.index.checked_add(1) == Some(first);
     (message.get_msg_type() == MessageType::MsgAppend && !follows).then_some(first.saturating_sub(1))
 }
 
-/// Splits an append into consecutive appends of up to about `max_bytes` of entries each. A larger entry gets its own
-/// message.
+/// Splits an append into consecutive appends, each with at most about `max_bytes` of entries. An entry larger than
+/// `max_bytes` gets its own message.
 ///
 /// In each step, raft-rs 0.7 puts all entries for a peer into a single message of unlimited size. Such a message would
 /// delay heartbeats.

@@ -5,9 +5,9 @@ use crate::term_index::TermIndex;
 /// The log retention policy. An entry is dropped once it is older than `age_ms`, or once the newer entries fill the
 /// `bytes` or `entries` limit.
 ///
-/// Compaction only starts when a size limit is exceeded by an eighth, or the age limit by half. Frequent compactions
-/// would be costly: each one forces a flush of the state, and RocksDB soon has to merge the small flushed files with a
-/// lot of old data.
+/// Compaction only starts when the log exceeds a size limit by an eighth, or exceeds the age limit by half. Frequent
+/// compactions would be costly. Each one forces a flush of the state, and RocksDB soon has to merge the small flushed
+/// files with a lot of old data.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Policy {
     /// How long to keep entries.
@@ -50,7 +50,8 @@ impl Policy {
         }
         let wanted = self.last_expired(term_index, now);
         let through = wanted.min(bound);
-        // If a bound allows only a tiny compaction, skip it. It wouldn't justify the cost of syncing the state.
+        // If `bound` limits the compaction to very few entries, skip the compaction. It wouldn't justify the cost of
+        // syncing the state.
         let (dropped, left) = (through.saturating_sub(before), term_index.last() - before);
         (dropped > 0 && (through == wanted || dropped >= left / 16)).then_some(through)
     }
@@ -82,7 +83,8 @@ mod tests {
 
     const LOOSE: Policy = Policy { age_ms: u64::MAX, bytes: u64::MAX, entries: u64::MAX, cap_bytes: u64::MAX };
 
-    /// Builds a log of `count` entries starting at index 11, each 100 bytes and one second apart.
+    /// Builds a log of `count` entries starting at index 11. Each entry has 100 bytes, and the entries are one second
+    /// apart.
     fn term_index(count: u64) -> TermIndex {
         let mut term_index = TermIndex::new(10, 1);
         for index in 11..11 + count {

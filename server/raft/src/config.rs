@@ -29,24 +29,24 @@ pub struct Config {
     /// The maximum number of unacknowledged appends to a peer. At the limit, raft-rs still sends one more append for
     /// each heartbeat response.
     ///
-    /// This limit times `max_message_bytes` bounds the data that a follower can have received but not yet written while
-    /// it catches up. The follower holds a few copies of that data in memory until it is written.
+    /// A follower that is catching up can receive data faster than it writes the data to disk. This limit, multiplied
+    /// by `max_message_bytes`, bounds the unwritten data. The follower holds a few copies of that data in memory.
     pub max_in_flight_messages: usize,
     /// The maximum bytes of uncommitted entries on a leader. Above this, proposals are refused as busy.
     ///
-    /// If a follower has more unwritten bytes than this, it only tells the leader that it is alive. It gets no more
-    /// entries until it has written some.
+    /// If a follower has more unwritten bytes than this, its replies to the leader only say that it is alive. The
+    /// follower gets no more entries until it has written some.
     pub max_in_flight_bytes: u64,
-    /// If true, the leader sends each new commit index to followers immediately. That costs an extra message, response
-    /// and follower write for each client write.
+    /// If true, the leader sends each new commit index to followers immediately. Each client write then costs an extra
+    /// message, an extra response and an extra write on the follower.
     ///
     /// If false, followers learn the commit index from the next append, heartbeat or read. Configuration changes are
     /// always announced immediately.
     pub announces_commits: bool,
     /// The maximum bytes of entries passed to the state machine in one batch.
     pub max_apply_bytes: u64,
-    /// The maximum bytes passed to the state machine but not yet applied, give or take one batch. Above this, further
-    /// entries stay on disk and proposals are refused as busy.
+    /// The maximum bytes passed to the state machine but not yet applied, give or take one batch. Above this limit,
+    /// further entries wait on disk and proposals are refused as busy.
     pub max_unapplied_bytes: u64,
     /// The maximum size of one entry.
     pub max_entry_bytes: u64,
@@ -73,20 +73,21 @@ pub struct Config {
     pub cap_bytes: u64,
     /// A snapshot transfer that makes no progress for this long is abandoned, and a new snapshot is requested.
     pub snapshot_stall_ms: u64,
-    /// A snapshot that is not created, picked up for sending or installed within this time is abandoned and requested
-    /// again.
+    /// The time allowed for creating a snapshot, for picking it up for sending, or for installing it. If a step takes
+    /// longer, the snapshot is abandoned and requested again.
     pub snapshot_timeout_ms: u64,
     /// How long to wait before retrying after a snapshot fails.
     pub snapshot_retry_ms: u64,
     /// A node whose clock is further than this from the voters' median may neither lead nor stamp commands.
     pub max_clock_offset_ms: u64,
-    /// A leader whose own disk has delayed all writes for this long transfers leadership to an up-to-date node.
+    /// If a leader's own disk has delayed all writes for this long, the leader transfers leadership to an up-to-date
+    /// node.
     pub max_disk_delay_ms: u64,
-    /// How long a leader with a slow or nearly full disk waits before transferring leadership. The wait starts at its
-    /// election or at its last transfer attempt.
+    /// How long a leader with a slow or nearly full disk waits before transferring leadership. The wait starts when the
+    /// leader was elected, or when it last attempted a transfer.
     pub transfer_cooldown_ms: u64,
-    /// If the cluster is still in a joint configuration after this long, the leader proposes to leave it (trap 19 in
-    /// `tests/README.md`).
+    /// If the cluster is still in a joint configuration after this long, the leader proposes to end the joint
+    /// configuration (trap 19 in `tests/README.md`).
     pub joint_timeout_ms: u64,
     /// Settings for automatic membership changes as nodes go online and offline.
     pub membership: Settings,
@@ -173,7 +174,8 @@ impl Config {
         }
     }
 
-    /// The longest election timeout in milliseconds: a peer silent for longer is not chosen as the next leader.
+    /// The longest election timeout in milliseconds. A peer that has been silent for longer is not chosen as the next
+    /// leader.
     pub(crate) fn silence_ms(&self) -> u64 {
         u64::from(self.election_ticks_max).saturating_mul(self.tick_ms)
     }

@@ -8,8 +8,8 @@ use crate::{Hello, HelloRejection, NodeId, RequestId, disk::Batch};
 #[derive(Clone, Debug)]
 pub enum Effect {
     /// Write `batch` to the log's disk, sync if `must_sync` is set, then report [`crate::Input::Persisted`].
-    /// Consecutive batches may be merged, in order, into one write and one sync. Only the last batch's sequence number
-    /// then needs to be reported.
+    /// Consecutive batches may be merged, in order, into one write and one sync. After a merge, report only the last
+    /// batch's sequence number.
     Persist(Persist),
     /// Send a Raft message on the ordered stream to a peer. Messages may be lost. Report `PeerLost` if the stream
     /// breaks.
@@ -52,8 +52,8 @@ pub enum Effect {
     },
     /// Install a staged snapshot that Raft has accepted.
     ///
-    /// Wait for pending entries to be applied, then open the staged directory as the state. Write and sync `switch`,
-    /// which makes the change permanent. Then report `SnapshotInstalled`.
+    /// Wait for pending entries to be applied, then open the staged directory as the state. Write and sync the `switch`
+    /// batch, which makes the change permanent. Then report `SnapshotInstalled`.
     Install {
         /// The ID of the staged snapshot.
         id: String,
@@ -87,11 +87,12 @@ pub enum Effect {
         connection: u64,
         /// The peer that sent the `Hello`.
         peer: NodeId,
-        /// The identity to reply with if the peer is accepted, or the rejection for the peer to display.
+        /// The reply to the handshake: this node's identity if the peer is accepted, or else a rejection for the peer
+        /// to display.
         result: Result<Hello, HelloRejection>,
     },
-    /// Close all connections from a peer that was removed from the cluster, or whose disk has been replaced since it
-    /// joined. The peer is told the reason when it reconnects. See traps 20 and 6 in `tests/README.md`.
+    /// Close all connections from a peer. Either the peer was removed from the cluster, or its disk has been replaced
+    /// since it joined. The peer is told the reason when it reconnects. See traps 20 and 6 in `tests/README.md`.
     Disconnect {
         /// The peer to disconnect.
         peer: NodeId,
@@ -170,7 +171,8 @@ pub enum Reply {
         /// The reason for the refusal.
         why: Refused,
     },
-    /// The proposal may or may not take effect, because this node lost leadership after appending it to the log.
+    /// The proposal may or may not take effect, because this node lost leadership after appending the proposal to the
+    /// log.
     OutcomeUnknown {
         /// The proposal's ID.
         id: RequestId,

@@ -71,7 +71,7 @@ pub enum OpenError {
         /// The last index of the log.
         last: u64,
     },
-    /// The log was compacted past entries that the state has not applied (trap 24 in `tests/README.md`).
+    /// Compaction dropped log entries that the state has not applied (trap 24 in `tests/README.md`).
     #[error(
         "the state has applied entry {applied} only, but the log begins after entry {truncated}: the entries between are gone. Restore \
          the state directory that the log names, or {}",

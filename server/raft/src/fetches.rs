@@ -1,5 +1,5 @@
-//! Tracks reads of log entries that a follower needs but that are no longer cached. The reads run outside the replica's
-//! thread (trap 10 in `tests/README.md`).
+//! Tracks fetches: disk reads of uncached log entries that a follower needs. The reads run outside the replica's thread
+//! (trap 10 in `tests/README.md`).
 
 use std::collections::BTreeMap;
 
@@ -30,8 +30,8 @@ pub(crate) struct Fetches {
 }
 
 impl Fetches {
-    /// Registers raft-rs's request for the entries `[low, high)`. Joins a pending fetch that starts at the same index,
-    /// if there is one.
+    /// Registers raft-rs's request for the entries `[low, high)`. If a pending fetch starts at the same index, the
+    /// request shares that fetch.
     pub(crate) fn request(&mut self, low: u64, high: u64, context: GetEntriesContext) {
         if let Some(fetch) = self.pending.values_mut().find(|fetch| fetch.low == low) {
             if fetch.waiting.len() < MAX_WAITERS {
@@ -56,7 +56,8 @@ impl Fetches {
         requests
     }
 
-    /// Removes and returns a fetch that has succeeded or failed. Returns `None` if it is no longer pending.
+    /// Removes and returns a pending fetch once its read has succeeded or failed. Returns `None` if the fetch was
+    /// already removed.
     pub(crate) fn finish(&mut self, number: u64) -> Option<Fetch> {
         self.pending.remove(&number)
     }

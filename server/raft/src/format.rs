@@ -39,7 +39,7 @@ pub(crate) const APPLIED: (&[u8], &[u8]) = (b"a", b"b");
 /// The key range of the markers for removed nodes.
 pub(crate) const REMOVED: (&[u8], &[u8]) = (b"r", b"s");
 
-/// The key range of the markers for initial voters that have accepted this node.
+/// The key range of the markers that record which initial voters have accepted this node.
 pub(crate) const MET: (&[u8], &[u8]) = (b"w", b"x");
 
 fn numbered(prefix: u8, number: u64) -> Vec<u8> {

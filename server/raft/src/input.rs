@@ -4,8 +4,8 @@ use raft::eraftpb::Entry;
 
 use crate::{Greeting, Hello, NodeId, Trust, membership::Roster};
 
-/// The caller's ID for a proposal or a read. It must be unique while the request is pending. The replica includes it in
-/// replies.
+/// The caller's ID for a proposal or a read. The ID must be unique while the request is pending. The replica includes
+/// the ID in its replies.
 pub type RequestId = u64;
 
 /// An event for the replica to process. The current time is passed separately, in milliseconds on a monotonic clock.
@@ -15,7 +15,7 @@ pub enum Input {
     Tick,
     /// A peer started a handshake. The replica accepts or rejects it with [`crate::Effect::Welcome`].
     Hello {
-        /// Returned in the reply, to distinguish this handshake from earlier ones by the same peer.
+        /// Distinguishes this handshake from earlier ones by the same peer. The reply repeats this value.
         connection: u64,
         /// The peer's handshake message.
         greeting: Greeting,
@@ -57,8 +57,8 @@ pub enum Input {
         change: raft::eraftpb::ConfChangeV2,
     },
     /// The cluster's members, as stored in the state machine. Send this input at startup, after installing a snapshot,
-    /// and after each change. Send a changed roster before the [`Input::Applied`] for the entry that changed it. See
-    /// [`crate::membership`].
+    /// and after each change. If an entry changes the roster, send the new roster before that entry's
+    /// [`Input::Applied`]. See [`crate::membership`].
     Roster(Roster),
     /// Requests a read index for a linearizable read.
     Read {
@@ -83,7 +83,7 @@ pub enum Input {
     SnapshotMade {
         /// The follower that the snapshot is for.
         to: NodeId,
-        /// The metadata, which must be read from the snapshot itself, or an error message.
+        /// The snapshot's metadata, or an error message. The metadata must be read from the snapshot itself.
         result: Result<SnapshotMeta, String>,
     },
     /// A [`crate::Effect::SendSnapshot`] has made progress. Reporting this once a second is enough. A transfer with no
@@ -123,8 +123,8 @@ pub enum Input {
         /// The index of the last deleted entry.
         through: u64,
     },
-    /// Remove the entries up to this index from the log, even if the retention policy would keep them. This happens once
-    /// they are applied and durable, and no snapshot transfer needs them.
+    /// Remove the entries up to this index from the log, even if the retention policy would keep them. The removal
+    /// waits until the entries are applied and durable, and no snapshot transfer needs them.
     CompactThrough {
         /// The last entry to remove.
         index: u64,

@@ -17,7 +17,7 @@ use crate::{
 
 /// A fetch that has not completed after this long is dropped. Raft requests it again if it still needs the entries.
 const FETCH_TIMEOUT_MS: u64 = 5_000;
-/// The stamping clock drifts towards the system clock by 1 ms each time this many milliseconds pass.
+/// The stamping clock drifts towards the system clock at a rate of 1 ms per `CLOCK_DRIFT` milliseconds.
 const CLOCK_DRIFT: u64 = 20;
 
 impl<D: Disk> Replica<D> {
@@ -69,9 +69,9 @@ impl<D: Disk> Replica<D> {
     /// Returns true if this node must ignore messages of the given type.
     ///
     /// A node with a wrong clock refuses leadership transfers. A node ignores all messages until every initial voter
-    /// has accepted it (trap 6 in `tests/README.md`). That includes appends, because acknowledging an entry is a
-    /// promise, just like a vote. A peer that has never met this node can't tell whether this node made an earlier
-    /// promise and then lost its disk.
+    /// has accepted the node (trap 6 in `tests/README.md`). The node ignores even appends, because acknowledging an
+    /// entry is a promise, just like a vote. A peer that has never met this node can't tell whether this node made an
+    /// earlier promise and then lost its disk.
     fn must_ignore(&self, kind: MessageType) -> bool {
         let is_transfer = kind == MessageType::MsgTimeoutNow;
         let votes = matches!(kind, MessageType::MsgRequestVote | MessageType::MsgRequestPreVote) || is_transfer;
@@ -114,11 +114,12 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Stops this node if the member `by` shows that the cluster was recovered without this node.
+    /// Stops this node if the handshake `by` from another member shows that the cluster was recovered without this
+    /// node.
     ///
-    /// If excluded nodes kept running, they could acknowledge writes that the recovered cluster would never have.
-    /// However, a node that still has a leader keeps running. In that case a majority was alive, so the recovery was a
-    /// mistake.
+    /// If excluded nodes kept running, they could acknowledge writes that would never reach the recovered cluster.
+    /// However, a node that still has a leader keeps running. Having a leader proves that a majority was alive, so the
+    /// recovery was a mistake.
     fn stop_if_left_behind(&mut self, by: &Hello) {
         let me = &self.config.hello;
         let recovered = by.cluster_id == me.cluster_id && by.epoch > me.epoch;
@@ -181,8 +182,8 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Returns true and stops the node if a heartbeat's commit index is past the end of this node's log. raft-rs would
-    /// panic on such a heartbeat, so this gives the operator a clear message instead.
+    /// Stops the node and returns true if a heartbeat's commit index is past the end of this node's log. raft-rs would
+    /// panic on such a heartbeat. Stopping first gives the operator a clear message.
     fn stop_if_tail_lost(&mut self, message: &Message) -> bool {
         let last = self.raw.raft.raft_log.last_index();
         let is_lost = message.get_msg_type() == MessageType::MsgHeartbeat
@@ -200,7 +201,8 @@ impl<D: Disk> Replica<D> {
     }
 
     pub(crate) fn peer_lost(&mut self, peer: NodeId, refused: bool) {
-        // Keep a voter's clock reading, so that a leader's crash can't make a wrong clock look right.
+        // Forget only a non-voter's clock reading. If voters' readings were forgotten, a leader's crash could make a
+        // wrong clock look right.
         if !voters(&self.conf_state).contains(&peer) {
             self.clock.forget(peer);
         }
@@ -298,7 +300,7 @@ impl<D: Disk> Replica<D> {
         }
         match result {
             Ok(entries) => *self.raw.mut_store().fetched_entries.get_mut() = entries,
-            // The entries were compacted in the meantime. raft-rs finds out when it asks again.
+            // The entries were compacted during the fetch. raft-rs learns this when it requests them again.
             Err(_) if fetch.low <= self.raw.store().term_index.truncated().0 => {}
             Err(problem) => return self.raw.store().fail(problem),
         }
@@ -383,8 +385,8 @@ impl<D: Disk> Replica<D> {
         self.effects.push(Effect::MoveClock { by_ms });
     }
 
-    /// Proposes to leave a joint configuration that has lasted too long. This is a fallback: normally the leader that
-    /// entered the joint configuration also leaves it (trap 19 in `tests/README.md`).
+    /// Proposes to end a joint configuration that has lasted too long. This is a fallback: normally the leader that
+    /// started the joint configuration also ends it (trap 19 in `tests/README.md`).
     fn leave_joint_configuration(&mut self) {
         if self.conf_state.voters_outgoing.is_empty() || !self.role.ready || mutated(Mutation::JointNotLeft) {
             self.joint_since = None;

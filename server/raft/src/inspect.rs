@@ -61,8 +61,8 @@ pub fn inspect<D: Disk>(disk: &D) -> Result<LogView, OpenError> {
 /// An entry's index, with the decoded entry or the decoding error.
 pub type InspectedEntry = (u64, Result<Entry, OpenError>);
 
-/// Reads up to about `max_bytes` of entries starting at index `from`, and at least one if any exists. Each entry has
-/// its own result, so a damaged entry doesn't hide the others.
+/// Reads up to about `max_bytes` of entries starting at index `from`. Reads at least one entry if any exists. Each
+/// entry has its own result, so a damaged entry doesn't hide the others.
 pub fn inspect_entries<D: Disk>(disk: &D, from: u64, max_bytes: u64) -> Result<Vec<InspectedEntry>, OpenError> {
     let rows = disk.scan(&entry_key(from), format::ENTRIES_END, max_bytes)?;
     let numbered = |(key, value): (Vec<u8>, Vec<u8>)| {
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn pages_entries_and_continues_past_damage() {
+    fn reads_entries_in_pages_and_continues_past_damage() {
         let disk = bootstrapped_disk();
         let mut batch = Batch::default();
         batch.put(entry_key(3), b"nonsense".to_vec());

@@ -1,8 +1,8 @@
 //! Detects when the leader's own disk is slower than its followers' disks.
 //!
-//! raft-rs only releases an entry for applying once it is committed *and* durable on this node. A write is only
-//! answered after it is applied. So every write waits for the leader's disk, even if a majority of other nodes stored
-//! it long ago. A follower's slow disk causes no such delay.
+//! raft-rs only releases an entry for applying once the entry is committed *and* durable on this node. A write is only
+//! answered after it is applied. So every write waits for the leader's disk, even if a majority of the nodes stored the
+//! entry long ago. A follower's slow disk causes no such delay.
 
 /// Tracks how long the leader's disk has been delaying writes. Reset each time the node becomes leader.
 #[derive(Debug, Default)]
@@ -22,7 +22,8 @@ impl LeaderDisk {
     /// Records the commit index and the durable index at a tick. Returns how long the disk has been delaying all
     /// writes.
     ///
-    /// The delay resets when new entries are durable within a tick of being committed. Idle ticks don't reset it.
+    /// The delay is reset when new entries become durable within a tick of being committed. Idle ticks don't reset the
+    /// delay.
     pub(crate) fn observe(&mut self, committed: u64, durable: u64, tick_ms: u64) -> u64 {
         if durable < self.committed {
             self.delay_ms = self.delay_ms.saturating_add(tick_ms);

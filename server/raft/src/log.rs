@@ -42,9 +42,9 @@ pub(crate) const SCAN_BYTES: u64 = 4 << 20;
 
 /// Creates a new log on `disk` and syncs it.
 ///
-/// All initial voters start from the same snapshot at index 1 and term 1, which holds only the configuration. A
+/// All initial voters start from the same snapshot at index 1 and term 1. This snapshot holds only the configuration. A
 /// configuration at index 0 would let a joining node elect itself (trap 2 in `tests/README.md`). A joining node passes
-/// no `voters` and gets an empty log for the leader to fill.
+/// an empty `voters` list and gets an empty log for the leader to fill.
 ///
 /// Fails if the disk already has a log or `voters` is invalid.
 pub fn bootstrap_log<D: Disk>(disk: &D, identity: &Identity, voters: &[NodeId]) -> Result<(), OpenError> {
@@ -113,7 +113,7 @@ pub(crate) fn read_numbers<D: Disk, const COUNT: usize>(
     format::decode_numbers(record, &value)
 }
 
-/// Fails if the log ends before the applied index, which means that it lost its tail (trap 27 in `tests/README.md`).
+/// Fails if the log ends before the applied index. Such a log has lost its tail (trap 27 in `tests/README.md`).
 pub fn require_applied<D: Disk>(disk: &D, applied: u64) -> Result<(), OpenError> {
     let [last] = read_numbers(disk, format::LAST, "last")?;
     if applied > last { Err(OpenError::LostTail { commit: applied, last }) } else { Ok(()) }
@@ -223,7 +223,8 @@ impl<D: Disk> Log<D> {
 
     /// Adds entries and hard state to the in-memory log, as part of the disk write numbered `write`.
     ///
-    /// Returns the first replaced index, if a conflicting tail was truncated, and the batch for the caller to write.
+    /// Returns the index of the first replaced entry, or `None` if no conflicting tail was truncated. Also returns the
+    /// batch that the caller must write.
     pub(crate) fn append(
         &mut self,
         write: u64,
@@ -262,8 +263,8 @@ impl<D: Disk> Log<D> {
         (truncate_from, batch)
     }
 
-    /// Records a new commit index, but defers writing it until the next append. This is safe because startup also
-    /// recovers the commit index from the applied index.
+    /// Records a new commit index, but defers writing it until the next append. Losing the index in a crash is safe,
+    /// because startup raises the commit index to the applied index.
     pub(crate) fn commit_later(&mut self, hard_state: HardState) {
         self.hard_state = hard_state;
         self.commit_dirty = true;
@@ -306,8 +307,8 @@ impl<D: Disk> Log<D> {
         batch
     }
 
-    /// Builds the batch that switches to a staged snapshot. It deletes all entries and makes the snapshot the current
-    /// state.
+    /// Builds the batch that switches to a staged snapshot. The batch deletes all entries and makes the snapshot the
+    /// current state.
     pub(crate) fn snapshot_switch_batch(id: &str, index: u64, term: u64, hard_state: &HardState) -> Batch {
         let mut batch = Batch::default();
         batch.delete_range(entry_key(0), format::ENTRIES_END);
@@ -327,8 +328,8 @@ impl<D: Disk> Log<D> {
         self.commit_dirty = false;
     }
 
-    /// Reads entries in `[low, high)`, up to about `max_bytes` but at least one. On a disk error, returns no entries
-    /// and saves the error for [`Log::failure`].
+    /// Reads entries in `[low, high)`. Stops after about `max_bytes`, but always reads at least one entry. On a disk
+    /// error, returns no entries and saves the error for [`Log::failure`].
     pub(crate) fn read(&self, low: u64, high: u64, max_bytes: u64) -> Vec<Entry> {
         let mut entries = Vec::new();
         let mut bytes = 0;
@@ -388,8 +389,8 @@ pub fn read_entries<D: Disk>(disk: &D, low: u64, high: u64) -> Result<Vec<Entry>
     read_disk(disk, low, high, u64::MAX).map(|(entries, _)| entries)
 }
 
-/// Reads entries in `[low, high)` from disk, up to about `max_bytes` but at least one. Also returns the number of bytes
-/// read.
+/// Reads entries in `[low, high)` from disk. Stops after about `max_bytes`, but always reads at least one entry. Also
+/// returns the number of bytes read.
 fn read_disk<D: Disk>(disk: &D, low: u64, high: u64, max_bytes: u64) -> Result<(Vec<Entry>, u64), OpenError> {
     let (mut entries, mut bytes) = (Vec::new(), 0);
     for (key, value) in disk.scan(&entry_key(low), &entry_key(high), max_bytes)? {
@@ -585,7 +586,7 @@ mod tests {
     /// raft-rs only omits the size limit when it searches for configuration changes. That search only needs the entry
     /// types.
     #[test]
-    fn unlimited_read_omits_entry_data() {
+    fn entry_data_is_omitted_when_reading_without_size_limit() {
         let disk = SimDisk::new();
         let mut log = log(&disk);
         let mut many = entries(2..=5, 1);

@@ -4,14 +4,14 @@
 //! each peer is stored. A node that lost its disk has also lost its votes and acknowledgements, and is rejected because
 //! its incarnation has changed (trap 6 in `tests/README.md`).
 //!
-//! That check alone isn't enough, since a wiped node could connect to a peer that never saw its original incarnation.
-//! So an initial voter only votes and acknowledges entries once all other initial voters have *met* it, i.e. accepted
-//! its handshake. All of them then know its incarnation. A replacement with an empty disk is rejected by at least one
-//! of them, and never takes part.
+//! That check alone isn't enough, since a wiped node could connect to a peer that never saw the node's original
+//! incarnation. So an initial voter only votes and acknowledges entries once all other initial voters have *met* it,
+//! i.e. accepted its handshake. All of them then know its incarnation. If the voter later returns with an empty disk,
+//! at least one of them rejects it, so it never takes part.
 //!
-//! **Joining nodes.** A node that joins later doesn't have to wait for these handshakes, because the [`Roster`] tells
-//! all nodes its incarnation. The joining node itself has no roster yet and accepts any peer. Once it gets the roster,
-//! it drops any peer with the wrong incarnation.
+//! **Joining nodes.** A node that joins later doesn't have to wait for these handshakes, because all nodes learn its
+//! incarnation from the [`Roster`]. The joining node itself has no roster yet and accepts any peer. Once it gets the
+//! roster, it drops any peer with the wrong incarnation.
 //!
 //! **Stale disks.** A data directory restored from an old copy keeps its incarnation, but loses recent votes and
 //! acknowledgements. To detect this, nodes report their applied index to each other and store the reports. A peer is
@@ -19,8 +19,8 @@
 //! durable entries and never discards committed ones. However, the loss of entries after the last report goes
 //! undetected.
 //!
-//! **Non-members.** A node outside the configuration is rejected, unless it claims to be a member of a newer
-//! configuration. In that case, this node may simply be behind.
+//! **Non-members.** A peer outside this node's configuration is rejected, unless the peer claims to be a member of a
+//! newer configuration. In that case, this node may simply be behind.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,8 +30,8 @@ use crate::{
     mutation::{Mutation, mutated},
 };
 
-/// The minimum interval between disk writes of a peer's applied index. If a peer's disk is restored from a copy, the
-/// copy is assumed to be older than this interval.
+/// The minimum interval between disk writes of a peer's applied index. The check for stale disks assumes that any copy
+/// from which a disk is restored is older than this interval.
 const PERSIST_INTERVAL_MS: u64 = 10_000;
 
 /// The cluster configuration as known to this node.
@@ -62,9 +62,11 @@ pub(crate) struct Peers {
     stored: StoredPeers,
     /// The incarnation that each node enrolled with, from the roster.
     enrolled: BTreeMap<NodeId, String>,
-    /// Nodes that the roster lists as removed. This node may have missed their removal by catching up from a snapshot.
+    /// Nodes that the roster lists as removed. If this node caught up from a snapshot, it may never have seen the
+    /// entries that removed them.
     removed_in_roster: BTreeSet<NodeId>,
-    /// Non-members that claim to be in a newer configuration, with the log index that they reported for it.
+    /// Non-members that claim to be in a newer configuration, each with the log index that it reported for that
+    /// configuration.
     guests: BTreeMap<NodeId, u64>,
     heard: BTreeMap<NodeId, u64>,
     /// For each peer, the highest applied index that it has reported, and the time when this node last wrote that
@@ -111,8 +113,8 @@ impl Peers {
         self.stored.removed.contains(&node) || self.removed_in_roster.contains(&node)
     }
 
-    /// Checks a peer's handshake, and returns this node's hello if it is accepted. Adds any peer information that must
-    /// be stored to `batch`.
+    /// Checks a peer's handshake. If the peer is accepted, returns this node's hello. Any peer information that must be
+    /// stored is added to `batch`.
     pub(crate) fn check_handshake(
         &mut self,
         me: &Hello,
@@ -124,8 +126,8 @@ impl Peers {
         self.check_log_length(greeting).map_err(|reason| HelloRejection { reason, removed: false })?;
         self.check_membership(me, ours, greeting)?;
         let (node, incarnation) = (greeting.hello.node, &greeting.hello.incarnation);
-        // The enrolled peer may replace an earlier peer with the same node number, which was accepted by mistake or
-        // dates from before a recovery. If so, discard the earlier peer's applied index.
+        // The enrolled peer may replace an earlier peer with the same node number. That earlier peer was accepted by
+        // mistake or dates from before a recovery, so discard its applied index.
         let replaces_impostor = self.is_impostor(node);
         if replaces_impostor {
             self.stored.applied.remove(&node);
@@ -286,7 +288,7 @@ impl Peers {
         self.heard.remove(&node);
     }
 
-    /// Returns the time of the peer's last message, or `None` if its connection has been lost since.
+    /// Returns the time of the peer's last message, or `None` if the connection was lost after that message.
     pub(crate) fn last_heard(&self, node: NodeId) -> Option<u64> {
         self.heard.get(&node).copied()
     }
@@ -410,7 +412,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_wrong_cluster_epoch_or_node_number() {
+    fn rejects_peer_with_wrong_cluster_or_epoch_or_node_number() {
         let mut peers = Peers::default();
         assert!(
             rejection_reason(&mut peers, Hello { cluster_id: "d".into(), ..hello(2, "b") })
@@ -428,8 +430,8 @@ mod tests {
         let mut peers = Peers::default();
         peers.remove(3, &mut Batch::default());
         assert!(handshake(&mut peers, &greeting(3, "c")).unwrap_err().removed);
-        // Node 4 claims to be a member as of an index that we have reached. It isn't in our configuration, so it was
-        // removed.
+        // Node 4 claims that it was a member at a log index that we have already reached. Our current configuration
+        // doesn't include node 4, so it must have been removed since.
         let forgotten = handshake(&mut peers, &greeting(4, "d")).unwrap_err();
         assert!(forgotten.removed && forgotten.reason.contains("new one"));
         assert!(!peers.accepts_messages_from(&ours(), 3) && !peers.accepts_messages_from(&ours(), 4));

@@ -1,7 +1,8 @@
 //! Linearizable reads using Raft's `ReadIndex`.
 //!
-//! Reads are batched into rounds, and only one round is in flight at a time. A round asks the leader for one read index
-//! for all reads that were waiting when it began. Reads that arrive later wait for the next round.
+//! Reads are batched into rounds, and only one round is in flight at a time. A round asks the leader for a single read
+//! index, which covers all reads that were waiting when the round began. Reads that arrive later wait for the next
+//! round.
 //!
 //! This module avoids three of the traps in `tests/README.md`:
 //! - raft-rs silently drops a request if there is no leader, or if the leader hasn't committed in its term yet.
@@ -16,8 +17,9 @@ use crate::{
     mutation::{Mutation, mutated},
 };
 
-/// The in-flight round of reads. It owns all request contexts numbered `first` or higher. A response to any of those
-/// requests is valid for all reads in the round, because each request was sent after the reads arrived.
+/// The in-flight round of reads. Every request whose context number is `first` or higher belongs to this round. A
+/// response to any of those requests is valid for all reads in the round, because each request was sent after the reads
+/// arrived.
 #[derive(Debug)]
 struct Round {
     first: u64,
@@ -32,7 +34,8 @@ struct Waiting {
     since: u64,
 }
 
-/// The pending reads: queued for the next round, in the current round, or waiting for apply.
+/// The pending reads. Each is queued for the next round, is in the current round, or is waiting for its read index to
+/// be applied.
 #[derive(Debug)]
 pub(crate) struct Reads {
     node: NodeId,
@@ -142,10 +145,10 @@ impl Reads {
         replies
     }
 
-    /// Refuses reads that have timed out. A read times out after `timeout_ms` without a leader. Even with a leader, it
-    /// times out after twice that time.
+    /// Refuses reads that have timed out. A read times out after `timeout_ms` without a leader, or after
+    /// `2 * timeout_ms` even with a leader.
     ///
-    /// This includes reads that already have a read index, since an isolated node may never receive the entries up to
+    /// Reads that already have a read index also time out, since an isolated node may never receive the entries up to
     /// that index.
     pub(crate) fn expire(&mut self, leader: NodeId, now: u64) -> Vec<Reply> {
         let leaderless = if leader == 0 { Some(*self.leaderless_since.get_or_insert(now)) } else { None };

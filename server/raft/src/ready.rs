@@ -69,9 +69,9 @@ impl<D: Disk> Replica<D> {
             messages.into_iter().flat_map(|message| codec::split_append(message, max_bytes)).collect();
         let before = &self.raw.store().hard_state;
         let new_term = ready.hs().is_some_and(|now| (now.term, now.vote) != (before.term, before.vote));
-        // A leader may send messages before its entries are durable, but must wait until its term is durable. A sole
-        // voter becomes leader before its term is durable. After a crash, that node could lead the same term again with
-        // different entries.
+        // A leader may send messages before its entries are durable, but must wait until its term is durable. This
+        // matters for a sole voter, which becomes leader before its term is durable. After a crash, that node could
+        // otherwise lead the same term again and send different entries.
         let early = mutated(Mutation::SaidBeforeDurable);
         let deferred = if !early && (new_term || !self.writes.is_durable(self.writes.vote_write())) {
             messages
@@ -91,9 +91,9 @@ impl<D: Disk> Replica<D> {
 
     /// Corrects an append's previous index and term to match its entries. Returns false if the message must be dropped.
     ///
-    /// This works around a bug in raft-rs 0.7. It batches entries into an empty append from the same step, without
-    /// checking that append's previous index. The follower would assume that the entries follow that index, and would
-    /// acknowledge entries that it doesn't have.
+    /// This works around a bug in raft-rs 0.7. raft-rs can add entries to an empty append message created in the same
+    /// step, without checking that message's previous index. The follower would assume that the entries follow that
+    /// index, and would acknowledge entries that it doesn't have.
     fn fix_append_index(&self, message: &mut Message) -> bool {
         let Some(before) = codec::mismatched_prev_index(message) else { return true };
         // Term 0 means that the previous entry is no longer in the log. Dropping the message is safe, since Raft
@@ -128,8 +128,8 @@ impl<D: Disk> Replica<D> {
             let mut responses: Vec<Message> = messages.extract_if(.., is_heartbeat_response).collect();
             if is_behind {
                 // Each heartbeat response makes the leader send more entries, even if many are already in flight. Send
-                // an empty append response instead, which triggers no more entries. It still shows that this node is
-                // alive, and the leader may need this node for a majority.
+                // an empty append response instead, which triggers no more entries. Some response is still needed to
+                // show that this node is alive, because the leader may need this node for a majority.
                 for response in &mut responses {
                     response.set_msg_type(MessageType::MsgAppendResponse);
                 }
@@ -261,8 +261,8 @@ impl<D: Disk> Replica<D> {
         self.conf_state.clone()
     }
 
-    /// Steps down if this leader is no longer a voter. Otherwise, it would keep the remaining voters from electing a
-    /// new leader (trap 3 in `tests/README.md`).
+    /// Steps down if this leader is no longer a voter. A leader that stayed on would keep the remaining voters from
+    /// electing a new one (trap 3 in `tests/README.md`).
     fn step_down_if_removed(&mut self) {
         let me = self.config.node;
         let votes = self.conf_state.voters.contains(&me) || self.conf_state.voters_outgoing.contains(&me);
@@ -465,7 +465,7 @@ mod tests {
 
     /// Each heartbeat response would make the leader send even more entries.
     #[test]
-    fn write_backlog_suppresses_heartbeat_responses() {
+    fn heartbeat_responses_are_suppressed_while_writes_are_backlogged() {
         let mut heartbeat = Message { from: 2, to: 1, term: 2, ..Message::default() };
         heartbeat.set_msg_type(MessageType::MsgHeartbeat);
         let heartbeat = codec::encode(&heartbeat);

@@ -4,9 +4,9 @@
 //! won't come back. Any entry that was stored only on those nodes is lost, and the survivors can't tell which entries
 //! are missing.
 //!
-//! To lose as little as possible, recover the survivor with the most up-to-date log: the highest last term, then the
-//! highest index. If any survivor has an acknowledged entry, this one has it too. Use `preview_recovery` to compare
-//! survivors. Only *one* node is recovered, and the others rejoin it with empty disks.
+//! To lose as little as possible, recover the survivor with the most up-to-date log. Compare the logs' last entries by
+//! term first, then by index. That log contains every acknowledged entry that any survivor has. Use `preview_recovery`
+//! to compare survivors. Only *one* node is recovered, and the others rejoin it with empty disks.
 //!
 //! Each step can safely be interrupted and repeated:
 //!
@@ -159,8 +159,8 @@ pub(crate) fn refuse_unfinished<D: Disk>(disk: &D) -> Result<(), OpenError> {
     identity.map_or(Ok(()), |identity| Err(OpenError::RecoveryUnfinished(identity.node)))
 }
 
-/// Replaces all configuration changes from index `next` onwards with empty entries. They were proposed for the cluster
-/// that has been lost.
+/// Replaces all configuration changes from index `next` onwards with empty entries. Those changes were proposed for the
+/// old cluster, which has been lost.
 fn blank_conf_changes<D: Disk>(disk: &D, mut next: u64, batch: &mut Batch) -> Result<(), OpenError> {
     loop {
         let chunk = disk.scan(&entry_key(next), format::ENTRIES_END, SCAN_BYTES)?;

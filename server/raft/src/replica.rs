@@ -63,8 +63,8 @@ pub struct Replica<D: Disk> {
     pub(crate) installing: Option<Installing>,
     /// The last entry the state machine has applied.
     pub(crate) applied: u64,
-    /// The index of the last entry passed to the state machine. `unapplied` holds the index and size of the passed
-    /// entries that aren't applied yet.
+    /// The index of the last entry passed to the state machine. `unapplied` holds the index and size of each entry that
+    /// the state machine has received but not yet applied.
     pub(crate) dispatched: u64,
     pub(crate) unapplied: VecDeque<(u64, u64)>,
     pub(crate) unapplied_bytes: u64,
@@ -193,8 +193,9 @@ impl<D: Disk> Replica<D> {
         self.finish()
     }
 
-    /// Returns true if the replica stopped because its state differs from its peers' or it lost acknowledged entries. A
-    /// restart fixes neither problem and may hide it, so the caller must prevent the node from restarting.
+    /// Returns true if the replica stopped for one of two reasons: its state differs from its peers' states, or it lost
+    /// acknowledged entries. A restart fixes neither problem and may hide it, so the caller must prevent the node from
+    /// restarting.
     #[must_use]
     pub fn has_diverged(&self) -> bool {
         self.diverged
@@ -337,7 +338,7 @@ impl<D: Disk> Replica<D> {
         self.effects.extend(replies.into_iter().map(Effect::Reply));
     }
 
-    /// Records a notice for the operator. Repeats are suppressed, even if they alternate with other notices.
+    /// Records a notice for the operator. Repeats of a notice are suppressed, even if other notices come between them.
     pub(crate) fn notice(&mut self, text: String) {
         let now = self.now;
         if let Some((_, last)) = self.notices.iter_mut().rfind(|(known, _)| *known == text)

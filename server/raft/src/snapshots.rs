@@ -1,8 +1,8 @@
 //! Tracks the snapshots that a leader sends. A follower gets a snapshot when the entries it needs have been compacted.
 //!
-//! A snapshot moves through these stages: wanted → making → made → sending → installing → following. Stages time out,
-//! because raft-rs would otherwise stop replicating to the follower forever if a snapshot's outcome is never reported
-//! (trap 16 in `tests/README.md`).
+//! A snapshot moves through these stages: wanted → making → made → sending → installing → following. Each stage has a
+//! timeout, in case a snapshot's outcome is never reported. Without the timeouts, raft-rs would then stop replicating
+//! to the follower forever (trap 16 in `tests/README.md`).
 
 use std::collections::BTreeMap;
 
@@ -23,8 +23,8 @@ enum Stage {
     Sending { id: String, index: u64, progress_at: u64 },
     /// The follower has received the snapshot and is installing it.
     Installing { index: u64, since: u64 },
-    /// The follower has installed the snapshot. The leader keeps the log entries after the snapshot, regardless of
-    /// their age, until the follower has caught up.
+    /// The follower has installed the snapshot. Until the follower has caught up, the leader keeps all log entries that
+    /// come after the snapshot, regardless of their age.
     Following { matched: u64, progress_at: u64 },
     /// The last attempt failed. The next one may start at `until`.
     Failed { until: u64 },
@@ -44,8 +44,8 @@ pub(crate) struct Overdue {
 pub(crate) struct SnapshotTimeouts {
     /// The maximum time between two progress reports of a stream. The stream's total duration is unlimited.
     pub(crate) stall: u64,
-    /// The maximum time to create a checkpoint. The same limit applies separately to picking it up and to installing
-    /// it.
+    /// The time limit for each of three stages: creating a checkpoint, waiting for raft-rs to pick it up, and
+    /// installing it.
     pub(crate) stage: u64,
     /// The delay before retrying after the first failure.
     pub(crate) retry: u64,
@@ -63,7 +63,7 @@ pub(crate) struct Snapshots {
     failures: BTreeMap<NodeId, u32>,
     now: u64,
     timeouts: SnapshotTimeouts,
-    /// Checkpoints to discard, because a newer checkpoint was needed before they had been fully sent.
+    /// Checkpoints to discard. Each was superseded by a request for a newer checkpoint before it had been fully sent.
     superseded: Vec<String>,
 }
 
@@ -92,8 +92,9 @@ impl Snapshots {
             }
             Some(Stage::Failed { until }) if *until > now => None,
             Some(Stage::Wanted { .. } | Stage::Making { .. }) => None,
-            // Start over. If a snapshot was being sent, a new request means that raft-rs has abandoned it. A waiting
-            // checkpoint is also useless once the log has been compacted past it.
+            // Start over. If a snapshot was being sent, a new request means that raft-rs has abandoned that snapshot. A
+            // checkpoint that is waiting to be sent is also useless once the log has been compacted past the
+            // checkpoint's index.
             _ => {
                 let before = self.stages.insert(to, Stage::Wanted { at_least });
                 if let Some(Stage::Made { id, .. } | Stage::Sending { id, .. }) = before {
@@ -160,8 +161,8 @@ impl Snapshots {
         }
     }
 
-    /// Records that a checkpoint's stream has ended. Returns true if raft-rs must be told, or false if the stream was
-    /// already abandoned.
+    /// Records that a checkpoint's stream has ended. Returns true if the result must be reported to raft-rs, or false
+    /// if the stream was already abandoned.
     pub(crate) fn sent(&mut self, to: NodeId, sent: &str, ok: bool) -> bool {
         let Some(Stage::Sending { id, index, .. }) = self.stages.get(&to) else { return false };
         if id != sent {
@@ -184,16 +185,16 @@ impl Snapshots {
         self.stages.insert(to, Stage::Failed { until: self.now.saturating_add(backoff) });
     }
 
-    /// Shortens a follower's backoff to the initial retry delay when it reconnects. The cause of the failure may be
-    /// gone, and the follower may be needed for a majority.
+    /// Called when a follower reconnects. Shortens its backoff to the initial retry delay, because the cause of the
+    /// failure may be gone and the follower may be needed for a majority.
     pub(crate) fn on_reconnect(&mut self, to: NodeId) {
         if let Some(Stage::Failed { until }) = self.stages.get_mut(&to) {
             *until = (*until).min(self.now.saturating_add(self.timeouts.retry));
         }
     }
 
-    /// Records that a follower's log matches up to `matched`. The follower's snapshot is complete once `matched`
-    /// reaches `committed`.
+    /// Records that a follower's log matches the leader's log up to `matched`. The follower's snapshot is complete once
+    /// `matched` reaches `committed`.
     pub(crate) fn on_matched(&mut self, to: NodeId, matched: u64, committed: u64) {
         match self.stages.get(&to) {
             Some(Stage::Installing { index, .. }) if matched >= *index => {}
@@ -439,7 +440,7 @@ mod tests {
     }
 
     #[test]
-    fn losing_leadership_discards_checkpoint_being_sent() {
+    fn checkpoint_being_sent_is_discarded_when_leadership_is_lost() {
         assert_eq!(sending().clear(), vec!["s9"]);
     }
 

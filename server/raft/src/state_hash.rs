@@ -10,8 +10,8 @@ use crate::NodeId;
 /// The value of a hash chain.
 type Hash = [u8; 32];
 
-/// The maximum number of indexes to keep hashes for. An older comparison may never complete, for example if a node was
-/// offline.
+/// The maximum number of log indexes whose hashes are kept. The limit is needed because a comparison may never
+/// complete, for example if a node was offline.
 const MAX_COMPARISONS: usize = 16;
 
 /// The result of comparing the replicas' hashes at one index.
@@ -32,8 +32,8 @@ pub(crate) struct StateHashes {
 }
 
 impl StateHashes {
-    /// Records a node's hash after the entry at `index`, and compares it with the others. Only voters count towards a
-    /// majority.
+    /// Records a node's state hash as of the entry at `index`, and compares it with the other nodes' hashes. Only
+    /// voters count towards a majority.
     pub(crate) fn record(&mut self, me: NodeId, voters: &[NodeId], node: NodeId, index: u64, hash: Hash) -> Verdict {
         self.hashes.entry(index).or_default().insert(node, hash);
         while self.hashes.len() > MAX_COMPARISONS {
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn only_diverged_minority_stops() {
+    fn node_stops_only_if_it_differs_from_the_majority() {
         assert_eq!(run(&[1, 2, 3], &[(1, 8), (2, 7)]), Verdict::Disputed(1_000));
         assert!(matches!(run(&[1, 2, 3], &[(1, 8), (2, 7), (3, 7)]), Verdict::Stop(why) if why.contains("majority")));
         assert_eq!(run(&[1, 2, 3], &[(1, 7), (2, 7), (3, 8)]), Verdict::Fine);

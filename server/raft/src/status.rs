@@ -31,7 +31,7 @@ pub struct Status {
     pub log_bytes: u64,
     /// The current configuration: voters and learners, including both halves of a joint configuration.
     pub conf_state: ConfState,
-    /// The log index up to which `conf_state` includes all configuration changes. Sent to peers in a
+    /// `conf_state` includes all configuration changes up to this log index. The index is sent to peers in a
     /// [`crate::Greeting`].
     pub configured_at: u64,
     /// The initial voters that haven't accepted this node's hello yet. This node only takes part in Raft once the list
@@ -45,8 +45,8 @@ pub struct Status {
     pub pending_proposal_bytes: u64,
     /// The number of unanswered reads.
     pub pending_reads: usize,
-    /// The number of pending reads that are waiting for a read index from the leader. Newer reads are queued until it
-    /// arrives.
+    /// The number of pending reads that are waiting for a read index from the leader. Newer reads are queued until that
+    /// index arrives.
     pub in_flight_reads: usize,
     /// The result of checking this node's clock against the other voters.
     pub clock: ClockVerdict,
@@ -113,8 +113,8 @@ pub struct StepStatus {
 pub struct PeerStatus {
     /// The peer's node ID.
     pub node: NodeId,
-    /// Milliseconds since the peer's last message. `None` if the peer hasn't sent a message, or if its connection broke
-    /// after the last one.
+    /// Milliseconds since the peer's last message. `None` if the peer hasn't sent a message, or if the connection broke
+    /// after the last message.
     pub silent_ms: Option<u64>,
     /// The peer's replication progress. `None` unless this node is the leader.
     pub progress: Option<PeerProgress>,

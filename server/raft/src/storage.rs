@@ -7,7 +7,8 @@ use raft::{
 
 use crate::{Disk, log::Log};
 
-/// A size limit that makes a Ready contain no committed entries. By default, raft-rs would include at least one.
+/// A size limit that keeps all committed entries out of a `Ready`. By default, raft-rs would include at least one
+/// entry.
 pub(crate) const NO_ENTRIES: u64 = 0;
 
 impl<D: Disk> Log<D> {

@@ -7,7 +7,8 @@ use std::collections::VecDeque;
 /// memory.
 const AGE_STEP_MS: u64 = 1_000;
 
-/// Metadata for all entries after the last compacted one. Terms never decrease along a log, so they are stored as runs.
+/// Metadata for all entries after the last compacted one. Terms never decrease along a log, so a term is stored once
+/// for each run of consecutive entries that share it.
 #[derive(Clone, Debug)]
 pub(crate) struct TermIndex {
     truncated: (u64, u64),
@@ -71,8 +72,8 @@ impl TermIndex {
         self.runs.get(after.checked_sub(1)?).map(|run| run.1)
     }
 
-    /// Returns the exclusive end of the longest prefix of `low..high` that fits in `max_bytes`. Always includes at
-    /// least one entry.
+    /// Finds the longest prefix of `low..high` that fits in `max_bytes`, and returns its exclusive end. The prefix
+    /// always includes at least one entry.
     pub(crate) fn fit(&self, low: u64, high: u64, max_bytes: u64) -> u64 {
         let skip = usize::try_from(low - self.truncated.0 - 1).unwrap_or(usize::MAX);
         let mut bytes = 0_u64;

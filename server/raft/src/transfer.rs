@@ -20,8 +20,8 @@ impl<D: Disk> Replica<D> {
 
     /// Picks the best successor among the responsive voters for which `fit` returns true.
     ///
-    /// In order of priority, prefers a voter that isn't drained or leaving, is reachable by clients, has the longest
-    /// log, and has the lowest ID.
+    /// Prefers a voter that isn't drained or leaving. Ties are broken first by whether clients can reach the voter,
+    /// then by the longest log, then by the lowest ID.
     fn successor(&self, fit: impl Fn(NodeId) -> bool) -> Option<NodeId> {
         let others = self.conf_state.voters.iter().copied().filter(|voter| *voter != self.config.node);
         let candidates = others.filter(|voter| self.is_responsive(*voter) && fit(*voter));
@@ -99,10 +99,10 @@ impl<D: Disk> Replica<D> {
     }
 
     /// Transfers leadership if clients can't reach this node, or if its disk is nearly full or delays all writes. The
-    /// successor must be an up-to-date voter in better condition.
+    /// successor must be an up-to-date voter that is better able to lead than this node.
     ///
-    /// There is a cooldown after the election and after each attempt. Otherwise, leadership would keep moving between
-    /// nodes that have the same problem.
+    /// There is a cooldown after this node is elected and after each attempted transfer. Otherwise, leadership would
+    /// keep moving between nodes that have the same problem.
     pub(crate) fn hand_over_if_unfit(&mut self) {
         if !self.is_leader() {
             return;

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use crate::{Batch, Effect};
 
-/// A disk is considered failed if it completes none of its pending writes for this long. A disk that is merely slow
+/// A disk is considered failed if it goes this long without completing any pending write. A disk that is merely slow
 /// still completes some writes.
 const MAX_SYNC_MS: u64 = 5_000;
 
@@ -32,7 +32,7 @@ pub(crate) struct Writes {
     voted_at: u64,
     voting_until: u64,
     held: VecDeque<Held>,
-    /// Records about peers that don't belong to any Ready. They are flushed in a separate write.
+    /// Peer records that are waiting to be written. They aren't part of any `Ready`, so they get a separate write.
     pub(crate) peer_records: Batch,
     /// Handshake replies that must wait until `peer_records` is durable.
     pub(crate) peer_replies: Vec<Effect>,
@@ -89,8 +89,8 @@ impl Writes {
         self.durable == self.issued
     }
 
-    /// Holds back `effects` until `write` is durable. At that point, `release` also returns `ready`, to be reported to
-    /// raft-rs.
+    /// Holds back `effects` until `write` is durable. `release` then returns the effects together with `ready`, the
+    /// number of the `Ready` to report to raft-rs.
     pub(crate) fn hold(&mut self, write: u64, ready: Option<u64>, effects: Vec<Effect>) {
         assert!(write <= self.issued, "only writes that were issued are waited for");
         self.held.push_back(Held { write, ready, effects });
@@ -100,8 +100,8 @@ impl Writes {
     pub(crate) fn persisted(&mut self, write: u64, now: u64) {
         assert!(write <= self.issued, "write {write} was never issued, the last is {}", self.issued);
         if self.voting_until == u64::MAX && write >= self.vote_write {
-            // Assume that the other voters' syncs take as long as ours did. Cap the estimate, since a longer delay
-            // means that this process was paused.
+            // Assume that the other voters' syncs take as long as ours did. Cap the estimate at `MAX_SYNC_MS`, since a
+            // longer sync time means that this process was paused.
             self.voting_until = now.saturating_add(now.saturating_sub(self.voted_at).min(MAX_SYNC_MS));
         }
         self.durable = self.durable.max(write);

@@ -1,7 +1,7 @@
 //! Mutation tests. Each known bug is switched on in turn, and a golden script or the simulator must catch it.
 //!
-//! Prints a table of the scripts that caught each bug and the number of seeds that the simulator needed. With
-//! `UPDATE_DOCS=1`, also writes the table to the `README.md` beside this file.
+//! Prints a table that shows, for each bug, which scripts caught it and how many seeds the simulator needed to catch
+//! it. With `UPDATE_DOCS=1`, also writes the table to the `README.md` beside this file.
 // This test target doesn't use `required-features`, because cargo would then reject any name pattern that matches the
 // target.
 #[path = "golden/cluster.rs"]
@@ -38,8 +38,8 @@ const TABLE_MARKERS: (&str, &str) = ("<!-- mutations: begin -->\n", "<!-- mutati
 
 /// Maps each mutation to the script that must catch it. The simulator must catch any mutation not listed here.
 ///
-/// A failure in any other script doesn't count, because the goal is to prove that the script written for this bug
-/// catches it.
+/// A failure in any other script doesn't count. The goal is to prove that each bug is caught by the script that was
+/// written for it.
 const EXPECTED_SCRIPTS: &[(&str, &str)] = &[
     ("members-busy", "membership_joint_leader_dies"),
     ("members-leader", "membership_drain_without_a_spare"),

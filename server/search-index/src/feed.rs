@@ -2,7 +2,7 @@
 //!
 //! At startup and after missed events, a full scan compares each document's stamps (content digests) with the stamps in
 //! the index. The scan reindexes the documents whose stamps differ. At all other times, events identify the documents
-//! to reindex. After an error, the feed logs it and retries. A corrupt index is rebuilt.
+//! to reindex. If an error occurs, the feed logs the error and retries. A corrupt index is rebuilt.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -27,7 +27,7 @@ const DEBOUNCE_DELAY: Duration = Duration::from_millis(200);
 const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The delay before retrying after an error.
 const RETRY_DELAY: Duration = Duration::from_secs(30);
-/// The delay before retrying documents that were skipped because they were unreadable or the index was full.
+/// The delay before retrying skipped documents. A document is skipped if it is unreadable or the index is full.
 const RESCAN_DELAY: Duration = if cfg!(test) { Duration::from_millis(300) } else { Duration::from_mins(10) };
 /// How often to process new events during a full scan.
 const EVENT_POLL_INTERVAL: Duration = if cfg!(test) { Duration::ZERO } else { Duration::from_secs(5) };
@@ -37,14 +37,14 @@ const COMMIT_BYTES: usize = 4 << 20;
 const HEAD_BYTES: usize = 1 << 10;
 /// The maximum text to index per document, in bytes. Text beyond this limit isn't searchable.
 const MAX_TEXT_BYTES: usize = 16 << 20;
-/// The disk space to leave free for the state, which takes priority over the index.
+/// The disk space to leave free for the replicated state. The state takes priority over the index.
 const MIN_FREE_BYTES: u64 = 1 << 30;
 /// The number of courses to fetch in one read of the state.
 const COURSES_PER_READ: usize = 100;
 /// The number of documents to fetch in one read of the state.
 const DOCUMENTS_PER_READ: usize = 500;
 
-/// Opens the index and keeps it up to date until the node shuts down. Rebuilds the index if it fails.
+/// Opens the index and keeps it up to date until the node shuts down. Rebuilds the index if it stops working.
 pub async fn run_feed(search_index: Arc<SearchIndex>, state: impl State, options: Options) {
     let mut rebuild = false;
     loop {
@@ -144,7 +144,7 @@ impl<S: State> Feeder<'_, S> {
         }
         self.search_index.complete.store(true, Ordering::Relaxed);
         let Some(skipped) = scanned else { return Ok(StopReason::RescanNeeded) };
-        // Use a fixed deadline rather than an idle timeout, because a busy server is never idle.
+        // Schedule the rescan for a fixed time. An idle timeout would never expire on a busy server.
         let mut rescan_at = skipped.then(|| Instant::now() + RESCAN_DELAY);
         let mut idle_at = Some(Instant::now() + IDLE_TIMEOUT);
         loop {
@@ -328,7 +328,7 @@ impl<S: State> Feeder<'_, S> {
         Ok(is_full)
     }
 
-    /// Reads a document's pages, if it has any, and its text stamp. Returns `None` if the text is temporarily
+    /// Reads a document's pages (possibly none) and the stamp of its text. Returns `None` if the text is temporarily
     /// unreadable.
     async fn read_text(&self, course: &str, thing: &DocumentId) -> Result<Option<(Vec<Page>, String)>, IndexError> {
         let (course_id, document) = (course.to_owned(), thing.clone());

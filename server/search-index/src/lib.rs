@@ -6,9 +6,9 @@
 //! words ──► scope (the state) ──► [`Search`] ──► judged again (the state, at a linearizable point) ──► hits
 //! ```
 //!
-//! The index is derived from the state and stored separately. Snapshots and backups don't include it, and it is rebuilt
-//! if deleted. Searches miss recent changes until the index catches up. A node keeps serving its courses without an
-//! index, and survives a panic in the index (see [`is_index_thread`]).
+//! The index is derived from the state and stored separately. Snapshots and backups don't include the index, and it is
+//! rebuilt if deleted. Searches miss recent changes until the index catches up. A node keeps serving its courses even
+//! if it has no index, and survives a panic in the index (see [`is_index_thread`]).
 
 mod feed;
 #[cfg(test)]
@@ -125,7 +125,7 @@ impl Drop for IndexThreadGuard {
 /// Returns true if the current thread is working on the index, in which case a panic shouldn't stop the node.
 ///
 /// After such a panic, the caller gets an error, and the index is checked and rebuilt if needed. All nodes index the
-/// same texts, so a text that crashes the search library would otherwise take down the whole cluster.
+/// same texts. If a panic stopped the node, one text that crashes the search library would take down the whole cluster.
 pub fn is_index_thread() -> bool {
     AT_WORK.get() || std::thread::current().name().is_some_and(lectern_search::is_writer_thread)
 }
@@ -157,8 +157,8 @@ pub struct SearchIndex {
 }
 
 impl SearchIndex {
-    /// Starts a search for content that matches `query` and, according to the index, is visible within `scope`. Returns
-    /// `None` if the index isn't open.
+    /// Starts a search for content that matches `query` and is visible within `scope`. Visibility is judged only by the
+    /// data in the index. Returns `None` if the index isn't open.
     pub async fn search(
         self: &Arc<Self>,
         scope: Scope,
@@ -185,8 +185,8 @@ impl SearchIndex {
         self.complete.load(Ordering::Relaxed)
     }
 
-    /// Asks the index to catch up with the state, and to remove deleted texts from its files. Returns a ticket for
-    /// [`SearchIndex::is_purged`].
+    /// Asks the index to catch up with the state, and to remove deleted texts from the index files. Returns a ticket to
+    /// pass to [`SearchIndex::is_purged`].
     pub fn request_purge(&self) -> u64 {
         let ticket = self.purges_requested.fetch_add(1, Ordering::SeqCst) + 1;
         self.purge_requested.notify_one();
@@ -294,7 +294,8 @@ fn candidate(found: Hit) -> Candidate {
     }
 }
 
-/// Returns a document's index key. It includes the course id, because names are only unique within a course.
+/// Returns a document's key in the index. The key includes the course id, because names are only unique within a
+/// course.
 fn document_key(course_id: &str, name: &str) -> String {
     format!("{course_id}/{name}")
 }

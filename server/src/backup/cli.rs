@@ -149,8 +149,8 @@ pub(crate) struct Restore {
     /// The node's number and addresses
     #[arg(long, value_name = "N=HOST:PEERPORT,HOST:CLIENTPORT", value_parser = init::parse_member, default_value = init::DEFAULT_MEMBER)]
     member: GenesisMember,
-    /// Restore the backup even if it may lack acknowledged changes: another backup has more data, or no majority
-    /// confirmed this one
+    /// Restore the backup even if it may lack acknowledged changes, because it is unconfirmed by a majority or another
+    /// backup has more data
     #[arg(long)]
     accept_loss: bool,
 }

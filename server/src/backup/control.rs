@@ -1,9 +1,9 @@
 //! The protocol between the backup command and a running node. Each request and response is one line of JSON on a Unix
 //! socket.
 //!
-//! The socket is in a subdirectory of the node's data directory, and only the owner can enter that subdirectory. Anyone
-//! who can connect could therefore read the state anyway. The node keeps a checkpoint only while the connection that
-//! requested it is open.
+//! The socket is in a subdirectory of the node's data directory, and only the owner can enter that subdirectory. So
+//! anyone who can connect to the socket can already read the state from disk. The node keeps a checkpoint only while
+//! the connection that requested it is open.
 
 use std::fs::File;
 use std::io;
@@ -74,7 +74,7 @@ pub(super) fn socket_path(directory: &Path) -> io::Result<SocketPath> {
     Ok(SocketPath { path, _directory: Some(dir_handle) })
 }
 
-/// A path that fits in a socket address. It is only valid until this value is dropped.
+/// A path that fits in a socket address. The path is only valid until the `SocketPath` is dropped.
 pub(super) struct SocketPath {
     pub(super) path: PathBuf,
     _directory: Option<File>,

@@ -1,8 +1,8 @@
 //! Creates backups.
 //!
-//! The first backup can take hours. To avoid blocking the node, the backup first opens all the files it needs. It then
-//! releases the node, and only afterwards stores the large files. Once released, the node can start, stop and delete
-//! files as usual.
+//! The first backup can take hours. To avoid blocking the node for that long, a backup opens all the files it needs,
+//! releases the node, and only then stores the large files. After the release, the node is free to start, to stop and
+//! to delete files.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -62,8 +62,8 @@ struct PendingBackup<'a> {
     repository: &'a Repository,
     progress: Progress,
     created: Created,
-    /// The files still to be stored. They are opened before the node is released, because the node may then delete
-    /// them.
+    /// The files still to be stored. They are opened before the node is released, because the node may delete them
+    /// after the release.
     remaining: Vec<(StateFile, Option<File>)>,
     source: Option<Source>,
 }
@@ -83,8 +83,8 @@ impl StateFile {
 }
 
 impl<'a> PendingBackup<'a> {
-    /// Starts a backup by storing the mutable files. If all remaining files can be opened within `max_open_files`,
-    /// opens them and releases the node.
+    /// Starts a backup by storing the mutable files. If the remaining files fit within the `max_open_files` limit,
+    /// opens them all and releases the node.
     fn start(
         repository: &'a Repository,
         data_dir: &Path,

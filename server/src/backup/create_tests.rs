@@ -11,7 +11,8 @@ use crate::init::{self, Genesis};
 use crate::store::{DataDir, DataDirError, INITIAL_STATE, LogDb, StateWrite, StoppedNode, disk_space};
 
 const PASSPHRASE: &[u8] = b"a passphrase for tests";
-/// Selects the newest backup. Needs `accept_loss`, because a backup of a stopped node is never confirmed.
+/// Selects the newest backup. `accept_loss` is needed because a backup of a stopped node is never confirmed by a
+/// majority.
 const NEWEST_ACCEPTING_LOSS: RestoreOptions<'_> = RestoreOptions { backup: None, accept_loss: true };
 
 /// A stopped node with some applied state, and a backup repository.
@@ -95,7 +96,7 @@ impl Fixture {
 }
 
 #[test]
-fn later_backups_store_only_new_data() {
+fn only_new_data_is_stored_by_later_backups() {
     let node = Fixture::new(1);
     let first = node.back_up();
     assert_eq!((first.manifest.index, first.manifest.added_bytes > 0), (2, true));
@@ -200,8 +201,9 @@ fn restore_creates_new_single_node_cluster() {
 fn restores_backup_taken_during_writes() {
     let node = Fixture::new(lectern_lms::levels::FLOOR);
     let state_of = |data: &DataDir| StateDb::open(&data.state(INITIAL_STATE), &caches()).unwrap();
-    // Simulate an entry being applied during a checkpoint. The tables were flushed at entry 2. The files were listed
-    // later, so the recorded index is entry 3.
+    // Simulate entry 3 being applied during a checkpoint. The tables were flushed at entry 2, before entry 3 was
+    // applied. The checkpoint's files were listed after entry 3 was applied, so they record 3 as the highest applied
+    // index.
     node.write(3, Vec::new());
     state_of(&DataDir::lock(&node.node()).unwrap()).save_highest_applied().unwrap();
     node.write(2, Vec::new());
@@ -271,7 +273,7 @@ fn verify_and_restore_require_enough_free_space() {
 fn backup_requires_enough_free_space_in_repository() {
     let node = Fixture::new(1);
     let (free, _) = disk_space(node.temp.path());
-    // A sparse file uses no space here, but its length equals all the free space on the disk.
+    // The sparse file takes up no disk space, but its length equals the disk's free space.
     let huge = File::create(node.node().join("state").join(INITIAL_STATE).join("vast")).unwrap();
     huge.set_len(free).unwrap();
     let result = create(&node.node(), &node.repository(), PASSPHRASE, false);

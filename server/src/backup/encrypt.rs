@@ -6,9 +6,9 @@
 //! piece  = length and last flag (4 bytes), ChaCha20-Poly1305 of (kind, body)
 //! ```
 //!
-//! Each file has its own key, the keyed hash of its salt. A nonce can therefore be just the piece number and a flag for
-//! the last piece. This is the STREAM construction (Hoang, Reyhanitabar, Rogaway and Vizár, 2015), also used by age and
-//! Tink.
+//! Each file has its own key, which is the keyed hash of the file's salt. A nonce therefore only has to be unique
+//! within a file, and consists of the piece number and a flag for the last piece. This is the STREAM construction
+//! (Hoang, Reyhanitabar, Rogaway and Vizár, 2015), also used by the `age` tool and by Tink.
 //!
 //! Decryption fails if a piece is modified, moved, repeated, omitted or truncated. Each piece also authenticates a
 //! purpose string, so a manifest can't be mistaken for a data file.

@@ -70,8 +70,8 @@ pub enum BackupError {
     /// Stored data failed an integrity check.
     #[error("{what} is damaged ({why}); restore another backup, or another copy of the repository")]
     Damaged {
-        /// The damaged file or backup. For an object, this includes both its path in the repository and its file name
-        /// in the backup.
+        /// Names the damaged file or backup. For an object (a file's stored content), this gives both its path in the
+        /// repository and its file name in the backup.
         what: String,
         /// A description of the damage.
         why: String,

@@ -16,7 +16,7 @@ use super::encrypt::{new_cipher, nonce};
 use crate::services::secrets::NoRandomness;
 
 const KEY_BYTES: usize = 32;
-/// The argon2id parameters that RFC 9106 recommends when memory is limited. A backup derives the key only once.
+/// The argon2id parameters that RFC 9106 recommends when memory is limited. A backup runs argon2id only once.
 const MEMORY_KIB: u32 = 64 << 10;
 const PASSES: u32 = 3;
 const LANES: u32 = 4;
@@ -85,8 +85,8 @@ impl Keys {
         Some(Self::from_master(&(*master).try_into().ok()?))
     }
 
-    /// Returns the object name for the content with this digest. Without the key, an attacker can't tell from the name
-    /// what the content is, or whether it matches a known file.
+    /// Returns the object name for the content with this digest. To an attacker without the key, the name reveals
+    /// neither the content nor whether the content matches a known file.
     pub(super) fn object_name(&self, digest: &blake3::Hash) -> String {
         blake3::keyed_hash(&self.names, digest.as_bytes()).to_hex().to_string()
     }

@@ -31,8 +31,8 @@ pub(super) struct Manifest {
     pub(super) feature_level: u32,
     /// The cluster time recorded in the state.
     pub(super) state_time_ms: i64,
-    /// Whether a majority confirmed that the backup contains all changes that were acknowledged before the backup
-    /// began.
+    /// True if a majority confirmed that the backup is complete. A complete backup contains every change that was
+    /// acknowledged before the backup began.
     pub(super) confirmed: bool,
     pub(super) files: Vec<BackedUpFile>,
     /// Bytes that this backup added to the repository.

@@ -25,14 +25,14 @@ pub(super) struct Pruned {
 /// Keeps the newest `keep` backups. Deletes the others and all files that no remaining backup needs. If pruning is
 /// interrupted, the next run deletes the leftover files.
 ///
-/// The newest confirmed backup is always kept. Otherwise, it would eventually be replaced by the unconfirmed nightly
-/// backups of a stopped or disconnected node.
+/// The newest backup that a majority confirmed is always kept. Otherwise, unconfirmed nightly backups of a stopped or
+/// disconnected node would eventually replace it.
 pub(super) fn prune(root: &Path, passphrase: &[u8], keep: usize) -> Result<Pruned, BackupError> {
     let repository = Repository::open(root, passphrase, Access::Write)?;
     let mut old = repository.backups()?;
     let newest = old.split_off(old.len().saturating_sub(keep));
-    // Read the kept manifests before deleting anything. If one is unreadable, we can't tell which files its backup
-    // needs.
+    // Read the manifests of the kept backups before deleting anything. If a manifest is unreadable, we can't tell which
+    // files its backup needs.
     let mut kept = newest.iter().map(|id| repository.manifest(id)).collect::<Result<Vec<_>, _>>()?;
     if !kept.iter().any(|manifest| manifest.confirmed)
         && let Some(confirmed) = newest_confirmed(&repository, &old)?

@@ -20,8 +20,8 @@ const LOCK: &str = "lock";
 const OBJECTS: &str = "objects";
 const BACKUPS: &str = "backups";
 const PARTIAL: &str = "partial";
-/// The disk space to leave free, capped at a tenth of the disk. A node may be using the same disk, and a node stops if
-/// it cannot write.
+/// The disk space to leave free. On a small disk, only a tenth of the disk is left free. A node may be using the same
+/// disk, and a node stops if it cannot write.
 const MIN_FREE_BYTES: u64 = 1 << 30;
 const FREE_SPACE_ADVICE: &str = "delete old backups with `lectern-server backup prune`, or free some space";
 
@@ -88,7 +88,8 @@ impl Repository {
         Ok(repository_id)
     }
 
-    /// Opens and locks a repository. Write access also deletes partial files left by an interrupted backup.
+    /// Opens and locks a repository. When opening for writing, also deletes partial files left by an interrupted
+    /// backup.
     pub(super) fn open(root: &Path, passphrase: &[u8], access: Access) -> Result<Self, BackupError> {
         let path = root.join(HEADER_FILE);
         let text = fs::read(&path).map_err(|error| match error.kind() {
@@ -202,7 +203,7 @@ impl Repository {
     /// Returns a new backup id that sorts after all existing ids.
     ///
     /// The clock may have been ahead when an earlier backup was made. With purely time-based ids, new backups would
-    /// then look oldest, and `prune` would delete them.
+    /// look older than that backup, and `prune` would delete them.
     pub(super) fn next_id(&self) -> Result<String, BackupError> {
         let now = ulid::Ulid::generate();
         let after = |newest: &String| ulid::Ulid::from_string(newest).ok()?.increment().ok();

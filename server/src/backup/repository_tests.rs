@@ -120,7 +120,7 @@ fn only_a_writer_opens_the_lock_file_for_writing() {
 }
 
 #[test]
-fn partial_files_are_deleted_when_opened_for_writing() {
+fn partial_files_are_deleted_when_repository_is_opened_for_writing() {
     let (_temp, root) = new_repository();
     fs::write(root.join(PARTIAL).join("half"), "half").unwrap();
     drop(open(&root, Access::Read));

@@ -5,7 +5,7 @@
 //! restored node. The restored node therefore gets a new cluster id, secret and disk incarnation. It starts as the only
 //! member, and other nodes join with empty data directories.
 //!
-//! The log is initialized last, and until then the directory is not a valid node. An interrupted restore must be
+//! The log is initialized last, and until then the directory does not hold a valid node. An interrupted restore must be
 //! repeated in an empty directory.
 
 use std::path::Path;
@@ -24,7 +24,8 @@ use crate::node::{Members, features};
 use crate::store::{AppliedMeta, Caches, INITIAL_STATE, NodeDisk, StateDb, StateWrite};
 
 const CACHE_BYTES: usize = 32 << 20;
-/// A genesis requires a first admin, so this placeholder name is used. The restored cluster already has its accounts.
+/// A placeholder name for the first admin, which every genesis must have. The restored cluster already has its
+/// accounts.
 const PLACEHOLDER_ADMIN: &str = "restored";
 
 /// Selects the backup to restore.
@@ -91,7 +92,8 @@ pub(super) fn restore(
 
 /// Fails if restoring this backup may lose data, so that the operator has to accept the loss explicitly.
 ///
-/// Even the newest backup can hold less data than an older one, if it was taken from a stopped or disconnected node.
+/// The newest backup may have been taken from a stopped or disconnected node. In that case, it can hold less data than
+/// an older backup.
 fn require_no_data_loss(repository: &Repository, manifest: &Manifest) -> Result<(), BackupError> {
     let loss_error = |why: String| Err(BackupError::PossibleDataLoss { id: manifest.id.clone(), why });
     let extent = |backup: &Manifest| (backup.epoch, backup.index, backup.confirmed);
@@ -105,7 +107,8 @@ fn require_no_data_loss(repository: &Repository, manifest: &Manifest) -> Result<
                     return loss_error(format!("backup {id} has more data: it ends at {more}, and this one at {less}"));
                 }
             }
-            // This newer backup is damaged or from another cluster, so we can't tell which of the two has more data.
+            // Backup `id` is newer, but is damaged or from another cluster. We can't tell whether it has more data than
+            // the backup being restored.
             _ if id > manifest.id => return loss_error(format!("backup {id} is newer")),
             _ => {}
         }
@@ -120,8 +123,8 @@ fn require_no_data_loss(repository: &Repository, manifest: &Manifest) -> Result<
     )
 }
 
-/// Durably converts the restored state into the new cluster's initial state, and extends the hash chain with these
-/// changes. Returns the new apply metadata and the number of revoked tokens.
+/// Converts the restored state into the new cluster's initial state, and syncs it. The changes made by the conversion
+/// are added to the hash chain. Returns the new apply metadata and the number of revoked tokens.
 fn init_cluster_state(
     state: &StateDb,
     manifest: &Manifest,
@@ -141,8 +144,8 @@ fn init_cluster_state(
     // Reset the membership, which drops the old cluster's nodes and join tokens.
     let members = Some(Members::initial(&single_voter).encode());
     state.write(&StateWrite { changes: overlay.into_changes(), meta: meta.clone(), members })?;
-    // In a checkpoint taken during writes, the recorded applied index can be ahead of the tables. Reset that index, or
-    // the new log would appear to have lost entries.
+    // In a checkpoint taken during writes, the recorded applied index can be ahead of the tables. Reset that index to
+    // match the tables. Otherwise, the new log would appear to have lost entries.
     state.save_highest_applied()?;
     state.sync()?;
     Ok((meta, ended.tokens))

@@ -11,7 +11,8 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use crate::fatal;
 
-/// The directory for large temporary files. `/tmp` is often backed by memory, which the node needs.
+/// The directory for large temporary files. `/tmp` is avoided because it is often held in memory, and the node needs
+/// that memory.
 const LARGE_TEMP_DIR: &str = "/var/tmp";
 /// The maximum number of attempts to delete the directory. An attempt can fail while files are still being written.
 const MAX_DELETE_ATTEMPTS: usize = 1_000;

@@ -49,8 +49,8 @@ impl Source {
         })
     }
 
-    /// Acquires the node's state. If the directory is locked but nothing listens on the socket, calls `wait`. Retries
-    /// if `wait` returns true.
+    /// Acquires the node's state. If the data directory is locked but nothing listens on the node's backup socket,
+    /// calls `wait`. Retries if `wait` returns true.
     fn acquire_with_retry(data_dir: &Path, mut wait: impl FnMut() -> bool) -> Result<Self, BackupError> {
         let directory = control::directory(data_dir);
         loop {

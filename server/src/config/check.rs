@@ -379,7 +379,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_log_retention_above_cap() {
+    fn log_retention_cannot_exceed_the_cap() {
         assert!(config_with("[limits]\nlog_keep_mib = 100\nlog_cap_mib = 99").unwrap_err().contains("log_cap_mib"));
         let limits =
             config_with("[limits]\nlog_keep_mib = 100\nlog_cap_mib = 100\nlog_keep_entries = 7").unwrap().limits;

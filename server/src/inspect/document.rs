@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use serde_json::Value;
 
-/// An open JSON object. Members go straight to the writer and are not kept in memory.
+/// A JSON object that is being written. Its members go straight to the writer and are not kept in memory.
 pub(super) struct Document<'a, W: Write> {
     out: &'a mut W,
     /// Whether the object already has a member, so that the next one needs a comma.

@@ -6,7 +6,8 @@ use serde_json::{Map, Value, json};
 
 use super::SECRET;
 
-/// The longest byte string that is shown in full. Longer ones are treated as content, and only their length is shown.
+/// The maximum length of a byte string that is shown in full. A longer one is assumed to be content, and only its
+/// length is shown.
 const MAX_SHOWN_BYTES: usize = 64;
 
 /// The message descriptors of the public and internal protobuf packages.

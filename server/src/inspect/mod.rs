@@ -1,7 +1,7 @@
 //! `lectern-server inspect`: prints a stopped node's data as one JSON document.
 //!
-//! The output is streamed, one list row per line, so the command works on a node of any size. It writes nothing to the
-//! data directory. The node cannot be started while the command runs.
+//! The output is streamed, one list row per line, so the command works on a node of any size. The command writes
+//! nothing to the data directory. The node cannot be started while the command runs.
 //!
 //! Secrets and their hashes are shown as `(secret)`. This applies to protobuf fields marked with `(lectern.v1.secret)`,
 //! and to the parts of table keys that `lectern_lms::shapes` marks as secret. The genesis file contains the cluster

@@ -73,7 +73,7 @@ pub(super) fn write(
     Ok(())
 }
 
-/// Converts a row to JSON. If the value cannot be decoded, the row gets a `problem` field instead.
+/// Converts a row to JSON. If the row's value cannot be decoded, the JSON has a `problem` field in place of the value.
 fn row(messages: &Messages, shape: Shape, key: &[u8], value: &[u8]) -> Value {
     let mut row = json!({ "key": key_json(shape.key, key) });
     match value_json(messages, shape.value, value) {
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn corrupt_rows_show_an_error() {
+    fn error_is_shown_for_a_corrupt_row() {
         let messages = Messages::new().unwrap();
         let shown = |value: &[u8]| row(&messages, Table::Tokens.shape(), &[9; 32], value);
         let record = TokenRecord { token_id: vec![9; 32], name: "laptop".into(), ..TokenRecord::default() };

@@ -1,8 +1,8 @@
 //! Tracks a listener's connections, and decides which one to evict when there are too many.
 //!
 //! A connection is *idle* while it has no open call. When the listener is full, a new connection evicts an idle one.
-//! Eviction prefers connections that have never made a call, then those from the address with the most connections,
-//! then the one that has been idle longest. If no connection is idle, the new one is refused.
+//! Connections that have never made a call are evicted first. Ties are broken by picking the address with the most
+//! connections, then the connection that has been idle longest. If no connection is idle, the new one is refused.
 //!
 //! A listener can also limit *newcomers*, which are connections that have not made a call yet. A peer's call only
 //! counts once the peer has authenticated, so this limit keeps unauthenticated clients from taking every slot.
@@ -27,13 +27,13 @@ const GRACE_PERIOD: Duration = Duration::from_millis(100);
 /// automatically.
 const IDLE_TIMEOUT: Duration = Duration::from_mins(5);
 
-/// How long a response frame may stay unread. The connection is closed once a frame has been unread for between one and
-/// two of these timeouts. The timeout is long because several chunks of a file are queued at once, and reading them
-/// takes over a minute at 64 kbit/s.
+/// How long a response frame may stay unread. Its connection is closed after at least this long, and at most twice this
+/// long. The timeout is long because several chunks of a file are queued at once, and reading them takes over a minute
+/// at 64 kbit/s.
 const UNREAD_TIMEOUT: Duration = Duration::from_mins(5);
-/// Unread frames are counted in this many buckets, according to when they were sent. The buckets hold the current
-/// period, the previous period, overdue frames and the next period. The last bucket is needed because the next period
-/// may start during a check for overdue frames.
+/// Unread frames are counted in this many buckets, according to the period in which they were sent. There is one bucket
+/// each for the current period, the previous period, overdue frames and the next period. The next period needs its own
+/// bucket because that period may start during a check for overdue frames.
 const BUCKETS: usize = 4;
 
 /// The maximum number of connections that a listener accepts.
@@ -285,7 +285,7 @@ impl CallTracker {
 }
 
 impl OpenCall {
-    /// Records that a response frame is being sent. It counts as unread until the returned guard is dropped.
+    /// Records that a response frame is being sent. The frame counts as unread until the returned guard is dropped.
     pub(crate) fn deliver(&self) -> Delivery {
         self.deliver_at(ms(self.0.started_at.elapsed()))
     }
@@ -387,7 +387,7 @@ mod tests {
     }
 
     #[test]
-    fn per_address_limit_evicts_from_same_address() {
+    fn address_at_its_limit_loses_one_of_its_own_connections() {
         let limit = limit(100, 2);
         let mut other = limit.admit_at(address("10.0.0.9"), 0).unwrap();
         let mut own: Vec<_> = (0..2).map(|at| limit.admit_at(address("2001:db8::1"), at).unwrap()).collect();
@@ -434,7 +434,8 @@ mod tests {
         drop(piece);
     }
 
-    /// A frame can be sent in the next time bucket while the check for overdue frames is still running.
+    /// The next period can start while the check for overdue frames is running. A frame sent then lands in the next
+    /// period's bucket.
     #[test]
     fn frame_in_next_bucket_is_not_overdue() {
         let limit = limit(9, 9);

@@ -14,8 +14,8 @@ use tonic::body::Body;
 /// A caller that has not been authenticated yet.
 pub(crate) trait UnknownCaller: Unpin {
     /// Polls whether the caller is authenticated and may keep sending after `bytes_read` bytes. Once the request
-    /// exceeds the limit for unauthenticated callers, this method is called before each frame. The calls stop after the
-    /// first error.
+    /// exceeds the limit for unauthenticated callers, this method is called before each frame. It is not called again
+    /// after it returns an error.
     fn poll_authenticated(&mut self, bytes_read: usize, context: &mut Context<'_>) -> Poll<Result<(), Status>>;
 }
 

@@ -1,7 +1,7 @@
 //! Requires callers to be signed in before they send a large request or make a write.
 //!
 //! Until the caller is authenticated, at most [`PREAUTH_BYTES`] of the request are read, and nothing is appended to the
-//! log. A larger request counts against the account's quota until it is answered.
+//! log. A request above that size counts against the account's quota until the request is answered.
 
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -20,12 +20,12 @@ use crate::services::metadata::{Caller, token_id};
 /// within this limit, because nodes send those requests without a token.
 const PREAUTH_BYTES: usize = 128 << 10;
 
-/// Writes of up to this many bytes are exempt from the quota. Such writes fit in the node's memory budget for writes,
-/// even with the maximum number of concurrent calls.
+/// Writes of up to this many bytes are exempt from the quota. Even if every allowed concurrent call is such a write,
+/// they all fit in the node's memory budget for writes.
 const SMALL_WRITE_BYTES: usize = 16 << 10;
 
-/// The memory reserved for a large request. It stays reserved from the time the request is read until the request is
-/// answered. Stored in each request's extensions.
+/// The memory reserved for a large request. The memory stays reserved from the time the request is read until it is
+/// answered. Every request has a `RequestLoad` in its extensions.
 #[derive(Clone, Default)]
 pub(crate) struct RequestLoad(Arc<Mutex<Option<QuotaSlots<String>>>>);
 
@@ -91,8 +91,8 @@ impl Api {
     /// Checks that the caller is signed in, and reserves memory for a write. Without this check, a forged token would
     /// only be rejected when the command is applied, after every node had stored the request.
     ///
-    /// The returned slots must be held until the write completes. A small write needs no slots if its token was used
-    /// recently.
+    /// The returned quota slots must be held until the write completes. A small write needs no slots if the caller's
+    /// token was used recently.
     pub(crate) async fn reserve_for_write(
         &self,
         caller: &Caller,
@@ -110,7 +110,8 @@ impl Api {
         let caller = Caller::with_token(token_id.to_vec());
         caller.require_token()?;
         let account = |view: &View<'_>| Ok(view.actor.user_id().to_owned());
-        // Try the local state first. If that fails, this node may be behind, so do a linearizable read.
+        // Look up the token in the local state first. If the lookup fails, this node may be behind, so retry with a
+        // linearizable read.
         if let Ok(account) = self.query_local(token_id, account).await {
             return Ok(account);
         }
@@ -128,7 +129,7 @@ mod tests {
 
     /// Nodes send `NoteAccesses` requests without a token.
     #[test]
-    fn preauth_limit_is_large_enough_for_noted_accesses() {
+    fn largest_note_accesses_request_is_within_preauth_limit() {
         let id = || "0".repeat(26);
         let access = NotedAccess { course_id: id(), assignment_id: id(), student_id: id(), reader_id: id() };
         let longest = NoteAccessesRequest { accesses: vec![access; limits::NOTED_ACCESSES] };

@@ -17,8 +17,8 @@ use tonic::body::Body;
 use super::connection_limit::{Delivery, OpenCall};
 use super::{KeyedQuota, QuotaExceeded, QuotaSlots};
 
-/// Frames of up to this many bytes are exempt from the quota. With the maximum number of concurrent calls, such frames
-/// add up to 64 MiB.
+/// Frames of up to this many bytes are exempt from the quota. Even with the maximum number of concurrent calls, such
+/// frames use at most 64 MiB in total.
 const SMALL_FRAME_BYTES: usize = 16 << 10;
 
 /// Slots that are released once the client has read the response. A streaming call stores its slots in the response's
@@ -48,7 +48,8 @@ pub(crate) type ResponseQuota = (KeyedQuota<IpAddr>, IpAddr);
 pub(crate) struct ResponseBody {
     body: Body,
     held: Arc<Held>,
-    /// `None` for a streaming call, because its slots already limit how many bytes it can buffer.
+    /// `None` for a streaming call, because the slots that such a call holds already limit how many bytes it can
+    /// buffer.
     quota: Option<ResponseQuota>,
 }
 
@@ -113,7 +114,7 @@ impl http_body::Body for ResponseBody {
     }
 }
 
-/// The data of a response frame. It is dropped once it has been written or its stream has ended.
+/// The data of a response frame. The data is dropped once it has been written, or when the response's stream ends.
 struct TrackedBytes {
     bytes: Bytes,
     _reservation: Option<QuotaSlots<IpAddr>>,

@@ -21,7 +21,7 @@ const WRITE_BUFFER_BYTES: usize = 64 << 10;
 /// Once this many bytes are buffered, they are flushed without waiting for other responses. Otherwise every chunk of a
 /// file would be delayed.
 const IMMEDIATE_FLUSH_BYTES: usize = 8 << 10;
-/// How long a write may make no progress before the client is considered gone. HTTP/2 keep-alive is not enough, because
+/// If a write makes no progress for this long, the client is considered gone. HTTP/2 keep-alive is not enough, because
 /// it only pings clients that send nothing.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -38,7 +38,8 @@ pub(crate) struct Origin {
     pub(crate) waiting: Option<Arc<Waiting>>,
 }
 
-/// A connection that arrived while the listener was full. Each call on the connection tries again to get a slot.
+/// A connection that arrived while the listener was full. Each call on the connection makes a new attempt to get a slot
+/// for the connection.
 pub(crate) struct Waiting {
     limit: Arc<ConnectionLimit>,
     address: IpAddr,
@@ -146,8 +147,8 @@ impl Lifetime {
     }
 }
 
-/// A connection with buffered writes. A write system call takes longer than producing most responses, so responses that
-/// are ready at the same time are sent together.
+/// A connection with buffered writes. Responses that are ready at the same time are sent together, because the `write`
+/// system call usually costs more than producing a response.
 pub(crate) struct Connection {
     io: BufWriter<Box<dyn Io>>,
     /// Whether the current flush has already yielded once to let other responses into the buffer.

@@ -1,7 +1,7 @@
 //! Accepts connections, performs the TLS handshake if the node has certificates, and passes the connections to tonic.
 //!
-//! tonic's built-in TLS cannot change its configuration and does not log refused connections. This module uses the
-//! node's current certificates for each new connection, and logs and counts refusals.
+//! tonic's built-in TLS cannot be reconfigured while running, and does not log refused connections. This module uses
+//! the node's current certificates for each new connection, and logs and counts refusals.
 //!
 //! Invariants:
 //! * Handshakes run outside the accept loop, so a slow client cannot block others.
@@ -50,7 +50,7 @@ const IDLE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 /// The first byte of a TLS connection.
 const TLS_HANDSHAKE: u8 = 0x16;
-/// The reply to a TLS client if this node has no certificates. Both a TLS library and a human can tell from this reply
+/// The reply to a TLS client if this node has no certificates. The reply shows both TLS libraries and human readers
 /// that the node doesn't use TLS.
 const NO_TLS_RESPONSE: &[u8] = b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nThis node has no TLS.\n";
 
@@ -114,7 +114,7 @@ struct Acceptor {
     /// Limits the number of concurrent handshakes.
     handshakes: Arc<Semaphore>,
     handshakes_per_address: KeyedQuota<IpAddr>,
-    /// Limits how many connections without a slot are kept open to receive an error.
+    /// Limits the number of connections that have no slot and are only kept open to receive an error.
     overflow: Arc<Semaphore>,
     refusals: Refusals,
 }
@@ -249,8 +249,8 @@ fn full_message(full: Full) -> String {
     }
 }
 
-/// Closes a connection gracefully, so that the client receives the final message. Drains the input first, because
-/// closing a socket with unread data makes the OS discard that message.
+/// Closes a connection gracefully, so that the client receives the last message sent to it. Drains the input first,
+/// because closing a socket with unread input makes the OS discard that message.
 async fn hang_up(mut tcp: TcpStream) {
     let drain = async {
         tcp.shutdown().await?;

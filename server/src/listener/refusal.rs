@@ -55,7 +55,7 @@ impl Refusal {
         Self::new("unproven", reason)
     }
 
-    /// The client connected while this node is still starting and cannot identify itself yet.
+    /// The client connected while this node was still starting and could not identify itself yet.
     pub(crate) fn starting(reason: &str) -> Self {
         Self::new("starting", reason)
     }

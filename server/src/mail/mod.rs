@@ -1,8 +1,8 @@
 //! Sends email through the institution's mail server. Only the leader sends.
 //!
-//! Recipients and subjects are derived from the replicated state (`lectern_lms::mail`), which also records sent emails.
-//! There is no in-memory queue, so a new leader continues where the previous one stopped. An email that was sent but
-//! not recorded is sent again with the same Message-ID.
+//! Recipients and subjects are derived from the replicated state (`lectern_lms::mail`). The state also records which
+//! emails have been sent. There is no in-memory queue, so a new leader continues where the previous one stopped. An
+//! email that was sent but not recorded is sent again with the same Message-ID.
 
 mod check;
 mod compose;
@@ -32,7 +32,8 @@ const MAX_BACKOFF: Duration = Duration::from_mins(10);
 /// attempt.
 const FIRST_RETRY_DELAY: Duration = Duration::from_mins(1);
 const MAX_RETRY_DELAY: Duration = Duration::from_hours(6);
-/// After this many attempts, which span about 18 hours, the address is treated as refused.
+/// After this many failed attempts to send an email, the recipient's address is treated as refused. The attempts span
+/// about 18 hours.
 const MAX_ATTEMPTS: u32 = 8;
 /// The maximum number of emails waiting for a retry. Beyond this, all retry state is reset.
 const MAX_PENDING_RETRIES: usize = 10_000;
@@ -88,7 +89,7 @@ struct Mailer {
     settings: MailSettings,
     /// The attempt count and next retry time of each temporarily rejected email, keyed by user id and mail id.
     retries: BTreeMap<(String, String), (u32, Instant)>,
-    /// Maps a task to the time of its earliest retry, if all of the task's remaining emails are waiting for a retry.
+    /// The tasks whose remaining emails are all waiting for a retry. Each task maps to the time of its earliest retry.
     deferred_tasks: BTreeMap<MailTask, Instant>,
     /// When to next check for upcoming due dates.
     next_reminder_check: Instant,
@@ -184,8 +185,8 @@ impl Mailer {
         }
     }
 
-    /// Sends an email and records the result in the replicated state. If the server rejects it temporarily, returns the
-    /// time of the next retry.
+    /// Sends an email and records the result in the replicated state. If the mail server rejects the email temporarily,
+    /// returns the time of the next retry.
     async fn send(&mut self, smtp: &mut SmtpClient, email: &Email) -> Result<Option<Instant>, RoundError> {
         let key = (email.user.user_id.clone(), email.mail_id.clone());
         let (tries, next) = self.retries.get(&key).copied().unwrap_or((0, Instant::now()));

@@ -37,8 +37,8 @@ impl SmtpClient {
         Self { settings, connection: None }
     }
 
-    /// Sends an email to the mail server. If the reply is lost, this fails even though the server may have accepted the
-    /// email.
+    /// Sends an email to the mail server. If the server's reply is lost, returns an error even though the server may
+    /// have accepted the email.
     pub(super) async fn deliver(&mut self, message: &Message) -> Result<(), DeliveryError> {
         let mut connection = match self.connection.take() {
             Some(connection) => connection,
@@ -140,8 +140,8 @@ async fn handle_rejection(connection: &mut AsyncSmtpConnection, error: &Error) -
     Err(failure)
 }
 
-/// Returns true if a rejection is due to relay policy rather than the recipient's address, such as
-/// `554 5.7.1 Relay access denied`. Reconfiguring either server can fix such a rejection.
+/// Returns true if a rejection is due to relay policy rather than the recipient's address. An example is
+/// `554 5.7.1 Relay access denied`. Reconfiguring this node or the mail server can fix such a rejection.
 fn is_relay_rejection(problem: &str) -> bool {
     problem.contains(": 5.7.") || problem.to_lowercase().contains("relay")
 }

@@ -194,15 +194,15 @@ impl Applier {
         }
     }
 
-    /// Adds the membership to the hash chain, since the replicas must agree on it too.
+    /// Adds the membership to the hash chain, since the replicas must also agree on the membership.
     fn hash_members(&mut self, effects: &mut BatchEffects) {
         let digest = blake3::hash(&self.members.encode());
         self.meta.chain = extend_chain(&self.meta.chain, self.meta.index, digest.as_bytes());
         effects.members_changed = true;
     }
 
-    /// Publishes a membership change to watchers, the peer hub and the replica. The replica must get the new roster
-    /// before it learns that the change has been applied.
+    /// Publishes a membership change to watchers, the peer hub and the replica. The replica must receive the new roster
+    /// before being told that the change has been applied.
     fn publish_members(&self) {
         let shared = &self.shared;
         shared.members.send_replace(Arc::new(self.members.clone()));

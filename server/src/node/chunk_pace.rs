@@ -1,9 +1,9 @@
 //! Paces file chunks, so that uploads do not delay other commands.
 //!
-//! Chunks are limited to `limits.upload_mib_per_second`, which gives the database time to write them to its files.
+//! Chunks are limited to `limits.upload_mib_per_second`, so that the database has time to write the chunks to disk.
 //!
-//! A chunk also keeps every node's CPU busy for milliseconds. While other commands are being proposed, each chunk
-//! therefore waits at least as long as the previous chunk took. This leaves the CPUs free half of the time.
+//! Processing a chunk also keeps every node's CPU busy for milliseconds. So while other commands are being proposed,
+//! each chunk is delayed by at least the previous chunk's processing time. This leaves the CPUs free half of the time.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -12,7 +12,7 @@ use crate::throttle::Throttle;
 
 /// Chunks are slowed down for this long after a non-chunk command is proposed.
 const RECENT_MS: u64 = 250;
-/// The maximum pause between chunks. If a chunk took longer than this, the cause was not CPU load.
+/// The maximum pause between chunks. If processing a chunk took longer than this, CPU load was not the cause.
 const MAX_PAUSE: Duration = Duration::from_millis(100);
 
 /// Decides how long a file chunk must wait before it is proposed.
@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn cancelled_chunks_do_not_use_rate_limit() {
+    async fn cancelled_chunks_do_not_count_against_rate_limit() {
         const AN_HOUR_OF_BYTES: usize = 3_600 << 20;
         let pace = ChunkPace::new(1);
         let passes_at_once =

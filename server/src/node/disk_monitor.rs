@@ -13,7 +13,7 @@ use super::Node;
 use crate::fatal;
 use crate::store::{DataDir, disk_space};
 
-/// How often free space is measured. The files that arrive in one interval are small compared to the reserve.
+/// How often free space is measured. The files uploaded between two measurements are small compared to the reserve.
 const INTERVAL: Duration = Duration::from_secs(1);
 /// The node stops if a full disk has stalled the state database for this many consecutive checks.
 const MAX_STALLED_CHECKS: u32 = 10;

@@ -25,7 +25,8 @@ pub enum NodeError {
     /// No leader is known. The request had no effect.
     #[error("the cluster has no leader at the moment; try again in a second")]
     NoLeader,
-    /// A leader is known, but a majority didn't confirm its leadership in time. The request had no effect.
+    /// A leader is known, but a majority didn't confirm in time that this leader still leads. The request had no
+    /// effect.
     #[error("no majority of the cluster answered in time; try again, and if this continues, check the other nodes")]
     NoQuorum,
     /// Too many requests are in flight. The request had no effect.

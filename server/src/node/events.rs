@@ -54,7 +54,7 @@ impl Events {
     }
 
     /// Makes all subscribers resync. Called after the state has been replaced with a newer state at index `applied`.
-    /// The events of the skipped entries are unknown.
+    /// The replacement skips log entries, and the events of those entries are unknown.
     pub(crate) fn resync(&self, applied: u64) {
         {
             let mut ring = self.lock();
@@ -113,8 +113,8 @@ impl Subscription {
     fn try_next(&mut self) -> Option<Feed> {
         let applied = *self.applied.borrow();
         let ring = self.events.lock();
-        // Events enter the ring before `applied` is updated. A resync skips all events in the ring, so the index that
-        // it reports must cover the newest event.
+        // Events enter the ring before `applied` is updated, so the newest event may be ahead of `applied`. A resync
+        // skips all events in the ring, so the resync's index must be at least the newest event's index.
         let applied = ring.events.back().map_or(applied, |newest| applied.max(newest.index));
         let end = ring.first_number + ring.events.len() as u64;
         let next = match self.next_number {

@@ -2,8 +2,8 @@
 //!
 //! Nodes must apply each command identically, even if they run different releases. New behaviour therefore starts at
 //! the same log entry on all nodes: the entry that raises the feature level. The leader proposes that entry once every
-//! member reports support for the new level. After that, an older release must not run, because it would misapply
-//! commands or stop at them.
+//! member reports support for the new level. After that, an older release must not run, because it would misapply newer
+//! commands or stop on reaching one.
 
 use lectern_lms::{Store, StoreError, levels};
 
@@ -30,8 +30,8 @@ pub(crate) fn require_supported_level(level: u32) -> Result<(), String> {
     ))
 }
 
-/// Checks that this release can run on `state`. The inner error advises the operator if the state is too new, or
-/// predates the first release.
+/// Checks that this release can run on `state`. If the state is too new or predates the first release, the inner `Err`
+/// holds advice for the operator.
 pub(crate) fn require_supported_state(state: &dyn Store) -> Result<Result<(), String>, StoreError> {
     let level = state.feature_level()?;
     if levels::is_too_old(state)? {

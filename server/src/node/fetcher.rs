@@ -23,8 +23,8 @@ pub(super) struct Fetcher {
 }
 
 impl Fetcher {
-    /// Serves fetches until the Raft thread exits. Read errors are passed to the replica, since the entries may simply
-    /// have been compacted.
+    /// Handles fetch requests until the Raft thread exits. If a read fails, the error is passed to the replica, since
+    /// the entries may simply have been compacted.
     pub(super) fn run(self, incoming: &Receiver<Fetch>) {
         while let Ok(Fetch { number, low, high }) = incoming.recv() {
             let result = read_entries(&self.log, low, high).map_err(|problem| problem.to_string());

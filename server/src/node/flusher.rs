@@ -17,8 +17,8 @@ const FLUSH_INTERVAL: Duration = Duration::from_mins(5);
 
 /// A reason to sync the state now.
 pub(super) enum Flush {
-    /// The membership changed. A sync is needed because recovery from a stopped node reads the members from that node's
-    /// tables.
+    /// The membership changed. The state must be synced, because recovering a cluster from a stopped node reads the
+    /// member list from that node's tables.
     Members,
     /// Log entries up to and including `through` are about to be deleted.
     Compact { through: u64, batch: Batch },

@@ -37,7 +37,8 @@ struct Queue {
 pub(crate) struct Batching {
     /// Proposals stay in the inbox until batching ends.
     pub(crate) proposals: bool,
-    /// Reads stay in the inbox until another kind of input arrives. They would have to wait for earlier reads anyway.
+    /// Reads stay in the inbox until another kind of input arrives. The queued reads would have to wait for earlier
+    /// reads anyway.
     pub(crate) reads: bool,
 }
 
@@ -47,14 +48,14 @@ pub(crate) struct Question {
     pub(crate) answer: oneshot::Sender<Result<Answer, Refused>>,
 }
 
-/// A queued input. A peer message also takes up inbox capacity until the replica has processed the message.
+/// A queued input. If the input is a peer message, it uses inbox capacity until the replica has processed it.
 pub(crate) struct QueuedInput {
     input: Input,
     permit: Option<OwnedSemaphorePermit>,
 }
 
 impl QueuedInput {
-    /// Returns the input and its capacity permit. Drop the permit after stepping the input.
+    /// Returns the input and its capacity permit. Drop the permit after the replica has processed the input.
     pub(crate) fn into_parts(self) -> (Input, Option<OwnedSemaphorePermit>) {
         (self.input, self.permit)
     }
@@ -70,14 +71,14 @@ impl Inbox {
         self.enqueue(QueuedInput { input, permit: None });
     }
 
-    /// Queues an input, but only wakes the Raft thread if `is_awaited` returns true. Otherwise the input is handled by
-    /// the next tick at the latest.
+    /// Queues an input, but only wakes the Raft thread if `is_awaited` returns true. Otherwise the input is handled no
+    /// later than the next tick.
     pub(crate) fn push_lazy(&self, input: Input, is_awaited: impl FnOnce() -> bool) {
         let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
         queue.inputs.push_back(QueuedInput { input, permit: None });
         drop(queue);
-        // Call `is_awaited` only after queueing the input. A caller that starts waiting after this check then finds the
-        // input already queued.
+        // Call `is_awaited` only after queueing the input. If a caller starts waiting after `is_awaited` has returned,
+        // the input is then already in the queue.
         if is_awaited() {
             self.wake.notify_one();
         }
@@ -214,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn dropping_input_releases_capacity() {
+    fn capacity_is_released_when_input_is_dropped() {
         let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
         let inbox = Inbox::new();
         for _ in 0..3 {

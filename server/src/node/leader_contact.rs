@@ -35,8 +35,8 @@ struct Sleep {
     ended_at_ms: i64,
     /// The term that the last sleep closed.
     closed_term: u64,
-    /// True while the clock is unconfirmed. Commands are then stamped with the last confirmed time, so the outage
-    /// continues.
+    /// True while the clock is unconfirmed. Commands are then stamped with the last confirmed time, so this period
+    /// counts as an outage.
     is_time_unconfirmed: bool,
 }
 
@@ -56,14 +56,15 @@ impl LeaderContact {
         let slept = before_ms > 0 && now_ms.saturating_sub(before_ms) >= SLEEP_THRESHOLD_MS;
         let was_unconfirmed = std::mem::replace(&mut sleep.is_time_unconfirmed, !is_time_confirmed);
         if !is_time_confirmed {
-            // Cluster time stands still while the clock is unconfirmed, so no new command could be stamped later than
-            // `ended_at_ms`.
+            // Reset `ended_at_ms`. Cluster time stands still while the clock is unconfirmed, so no new command could be
+            // stamped later than the old value.
             sleep.ended_at_ms = 0;
         } else if slept || was_unconfirmed {
             sleep.ended_at_ms = now_ms;
             sleep.closed_term = self.open_term.send_replace(0).max(sleep.closed_term);
         }
-        // If the clock was set back, the term would otherwise stay closed until the clock caught up.
+        // Cap `ended_at_ms` at the current time. Otherwise, setting the clock back would keep the term closed until the
+        // clock caught up.
         sleep.ended_at_ms = sleep.ended_at_ms.min(now_ms);
     }
 
@@ -81,7 +82,7 @@ impl LeaderContact {
         });
     }
 
-    /// Records that this node is the leader of `term`, or has heard from that leader.
+    /// Records that this node is the leader of `term`, or has heard from the leader of `term`.
     pub(super) fn leader_seen(&self, term: u64, now_ms: i64) {
         if self.is_open(term) {
             self.seen_at_ms.store(now_ms, Ordering::Release);

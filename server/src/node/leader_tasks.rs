@@ -18,11 +18,11 @@ use crate::fatal;
 use crate::init::Genesis;
 use crate::services::secrets::{self, NoRandomness};
 
-/// How often the leader checks for due work. This is also the maximum delay of a scheduled release.
+/// How often the leader checks for due work. A scheduled release is therefore late by at most this long.
 const INTERVAL: Duration = Duration::from_millis(100);
 
-/// The leader advances cluster time at least this often. On an idle cluster, this limits how inaccurate the recorded
-/// start of an outage can be.
+/// The leader advances cluster time at least this often. On an idle cluster, this interval limits the error in an
+/// outage's recorded start time.
 const HEARTBEAT_MS: i64 = 60_000;
 
 /// How often a node checks whether its client address is reachable.
@@ -69,7 +69,7 @@ pub(super) async fn report_reachability(node: Node) {
 /// Opens a term by recording how long the cluster had no leader. If the cluster is new, bootstraps it instead.
 async fn begin_term(node: &Node, genesis: Option<&Genesis>) -> Result<(), NodeError> {
     let cluster = read_cluster_record(node).await?;
-    // A node without a genesis has joined with a token, so its cluster is already bootstrapped.
+    // If `genesis` is `None`, this node joined with a token, so the cluster is already bootstrapped.
     if let Some(genesis) = genesis.filter(|_| cluster.cluster_id.is_empty()) {
         return bootstrap(node, genesis).await;
     }
@@ -102,7 +102,7 @@ async fn run_due_tasks(node: &Node, genesis: Option<&Genesis>) -> Result<(), Nod
         })
         .await?
         .unwrap_or_else(|problem: lectern_lms::StoreError| fatal::stop(&problem.to_string()));
-    // An earlier bootstrap raised the feature level but may not have finished. Retry it.
+    // An earlier bootstrap raised the feature level but may not have finished. Retry the bootstrap.
     if let Some(genesis) = genesis.filter(|_| cluster.cluster_id.is_empty()) {
         return bootstrap(node, genesis).await;
     }
@@ -125,8 +125,9 @@ async fn run_due_tasks(node: &Node, genesis: Option<&Genesis>) -> Result<(), Nod
     }
 }
 
-/// Returns the reason to rotate the receipt signing key, if any. There are two reasons: a restored cluster can't sign
-/// with the old key, and anyone with a removed node's disk could use the old key to forge receipts.
+/// Returns the reason to rotate the receipt signing key, if any. The key is rotated after a restore, because the
+/// restored cluster can't sign with the old key. It is also rotated after a node is removed, because anyone with that
+/// node's disk could forge receipts with the old key.
 fn key_rotation_reason(
     keys: &ClusterKeys,
     level: u32,
@@ -200,7 +201,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn receipt_key_rotates_after_removal_or_restore() {
+    fn receipt_key_is_rotated_after_node_removal_or_restore() {
         let (own, others) = (ClusterKeys::new("c", vec![7; 32]), ClusterKeys::new("c", vec![8; 32]));
         let salt = vec![1; 32];
         let public_key = own.receipt_key(&salt).public().as_bytes().to_vec();

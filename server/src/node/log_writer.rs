@@ -1,8 +1,8 @@
 //! Writes the Raft log to disk, using group commit.
 //!
-//! Queued `Persist` requests are merged into one batch and one sync. New requests queue up while that sync runs, and an
-//! idle node writes immediately. All writes to the log database go through this thread, in the order that the replica
-//! issued them.
+//! Queued `Persist` requests are merged into one batch and one sync. Requests that arrive during a sync wait for the
+//! next batch. If no sync is running, a request is written immediately. All writes to the log database go through this
+//! thread, in the order that the replica issued them.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

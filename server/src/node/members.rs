@@ -177,8 +177,8 @@ impl Members {
     }
 
     /// Checks that this disk incarnation may receive the cluster secret. The incarnation must be allowed to enrol, and
-    /// its token must not have been revoked after it enrolled. Only the service makes this check, because applying a
-    /// repeated enrolment just returns the same node ID.
+    /// its token must not have been revoked since the enrolment. This check runs only in the membership service.
+    /// Applying a repeated enrolment needs no such check, because it just returns the same node ID.
     pub(crate) fn may_join(&self, incarnation: &str, token_id: &[u8], now_ms: i64) -> Result<(), Refusal> {
         self.may_enrol(incarnation, token_id, now_ms)?;
         if self.tokens.iter().any(|token| token.token_id == token_id) {
@@ -464,7 +464,7 @@ mod tests {
     }
 
     #[test]
-    fn card_update_keeps_join_token() {
+    fn join_token_is_kept_when_card_is_updated() {
         let mut members = three_voters();
         members.apply(at(5, 0), token(7, 1));
         members.apply(at(6, 1), enrol("d4", 7));
@@ -508,7 +508,7 @@ mod tests {
     }
 
     #[test]
-    fn encoding_round_trips_and_detects_corruption() {
+    fn decoding_restores_members_and_detects_corruption() {
         let mut members = three_voters();
         members.apply(at(5, 0), token(7, 1));
         members.apply(at(6, 1), enrol("d4", 7));

@@ -26,8 +26,8 @@ const TRANSFER_ATTEMPTS: u32 = 3;
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Node {
-    /// Checks a membership request on the leader without changing anything. A new leader may not have heard from its
-    /// peers yet, so provisional answers are retried for a short time.
+    /// Checks a membership request on the leader without changing anything. A new leader that hasn't heard from its
+    /// peers yet may give a provisional answer. In that case, the request is retried for a short time.
     pub(crate) async fn ask(&self, request: Request) -> Result<Answer, NodeError> {
         let deadline = Instant::now() + PROVISIONAL_TIMEOUT;
         loop {
@@ -55,15 +55,16 @@ impl Node {
         self.shared.board.feature_level() >= levels::FLOOR
     }
 
-    /// Replicates a membership change, then waits until this node has applied it and reports it in its status. Fails
-    /// unless this node is the leader.
+    /// Replicates a membership change, then waits until this node has applied the change and shows the change in its
+    /// status. Fails unless this node is the leader.
     pub(crate) async fn propose_change(&self, change: ClusterChange) -> Result<Outcome, NodeError> {
         self.wait_for_open_term().await?;
         let (stamped_at_ms, _) = self.shared.stamp();
         let entry = ClusterEntry { version: CLUSTER_ENTRY_VERSION, stamped_at_ms, change: Some(change) };
         let permit = self.reserve_command(entry.encoded_len())?;
         let outcome = self.submit(entry.encode_to_vec(), permit).await?;
-        // The Raft thread updates the membership status before it answers queries, so use a query as a barrier.
+        // The Raft thread updates the membership status before answering queries. So once this query is answered, the
+        // status is up to date.
         let _barrier = self.ask_once(Request::Join).await;
         Ok(outcome)
     }

@@ -101,7 +101,8 @@ const COMMAND_BYTES_IN_FLIGHT: usize = 64 << 20;
 const MAX_WAITING_CALLS: usize = 4_096;
 /// How long to wait for a proposal to be applied before reporting its outcome as unknown.
 const PROPOSAL_DEADLINE: Duration = Duration::from_secs(10);
-/// How long a proposal waits for the leader to apply the term's opening command. After that, the proposal is rejected.
+/// How long a proposal waits for the leader to apply the term's opening command. If this time runs out, the proposal is
+/// rejected.
 const OPENING_DEADLINE: Duration = Duration::from_secs(2);
 /// How long a read waits for its read point before failing.
 const READ_DEADLINE: Duration = Duration::from_secs(3);
@@ -194,7 +195,7 @@ impl Shared {
     }
 
     /// Returns true if this node's clock may advance cluster time. If cluster time is too far ahead of the clock,
-    /// cluster time stays frozen until the clock catches up or an operator corrects the time.
+    /// cluster time stays frozen until the clock catches up or an operator corrects cluster time.
     fn is_time_confirmed(&self) -> bool {
         let ahead_ms = self.applied_now_ms.load(Ordering::Acquire).saturating_sub(self.clock.now_ms());
         self.board.is_time_confirmed() && !self.clock.needs_check() && ahead_ms.max(0).unsigned_abs() <= SMALL_STEP_MS
@@ -206,8 +207,8 @@ impl Shared {
         if now_ms != before_ms {
             self.applied_now_since_ms.store(self.clock.monotonic_ms(), Ordering::Release);
         }
-        // If this is the cluster's first timestamp, or an operator moved time back, earlier comparisons with this
-        // node's clock no longer count.
+        // If this is the cluster's first timestamp, or an operator moved cluster time back, discard earlier comparisons
+        // between cluster time and this node's clock.
         if before_ms == 0 || now_ms < before_ms {
             self.clock.observe_cluster_time(now_ms, true);
         }
@@ -218,8 +219,8 @@ impl Shared {
         self.stamp().0
     }
 
-    /// Returns two times for a new command: its timestamp, and this node's clock reading if the clock is unconfirmed
-    /// (otherwise 0). The clock is always trusted for a cluster's first command.
+    /// Returns two times for a new command. The first is the command's timestamp. The second is this node's clock
+    /// reading if the clock is unconfirmed, and 0 otherwise. The clock is always trusted for a cluster's first command.
     fn stamp(&self) -> (i64, i64) {
         // Read the clock before checking that it is confirmed. In a large jump, the clock is first marked as
         // unconfirmed and then moved.
@@ -228,8 +229,8 @@ impl Shared {
         if applied_ms == 0 || self.is_time_confirmed() { (applied_ms.max(clock_ms), 0) } else { (applied_ms, clock_ms) }
     }
 
-    /// Returns the time to embed in new ids. Lists are sorted by id, so this time keeps advancing while cluster time is
-    /// frozen.
+    /// Returns the time to embed in new ids. Lists are sorted by id, so the embedded time must keep advancing even
+    /// while cluster time is frozen.
     fn id_ms(&self) -> i64 {
         let (stamp_ms, unconfirmed_ms) = self.stamp();
         let frozen_ms = self.clock.monotonic_ms().saturating_sub(self.applied_now_since_ms.load(Ordering::Acquire));
@@ -273,7 +274,7 @@ impl Node {
     }
 
     /// Waits until this node is the leader and has applied the opening command of its term. That command must come
-    /// first because it records any outage, whether between two leaders or while all nodes were suspended.
+    /// first because it records any outage: a period without a leader, or a period in which all nodes were suspended.
     async fn wait_for_open_term(&self) -> Result<(), NodeError> {
         self.shared.mark_awake();
         let mut term = self.require_leader()?;
@@ -301,7 +302,8 @@ impl Node {
         }
     }
 
-    /// Like [`Node::propose`], but does not wait for the term's opening command, so it can also propose that command.
+    /// Like [`Node::propose`], but does not wait for the term's opening command. The opening command itself can
+    /// therefore be proposed this way.
     async fn propose_now(&self, mut command: Command) -> Result<Outcome, NodeError> {
         self.require_leader()?;
         let size = command.encoded_len();
@@ -315,7 +317,8 @@ impl Node {
         let is_chunk = matches!(command.body, Some(Body::PutChunk(_)));
         let permit = if is_chunk {
             let permit = self.reserve_chunk(size).await?;
-            // All nodes may have been suspended during the wait. That outage must be recorded first.
+            // All nodes may have been suspended while the chunk was waiting. Such an outage must be recorded before the
+            // chunk is proposed.
             self.wait_for_open_term().await?;
             permit
         } else {
@@ -358,8 +361,8 @@ impl Node {
         self.shared.command_budget.clone().try_acquire_many_owned(size).map_err(|_| NodeError::Busy)
     }
 
-    /// Waits until it can reserve in-flight bytes for a file chunk. The bytes are released when the proposal ends, even
-    /// if the caller has stopped waiting.
+    /// Reserves in-flight bytes for a file chunk, waiting until enough are free. The bytes are released when the
+    /// proposal ends, even if the caller has stopped waiting.
     async fn reserve_chunk(&self, size: usize) -> Result<OwnedSemaphorePermit, NodeError> {
         let permits = u32::try_from(size.min(CHUNK_BYTES_IN_FLIGHT)).expect("the limit fits in 32 bits");
         let shared = &self.shared;
@@ -408,7 +411,7 @@ impl Node {
         let mut answered = std::pin::pin!(answered);
         match tokio::time::timeout(READ_DEADLINE, &mut answered).await {
             Ok(answer) => return answer.unwrap_or(Err(NodeError::Stopping)),
-            // Fail if there is still no read point. Otherwise the query is just slow, so keep waiting.
+            // Fail if there is still no read point. If there is one, the query is just slow, so keep waiting.
             Err(_) if self.shared.reads.is_pending(id) => {
                 return Err(if self.leader().is_some() { NodeError::NoQuorum } else { NodeError::NoLeader });
             }
@@ -438,8 +441,8 @@ impl Node {
         self.shared.board.state_age_ms(since_ms.unsigned_abs())
     }
 
-    /// Creates a checkpoint of this node's state at `path`, which must not exist. Returns true if a majority confirmed
-    /// in time that the checkpoint includes every write acknowledged before this call.
+    /// Creates a checkpoint of this node's state at `path`, which must not exist. Returns true if a majority answered
+    /// in time. In that case, the checkpoint includes every write acknowledged before this call.
     pub(crate) async fn checkpoint(&self, path: PathBuf) -> Result<bool, CheckpointFailed> {
         let confirmed = self.read(|_, _| ()).await.is_ok();
         let state = self.shared.state.current();
@@ -560,8 +563,8 @@ impl Node {
     }
 
     /// Returns the two clock readings against which an authentication proof's timestamp is checked: the cluster's
-    /// median clock and this node's own clock. The latter is included because an operator may be working on this
-    /// machine.
+    /// median clock and this node's own clock. This node's clock is included because an operator may have created the
+    /// proof on this machine.
     pub(crate) fn proof_clocks_ms(&self) -> [i64; 2] {
         [self.cluster_clock_ms(), self.clock_ms()]
     }

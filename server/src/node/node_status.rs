@@ -153,8 +153,8 @@ impl StatusBoard {
         &self.own
     }
 
-    /// Subscribes to status changes. The receiver is notified several times per write, but not merely because time has
-    /// passed.
+    /// Subscribes to status changes. Each write to the cluster notifies the receiver several times. The passing of time
+    /// alone causes no notification.
     pub(crate) fn changed(&self) -> watch::Receiver<()> {
         self.changed.subscribe()
     }
@@ -188,7 +188,8 @@ impl StatusBoard {
         self.changed.send_replace(());
     }
 
-    /// Records the IDs of the clusters that the state was restored from. They only change when the state is replaced.
+    /// Records the IDs of the clusters that the state was restored from. These IDs only change when the state is
+    /// replaced.
     pub(crate) fn set_predecessors(&self, cluster_ids: Vec<String>) {
         self.lock().predecessors = cluster_ids;
     }
@@ -338,7 +339,8 @@ impl StatusBoard {
         self.changed.send_replace(());
     }
 
-    /// Returns the index up to which this node knows the configuration, and whether it is a member at that index.
+    /// Returns the log index up to which this node knows the Raft configuration, and whether this node is a member at
+    /// that index.
     pub(crate) fn membership(&self) -> (u64, bool) {
         let state = self.lock();
         (state.replica.configured_at, state.replica.member)
@@ -423,8 +425,8 @@ pub(super) fn role(role: Role) -> NodeRole {
     }
 }
 
-/// Returns true unless most connected peers fail to reach this node. A single failing peer among several probably has
-/// its own firewall problem.
+/// Returns true unless most connected peers fail to reach this node. If only one of several peers fails, the cause is
+/// probably that peer's firewall.
 fn is_reachable(state: &BoardState) -> bool {
     let connected = state.peers.iter().filter(|(_, peer)| peer.connected).map(|(node, _)| node);
     let (failing, others): (Vec<&u64>, Vec<&u64>) = connected.partition(|node| state.unreachable_from.contains(*node));

@@ -10,8 +10,8 @@ use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
 use super::NodeError;
 
-/// A bounded set of pending calls of one kind. A call stays until it is answered, even if its caller has gone, because
-/// the replica still holds the request.
+/// A bounded set of pending calls of one kind. A call stays in the set until it is answered, even if its caller has
+/// stopped waiting, because the replica still holds the request.
 pub(crate) struct Pending<T> {
     calls: Mutex<HashMap<RequestId, Call<T>>>,
     next_id: AtomicU64,
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn shutdown_gives_unknown_outcome() {
+    async fn outcome_is_unknown_after_shutdown() {
         let pending = Pending::<()>::new(1);
         let ticket = pending.register(None).unwrap();
         drop(pending);

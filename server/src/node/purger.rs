@@ -1,6 +1,6 @@
 //! The purge thread. When the state requests a purge, this thread removes deleted data from all of this node's files.
 //!
-//! A purge is recorded as done only after its last step. A node that restarts midway begins again.
+//! A purge is recorded as done only after its last step. If the node restarts midway, the purge starts over.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -21,7 +21,8 @@ use crate::wall_clock;
 const POLL: Duration = Duration::from_millis(500);
 /// The delay before retrying a failed purge. A new purge request ends the delay early.
 const RETRY: Duration = Duration::from_mins(10);
-/// The longest time that a leader keeps entries for a connected follower. After that the follower gets a snapshot.
+/// How long a leader delays a purge so that a connected follower can receive the log entries. If the follower is still
+/// behind after this time, it gets a snapshot instead.
 const FOLLOWER_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(super) struct Purger {
@@ -107,8 +108,8 @@ impl Purger {
         wait_until(pace, || Ok(finder.is_purged(ticket)))
     }
 
-    /// Waits until all existing temporary copies of the data are deleted. These copies may link to the old files,
-    /// whereas copies made later can't.
+    /// Waits until all existing temporary copies of the data are deleted. These copies may contain links to the files
+    /// from before the purge. Copies made later can't contain such links.
     fn wait_for_copies(&self, state: &StateDb, pace: Pace<'_>) -> Result<(), PurgeError> {
         // RocksDB writes a checkpoint to NAME.tmp, and then renames it.
         let names = |path: PathBuf| [path.clone(), path.with_extension("")];

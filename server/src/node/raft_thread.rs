@@ -23,9 +23,9 @@ use crate::{fatal, faults};
 
 /// How often the membership status is refreshed. It is also refreshed after each membership change.
 const MEMBERSHIP_REFRESH_INTERVAL: Duration = Duration::from_secs(1);
-/// Once this many proposals are uncommitted, new proposals are held back. When the earlier ones have committed, the new
-/// ones are sent as one batch. A step, message or sync costs about the same for one proposal as for many. Below this
-/// threshold, proposals aren't delayed.
+/// Once this many proposals are uncommitted, new proposals are held back. When the earlier proposals have committed,
+/// the new ones are sent as one batch. Batching helps because a step, message or sync costs about the same for one
+/// proposal as for many. Below this threshold, proposals aren't delayed.
 const BATCHING_THRESHOLD: usize = 16;
 
 pub(super) struct RaftThread {
@@ -93,8 +93,8 @@ impl RaftThread {
         }
     }
 
-    /// Refreshes the membership status and metrics. Predicting the next change is slow, so this doesn't run on every
-    /// step.
+    /// Refreshes the membership status and metrics. Predicting the next membership change is slow, so the refresh
+    /// doesn't run on every step.
     fn refresh_membership(&self) {
         let (status, joint) = (self.replica.membership_status(), self.joint);
         let count = |standing| status.members.iter().filter(|member| member.state == standing).count() as u64;
@@ -191,8 +191,8 @@ impl RaftThread {
     }
 
     /// Stops the process. If the state has diverged, first writes a marker file that prevents a supervisor from
-    /// restarting the node. A diverged node would give wrong answers until the next state comparison, and the next
-    /// leader would trust a node that has lost entries.
+    /// restarting the node. After a restart, a diverged node would give wrong answers until the next state comparison.
+    /// If the node had lost entries, the next leader would also wrongly trust it.
     fn stop(&self, reason: &str) -> ! {
         if self.replica.has_diverged()
             && let Err(problem) = self.data.write_file(&self.data.divergence_marker(), reason.as_bytes())

@@ -1,9 +1,9 @@
 //! The thread pool that runs read queries.
 //!
-//! The pool is small and fixed, because a query takes about ten microseconds, which is less than waking a thread.
-//! Queries arrive in groups, once their read index is known. One thread is woken per group, and it wakes another while
-//! queries remain. On a busy machine, the first thread has often finished the group by then. Threads don't spin before
-//! sleeping, since that would take CPU time from other work.
+//! The pool is small and fixed, because a query takes about ten microseconds and waking a thread takes longer. Queries
+//! arrive in groups, once their read index is known. One thread is woken per group. If queries remain, each woken
+//! thread wakes one more. On a busy machine, the first thread often finishes the group before the second has woken.
+//! Threads don't spin before sleeping, since that would take CPU time from other work.
 
 use std::collections::VecDeque;
 use std::io;

@@ -29,7 +29,8 @@ pub(super) enum SnapshotWork {
     Send { to: NodeId, id: String, message: Vec<u8> },
     /// Deletes a checkpoint whose transfer has finished or failed.
     Sent { id: String },
-    /// Deletes a checkpoint or staged snapshot that the replica no longer needs, aborting any transfer.
+    /// Deletes a checkpoint or staged snapshot that the replica no longer needs. If it is being transferred, aborts the
+    /// transfer.
     Discard { id: String },
     /// Deletes a replaced state once its last reader is done.
     Retire(Arc<StateDb>),
@@ -41,7 +42,7 @@ pub(super) struct SnapshotWorker {
     pub(super) data: Arc<DataDir>,
     pub(super) caches: Caches,
     pub(super) runtime: Handle,
-    /// The sender for the worker's own queue. Transfers use it to report that they have ended.
+    /// The sender for the worker's own queue. A transfer uses this sender to report that the transfer has ended.
     pub(super) self_tx: Sender<SnapshotWork>,
     /// The IDs of checkpoints that are created but not yet sent, by recipient.
     pub(super) unsent: BTreeMap<NodeId, String>,

@@ -174,7 +174,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 struct Transfer {
     node_id: u64,
     sending: bool,
-    /// The full size of the snapshot. This much is sent if the receiver has none of the data yet.
+    /// The full size of the snapshot. This many bytes are sent if the receiver has none of the data yet.
     full_bytes: u64,
     since: Instant,
     started_at_ms: i64,
@@ -209,7 +209,7 @@ impl Transfer {
     }
 }
 
-/// Tracks the progress of a snapshot transfer. Dropping it removes the transfer from the status.
+/// Tracks the progress of a snapshot transfer. Dropping this guard removes the transfer from the status.
 pub(crate) struct TransferGuard {
     id: u64,
     transfer: Arc<Transfer>,
@@ -299,7 +299,7 @@ mod tests {
     }
 
     #[test]
-    fn samples_and_changes_stay_bounded() {
+    fn latency_samples_and_leadership_history_are_bounded() {
         let (mut recent, stats) = (LatencyWindow::default(), Stats::default());
         for term in 0..MAX_SAMPLES as u64 + 10 {
             recent.add(Instant::now(), Duration::from_micros(term));
@@ -311,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn status_lists_active_snapshot_transfer() {
+    fn active_snapshot_transfer_is_listed_in_status() {
         let stats = Arc::new(Stats::default());
         let listed = || {
             let mut node = NodeStatus::default();

@@ -33,8 +33,8 @@ const MAX_BACKOFF: Duration = Duration::from_millis(500);
 /// be admitted retries sooner.
 const REJECTED_BACKOFF: Duration = Duration::from_secs(2);
 
-/// How long a peer may keep reporting that another process has this node's ID. After that, this process counts as a
-/// duplicate and stops. A restarted node only looks like a duplicate briefly.
+/// How long a peer may keep reporting that another process has this node's ID. If the reports last longer, this process
+/// considers itself a duplicate and stops. A restarted node also looks like a duplicate, but only briefly.
 const DUPLICATE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The reason that a connection attempt or an open stream ended.
@@ -197,8 +197,8 @@ async fn perform_handshake(
     let Some(peer_reply::Kind::Welcome(welcome)) = next_reply(replies).await? else {
         return Err(DialError::Unreachable("it answered with something other than a welcome".into()));
     };
-    // A recovered node doesn't dial the nodes that it dropped. Those nodes learn of the recovery here, when they dial
-    // it.
+    // A recovered node doesn't dial the nodes that it dropped from the cluster. A dropped node therefore learns of the
+    // recovery here, when it dials the recovered node.
     if welcome.removed || hello.epoch > hub.own.epoch {
         hub.shared.inbox.push(Input::HelloRejected { by: hello::identity(&hello) });
     }

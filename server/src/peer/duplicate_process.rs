@@ -1,8 +1,8 @@
 //! Detects two processes running as the same node, which happens when a data directory is copied.
 //!
 //! Each process generates a *boot ID* at startup. While one process of a node is connected and active, any other
-//! process of that node is rejected, since each would acknowledge entries that the other lacks. Once the first process
-//! is gone, the next is accepted as a restart.
+//! process of that node is rejected. Otherwise, each process would acknowledge entries that the other lacks. Once the
+//! first process is gone, the next process is accepted as a restart of the node.
 //!
 //! A process's log never shrinks while the process runs. So a log position reported on one stream is valid for all of
 //! that process's streams.
@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 
 use lectern_raft::NodeId;
 
-/// A process counts as gone after this much silence, since its machine may have died without closing its connections.
-/// This is longer than a stream's keep-alive timeout.
+/// A process counts as gone after it has been silent for this long, since its machine may have died without closing the
+/// connections. This duration is longer than a stream's keep-alive timeout.
 const GONE_AFTER: Duration = Duration::from_secs(4);
 
 /// Tracks the current process of each peer.

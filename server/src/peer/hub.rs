@@ -21,7 +21,8 @@ use crate::node::{Member, Members, Shared};
 use crate::store::DataDir;
 use crate::tls;
 
-/// How long to wait for the replica to check a hello. It answers within one step, so only a stalled node times out.
+/// How long to wait for the replica to check a hello. The replica answers within one step, so only a stalled node times
+/// out.
 const REPLICA_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The maximum number of peers whose last rejection reason is remembered.
@@ -63,7 +64,8 @@ pub(crate) struct Hub {
     pub(super) own: lectern_raft::Hello,
     addresses: PeerAddresses,
     links: RwLock<BTreeMap<NodeId, Link>>,
-    /// Numbers the handshakes, so that a late result from the replica can't complete the wrong one.
+    /// A counter that numbers the handshakes, so that a late result from the replica can't complete the wrong
+    /// handshake.
     handshakes: AtomicU64,
     pending_handshakes: Mutex<HashMap<u64, oneshot::Sender<HelloResult>>>,
     /// The last rejection reason for each peer.
@@ -133,8 +135,8 @@ impl Hub {
     }
 
     /// Dials an accepted peer at the address in its hello, unless the configuration overrides that address. This node
-    /// may have been offline when the peer joined or moved. Without this link, the peer would get no replies from this
-    /// node if the peer became leader.
+    /// may not know the address yet, if it was offline when the peer joined or moved. Without a link to the peer, this
+    /// node couldn't reply if the peer became leader.
     pub(super) fn dial_back(self: &Arc<Self>, hello: &wire::Hello) {
         let peer = hello.node_id;
         let address = self.addresses.configured.get(&peer).unwrap_or(&hello.peer_address);
@@ -168,7 +170,7 @@ impl Hub {
         }
         present.remove(&self.own.node);
         for (node, (_, member)) in &mut present {
-            // Fall back to the initial details if the member hasn't reported its own yet.
+            // If the member hasn't reported its own details yet, use the details that this node started with.
             if let Some(known) = known.get(node).filter(|_| member.peer_address.is_empty()) {
                 *member = known.clone();
             }
@@ -179,8 +181,9 @@ impl Hub {
         present
     }
 
-    /// Queues a Raft message, or drops it if the queue is full. The replica learns of the loss from the peer, after the
-    /// queue has drained. If the replica were told immediately, it would resend everything that is still queued.
+    /// Queues a Raft message, or drops it if the queue is full. The replica only learns of a dropped message from the
+    /// peer's response, after the queue has drained. If the replica were told immediately, it would resend everything
+    /// that is still queued.
     pub(crate) fn send(&self, to: NodeId, bytes: Vec<u8>, urgent: bool) {
         let queued = self.links().get(&to).and_then(|link| link.queue.send(Kind::Raft(bytes), urgent));
         if queued == Some(false) {
@@ -239,8 +242,8 @@ impl Hub {
         }
     }
 
-    /// Has the replica check a peer's hello, and records the peer's details if it is accepted. `welcomed` is true if
-    /// the peer has accepted this node's hello. `certified` is the name in the connection's certificate.
+    /// Asks the replica to check a peer's hello, and records the peer's details if the hello is accepted. `welcomed` is
+    /// true if the peer has accepted this node's hello. `certified` is the name in the connection's certificate.
     pub(super) async fn check_hello(
         &self,
         hello: &wire::Hello,
@@ -370,7 +373,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn hang_up_triggers_redial() {
+    async fn dialer_reconnects_after_hang_up() {
         let (address, mut dialed) = watch::channel("10.0.0.4:7601".to_owned());
         let links = BTreeMap::from([(4, Link { queue: Arc::default(), address, listed_address: String::new() })]);
         hang_up(&links, 4);

@@ -49,11 +49,12 @@ impl PeerSessions {
         Ok(PeerSession { registry: Arc::clone(self), peer, boot: hello.boot.clone(), side, session })
     }
 
-    /// Calls the callback with the peer's durable index from `hello`, or with the highest applied index that the peer's
-    /// process has reported, whichever is greater.
+    /// Calls the callback with the greater of two indexes: the peer's durable index from `hello`, and the highest
+    /// applied index that the peer's process has reported.
     ///
-    /// A report of an applied index can overtake an older hello, which would make the peer look as if it had lost data.
-    /// The lock is held during the callback, so no new report can be recorded until the callback returns.
+    /// A report of an applied index can arrive before an older hello. Using only the hello's index would then make the
+    /// peer look as if it had lost data. The lock is held during the callback, so no new report can be recorded until
+    /// the callback returns.
     pub(super) fn with_durable_index(&self, hello: &Hello, with_durable_index: impl FnOnce(u64)) {
         let duplicates = self.duplicates();
         with_durable_index(hello.durable_index.max(duplicates.applied(hello.node_id, &hello.boot)));

@@ -38,7 +38,7 @@ pub(super) type Replies = mpsc::Sender<Result<SnapshotReply, Status>>;
 enum ReceiveError {
     /// The snapshot was refused. Resending it wouldn't help.
     Refused(String),
-    /// The snapshot was refused, and the received data is deleted because it is damaged or fills the disk.
+    /// The snapshot was refused. The received data is deleted, because the data is damaged or is filling the disk.
     Discarded(String),
     /// The stream failed, or another snapshot is being staged. The sender can retry and resume.
     Broken(String),
@@ -69,7 +69,8 @@ pub(super) async fn receive(hub: Arc<Hub>, mut frames: Streaming<SnapshotFrame>,
         Ok(start) => start,
         Err(refusal) => {
             caller.log_refusal(&refusal);
-            // If the sender's message stream has just failed, the sender will reconnect and resume the same snapshot.
+            // This refusal can occur if the sender's message stream has just failed. The sender will then reconnect and
+            // resume the same snapshot.
             let _gone = replies.send(Err(Status::unauthenticated(refusal.reason()))).await;
             return;
         }
@@ -222,7 +223,7 @@ impl Receiver {
         });
         drop(current);
         if let Err(end) = received {
-            // Flush the received data so that the next stream can resume. If that fails, the data is sent again.
+            // Flush the received data so that the next stream can resume. If the flush fails, the data is sent again.
             if !matches!(end, ReceiveError::Discarded(_))
                 && let Err(problem) = staging.flush()
             {
@@ -321,7 +322,7 @@ impl Receiver {
     }
 }
 
-/// Returns true if `id` is a safe directory name that can't collide with a reserved one.
+/// Returns true if `id` is a safe directory name that can't collide with a reserved name.
 fn is_valid_snapshot_id(id: &str) -> bool {
     (1..=64).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit())
 }

@@ -51,8 +51,8 @@ pub(super) fn queues() -> (Queues, Outgoing) {
 impl Queues {
     /// Queues a frame. Returns false if the queue is full or the stream is closed.
     ///
-    /// The peer can't use log entries that follow a gap. So after dropping a bulk frame, this rejects all bulk frames
-    /// until the queue is empty. The peer's next response tells the sender where to resume.
+    /// The peer can't use log entries that follow a gap. So once a bulk frame has been dropped, all further bulk frames
+    /// are rejected until the queue is empty. The peer's next response tells this node where to resume.
     pub(super) fn send(&self, kind: Kind, urgent: bool) -> bool {
         let bytes = frame_bytes(&kind);
         let frame = PeerFrame { kind: Some(kind) };
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn bulk_queue_is_blocked_after_drop_until_empty() {
+    async fn bulk_queue_rejects_frames_after_overflow_until_it_is_empty() {
         let (queues, mut outgoing) = queues();
         assert!(queues.send(raft(1, MAX_BULK_BYTES - 1), false) && queues.send(raft(2, 1), false));
         assert!(!queues.send(raft(3, 1), false), "there is no room");

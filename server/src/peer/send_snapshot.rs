@@ -51,10 +51,10 @@ enum StreamError {
     Broken(String),
 }
 
-/// Sends the checkpoint `id` and its Raft message to a peer. Returns the number of bytes sent, or the reason why the
-/// peer didn't stage the snapshot.
+/// Sends the checkpoint `id` and its Raft message to a peer. Returns the number of bytes sent, or an error that says
+/// why the peer didn't stage the snapshot.
 ///
-/// Retries broken streams indefinitely. The replica receives progress reports and aborts a stalled transfer.
+/// Retries broken streams indefinitely. The replica receives progress reports, and aborts the transfer if it stalls.
 pub(super) async fn send(hub: &Hub, to: NodeId, id: &str, raft_message: Vec<u8>) -> Result<u64, String> {
     let (shared, path, id) = (hub.shared.clone(), hub.data.snapshot(id), id.to_owned());
     let open_checkpoint = move || -> Result<OutgoingSnapshot, StoreProblem> {
@@ -109,7 +109,8 @@ async fn try_send(hub: &Hub, snapshot: &Arc<OutgoingSnapshot>) -> Result<(), Str
         row_bytes: snapshot.sum.bytes,
         chunk_bytes: snapshot.chunk_bytes,
     };
-    // This fails if the Raft message stream is down too. That stream will reconnect, so we can retry.
+    // Signing fails if the Raft message stream is also down. That stream will reconnect, so the transfer can be
+    // retried.
     let start = hub.peer_sessions.sign_snapshot_start(to, &start).map_err(StreamError::Broken)?;
     let reader_snapshot = snapshot.clone();
     let reader = tokio::task::spawn_blocking(move || reader_snapshot.serve_requests(start, requests_rx, &frames));

@@ -25,8 +25,8 @@ use crate::limits::{CallTracker, ConnectionCapacity, OpenCall};
 use crate::listener::{Listener, Origin, Refusal, Refusals, incoming};
 
 pub(super) const HANDSHAKE_DEADLINE: Duration = Duration::from_secs(5);
-/// Connection limits for the peer port, including unauthenticated connections. One address may use the whole limit,
-/// because on loopback all nodes share an address.
+/// Connection limits for the peer port. Unauthenticated connections count too. One address may use all of the
+/// connections, because on loopback all nodes share an address.
 const CONNECTION_LIMITS: ConnectionCapacity =
     ConnectionCapacity { total: PEER_CONNECTIONS, per_address: PEER_CONNECTIONS };
 /// The maximum number of concurrent calls per connection. A node only makes one call per connection.
@@ -78,8 +78,8 @@ impl PeerService for PeerServer {
         &self,
         request: Request<Streaming<SnapshotFrame>>,
     ) -> Result<Response<Self::SnapshotStream>, Status> {
-        // Use a separate task. This call is dropped if the sender disconnects, but the data received so far must still
-        // be saved.
+        // Receive the snapshot in a separate task. The gRPC call is dropped if the sender disconnects, but the data
+        // received so far must still be saved.
         let caller = self.caller(&request)?;
         let (replies, out) = mpsc::channel(REPLY_CHANNEL_CAPACITY);
         tokio::spawn(receive_snapshot::receive(self.hub.clone(), request.into_inner(), caller, replies));
@@ -117,7 +117,7 @@ impl Caller {
         self.calls.as_ref().map(CallTracker::begin)
     }
 
-    /// Logs a refusal. This is rate-limited, because anyone can fail authentication any number of times.
+    /// Logs a refusal. The logging is rate-limited, because anyone can fail authentication any number of times.
     pub(super) fn log_refusal(&self, refusal: &Refusal) {
         if let Some(from) = self.origin.address {
             self.refusals.record(from, refusal);
@@ -219,7 +219,7 @@ impl InboundStream {
         reply(&self.replies, peer_reply::Kind::Welcome(welcome));
     }
 
-    /// Passes the peer's frames to the replica in order, until the stream breaks or a newer stream replaces it.
+    /// Passes the peer's frames to the replica in order, until the stream breaks or is replaced by a newer stream.
     async fn receive_frames(&mut self, from: NodeId, stream_number: u64, peer_session: &PeerSession) {
         let hub = Arc::clone(&self.hub);
         while let Ok(Some(frame)) = self.frames.message().await {

@@ -10,8 +10,8 @@ use tonic::{Code, Status};
 
 use crate::limits::{PreauthBody, UnknownCaller};
 
-/// The number of bytes that a caller may send before authenticating. This is far more than an introduction, a proof and
-/// a snapshot's start frame need.
+/// The number of bytes that a caller may send before authenticating. An introduction, a proof and a snapshot's start
+/// frame need far fewer bytes.
 const MAX_UNAUTHENTICATED_BYTES: usize = 64 << 10;
 
 /// Whether the caller has authenticated as a node. Stored in each request's extensions.

@@ -1,4 +1,5 @@
-//! Records who read which student's work. Reads are collected briefly, then written as a single log entry.
+//! Records who read which student's work. Each such read is queued briefly, and the queued reads are then written as a
+//! single log entry.
 //!
 //! Each distinct read is recorded once a day. If the node is killed, it loses the last few seconds of reads. While
 //! there is no leader, reads stay queued.
@@ -20,7 +21,8 @@ use super::{Api, errors};
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// How long to collect reads before writing them. Also the delay before retrying a failed write.
 const FLUSH_INTERVAL: Duration = Duration::from_secs(2);
-/// The maximum number of recorded reads to remember. At the limit the set is cleared, so some reads get recorded twice.
+/// How many recorded reads are remembered, to avoid duplicates. At this limit they are all forgotten, so some reads get
+/// recorded twice.
 const MAX_RECORDED: usize = 200_000;
 /// The maximum number of queued reads. The queue grows little during an outage, since nobody can grade without a
 /// leader.
@@ -40,7 +42,8 @@ struct AccessState {
 }
 
 impl Accesses {
-    /// Queues the reads that weren't recorded yet today. Returns true if the caller must start a task to flush them.
+    /// Queues the reads that haven't been recorded yet today. Returns true if the caller must start a task to flush the
+    /// queue.
     fn add(&self, reads: BTreeSet<WorkRead>, now_ms: i64) -> bool {
         let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let day = now_ms.div_euclid(DAY_MS);

@@ -136,7 +136,7 @@ impl Api {
         let issued = response.code.unwrap_or_default();
         let username = issued.person.as_ref().map_or("", |person| &person.username);
         // An administrator who forgot their password has probably been throttled after wrong guesses, so reset the
-        // count.
+        // account's guess count.
         self.login_throttle.lock().unwrap_or_else(PoisonError::into_inner).forget(username);
         tracing::info!(operator = operator.name, username, "an operator created a one-time code for an administrator");
         Ok(v1::IssueAdminCodeResponse { code: Some(v1::IssuedCode { code: code.text, ..issued }) })

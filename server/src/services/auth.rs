@@ -1,8 +1,8 @@
 //! The auth service: sign-in, account activation, passwords and tokens.
 //!
-//! Secrets never reach the log, which only stores argon2id hashes of passwords, and BLAKE3 hashes of tokens and codes.
-//! Calls that handle secrets run on the leader, so that a single node counts all guesses, computes the hashes and
-//! proposes them.
+//! Secrets never reach the log. The log only stores argon2id hashes of passwords, and BLAKE3 hashes of tokens and
+//! codes. Calls that handle secrets run on the leader, so that a single node counts all guesses, and computes and
+//! proposes all hashes.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::PoisonError;
@@ -209,8 +209,8 @@ impl Api {
 
     /// Counts a guess for `username`, which is untrusted input. Fails if the caller is being throttled.
     fn begin_guess(&self, caller: &Caller, username: &str) -> Result<Guess<'_>, Status> {
-        // Strip whitespace. Throttle keys that contain a space are reserved for code guesses. Otherwise, a crafted
-        // username could get a classmate's code guesses throttled.
+        // Strip whitespace, because throttle keys that contain a space are reserved for code guesses. If spaces were
+        // kept, an attacker could use a crafted username to block a classmate from entering codes.
         self.count_guess(caller, username.split_whitespace().collect())
     }
 
@@ -235,8 +235,8 @@ impl Api {
     }
 }
 
-/// A guess that has been counted but not yet verified. If it is dropped, it stays counted, so that cancelling calls
-/// doesn't bypass the throttle.
+/// A guess that has been counted but not yet verified. If this value is dropped, the guess stays counted, so that
+/// cancelling calls doesn't bypass the throttle.
 pub(super) struct Guess<'a> {
     api: &'a Api,
     account: String,

@@ -12,7 +12,8 @@ use crate::node::Node;
 pub struct Identity {
     /// The user's account ID.
     pub user_id: String,
-    /// The version of the verified password. The state machine refuses the command if the password has changed since.
+    /// The version of the password that was verified. The state machine refuses the command if the password has changed
+    /// since the verification.
     pub password_version: u64,
 }
 

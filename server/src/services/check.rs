@@ -1,7 +1,7 @@
 //! Validates requests before they enter the log. These are the checks that the state machine can't perform.
 //!
-//! The state machine must not read the time zone database, which may differ between nodes. It must also treat a command
-//! identically in every release.
+//! The state machine must not read the time zone database, which may differ between nodes. The state machine must also
+//! treat a command identically in every release.
 
 use lectern_lms::Reason;
 use lectern_proto::v1;
@@ -44,7 +44,8 @@ pub fn update_course(request: &v1::UpdateCourseRequest) -> Result<(), Status> {
     time_zone(request.time_zone.as_deref().unwrap_or_default())
 }
 
-/// Rejects a `CreateThread` request with an unknown visibility, which could otherwise be mistaken for a known one.
+/// Rejects a `CreateThread` request whose visibility is unknown. Such a value could otherwise be mistaken for a known
+/// visibility.
 pub fn create_thread(request: &v1::CreateThreadRequest) -> Result<(), Status> {
     match v1::ThreadVisibility::try_from(request.visibility) {
         Ok(_) => Ok(()),
@@ -61,8 +62,8 @@ pub fn create_thread(request: &v1::CreateThreadRequest) -> Result<(), Status> {
 /// files, such as files that aren't separated by commas.
 pub fn no_passwords(users_csv: &[u8]) -> Result<(), Status> {
     let lines = users_csv.split(|byte| matches!(byte, b'\n' | b'\r'));
-    // Keep only ASCII letters and digits. This also handles spreadsheets saved as UTF-16, which just has zero bytes
-    // between these characters.
+    // Keep only ASCII letters and digits. This also handles spreadsheets saved as UTF-16, because the filter removes
+    // the zero bytes between the characters.
     let normalize = |line: &[u8]| -> Vec<u8> {
         line.iter().filter(|byte| byte.is_ascii_alphanumeric()).map(u8::to_ascii_lowercase).collect()
     };

@@ -23,7 +23,7 @@ service! {
             self.write(request, Body::LeaseChecks).await
         }
 
-        /// Records a runner's report. The receiving node first truncates the report to fit in the log.
+        /// Records a runner's report. The node that receives the report first truncates it to fit in the log.
         async fn report_check(
             &self,
             mut request: Request<ReportCheckRequest>,

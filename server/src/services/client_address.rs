@@ -1,8 +1,8 @@
 //! Signs and verifies the client address of a forwarded call.
 //!
-//! The leader counts password guesses by client address, so a forwarding node sends that address along. The leader
-//! trusts the address because it is signed ([`lectern_rpc::proof`]) with a key that only the cluster's nodes have
-//! (`ClusterKeys::forwarding_key`).
+//! The leader counts password guesses by client address, so a forwarding node includes that address in the call. The
+//! leader trusts the address because the address is signed ([`lectern_rpc::proof`]) with a key that only the cluster's
+//! nodes have (`ClusterKeys::forwarding_key`).
 
 use std::net::IpAddr;
 
@@ -57,7 +57,7 @@ mod tests {
     }
 
     #[test]
-    fn signature_covers_request_address_and_key() {
+    fn signature_is_invalid_if_request_or_address_or_key_differs() {
         let key = ForwardingKey::new([7; 32]);
         let signed = key.sign(&sign_in("ada"), CLIENT, NOW);
         assert_eq!(key.verify(&sign_in("ada"), &signed, &[NOW]), Some(CLIENT));

@@ -12,7 +12,8 @@ use super::stream::{self, ResponseStream};
 
 /// The minimum interval between status updates.
 const MIN_UPDATE_INTERVAL: Duration = Duration::from_millis(100);
-/// How long to wait for a change before sending the status anyway. This wait starts after `MIN_UPDATE_INTERVAL`.
+/// How long to wait for a status change before sending the unchanged status. The wait starts after
+/// `MIN_UPDATE_INTERVAL` has passed.
 const MAX_WAIT_FOR_CHANGE: Duration = Duration::from_millis(1_900);
 
 impl Api {

@@ -1,8 +1,8 @@
-//! Delegation tokens: a student or instructor gives one to the tutor instead of their own token.
+//! Delegation tokens. A student or instructor gives the tutor a delegation token instead of the user's regular token.
 //!
 //! A delegation token is valid for an hour. It lets the tutor read the data that one [`Delegation`] needs, with the
-//! user's permissions, and it allows no writes. So an attacker who takes over the tutor's machine doesn't gain the
-//! rights of every instructor who has asked the tutor to draft questions.
+//! user's permissions, and it allows no writes. Instructors send tokens when they ask the tutor to draft questions.
+//! These limits keep an attacker who takes over the tutor's machine from gaining those instructors' rights.
 //!
 //! Delegation tokens aren't stored. They are signed with a key that only the cluster's nodes have. A delegation token
 //! stops working when the user's own token does.
@@ -23,7 +23,7 @@ use tonic::codegen::http::HeaderValue;
 pub const CONTEXT: &str = "lectern 2026-12 passes for tutors";
 /// The prefix of every delegation token, so that secret scanners can detect leaked tokens.
 const PREFIX: &str = "lcp_";
-/// How long a delegation token is valid. This allows for time spent in the tutor's queue of questions.
+/// How long a delegation token is valid. The lifetime covers the time that a question waits in the tutor's queue.
 const LIFETIME_MS: i64 = 60 * 60 * 1000;
 /// How long tokens signed with the previous salt stay valid, so that reads in progress can finish.
 const GRACE_MS: i64 = 60 * 1000;
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn token_has_limited_lifetime_and_methods() {
+    fn token_is_limited_to_its_lifetime_and_allowed_methods() {
         let world = world_with_salt(1);
         let now_ms = world.now_ms;
         let token = draft_token(&world, &DelegationTokens::new([7; 32]), now_ms);

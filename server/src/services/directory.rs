@@ -99,7 +99,7 @@ fn classify_problem(problem: &ProviderError) -> Result<Option<Claims>, Status> {
 }
 
 impl Api {
-    /// Signs a user in through the directory. Called when the password doesn't match a password stored in the cluster.
+    /// Signs a user in through the directory. Called when the entered password doesn't match one stored in the cluster.
     pub(super) async fn sign_in_by_directory(
         &self,
         directory: &ThrottledDirectory,
@@ -113,8 +113,8 @@ impl Api {
         if let Err(status) = &result
             && self.has_password(username).await
         {
-            // The directory failed, but this was still a wrong guess of the password stored in the cluster. Don't
-            // refund the guess.
+            // The directory failed, but the attempt was still a wrong guess of the password stored in the cluster. So
+            // don't refund the guess.
             return Err(status.clone());
         }
         let claims = guess.finish(result)?.ok_or_else(|| self.bad_credentials())?;

@@ -1,7 +1,7 @@
 //! Limits how many wrong passwords are sent to the institution's directory.
 //!
-//! A directory locks an account after too many wrong passwords, no matter who typed them. To stay below that threshold,
-//! guesses are counted per LDAP bind name, across all addresses.
+//! A directory locks an account after too many wrong passwords, no matter who typed them. To avoid such a lockout, this
+//! module counts guesses per LDAP bind name, across all addresses.
 //!
 //! A single address may use all but one of the allowed guesses. So if someone keeps trying passwords for a classmate's
 //! account, the classmate can still sign in from elsewhere. The caller provides the current time.
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn success_and_refund_reduce_guess_count() {
+    fn guess_count_is_reduced_by_success_or_refund() {
         let mut guesses = guesses();
         for _ in 0..20 {
             guesses.begin("zoe", address(1), 0).unwrap();

@@ -60,7 +60,7 @@ pub mod reasons {
     pub const NO_SEARCH_INDEX: &str = "NO_SEARCH_INDEX";
 }
 
-/// The `ErrorInfo` metadata key that holds the advice from the end of a message, so that clients can show the advice
+/// The `ErrorInfo` metadata key for the advice that ends an error message. Clients use this copy to show the advice
 /// separately.
 const ADVICE_KEY: &str = "advice";
 /// The maximum total size of the row descriptions in a status.
@@ -195,7 +195,8 @@ pub fn from_store(error: &StoreError) -> Status {
     internal(&error.to_string())
 }
 
-/// Returns the status for a refusal that the API layer makes itself, using a reason from `lectern_lms`.
+/// Returns the status for a refusal that comes from the API layer rather than the state machine. `reason` is one of the
+/// reasons defined in `lectern_lms`.
 pub fn refused(reason: Reason, message: impl Into<String>) -> Status {
     from_refusal(lectern_lms::Refusal::new(reason, message).to_proto())
 }
@@ -309,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn too_many_attempts_sets_retry_after() {
+    fn retry_after_is_set_when_there_are_too_many_attempts() {
         let status = too_many_attempts(Duration::from_millis(1500));
         assert_eq!(status.metadata().get(metadata::RETRY_AFTER).unwrap(), "2");
         assert_eq!(info(&status).0, "TOO_MANY_ATTEMPTS");

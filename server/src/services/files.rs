@@ -76,8 +76,8 @@ service! {
 }
 
 impl Api {
-    /// Reads a file chunk on behalf of the token's owner. Permissions are checked for every chunk, so losing a role
-    /// ends a running download.
+    /// Reads a file chunk on behalf of the token's owner. Permissions are checked for every chunk, so a download in
+    /// progress ends if the user loses the required role.
     pub(super) async fn read_chunk_as_user(
         &self,
         token_id: &[u8],

@@ -37,7 +37,7 @@ const MAX_CHANNELS: usize = 16;
 const MAX_RESPONSE_BYTES: usize = 32 << 20;
 /// The maximum total size of forwarded calls that are waiting for a response, in KiB.
 const MAX_IN_FLIGHT_KIB: usize = 256 << 10;
-/// The overhead in KiB that is added to each call's request size when it is counted toward `MAX_IN_FLIGHT_KIB`.
+/// The overhead per call, in KiB. Each call counts toward `MAX_IN_FLIGHT_KIB` with its request size plus this overhead.
 const CALL_OVERHEAD_KIB: usize = 16;
 /// The metadata keys that are copied to the forwarded call.
 const FORWARDED_KEYS: [&str; 6] = [
@@ -90,10 +90,10 @@ impl Forwarder {
         }
     }
 
-    /// Sends a request in a separate task, so that it isn't cancelled if the client disconnects.
+    /// Sends a request in a separate task, so that the request isn't cancelled if the client disconnects.
     ///
-    /// If the leader saw many cancelled calls after a stall, it would close the connection. All other calls on that
-    /// connection would then fail.
+    /// If the leader resumed after a stall and found many cancelled calls, it would close the connection. All other
+    /// calls on that connection would then fail.
     async fn send_detached(
         &self,
         leader: &Contact,
@@ -128,7 +128,7 @@ impl Forwarder {
             .connect_timeout(CONNECT_TIMEOUT)
             .http2_keep_alive_interval(KEEPALIVE)
             .keep_alive_timeout(KEEPALIVE)
-            // This detects a firewall that silently drops packets, even while no call is in flight.
+            // Keepalive pings detect a firewall that silently drops packets, even while no call is in flight.
             .keep_alive_while_idle(true)
             .connect_with_connector_lazy(tls::connector(self.tls.as_ref(), node.node_id));
         if channels.len() >= MAX_CHANNELS {

@@ -2,8 +2,8 @@
 
 /// Implements a service for `Api`.
 ///
-/// A read calls the query of the same name in `lectern_lms::handlers`. A write proposes its request as a command. The
-/// braces hold the remaining methods: streams, and those that the contract marks with `custom: true`.
+/// A read calls the query of the same name in `lectern_lms::handlers`. A write proposes its request as a command. Write
+/// the remaining methods inside the braces: streaming methods, and methods that the contract marks with `custom: true`.
 macro_rules! service {
     ($service:ident { $($custom:tt)* }) => {
         lectern_proto::service_methods!($service, $crate::services::service, { @custom { $($custom)* } });

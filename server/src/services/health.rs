@@ -1,5 +1,5 @@
-//! The standard gRPC health service. It reports `SERVING` while a leader is known, under the empty service name that
-//! covers the whole server.
+//! The standard gRPC health service. It reports `SERVING` while a leader is known. The status is published under the
+//! empty service name, which stands for the whole server.
 
 use tokio::sync::watch::Receiver;
 use tonic_health::ServingStatus;

@@ -23,8 +23,8 @@ impl Api {
 }
 
 impl ProviderNames<'_> {
-    /// Replaces `oidc` with the issuer. Other names are left unchanged, because accounts may still be linked to a
-    /// former provider.
+    /// If `name` is `oidc`, replaces it with the OpenID Connect issuer. Other names are left unchanged, because
+    /// accounts may still be linked to a former provider.
     pub(super) fn expand(&self, name: &mut String) {
         if let Some(issuer) = self.issuer.filter(|_| name.as_str() == OIDC) {
             issuer.clone_into(name);

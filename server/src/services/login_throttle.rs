@@ -1,11 +1,12 @@
 //! Throttles guesses of passwords and codes.
 //!
-//! Guesses are counted per pair of account and address, so an attacker only slows down sign-ins to that account from
-//! that address. A whole class may share one address, so many wrong guesses from an address never block users who
-//! haven't guessed wrong themselves. Instead, such an address gets one free guess per account rather than five.
+//! Guesses are counted per pair of account and address. So an attacker only slows down sign-ins to the attacked account
+//! from the attacker's own address. A whole class may share one address, so many wrong guesses from an address never
+//! block users who haven't guessed wrong themselves. Instead, such an address gets one free guess per account rather
+//! than five.
 //!
-//! When a signed-in user guesses a code, the guess is counted per account only. This affects no other users, and
-//! changing addresses doesn't help.
+//! When a signed-in user guesses a code, the guess is counted against that user's account, whatever the address. Other
+//! users are unaffected, and the user can't evade the throttle by changing addresses.
 //!
 //! An attempt is counted before the password is checked, so parallel attempts gain nothing. The attempt is refunded if
 //! the password was correct. Attempts made while the user has to wait are refused and not counted. The caller provides
@@ -28,9 +29,11 @@ const MAX_WAIT_MS: i64 = 15 * 60 * 1000;
 const FIRST_WAIT_MS: i64 = 1000;
 /// An account's wrong guesses are forgotten after this long without a new guess.
 const FORGET_AFTER_MS: i64 = 60 * 60 * 1000;
-/// The number of wrong guesses that an address may make across all accounts before it gets fewer free guesses.
+/// The number of wrong guesses that an address may make across all accounts. Beyond this number, the address gets fewer
+/// free guesses per account.
 const ADDRESS_ALLOWANCE: i64 = 100;
-/// The maximum number of guesses counted against an address, so that its allowance refills within minutes.
+/// The maximum number of guesses counted against an address. The cap ensures that the address's allowance refills
+/// within minutes.
 const MAX_SPENT: i64 = 2 * ADDRESS_ALLOWANCE;
 /// An address regains one guess of its allowance per interval.
 const ADDRESS_REFILL_MS: i64 = 2000;
@@ -207,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn success_and_refund_restore_free_guesses() {
+    fn free_guesses_are_restored_by_success_or_refund() {
         let mut login_throttle = LoginThrottle::default();
         fail(&mut login_throttle, 5, 0);
         login_throttle.begin("ada", HOME, 1000).unwrap();
@@ -221,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn only_given_account_is_reset_by_forget() {
+    fn forgetting_an_account_does_not_reset_other_accounts() {
         let mut login_throttle = LoginThrottle::default();
         fail(&mut login_throttle, 5, 0);
         fail_at(&mut login_throttle, "bob", 5, 0);

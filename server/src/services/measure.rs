@@ -3,8 +3,8 @@
 //! One address may use at most half of the call slots. A call takes its slot before the request is read, and holds it
 //! until the client has read the response.
 //!
-//! For streams, the recorded duration ends when the response begins. A stream that is covered by another limit releases
-//! its call slot at that point.
+//! For a stream, the recorded duration ends when the response begins. If the stream has its own concurrency limit, it
+//! also releases its call slot when the response begins.
 
 use std::net::IpAddr;
 use std::pin::Pin;
@@ -30,7 +30,7 @@ const MAX_UNREAD_RESPONSE_KIB: usize = 256 << 10;
 /// The slots that a call holds: one in its address's limit, and one in the node's limit.
 type CallSlots = (Option<QuotaSlots<IpAddr>>, OwnedSemaphorePermit);
 
-/// Records call metrics, and refuses calls beyond `max_calls` concurrent ones. Clones share the same limits.
+/// Records call metrics, and refuses new calls while `max_calls` calls are in progress. Clones share the same limits.
 #[derive(Clone)]
 pub struct MeasureLayer(Arc<CallLimits>);
 
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn stream_with_own_limit_releases_call_slot() {
+    async fn call_slot_is_released_if_stream_has_its_own_limit() {
         for (has_own_slots, expected) in [(false, Code::ResourceExhausted), (true, Code::Ok)] {
             let inner = tower::service_fn(move |_: Request<Body>| {
                 let mut response = Response::new(Body::new("an answer".to_owned()));

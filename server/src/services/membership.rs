@@ -1,7 +1,7 @@
 //! The membership service, used by operators and joining nodes to change the cluster's members.
 //!
-//! The leader decides each request on the Raft thread and replicates the changes that it grants. The response has a
-//! message that explains what will happen.
+//! The leader decides on the Raft thread whether to grant each request, and replicates the granted changes. The
+//! response has a message that explains what will happen.
 
 use lectern_proto::internal::v1::{
     self as internal, ClusterChange, CreateJoinToken, Enrol, Enrolled, MemberCard, cluster_change::Kind, outcome,
@@ -174,7 +174,7 @@ impl Api {
         let card = MemberCard { client_address, peer_address, version, max_feature_level, join_token_id: id.to_vec() };
         let Enrolled { node_id } = self.commit_change("", Kind::Enrol(Enrol { incarnation, card: Some(card) })).await?;
         tracing::info!(node = node_id, peer, again, "a node is joining");
-        // Check the token again before revealing the cluster's secret, since it may have been revoked in the meantime.
+        // The token may have been revoked in the meantime, so check it again before revealing the cluster's secret.
         self.node.members().may_join(&joining_incarnation, &id, self.node.now_ms()).map_err(errors::from_refusal)?;
         let others = self.node.member_details().into_iter().filter(|(node, _)| *node != node_id);
         let members = others.map(|(node_id, node::Member { peer_address, client_address, .. })| MemberAddress {
@@ -218,8 +218,8 @@ impl Api {
         Ok(token)
     }
 
-    /// Refuses the join if another reachable node uses one of the addresses, since the two nodes would be mistaken for
-    /// each other. The `joining` node may take over an unreachable node's addresses.
+    /// Refuses the join if another reachable node uses the `client` or `peer` address, since the two nodes would be
+    /// mistaken for each other. The `joining` node may take over an unreachable node's addresses.
     fn require_unused_addresses(&self, joining: Option<NodeId>, client: &str, peer: &str) -> Result<(), Status> {
         let taken = self.node.status().nodes.into_iter().find(|other| {
             let is_same = other.client_address == client || other.peer_address == peer;
@@ -233,8 +233,8 @@ impl Api {
         )))
     }
 
-    /// Refuses a joining node that doesn't support the cluster's feature level, since it couldn't apply the log. Only
-    /// called after the join token is verified, because the error reveals that level.
+    /// Refuses a joining node that doesn't support the cluster's feature level, since that node couldn't apply the log.
+    /// Only called after the join token is verified, because the error reveals the cluster's feature level.
     fn require_feature_level(&self, version: &str, max_feature_level: u32) -> Result<(), Status> {
         let level = self.node.feature_level();
         if max_feature_level >= level {

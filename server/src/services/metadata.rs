@@ -23,7 +23,8 @@ pub const AUTHORIZATION: &str = "authorization";
 pub const IDEMPOTENCY_KEY: &str = "idempotency-key";
 /// Set to `1` when a node forwards a call to the leader.
 pub const FORWARDED: &str = "lectern-forwarded";
-/// The original client's address on a forwarded call. The forwarding node signs it in `CLIENT_ADDRESS_PROOF`.
+/// The original client's address on a forwarded call. The forwarding node sends its signature of the address in
+/// `CLIENT_ADDRESS_PROOF`.
 pub const CLIENT_ADDRESS: &str = "lectern-client-address";
 pub const CLIENT_ADDRESS_PROOF: &str = "lectern-client-address-proof";
 /// The leader's client address as `HOST:PORT`. Set in responses.
@@ -50,8 +51,8 @@ pub struct Caller {
     pub forwarded: bool,
     /// The client's address. This is the connection's remote address, unless a forwarding node sent a signed address.
     pub address: Option<IpAddr>,
-    /// The ssh connection that the call came through, once its gate pass is verified. Only set for calls that carry a
-    /// secret or a code.
+    /// The ssh connection that the call came through. Set after the call's gate pass is verified, and only for calls
+    /// that carry a secret or a code.
     pub gate: Option<GateConnection>,
     /// True if the client accepts a stale read.
     pub stale: bool,
@@ -127,13 +128,14 @@ impl Caller {
 
 /// Returns true if the connection may come from a node of this cluster. Without TLS, this is always true.
 ///
-/// With TLS, the caller needs a current member's certificate. Removed nodes are rejected, since their disks still hold
-/// keys and a certificate.
+/// With TLS, the caller needs a current member's certificate. Removed nodes are rejected, even though their disks still
+/// hold keys and a certificate.
 pub fn is_trusted_peer<Q>(request: &Request<Q>, has_tls: bool, has_left: impl Fn(NodeId) -> bool) -> bool {
     !has_tls || matches!(Origin::of(request).name, Some(Name::Node { node, .. }) if !has_left(node))
 }
 
-/// Returns true if a node of this cluster signed the call as its own, rather than forwarding it for a client.
+/// Returns true if the call is signed by a node of this cluster that made the call itself. Returns false for a call
+/// forwarded for a client.
 pub fn is_signed_by_node<Q: Call>(request: &Request<Q>, key: &ForwardingKey, clocks_ms: &[i64]) -> bool {
     let value = |name| text(request.metadata(), name).map(str::to_owned);
     match (value(CLIENT_ADDRESS), value(CLIENT_ADDRESS_PROOF)) {
@@ -231,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn trusted_peer_needs_current_member_certificate() {
+    fn peer_is_trusted_only_with_certificate_of_current_member() {
         let is_trusted = |name, has_tls| {
             let mut request = request(&[]);
             request.extensions_mut().insert(Origin::from(None, name));

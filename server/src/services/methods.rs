@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn stream_is_counted_by_final_status() {
+    fn stream_is_counted_under_its_final_status_code() {
         let codes = CodeRecorder::default();
         metrics::with_local_recorder(&codes, || {
             let counted = || {

@@ -228,8 +228,8 @@ impl Api {
 
 /// Returns how many of the given connections may be used for watches.
 ///
-/// A watch lasts as long as the client program runs, and its connection is never evicted. So a quarter of the
-/// connections is reserved for ordinary and forwarded calls.
+/// A watch lasts as long as the client program runs, and a watch's connection is never evicted. So a quarter of the
+/// connections are reserved for ordinary and forwarded calls.
 fn max_watch_connections(connections: usize) -> usize {
     connections - connections / 4
 }

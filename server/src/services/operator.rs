@@ -1,7 +1,7 @@
 //! Authenticates operators, who are identified by their TLS certificate rather than an account.
 //!
-//! A cluster without a quorum can't look up accounts, and that is when operators are needed most. So an operator's
-//! rights depend only on the CA that signed the operator's certificate.
+//! A cluster without a quorum can't look up accounts, yet operators are needed most when the quorum is lost. So an
+//! operator's rights depend only on the CA that signed the operator's certificate.
 //!
 //! Without TLS, nodes only listen on loopback, and anyone who can read a node's files is an operator. Operators sign
 //! their name with the key stored in those files ([`lectern_rpc::proof`]). A node that forwards an operator's call
@@ -43,7 +43,8 @@ impl Operator {
         has_left: impl Fn(NodeId) -> bool,
         clocks_ms: &[i64],
     ) -> Result<Self, Status> {
-        // With TLS, only accept a signed name from a current node, since someone else may have obtained the key.
+        // With TLS, accept a signed operator name only from a current cluster member, since someone else may have
+        // obtained the signing key.
         let is_trusted = metadata::is_trusted_peer(request, has_tls, has_left);
         let signed = if is_trusted { Self::from_signed_metadata(request, prover) } else { None };
         if let Some((_, at_ms)) = &signed
@@ -85,7 +86,8 @@ impl Operator {
     }
 }
 
-/// Returns the error for a signature that is too old or in the future. Clients then try another node automatically.
+/// Returns the error for a signature whose timestamp is too old or in the future. On this error, clients try another
+/// node automatically.
 fn clock_offset_error(at_ms: i64, clocks_ms: &[i64]) -> Status {
     let offset_secs = clocks_ms.iter().map(|now_ms| now_ms.abs_diff(at_ms) / 1_000).min().unwrap_or_default();
     let message = format!(

@@ -1,7 +1,7 @@
 //! Extracts the text of files page by page, and keeps the text in a bounded cache.
 //!
-//! The cache is keyed by file id. If two people upload identical files, both are parsed, so that response times don't
-//! reveal which files other people have.
+//! The cache is keyed by file id. If two people upload identical files, each file is parsed separately, so that
+//! response times don't reveal which files other people have.
 //!
 //! PDFs are parsed in a child process, from a copy in this node's scratch directory. At most two extractions run at a
 //! time, and at most one per file. Parse failures are cached too, so a broken file is only parsed once. Parsing
@@ -72,7 +72,7 @@ struct Entry {
 }
 
 impl Pages {
-    /// Creates an empty cache. Deletes everything in `scratch`, so the directory must not be shared.
+    /// Creates an empty cache. Deletes everything in `scratch`, so that directory must not be used for anything else.
     pub fn new(scratch: PathBuf) -> io::Result<Self> {
         match std::fs::remove_dir_all(&scratch) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),

@@ -19,11 +19,11 @@ const MAX_BYTES: usize = 1024;
 const MEMORY_KIB: u32 = 19 * 1024;
 const PASSES: u32 = 2;
 const LANES: u32 = 1;
-/// The maximum number of queued sign-ins. Enough for a large class signing in at the start of a lesson.
+/// The maximum number of queued sign-ins. Enough for a large class whose students all sign in at once.
 pub const MAX_QUEUED: usize = 512;
 
-/// Common passwords that attackers try first. The comparison ignores case and any trailing digits or symbols, which
-/// people add to reach the minimum length.
+/// Common passwords that attackers try first. The comparison ignores case. It also ignores trailing digits and symbols,
+/// because people add those to reach the minimum length.
 const COMMON: &[&str] = &[
     "abcdefghij",
     "administrator",
@@ -114,7 +114,8 @@ fn is_trivial_pattern(password: &str) -> bool {
 #[derive(Clone)]
 pub struct Passwords {
     limit: ConcurrencyLimit,
-    /// Checked in place of a real hash when the user doesn't exist, so that timing doesn't reveal which users exist.
+    /// When the user doesn't exist, the password is checked against this hash, so that timing doesn't reveal which
+    /// users exist.
     dummy_hash: Arc<str>,
 }
 

@@ -3,8 +3,8 @@
 //!
 //! Raft traffic uses a separate listener. If a firewall or a wrong `client_advertise` blocked a leader's client
 //! address, that node would remain leader while every forwarded call failed. Each node therefore probes the others
-//! periodically and reports the results. An unreachable leader then hands over leadership. The reports also tell it
-//! which possible successors are unreachable.
+//! periodically and reports the results. An unreachable leader then hands over leadership. The reports also tell the
+//! leader which possible successors are unreachable.
 
 use std::collections::HashMap;
 use std::time::Duration;

@@ -1,4 +1,5 @@
-//! The gRPC service for receipts. The node that handles the call signs the receipt, with the key named in the state.
+//! The gRPC service for receipts. The node that handles the call signs the receipt. The replicated state specifies
+//! which key to use.
 
 use lectern_lms::receipts;
 use lectern_proto::internal::v1::command::Body;
@@ -19,7 +20,8 @@ impl ReceiptService for Api {
         let request = request.into_inner();
         let facts = self.query(&caller, move |view| receipts::get_receipt(view, &request)).await?;
         let key = self.node.keys().receipt_key(&facts.key.salt);
-        // The keys differ if the state was restored from another cluster's backup. The leader will soon set a new key.
+        // This node's key differs from the key in the state if the state was restored from another cluster's backup.
+        // The leader will soon set a new key.
         if key.public().as_bytes() != facts.key.public_key {
             return Err(errors::from_failure(receipts::no_signing_key().into()));
         }

@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn reflection_lists_public_services() {
+    async fn public_services_are_listed_by_reflection() {
         let message_request = Some(MessageRequest::ListServices(String::new()));
         let request = ServerReflectionRequest { host: String::new(), message_request };
         let mut client = ServerReflectionClient::new(v1());
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn v1alpha_service_builds() {
+    fn v1alpha_service_can_be_built() {
         LazyLock::force(&v1alpha().0);
     }
 }

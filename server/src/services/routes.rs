@@ -1,7 +1,7 @@
 //! Routes each call to the service named at the start of its path.
 //!
-//! A general-purpose router matches patterns and wraps every request and response. That overhead was as large as the
-//! cost of serving a small request.
+//! A general-purpose router would match patterns and wrap every request and response. That overhead was found to cost
+//! as much as serving a small request.
 
 use std::collections::HashMap;
 use std::convert::Infallible;
@@ -96,7 +96,7 @@ mod tests {
     use crate::services::reflection;
 
     #[tokio::test]
-    async fn routes_calls_by_service_name() {
+    async fn calls_are_routed_by_service_name() {
         let routes = Services::default().with(reflection::v1()).routes();
         let code = async |path: &str| {
             let mut request = Request::new(Body::empty());

@@ -37,8 +37,8 @@ service! {
                 return Err(errors::invalid("TOO_LONG", format!("a search can have at most {MAX_QUERY_BYTES} bytes")));
             }
             let limit = if limit == 0 { DEFAULT_HITS } else { (limit as usize).min(MAX_HITS) };
-            // Map unknown kinds to the default, which matches nothing. Dropping them could leave an empty list, which
-            // matches all kinds.
+            // Map unknown kinds to the default kind, which matches nothing. Dropping unknown kinds could leave the list
+            // empty, and an empty list matches all kinds.
             let kinds = kinds.into_iter().map(|kind| SearchKind::try_from(kind).unwrap_or_default()).collect();
             let finder = self.finder.clone().ok_or_else(no_index)?;
             let scope = self.query(&caller, move |view| search::scope(view, &course)).await?;

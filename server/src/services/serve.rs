@@ -57,8 +57,8 @@ const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(30);
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The maximum number of concurrent calls on one connection.
 const STREAMS_PER_CONNECTION: u32 = 1_024;
-/// The maximum time until a call's response starts. Operations that have their own timeout end sooner, except for the
-/// extraction of a large PDF.
+/// The maximum time until a call's response starts. Operations that have their own timeout reach that timeout first.
+/// The only exception is extracting the text of a large PDF.
 const CALL_DEADLINE: Duration = Duration::from_secs(90);
 /// The maximum size of a request's headers.
 const MAX_HEADER_BYTES: u32 = 16 << 10;
@@ -68,7 +68,8 @@ const SHUTDOWN_GRACE: Duration = Duration::from_secs(5);
 /// Options for the client-facing gRPC server.
 #[derive(Clone, Debug)]
 pub struct ServeOptions {
-    /// A directory for temporary files during text extraction. It is emptied at startup, so it must not be shared.
+    /// A directory for temporary files during text extraction. It is emptied at startup, so it must not be used for
+    /// anything else.
     pub scratch_dir: PathBuf,
     /// The search index settings, or `None` if this node has no index.
     pub search: Option<lectern_search_index::Options>,

@@ -1,7 +1,7 @@
 //! The gRPC service for signing in with the institution's OpenID Connect provider.
 //!
-//! The client stores the pending sign-in between the call that begins it and the call that finishes it, so a sign-in
-//! survives a change of leader.
+//! A sign-in takes two calls. The client stores the pending sign-in between those calls, so a sign-in survives a change
+//! of leader.
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -39,7 +39,7 @@ service! {
     }
 }
 
-/// The OpenID Connect provider and the limits on calls to it. The provider has its own limits, so that a slow provider
+/// The OpenID Connect provider and the limits on calls to it. These limits are separate, so that a slow provider
 /// doesn't delay password sign-ins.
 pub struct SingleSignOn {
     provider: OpenIdProvider,

@@ -137,8 +137,8 @@ fn connection_of(pass: Pass) -> GateConnection {
 
 /// Maps the client address reported by a gate to one of 256 unused networks, for throttling guesses.
 ///
-/// A compromised gate can report any address. The mapping stops such a gate from making unlimited guesses, and from
-/// causing directly connected users to be throttled.
+/// A compromised gate can report any address. Because of the mapping, such a gate can't make unlimited guesses, and
+/// can't get directly connected users throttled.
 fn throttle_address(reported: IpAddr) -> IpAddr {
     let bucket = blake3::hash(network(reported).to_string().as_bytes()).as_bytes()[0];
     Ipv6Addr::new(0x100, 0, 1, bucket.into(), 0, 0, 0, 0).into()
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn sign_in_lifetime_matches_connection_limit() {
+    fn gate_sign_in_lasts_as_long_as_longest_connection() {
         assert_eq!(lectern_lms::limits::GATE_SIGN_IN_MS, gate::MAX_CONNECTION_MS);
     }
 }

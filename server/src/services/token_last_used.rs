@@ -1,5 +1,5 @@
 //! Records when each token was last used. The leader writes this time in the background, at most once an hour per
-//! token, so that not every read causes a log write.
+//! token. Otherwise, every read would cause a log write.
 
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
@@ -17,7 +17,7 @@ const MAX_TOKENS: usize = 100_000;
 /// The maximum number of concurrent updates. A skipped update is retried the next time the token is used.
 const MAX_IN_FLIGHT: usize = 8;
 
-/// Tracks when this node last checked each token's last-used time, to limit how often that time is updated.
+/// Tracks when this node last checked each token, so that a token's last-used time isn't updated too often.
 #[derive(Default)]
 pub struct TokensLastUsed {
     checked_at: Mutex<HashMap<Vec<u8>, i64>>,

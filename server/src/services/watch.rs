@@ -4,9 +4,9 @@
 //! A slow watcher only delays its own task. If it falls behind the node's ring buffer, it gets a `RESYNC` event and
 //! must reload its data. The token is checked for every batch and heartbeat, so revoking the token ends the stream.
 //!
-//! A heartbeat guarantees that no events were missed, so the node first confirms that it can reach a majority. One
-//! check covers all heartbeats that are due. A partitioned node ends its streams, so that watchers reconnect to another
-//! node instead of showing stale data.
+//! A heartbeat guarantees that no events were missed. So before sending a heartbeat, the node confirms that it can
+//! reach a majority. One confirmation covers all heartbeats that are due. A partitioned node ends its streams, so that
+//! watchers reconnect to another node instead of showing stale data.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -137,7 +137,8 @@ impl Watcher {
         }
         let is_full = batch.len() == BATCH_SIZE;
         if let Some(last) = batch.last() {
-            // An entry's events arrive together, so only a full batch can end partway through an entry.
+            // The events of a log entry arrive together, so only a full batch can end partway through an entry. For a
+            // full batch, don't count the last entry as delivered.
             self.last_index = if is_full { last.index.saturating_sub(1).max(self.last_index) } else { last.index };
         }
         for event in self.filter_visible(batch).await? {
@@ -182,9 +183,10 @@ impl Watcher {
 
 /// Returns the log index that a watch starts after, and the kind of its first event.
 ///
-/// The client must resync if it may be showing data that was lost when the cluster was recovered without a majority.
-/// That is the case if the request's epoch differs from `epoch`, or if the request's index is above `applied`. If that
-/// index still existed, the preceding linearizable read would have waited until it was applied.
+/// Recovering a cluster without a majority can lose data, and the client must resync if it may be showing such data. So
+/// it resyncs if the request's epoch differs from `epoch`, or if the request's index is above `applied`. An index above
+/// `applied` must have been lost, because the preceding linearizable read would otherwise have waited until that index
+/// was applied.
 fn start_position(request: &WatchRequest, epoch: u64, applied: u64) -> (u64, EventKind) {
     match request.after_index {
         0 => (applied, EventKind::Heartbeat),
@@ -226,7 +228,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn watcher_resyncs_after_cluster_recovery() {
+    fn watcher_must_resync_after_cluster_recovery() {
         let start =
             |epoch, after_index| start_position(&WatchRequest { after_index, epoch, ..WatchRequest::default() }, 7, 40);
         assert_eq!(start(0, 0), (40, EventKind::Heartbeat));

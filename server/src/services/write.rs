@@ -1,8 +1,8 @@
 //! The write path. Any node accepts a write, and the leader proposes it.
 //!
 //! A follower forwards the gRPC call to the leader, unless the call has already been forwarded once. Whether the call
-//! succeeds or fails, the response metadata includes the leader's address, so the client can go there directly next
-//! time.
+//! succeeds or fails, the response metadata includes the leader's address, so the client can call the leader directly
+//! next time.
 
 use std::time::Duration;
 

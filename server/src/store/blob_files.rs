@@ -1,10 +1,10 @@
 //! Garbage collection for the RocksDB blob files that store chunks.
 //!
 //! RocksDB deletes a blob file once all of its blobs have been deleted. RocksDB can also copy the live blobs out of the
-//! oldest files. By default, every compaction would do that for a quarter of all files, even if nothing was deleted.
-//! With 100 GB of chunks, compactions would copy 25 GB for every 64 MB written. The copies need extra disk space on all
-//! nodes at once, delay other compactions, and eventually stall writes. We therefore only copy when a large fraction of
-//! the data has been deleted, and only a few files at a time.
+//! oldest files. By default, every compaction would copy the live blobs of a quarter of all files, even if nothing was
+//! deleted. With 100 GB of chunks, compactions would copy 25 GB for every 64 MB written. The copies need extra disk
+//! space on all nodes at once, delay other compactions, and eventually stall writes. We therefore only copy when a
+//! large fraction of the data has been deleted, and only a few files at a time.
 //!
 //! Chunks from different courses share blob files, so deleting a course rarely empties a file. When disk space is low,
 //! we copy enough live blobs to free some space.
@@ -20,7 +20,7 @@ use super::state_db::CHUNKS;
 /// The number of blob files that are garbage-collected in one compaction. Because of rounding, the actual number can be
 /// up to twice as high.
 const GC_FILES_PER_COMPACTION: u64 = 4;
-/// Garbage collection starts when the garbage exceeds the total blob size divided by this number.
+/// Garbage collection starts when the size of the deleted blobs exceeds `total blob size / GARBAGE_DIVISOR`.
 const GARBAGE_DIVISOR: u64 = 4;
 /// Replaces `GARBAGE_DIVISOR` when disk space is low, so that garbage collection starts earlier.
 const LOW_DISK_GARBAGE_DIVISOR: u64 = 16;
@@ -29,8 +29,8 @@ impl StateDb {
     /// Adjusts garbage collection for upcoming compactions. Call this periodically.
     ///
     /// `free_if_low` is the number of free bytes if disk space is low, and `None` otherwise. If space is low, this
-    /// method compacts immediately. RocksDB would otherwise wait for new writes, but uploads are refused while space is
-    /// low.
+    /// method compacts immediately. RocksDB only starts a compaction after new writes, and those may never come,
+    /// because uploads are refused while space is low.
     pub(crate) fn tune_blob_gc(&self, free_if_low: Option<u64>) {
         // Use at most half of the free space for copies, because the log needs space too.
         let (divisor, max_files) = free_if_low.map_or((GARBAGE_DIVISOR, GC_FILES_PER_COMPACTION), |free| {

@@ -15,9 +15,9 @@ use crate::descriptors::READ_ONLY_DATABASE_FILES;
 /// The target size of a blob file.
 pub(super) const BLOB_FILE_BYTES: u64 = 64 << 20;
 
-/// The number of level 0 files that triggers a compaction. Each compaction rewrites all of the next level, which is as
-/// large as 40 level 0 files. A higher number therefore saves writes. However, a lookup of a missing key has to check
-/// every level 0 file.
+/// A compaction starts when level 0 has this many files. Each compaction rewrites all of the next level, which is as
+/// large as 40 level 0 files. A higher number means fewer compactions, and so fewer writes. However, it also slows down
+/// lookups of missing keys, which have to check every level 0 file.
 const L0_COMPACTION_TRIGGER: i32 = 8;
 /// Values of at least this many bytes are stored in blob files, if the column family uses them.
 const MIN_BLOB_BYTES: u64 = 4096;
@@ -25,7 +25,8 @@ const MIN_BLOB_BYTES: u64 = 4096;
 /// in progress.
 const BYTES_PER_SYNC: u64 = 256 << 10;
 /// The block cache has 8 shards instead of RocksDB's 64, so that each shard is larger. A block stays cached only if it
-/// fits in its shard, and files written by earlier releases store their whole index in one block.
+/// fits in its shard. Some blocks are large, because files written by earlier releases store their whole index in one
+/// block.
 const CACHE_SHARD_BITS: i32 = 3;
 
 /// A block cache shared by the log and all state databases.
@@ -93,8 +94,8 @@ impl Caches {
     }
 
     /// Returns the options for the state database. They make RocksDB start a new manifest whenever the set of files
-    /// changes. A manifest keeps the first and last key of every file that it has ever listed, and keys contain names.
-    /// The Rust binding can't request a new manifest later.
+    /// changes. An old manifest would keep the first and last key of every file that it ever listed, and those keys can
+    /// contain deleted names. The Rust binding has no way to request a new manifest on demand.
     pub(super) fn state_options(&self) -> Options {
         let manifests = "max_manifest_file_size=1;max_manifest_space_amp_pct=0;manifest_preallocation_size=65536";
         let options = Options::clone(&self.statistics).get_options_from_string(manifests);
@@ -152,8 +153,9 @@ impl Caches {
         options
     }
 
-    /// Returns the options for a column family that every command writes to and in which lookups often miss, such as
-    /// lookups of idempotency keys. Adds a memtable bloom filter, whose memory is allocated up front.
+    /// Returns the options for a column family that every command writes to. Lookups in such a family often find
+    /// nothing, as with idempotency keys. The options therefore add a memtable bloom filter, whose memory is allocated
+    /// up front.
     pub(super) fn lookup_options(&self) -> Options {
         let mut options = self.table_options();
         options.set_memtable_prefix_bloom_ratio(0.02);
@@ -191,9 +193,9 @@ fn column_options(blocks: &BlockBasedOptions) -> Options {
     let mut options = Options::default();
     options.set_block_based_table_factory(blocks);
     options.set_write_buffer_size(16 << 20);
-    // With more than two write buffers, a flush of several column families can return before all of them are on disk.
-    // RocksDB waits for each family using another family's memtable id, which only works if no earlier flush is still
-    // running.
+    // With more than two write buffers, a flush of several column families can return before all of the families are on
+    // disk. The cause is that RocksDB uses the memtable id of one family when it waits for another family. That wait is
+    // only correct if no earlier flush is still running.
     options.set_max_write_buffer_number(2);
     options.set_compression_type(DBCompressionType::None);
     options
@@ -298,8 +300,8 @@ mod tests {
                 let key = [earlier.to_be_bytes(), 7_u64.to_be_bytes()].concat();
                 assert!(state.newest().get(Table::Users, &key).unwrap().is_some());
             }
-            // Wait for flushes, since data stays in memory until they finish. Allow some extra memory, since memtables
-            // allocate it in blocks.
+            // Wait for flushes, since data stays in memory until it has been flushed. Allow some extra memory, since
+            // memtables allocate memory in blocks.
             let deadline = Instant::now() + Duration::from_mins(1);
             while caches.write_buffers.get_usage() > 2 * 8 * MIB {
                 assert!(Instant::now() < deadline, "write buffers take {}", caches.write_buffers.get_usage());

@@ -17,7 +17,7 @@ const STAGING: &str = "staging";
 const PARTIAL: &str = "partial";
 /// The directory for the backup socket and the checkpoint being backed up.
 pub(crate) const BACKUP: &str = "backup";
-/// The file that stores the time of the last backup confirmed by a majority.
+/// The file that stores the time of the last majority-confirmed backup.
 pub(crate) const LAST_BACKUP: &str = "last-backup";
 /// The directory for temporary files during text extraction.
 pub(crate) const SCRATCH: &str = "scratch";
@@ -71,11 +71,12 @@ fn make_private(root: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Returns the id of the user who owns the node in `root`, if files created by this process would get a different
-/// owner.
+/// Returns the id of the user who owns the node in `root`. Returns `None` if files created by this process would have
+/// that same owner.
 fn other_user(root: &Path) -> Option<u32> {
     let owner = fs::metadata(root.join(LOCK)).ok()?.uid();
-    // Check the owner of a new file instead of our own user id, because some file systems assign all files to one user.
+    // Compare with the owner of a new file rather than with this process's user id, because some file systems assign
+    // all files to one user.
     let new_file_owner = tempfile::tempfile_in(root).and_then(|file| file.metadata()).ok()?.uid();
     (new_file_owner != owner).then_some(owner)
 }
@@ -235,7 +236,7 @@ impl DataDir {
     }
 
     /// Returns the path of the marker file that is written when this node's data has diverged from the cluster's. The
-    /// file contains the reason, and prevents the node from starting.
+    /// file contains the reason for the divergence. The node can't start while the file exists.
     pub fn divergence_marker(&self) -> PathBuf {
         self.root.join("strayed")
     }
@@ -283,8 +284,8 @@ impl DataDir {
         remove_if_exists(&index).map_err(io_error(&index))
     }
 
-    /// Returns the partial snapshot if it can be resumed. If there is none, reuses a complete snapshot that was never
-    /// installed.
+    /// Returns the partial snapshot if it can be resumed. If no partial snapshot exists, a complete snapshot that was
+    /// never installed becomes the partial snapshot.
     fn recent_partial(&self) -> Result<Option<PathBuf>, DataDirError> {
         let partial = self.partial();
         let usable = |path: &Path| path.join("CURRENT").is_file() && is_recent(path);
@@ -296,7 +297,7 @@ impl DataDir {
         Ok(usable(&partial).then_some(partial))
     }
 
-    /// Durably moves a received snapshot to the state directory of the same name. The log doesn't refer to that
+    /// Durably moves the received snapshot `id` to the state directory named `id`. The log doesn't refer to that
     /// directory yet.
     pub fn promote_staged(&self, id: &str) -> io::Result<PathBuf> {
         let state = self.state(id);
@@ -333,7 +334,8 @@ fn entries(path: &Path) -> Result<Vec<PathBuf>, DataDirError> {
 /// Returns true if the directory was modified within `PARTIAL_MAX_AGE`.
 fn is_recent(path: &Path) -> bool {
     let changed = fs::metadata(path).and_then(|metadata| metadata.modified());
-    // If the clock was set back and the time is in the future, treat the directory as recent.
+    // If the clock was set back, the directory's modification time may be in the future. Treat such a directory as
+    // recent.
     changed.is_ok_and(|changed| SystemTime::now().duration_since(changed).unwrap_or_default() < PARTIAL_MAX_AGE)
 }
 
@@ -360,7 +362,7 @@ mod tests {
     }
 
     #[test]
-    fn lock_makes_node_directory_private() {
+    fn locking_makes_node_directory_private() {
         let temp = tempfile::tempdir().unwrap();
         let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
         let open_to_all = |path: &Path| fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
@@ -398,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn shared_lock_never_writes_or_blocks() {
+    fn shared_lock_is_taken_without_writing_or_waiting() {
         let temp = tempfile::tempdir().unwrap();
         assert!(DataDir::lock_shared(temp.path()).unwrap().is_none());
         assert_eq!(fs::read_dir(temp.path()).unwrap().count(), 0);

@@ -14,7 +14,8 @@ use super::record_files::require_current;
 use super::{Caches, StoreProblem, describe, torn_tail};
 use crate::faults;
 
-/// The Raft log's database. Clones share it: the Raft thread reads from it, and the log writer writes to it.
+/// The Raft log's database. Clones share the same database: the Raft thread reads from it, and the log writer writes to
+/// it.
 #[derive(Clone)]
 pub struct LogDb {
     pub(super) db: Arc<DB>,
@@ -25,8 +26,8 @@ pub struct LogDb {
 impl LogDb {
     /// Opens the log, creating it if it doesn't exist.
     ///
-    /// Recovery only tolerates a torn record at the very end, which is a write that was never acknowledged. By default,
-    /// RocksDB would silently truncate the log at any damaged record (trap 29).
+    /// Only a torn record at the very end of the log is tolerated, because that write was never acknowledged. By
+    /// default, RocksDB would silently truncate the log at any damaged record (trap 29).
     pub fn open(path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
         require_current(path)?;
         torn_tail::truncate(path);
@@ -61,8 +62,8 @@ impl LogDb {
         Self { db: Arc::new(db), has_deleted: Arc::new(AtomicBool::new(true)) }
     }
 
-    /// Compacts the log to reclaim the space of deleted entries when only `free` bytes are left. RocksDB wouldn't do
-    /// this until much more has been written.
+    /// Compacts the log to reclaim the space of deleted entries. Called when disk space is low, with `free` bytes left.
+    /// RocksDB wouldn't compact by itself until much more data had been written.
     ///
     /// Compaction copies the remaining small entries, so it is skipped if the copies could use more than half of the
     /// free space.
@@ -161,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn missing_current_file_does_not_destroy_log() {
+    fn log_is_kept_if_file_named_current_is_missing() {
         let temp = tempfile::tempdir().unwrap();
         let open = || LogDb::open(temp.path(), &caches());
         let mut batch = Batch::default();
@@ -177,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn reclaim_frees_space_of_deleted_entries() {
+    fn space_of_deleted_entries_is_reclaimed() {
         let temp = tempfile::tempdir().unwrap();
         let log = LogDb::open(temp.path(), &caches()).unwrap();
         for entry in 0..8_u8 {
@@ -200,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn batch_operations_apply_in_order() {
+    fn batch_operations_are_applied_in_order() {
         let temp = tempfile::tempdir().unwrap();
         let log = LogDb::open(temp.path(), &caches()).unwrap();
         let mut batch = Batch::default();

@@ -101,8 +101,8 @@ impl StoreProblem {
         matches!(self, Self::Rocks { source, .. } if source.as_ref().contains("No space left"))
     }
 
-    /// Returns the error message without the recovery advice, which only applies to databases that the node needs in
-    /// order to run.
+    /// Returns the error message without the recovery advice. That advice only applies if the node can't run without
+    /// the affected database.
     pub(crate) fn message_without_advice(&self) -> String {
         match self {
             Self::Rocks { what, path, source } => format!("{what} in {path}: {source}"),

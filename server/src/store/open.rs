@@ -45,9 +45,9 @@ impl NodeDisk {
     }
 }
 
-/// Frees disk space if it is low, since neither the log nor the state can be opened on a full disk. Only deletes files
-/// that can be recreated, such as uninstalled snapshots and old backup checkpoints. The search index is deleted last,
-/// because it is slow to rebuild.
+/// Frees disk space if little is left, since the log and the state can't be opened on a full disk. Only deletes files
+/// that can be recreated, such as snapshots that were never installed and old backup checkpoints. The search index is
+/// deleted last, because it is slow to rebuild.
 fn free_disk_space(data: &DataDir, caches: &Caches, is_low: impl Fn() -> bool) -> Result<(), DataDirError> {
     if !is_low() {
         return Ok(());

@@ -23,7 +23,8 @@ const POLL: Duration = Duration::from_millis(50);
 const REMOVAL_TIMEOUT: Duration = Duration::from_mins(2);
 /// The free space that a purge needs to copy a file.
 const MIN_FREE_BYTES: u64 = 4 * BLOB_FILE_BYTES;
-/// Rewritten chunks are flushed after this many bytes, so that write buffers never fill up and stall the apply thread.
+/// Rewritten chunks are flushed after this many bytes. Otherwise, write buffers could fill up and stall the apply
+/// thread.
 const FLUSH_BYTES: usize = 8 << 20;
 
 /// The reason why a purge did not finish.
@@ -72,7 +73,7 @@ pub(crate) fn wait_until(
 }
 
 impl StateDb {
-    /// Purges the state's files of all data that was deleted before this call. Reads and writes continue meanwhile.
+    /// Removes from the state's files all data that was deleted before this call. Reads and writes continue meanwhile.
     pub(crate) fn purge(&self, pace: Pace<'_>) -> Result<(), PurgeError> {
         if disk_space(self.path()).0 < MIN_FREE_BYTES {
             return Err(PurgeError::DiskFull);
@@ -97,8 +98,8 @@ impl StateDb {
 
     /// Rewrites all table files of a column family.
     ///
-    /// Compacts the key range of one file at a time. All databases share one compaction thread, and writes would stall
-    /// if that thread were busy for long.
+    /// Compacts the key range of one file at a time, to keep each compaction short. All databases share one compaction
+    /// thread, and writes would stall if that thread were busy for long.
     fn compact(&self, column: &str, pace: Pace<'_>) -> Result<(), PurgeError> {
         // Wait for older snapshots to close, because a compaction keeps the values that an open snapshot can see.
         let sequence = self.db.latest_sequence_number();
@@ -169,8 +170,8 @@ impl StateDb {
 impl LogDb {
     /// Purges the log's files of all current and previously deleted entries.
     ///
-    /// `truncate` must make the replica drop the entries up to the given index. That index is the last one in any file,
-    /// because a blob file can only be deleted as a whole.
+    /// `truncate` must make the replica drop the entries up to the given index. That index is the last index in the
+    /// log. All entries must be dropped, because a blob file can only be deleted as a whole.
     pub(crate) fn purge(
         &self,
         pace: Pace<'_>,

@@ -8,7 +8,7 @@ use crate::store::{AppliedMeta, Caches, StateWrite};
 const SMALL: usize = 100;
 const LARGE: usize = 10_000;
 
-/// Returns bytes that don't compress, so that a search finds them in compressed files.
+/// Returns incompressible bytes, so that a search can find the bytes even in a compressed file.
 fn random(seed: u8, length: usize) -> Vec<u8> {
     let mut bytes = vec![0; length];
     blake3::Hasher::new().update(&[seed]).finalize_xof().fill(&mut bytes);
@@ -35,8 +35,8 @@ fn files_with(dir: &Path, value: &[u8]) -> Vec<String> {
     paths.map(|path| path.file_name().unwrap().to_string_lossy().into_owned()).collect()
 }
 
-/// The deleted key is the last key in its file, so the manifest lists it. The key also appears in the info log, because
-/// the purge compacts a range that starts after it.
+/// The deleted key is the last key in its file, so the manifest lists that key. The key also appears in the info log,
+/// because the purge compacts a range that starts after the key.
 #[test]
 fn purge_removes_keys_and_values() {
     let temp = tempfile::tempdir().unwrap();

@@ -4,7 +4,8 @@
 //! counts. Without a cache, these RocksDB lookups dominate their running time.
 //!
 //! A reader sees a snapshot of the state at one log index, and cached records must match that snapshot. To ensure this,
-//! each record hashes to a slot, which stores the index of the last change. Several records may share a slot.
+//! each record is hashed to a slot. Several records may share a slot. The slot stores the log index of the last change
+//! to any of its records.
 //!
 //! * A writer marks the slots of the changed records with the new index, writes to RocksDB, caches the new values, and
 //!   then publishes the index as applied.
@@ -25,7 +26,7 @@ use lectern_lms::{Change, Order, Rows, Table};
 const CAPACITY_BYTES: usize = 8 << 20;
 /// Values larger than this aren't cached, because a few long texts would evict everything else.
 const MAX_VALUE_BYTES: usize = 4 << 10;
-/// Tables that aren't cached, because their keys are only read once, just before being written.
+/// Tables that aren't cached, because each of their keys is read only once, just before that key is written.
 const UNCACHED_TABLES: [Table; 2] = [Table::Chunks, Table::Idempotency];
 /// The approximate size of an entry, excluding its value.
 const ENTRY_BYTES: usize = 176;
@@ -130,8 +131,8 @@ impl RecordCache {
     /// Marks the slots of the changed records with `index`. Must be called before the batch is written to RocksDB.
     pub(super) fn before_write(&self, changes: &[Change], index: u64) {
         let last_rows = || changes.iter().filter_map(|change| self.last_row_id(change.table, &change.key));
-        // Remove outdated cached last rows now. Once their slots are marked, they can't be told apart from valid
-        // entries.
+        // If a group's cached last row is already outdated, remove it now. Once its slot is marked, an outdated entry
+        // can't be told apart from a valid one.
         for id in last_rows() {
             let mut shard = self.shard(&id);
             if shard.entry(&id).is_some_and(|entry| entry.index < self.last_change(&id)) {
@@ -144,8 +145,8 @@ impl RecordCache {
         }
     }
 
-    /// Updates the cache after a batch has been written to RocksDB. Only records that are already cached are updated,
-    /// because most records are written once and would evict useful entries.
+    /// Updates the cache after a batch has been written to RocksDB. Only records that are already cached are updated.
+    /// Most records are written just once, so caching every written record would evict useful entries.
     pub(super) fn after_write(&self, changes: &[Change], index: u64) {
         for Change { table, key, value } in changes {
             let id = self.record_id(*table, key);
@@ -156,8 +157,8 @@ impl RecordCache {
         }
     }
 
-    /// Updates a group's cached last row after a write to `key`. If the write doesn't set the group's last row, evicts
-    /// the cached row instead.
+    /// Updates a group's cached last row after a write to `key`. If the write is a deletion, or changes an earlier row,
+    /// evicts the cached row instead.
     fn update_last_row(&self, id: &EntryId<'_>, key: &[u8], value: Option<&[u8]>, index: u64) {
         let mut shard = self.shard(id);
         let Some(Content::Rows(rows)) = shard.entry(id).map(|entry| &entry.content) else { return };
@@ -241,7 +242,7 @@ struct EntryId<'a> {
     /// A record's key, or a group's key prefix. The two can't collide, because no record key has the same length as a
     /// prefix.
     key: &'a [u8],
-    /// The hash of the table and key. For a group, it also covers the order and limit.
+    /// The hash of the table and key. For a group, the hash also includes the order and limit.
     hash: u64,
     /// The hash that selects the change-tracking slot, which other records may share.
     slot: u64,

@@ -52,7 +52,7 @@ fn written_record_is_cached_only_if_already_cached() {
     assert_eq!(record_cache.value(Table::UsersByName, b"a", 5), None, "a key means something else in each table");
 }
 
-/// A reader whose snapshot predates a write must neither see the new value nor cache the old one.
+/// If a reader's snapshot predates a write, the reader must not see the new value and must not cache the old value.
 #[test]
 fn stale_reader_bypasses_cache() {
     let record_cache = RecordCache::new();

@@ -1,7 +1,7 @@
 //! Verifies checksums in RocksDB's write-ahead logs, manifests and blob files.
 //!
-//! RocksDB only reads write-ahead logs and manifests at startup, so it doesn't notice damage to them while running. It
-//! does detect damaged blob files, but doesn't report which file is affected.
+//! RocksDB only reads write-ahead logs and manifests at startup, so it doesn't notice damage to them while running.
+//! RocksDB does detect damaged blob files, but doesn't report which file is affected.
 
 use std::fs::File;
 use std::io::{self, BufReader, Read};
@@ -93,15 +93,15 @@ pub(super) fn check_log(path: &Path, mut on_read: impl FnMut(usize)) -> io::Resu
     }
 }
 
-/// Returns the offset of the first damaged record in a block. An incomplete record at the end of the file doesn't
-/// count.
+/// Returns the offset of the first damaged record in a block. An incomplete record at the end of the file doesn't count
+/// as damaged.
 pub(super) fn damaged_record(block: &[u8]) -> Option<usize> {
     let mut offset = 0;
     while let Some(header) = block.get(offset..offset + LOG_HEADER) {
         let length = usize::from(u16::from_le_bytes([header[4], header[5]]));
         let kind = header[6];
         if kind == 0 && length == 0 {
-            // An empty header marks unused space. The rest of the block must be zeros, or it is damaged.
+            // An empty header marks unused space. The block is damaged unless the rest of it is all zeros.
             return block[offset..].iter().position(|byte| *byte != 0).map(|_| offset);
         }
         let recycled = matches!(kind, 5..=8 | 11 | 131);

@@ -1,4 +1,4 @@
-//! Scrubbing: reads all data on disk to detect corruption. It works in small steps, so that it can be throttled.
+//! Scrubbing reads all data on disk to detect corruption. A scrub works in small steps, so that it can be throttled.
 //!
 //! Tables are read through RocksDB with checksum verification, from a separate checkpoint. The checkpoint uses hard
 //! links, so it shares the database's bytes on disk. Reading the checkpoint also bypasses the node's caches, which may
@@ -46,7 +46,7 @@ pub enum ScrubProblem {
 pub(crate) struct ScrubStep {
     /// The number of bytes read.
     pub(crate) bytes: usize,
-    /// The key to continue after, or `None` at the end of the column family.
+    /// The last key read. The next step continues after this key. `None` at the end of the column family.
     pub(crate) last_key: Option<Vec<u8>>,
 }
 

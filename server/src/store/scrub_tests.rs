@@ -102,7 +102,7 @@ fn reports_corrupt_table_file() {
 }
 
 #[test]
-fn counts_damaged_reads_until_clean_scrub() {
+fn damaged_reads_stay_counted_until_a_scrub_finds_no_damage() {
     let temp = tempfile::tempdir().unwrap();
     let dir = state_dir(temp.path());
     flip(&largest(&dir, |name| has_extension(name, "sst")));
@@ -138,7 +138,8 @@ fn flipped_bits_in_table_are_detected_or_harmless() {
         let temp = tempfile::tempdir().unwrap();
         let copy = copy_database(&dir, temp.path());
         flip_at(&copy.join(table.file_name().unwrap()), at);
-        // If the damage prevents opening a file, RocksDB reports it, which also counts as detection.
+        // If the damage prevents opening a file, RocksDB reports an error. That error also counts as detecting the
+        // damage.
         if scrub_state(&copy).is_ok() {
             harmless += 1;
             assert_reads_are_correct(&copy, at);

@@ -48,7 +48,7 @@ impl RowsHasher {
     pub(super) fn add(&mut self, table: SnapshotTable, key: &[u8], value: &[u8]) {
         self.rows += 1;
         self.bytes += (key.len() + value.len()) as u64;
-        // Hash the lengths first, so that different lists of rows never produce the same input.
+        // Hash the lengths first, so that different lists of rows never give the hasher the same bytes.
         self.hasher.update(&[table as u8]);
         self.hasher.update(&(key.len() as u64).to_be_bytes()).update(&(value.len() as u64).to_be_bytes());
         self.hasher.update(key).update(value);

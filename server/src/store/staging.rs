@@ -1,8 +1,8 @@
 //! Stages a snapshot while it is being received from a peer.
 //!
 //! Staging starts from a hard-linked checkpoint of this node's own state, so chunks that the node already has aren't
-//! transferred. The table rows are dropped and replaced with the peer's. Chunks that are only in the peer's index are
-//! requested, and chunks that aren't in the peer's index are deleted.
+//! transferred. The checkpoint's table rows are replaced with the peer's rows. Chunks that the peer's chunk index lists
+//! and this node lacks are requested. Chunks that the peer's index doesn't list are deleted.
 //!
 //! There is no write-ahead log. All column families are flushed atomically, so the rows, chunks and resume position are
 //! consistent after a crash. The peer then resends any missing data.
@@ -20,7 +20,7 @@ use super::snapshot_rows::{ROW_TABLES, RowsHasher, RowsSummary};
 use super::state_db::{CHUNK_INDEX, CHUNKS, META, TABLES, bulk_read, chunk_key, chunk_length, columns, indexed_length};
 use super::{Caches, StateDb, StoreProblem, sync_dir};
 
-/// The column family for the peer's chunk index. `CHUNK_INDEX` lists the chunks that this node has.
+/// The column family for the peer's chunk index. This node's own chunks are listed in `CHUNK_INDEX` instead.
 const WANTED: &str = "wanted";
 /// The column family for the snapshot's id and the position of the last row received.
 const STAGED: &str = "staged";
@@ -92,7 +92,8 @@ impl Staging {
     }
 
     fn reopen(path: &Path, caches: &Caches, progress: Arc<AtomicU64>) -> Result<Self, StoreProblem> {
-        // Don't limit writes here. The sender already throttles the snapshot, and has to wait for each flush.
+        // Don't limit writes here. The sender already throttles the snapshot, and a limit would make the sender wait
+        // longer for each flush.
         let mut options = caches.without_write_limit().database_options();
         options.create_missing_column_families(true);
         options.set_atomic_flush(true);

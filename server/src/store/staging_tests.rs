@@ -137,8 +137,8 @@ fn transfer_resumes_from_last_flush() {
     assert_eq!(chunks_in(&StateDb::open(&path, &caches()).unwrap()), [1, 2, 3]);
 }
 
-/// Simulates a crash. Closing the database flushes it, so this function restores the files to their state before
-/// closing.
+/// Simulates a crash. Closing the database flushes its data, so this function then restores the files as they were
+/// before the database was closed.
 fn simulate_crash(staging: Staging, path: &Path) {
     let copy = path.with_extension("copy");
     fs::create_dir(&copy).unwrap();

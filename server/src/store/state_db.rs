@@ -37,7 +37,7 @@ const MEMBERS: &[u8] = b"members";
 /// The key that stores the highest applied index. This value survives a crash. It is in the default column family,
 /// which isn't included in snapshots.
 const HIGHEST_APPLIED: &[u8] = b"reached";
-/// Marker key, present once the chunk index lists every chunk.
+/// A marker key that exists once the chunk index lists every chunk.
 const INDEXED: &[u8] = b"chunks_indexed";
 
 /// Describes the last log entry applied to the state.
@@ -57,7 +57,7 @@ pub struct AppliedMeta {
 pub struct StateWrite {
     /// The rows to set or delete.
     pub changes: Vec<Change>,
-    /// The entry that will be the last applied one after this batch is written.
+    /// The metadata of the last entry that this batch applies.
     pub meta: AppliedMeta,
     /// The encoded member list, if this batch changes it. The store does not interpret it.
     pub members: Option<Vec<u8>>,
@@ -75,7 +75,7 @@ pub struct StateDb {
     pub(super) blob_gc_cutoff: AtomicU64,
     /// The number of reads that hit corruption since the last clean scrub.
     damaged_reads: AtomicU64,
-    /// Held while chunks are written, so that a purge never writes back a chunk that the apply thread has just deleted.
+    /// Held while chunks are written, so that a purge never rewrites a chunk that the apply thread has just deleted.
     chunk_writes: Mutex<()>,
 }
 
@@ -267,8 +267,8 @@ impl StateDb {
 
     /// Returns true if a background error has stopped writes, and no running flush or compaction could unblock them.
     ///
-    /// RocksDB recovers by itself after a flush fails on a full disk, unless a write was already waiting for that
-    /// flush.
+    /// When a flush fails on a full disk, RocksDB normally recovers by itself. It doesn't recover if a write was
+    /// already waiting for that flush.
     pub(crate) fn is_stalled_by_error(&self) -> bool {
         let property = |name| self.db.property_int_value(name).ok().flatten().unwrap_or(0);
         let is_busy = property("rocksdb.num-running-flushes") + property("rocksdb.num-running-compactions") > 0;
@@ -330,16 +330,16 @@ impl StateDb {
         self.damaged_reads.load(Ordering::Relaxed)
     }
 
-    /// Records a scrub that found no damage. `damaged_reads` is the count when the scrub began; later damaged reads
-    /// stay counted.
+    /// Records a scrub that found no damage. `damaged_reads` is the number of damaged reads when the scrub began. Those
+    /// reads are forgotten, but later damaged reads stay counted.
     pub(crate) fn note_clean_scrub(&self, damaged_reads: u64) {
         let left = |reads: u64| Some(reads.saturating_sub(damaged_reads));
         let _before = self.damaged_reads.fetch_update(Ordering::Relaxed, Ordering::Relaxed, left);
     }
 }
 
-/// A read-only view of the state's tables. With a snapshot it is fixed in time; without one, each read sees the latest
-/// state.
+/// A read-only view of the state's tables. If the view has a snapshot, every read sees that snapshot. Otherwise, each
+/// read sees the latest state.
 pub struct StateRead<'a> {
     state: &'a StateDb,
     /// The view includes at least the entries up to this index.
@@ -543,7 +543,7 @@ mod tests {
     }
 
     #[test]
-    fn snapshot_read_ignores_later_writes() {
+    fn later_writes_are_not_visible_in_snapshot() {
         let temp = tempfile::tempdir().unwrap();
         let state = sample(temp.path());
         let read = state.read();

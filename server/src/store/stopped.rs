@@ -74,7 +74,7 @@ mod tests {
         found
     }
 
-    /// The directory also stays locked while it is inspected, so the node can't start.
+    /// The data directory stays locked during the inspection, so the node can't start.
     #[test]
     fn inspecting_stopped_node_changes_no_files() {
         let temp = tempfile::tempdir().unwrap();

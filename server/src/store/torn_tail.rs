@@ -1,8 +1,9 @@
 //! Repairs a RocksDB write-ahead log whose last write was torn by a power cut.
 //!
-//! A file's new size can reach the disk before its last bytes, which then read as zeros. These bytes were never synced,
-//! so nothing in them was acknowledged. RocksDB tolerates a record that is cut short by the end of the file, but
-//! reports a record that runs into zeros as corrupt. Truncating the zeros turns the second case into the first.
+//! A file's new size can reach the disk before the file's last bytes do. Those bytes then read as zeros. They were
+//! never synced, so nothing in them was acknowledged. RocksDB tolerates a record that is cut short by the end of the
+//! file, but reports corruption if the rest of a record is zeros. After the zeros are truncated, the record is merely
+//! cut short.
 //!
 //! Nothing else is changed, so RocksDB still reports real corruption (trap 29 in `server/raft/tests/README.md`).
 
@@ -12,8 +13,8 @@ use std::path::{Path, PathBuf};
 
 use super::record_files::{LOG_BLOCK, damaged_record, files, has_extension};
 
-/// Disks write whole sectors, so only whole sectors of zeros count as unwritten. A shorter run of zeros may just be the
-/// end of a record that is corrupt elsewhere.
+/// Disks write whole sectors, so only whole sectors of zeros count as unwritten. A shorter run of zeros may be real
+/// data at the end of a record whose other bytes are corrupt.
 const SECTOR: usize = 512;
 
 /// Looks for a torn write in the newest non-empty write-ahead log. Returns the file and the offset at which to truncate
@@ -112,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn torn_log_opens_with_synced_records() {
+    fn synced_records_are_kept_when_torn_log_is_opened() {
         for from in LOST_FROM {
             let temp = tempfile::tempdir().unwrap();
             let file = write(temp.path(), &vec![7; LONG]);

@@ -7,7 +7,7 @@ use rocksdb::Options;
 
 /// How often the rate limiter is refilled. Each refill allows about 256 KiB.
 const REFILL_MICROSECONDS: i64 = 5_000;
-/// Once in this many times, the rate limiter serves compactions before flushes. This is RocksDB's default.
+/// The rate limiter serves compactions before flushes one time in `FAIRNESS`. This is RocksDB's default.
 const FAIRNESS: i32 = 10;
 
 /// The write rate limit, which applies to each database separately.
@@ -23,7 +23,7 @@ impl WriteLimit {
         Self { bytes_per_second, strict_bytes_per_sync: can_sync_ranges(data_dir) }
     }
 
-    /// Adds this limit to `options` and returns them. The options must not have a cache or a logger yet.
+    /// Adds this limit to `options` and returns the updated options. `options` must not have a cache or a logger yet.
     pub(super) fn add_to(self, mut options: Options) -> Options {
         // The `rocksdb` crate has no setter for this option.
         let strict = format!("strict_bytes_per_sync={}", self.strict_bytes_per_sync);
@@ -33,8 +33,8 @@ impl WriteLimit {
     }
 }
 
-/// Returns true if RocksDB uses `sync_file_range` on the file system of `dir`. If it doesn't, `strict_bytes_per_sync`
-/// would sync the whole file each time.
+/// Returns true if RocksDB uses `sync_file_range` on the file system of `dir`. Without `sync_file_range`,
+/// `strict_bytes_per_sync` would sync the whole file each time.
 #[cfg(target_os = "linux")]
 fn can_sync_ranges(dir: &Path) -> bool {
     const ZFS: rustix::fs::FsWord = 0x2fc1_2fc1;

@@ -25,7 +25,7 @@ pub(super) fn warn(tls: &Tls) {
     }
 }
 
-/// Returns a warning for the operator about the certificate that expires first, if it has expired or expires soon.
+/// Returns a warning for the operator if the certificate with the earliest expiry has expired or expires soon.
 pub(super) fn notice(tls: &Tls) -> Option<String> {
     let current = tls.current();
     let (path, not_after) = current.material.expiries().iter().min_by_key(|(_, not_after)| *not_after)?;

@@ -59,7 +59,7 @@ pub struct Lab {
 }
 
 impl Drop for Lab {
-    /// Stops the nodes before their data directories are deleted. Otherwise they would report a damaged disk.
+    /// Stops the nodes before their data directories are deleted. Otherwise the nodes would report a damaged disk.
     fn drop(&mut self) {
         self.machines.iter_mut().filter_map(|machine| machine.node.take()).for_each(RunningNode::stop);
     }
@@ -171,14 +171,14 @@ impl Lab {
         self.operator_call(leader, CreateJoinTokenRequest { uses, ..CreateJoinTokenRequest::default() }).unwrap().token
     }
 
-    /// Joins a machine with an empty data directory to the cluster, contacting the running nodes.
+    /// Makes a machine with an empty data directory join the cluster. The machine contacts the running nodes.
     pub fn join(&self, machine: usize, token: &str) -> Result<Identity, JoinError> {
         let contacts = self.running().into_iter().map(|running| self.client_address(running)).collect();
         let invitation = Invitation { token: token.into(), contacts };
         self.runtime.block_on(join::join(&self.config(machine), &invitation))
     }
 
-    /// Calls a machine as an operator, using the operator key in its data directory.
+    /// Sends a request to a machine as an operator, using the operator key in that machine's data directory.
     pub fn operator_call<Q: Call>(&self, machine: usize, request: Q) -> Result<Q::Response, Status> {
         let key = std::fs::read_to_string(self.data_dir(machine).join(proof::OPERATOR_KEY_FILE)).unwrap();
         self.call(machine, Some(&Prover::from_hex(&key).unwrap()), request)

@@ -31,7 +31,7 @@ fn join_request(token: &str, incarnation: &str) -> JoinRequest {
 }
 
 #[test]
-fn grown_cluster_keeps_members_after_restart() {
+fn added_members_are_kept_after_restart() {
     let mut lab = Lab::new(3, 1);
     lab.start(1);
     let token = lab.token(2);
@@ -141,7 +141,7 @@ fn retried_join_returns_same_node_id() {
     assert_eq!((identity.node, identity.incarnation), (number, incarnation));
     lab.start(2);
     lab.await_members(&[1], &[number]);
-    // The first request had a different address. The cluster must switch to the node's current one.
+    // The first join request had a different address. The cluster must switch to the node's current address.
     let node = |lab: &Lab| lab.node(1).status().nodes.into_iter().find(|node| node.node_id == number);
     eventually("the new address", || (node(&lab)?.client_address == lab.client_address(2)).then_some(()));
 }
@@ -231,7 +231,7 @@ fn operator_can_transfer_drain_restore_and_remove() {
     let leader = lab.leader();
     let other = if leader == 1 { 2 } else { 1 };
     let transfer = |to: usize, only_ask| TransferLeaderRequest { node_id: to as u64, only_ask };
-    // A voter is healthy once it has all the entries that were committed a second ago.
+    // A voter counts as healthy once it has every entry that was committed at least a second ago.
     let dry_run_text =
         eventually("another healthy voter", || lab.operator_call(other, transfer(other, true)).ok()).text;
     assert_eq!(dry_run_text, format!("node {leader} hands leadership to node {other}"));
@@ -291,7 +291,8 @@ fn recovers_cluster_from_single_survivor() {
     lab.start(2);
     lab.await_members(&[2], &[]);
     assert_eq!(lab.membership().unwrap().epoch, identity.epoch);
-    // Wipe node 3 before restarting it. A node left out of a recovery exits, which would end the test process.
+    // Wipe node 3 before restarting it. With its old data, the node would exit because it was left out of the recovery.
+    // That exit would end the test process.
     std::fs::remove_dir_all(lab.data_dir(3)).unwrap();
     let token = lab.token(1);
     assert_eq!(lab.join(3, &token).unwrap().node, 4, "number 3 is used up");

@@ -1,5 +1,5 @@
-//! A no-op tonic server that runs in its own process and returns empty responses. It shows the highest throughput that
-//! gRPC allows.
+//! A tonic server that does no work and returns empty responses. It runs in its own process, and shows the highest
+//! throughput that gRPC allows.
 
 use std::net::SocketAddr;
 use std::process::{Child, Command, Stdio};

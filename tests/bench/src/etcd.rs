@@ -1,5 +1,5 @@
-//! A three-node etcd cluster on loopback, using Debian's package. All settings except the quota are the defaults, so
-//! each write is synced before it is acknowledged.
+//! A three-node etcd cluster on loopback, using Debian's package. All settings except the database size limit have
+//! their default values, so each write is synced before it is acknowledged.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};

@@ -10,11 +10,13 @@ use crate::BenchResult;
 use crate::caller::{ASSIGNMENT, COURSE, Caller, Student};
 use crate::system::{NODES, StopSignal, System};
 
-/// The number of students who submit. If there are more clients, several of them share a student.
+/// The number of students who submit. If there are more clients than students, several clients share a student's
+/// account.
 pub const STUDENTS: usize = 64;
 /// The size of the file that `large_file` generates.
 pub const FILE_BYTES: u32 = 100_000_000;
-/// The number of activation codes issued per request. They are batched because signing in is deliberately slow.
+/// The number of activation codes issued per request. The codes are issued in batches because signing in is
+/// deliberately slow.
 const CODE_BATCH_SIZE: usize = 16;
 
 /// The Lectern cluster under test, with its users.

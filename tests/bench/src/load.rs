@@ -19,14 +19,14 @@ const WARM_UP: Duration = Duration::from_millis(700);
 const WARMING: u8 = 0;
 const MEASURING: u8 = 1;
 const FINISHED: u8 = 2;
-/// The delay after a failed call, so that clients don't flood a node that fails fast.
+/// The delay after a failed call, so that clients don't flood a node that rejects calls immediately.
 const FAILURE_BACKOFF: Duration = Duration::from_millis(5);
 
 /// Runs the workload on all `callers` until the `meanwhile` future completes. Returns the statistics and the future's
 /// output.
 ///
 /// `label` is a key prefix that must be unique to this run. `pace` is the minimum interval between a client's calls.
-/// `nodes` are the ids of the processes whose CPU time is measured.
+/// `nodes` holds the ids of the processes whose CPU time is measured.
 pub async fn run<T>(
     callers: Vec<Caller>,
     workload: Workload,
@@ -58,7 +58,7 @@ fn cpu(nodes: &[u32]) -> Vec<f64> {
     nodes.iter().map(|process| machine::cpu_seconds(*process)).collect()
 }
 
-/// Runs one client. Successful calls only count during the measuring phase, but failures always count.
+/// Runs one client. Successful calls are counted only during the measuring phase. Failures are counted in every phase.
 async fn client(mut caller: Caller, workload: Workload, label: String, pace: Duration, phase: Arc<AtomicU8>) -> Stats {
     let mut stats = Stats::default();
     let mut round = 0_u64;

@@ -16,13 +16,13 @@ const SYNCED_BYTES: usize = 4 * 1024;
 /// The unit of CPU time in /proc. It is the same on all current Linux architectures.
 const TICKS_PER_SECOND: f64 = 100.0;
 const SYNCS: usize = 200;
-/// The delay between syncs. It is long enough that the syncs put no real load on the disk.
+/// The delay between syncs. The delay is long enough that the syncs put no real load on the disk.
 const SYNC_INTERVAL: Duration = Duration::from_millis(20);
 /// The disk counts as idle once no sync has been slow for this long.
 const IDLE_PERIOD: Duration = Duration::from_secs(3);
 const SLOW_SYNC: Duration = Duration::from_millis(10);
 const MAX_WAIT_FOR_IDLE: Duration = Duration::from_secs(30);
-/// The size of the sequential write test, large enough to overflow the disk's own cache.
+/// The amount of data that the sequential write test writes. It is large enough to overflow the disk's own cache.
 const SEQUENTIAL_MIB: usize = 256;
 
 fn timed_sync(file: &mut File) -> io::Result<Duration> {
@@ -118,8 +118,8 @@ pub fn sequential_rate(dir: &Path) -> io::Result<f64> {
 #[allow(clippy::cast_precision_loss, reason = "ticks of a process are far below 2^52")]
 pub fn cpu_seconds(process: u32) -> f64 {
     let stat = fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
-    // The process name is in parentheses and may contain spaces, so skip past it. User and system time are fields 14
-    // and 15, which are the 12th and 13th after the name.
+    // The process name is in parentheses and may contain spaces, so skip past the name. User time and system time are
+    // fields 14 and 15 of the line, which makes them the 12th and 13th fields after the name.
     let after = stat.rsplit_once(')').map_or("", |(_, after)| after);
     let ticks: u64 = after.split_whitespace().skip(11).take(2).filter_map(|field| field.parse::<u64>().ok()).sum();
     ticks as f64 / TICKS_PER_SECOND

@@ -1,7 +1,8 @@
-//! Benchmarks Lectern against etcd. Both systems take turns running the same workload in one run, so the ratios stay
-//! valid on a noisy machine.
+//! Benchmarks Lectern against etcd. The two systems take turns running the same workload, so the ratios between their
+//! results stay valid on a noisy machine.
 //!
-//! Run it with `scripts/bench`. See docs/performance.md for the method. With `--json`, the last line of output is:
+//! Run the benchmark with `scripts/bench`. See docs/performance.md for the method. With `--json`, the last line of
+//! output is:
 //! `{"ratios":{NAME:{"ours":…,"etcd":…,"ratio":…,"range":…,"target":…,"met":…,"unit":…}}}`.
 //!
 //! Exits with 0 if everything was measured, whether or not the targets were met. Exits with 2 if a measurement failed

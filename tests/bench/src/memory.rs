@@ -16,15 +16,16 @@ use crate::{BenchResult, load, machine, print_line};
 
 /// The name that selects this benchmark in `--only`.
 pub const NAME: &str = "memory";
-/// The names of the report's two rows: memory use after a restart, and memory use after a turn of small writes.
+/// The names of the report's two rows: memory use after a restart, and memory use after a period of small writes.
 const ROWS: [&str; 2] = ["memory_idle", "memory_load"];
 /// The number of clients. The `write_128` load uses the same number.
 const CLIENTS: usize = 128;
 /// The number of small writes that follow the large values. etcd keeps its log in memory until the next snapshot, and
-/// takes a snapshot after this many entries. Without the small writes, etcd's nodes would hold every large value twice.
+/// takes a snapshot after this many entries. Without the small writes, etcd's nodes would hold every large value twice:
+/// in the database and in the log.
 const SMALL_WRITES: u64 = 100_000;
-/// The bytes of memory needed per byte of state while etcd is being filled, summed over all nodes. This allows for the
-/// in-memory log and for garbage.
+/// The bytes of memory needed per byte of state while etcd is being filled, summed over all nodes. The figure includes
+/// the in-memory log and uncollected garbage.
 const MEMORY_PER_STATE_BYTE: u64 = 10;
 /// The wait between a restart and the measurement, since allocators hold on to freed memory for a while.
 const SETTLE_TIME: Duration = Duration::from_secs(15);
@@ -65,8 +66,8 @@ pub fn measure(runtime: &Runtime, etcd: Option<&Path>, extent: RunSize) -> Bench
     Ok(compare(ours, other, bytes))
 }
 
-/// Reduces the wanted state size until it fits in the available memory. The result is the size of a whole number of
-/// files, and of at least one file.
+/// Reduces the wanted state size until the state fits in the available memory. The result is a multiple of
+/// `FILE_BYTES`, and is at least `FILE_BYTES`.
 fn state_size_for_memory(wanted: u64, available: u64) -> u64 {
     let file = u64::from(FILE_BYTES);
     (available / MEMORY_PER_STATE_BYTE / file * file).clamp(file, wanted)
@@ -80,8 +81,8 @@ fn compare(ours: [Resident; 2], other: Option<[Resident; 2]>, bytes: u64) -> Vec
     ROWS.iter().enumerate().map(row).collect()
 }
 
-/// Fills a system with `bytes` of state and restarts its nodes. Returns their memory use when idle and after a turn of
-/// writes.
+/// Fills a system with `bytes` of state and restarts its nodes. Returns the nodes' memory use when idle and after a
+/// period of writes.
 fn measure_system(
     system: &mut dyn System,
     runtime: &Runtime,

@@ -29,9 +29,9 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 pub struct Pause {
     /// The longest time without an acknowledged write.
     pub longest: Duration,
-    /// The number of attempts with an unknown outcome. Each was retried until it was acknowledged.
+    /// The number of attempts with an unknown outcome. Each such write was retried until it was acknowledged.
     pub unknown: u64,
-    /// The number of attempts that returned an error. Each was retried until it was acknowledged.
+    /// The number of attempts that returned an error. Each such write was retried until it was acknowledged.
     pub errors: u64,
 }
 
@@ -43,7 +43,8 @@ struct Observations {
     stop: bool,
 }
 
-/// Stops the leader while clients are writing and measures the pause. Restarts the node afterwards.
+/// Stops the leader while clients are writing, and measures the pause in acknowledged writes. Restarts the stopped node
+/// afterwards.
 pub fn measure_failover(
     system: &mut dyn System,
     runtime: &Runtime,

@@ -76,8 +76,8 @@ impl Comparison {
         Self { target: Some(target), ..Self::untargeted(name, unit, ours, other) }
     }
 
-    /// Compares the medians of several turns, each given as `(ours, other)`. Also records the range of the per-turn
-    /// ratios.
+    /// Compares the medians of the results from several turns. Each turn's results are given as `(ours, other)`. Also
+    /// records the range of the per-turn ratios.
     pub fn from_turns(name: &str, turns: &[(Option<f64>, Option<f64>)]) -> Self {
         let ours = median(turns.iter().filter_map(|(ours, _)| *ours).collect());
         let other = median(turns.iter().filter_map(|(_, other)| *other).collect());
@@ -87,7 +87,8 @@ impl Comparison {
         Self { range, ..Self::new(name, ours, other) }
     }
 
-    /// Treats the other value as a baseline from Lectern itself or the machine, instead of a result from etcd.
+    /// Treats the `other` value as a baseline instead of a result from etcd. A baseline is measured on Lectern itself
+    /// or on the machine.
     #[must_use]
     pub fn other_as_baseline(self) -> Self {
         Self { base: self.other, other: None, ..self }
@@ -249,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn untargeted_comparison_has_no_verdict() {
+    fn comparison_without_target_has_no_verdict() {
         let comparison = Comparison::untargeted("memory_empty", "MB", Some(50.0), Some(25.0));
         assert_eq!((comparison.ratio(), comparison.met()), (Some(2.0), None));
         let line = comparison.line();
@@ -294,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn error_messages_are_listed_below_load_line() {
+    fn error_messages_are_listed_below_the_results_of_a_load() {
         let mut stats = Stats::default();
         stats.record_latency(Duration::from_millis(2));
         stats.record_failure(crate::stats::CallFailure::Unknown("no answer".into()));

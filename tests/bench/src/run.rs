@@ -106,7 +106,7 @@ pub fn all(runtime: &Runtime, etcd: Option<&Path>, run_size: RunSize) -> BenchRe
     Ok(compared)
 }
 
-/// Uploads one file per turn. Each upload follows a period of only small writes, which serves as the baseline.
+/// Uploads one file per turn. Before each upload, small writes run alone for a while to provide a baseline.
 fn measure_uploads(
     runtime: &Runtime,
     lectern: &mut Lectern,
@@ -217,7 +217,8 @@ fn measure_empty_calls(runtime: &Runtime, run_size: RunSize) -> BenchResult<()> 
     Ok(())
 }
 
-/// Sleeps for `time`, starting at the first poll. Tokio timers can only be created inside a runtime.
+/// Sleeps for `time`, counted from when the future is first polled. The timer is created that late because Tokio timers
+/// can only be created inside a runtime.
 async fn lazy_sleep(time: Duration) {
     tokio::time::sleep(time).await;
 }

@@ -38,7 +38,7 @@ pub struct Seeder {
     state: StateDb,
     /// The log position that the node had applied when it stopped. Seeded commands never enter the log.
     applied: AppliedMeta,
-    /// An index that grows with each batch. The store uses it to tell newer writes from older ones.
+    /// An index that grows with each batch of commands. The store uses this index to tell newer writes from older ones.
     write_index: u64,
 }
 
@@ -69,7 +69,8 @@ impl Seeder {
             }
         }
         let (node, applied) = furthest_behind.ok_or("there are no nodes")?;
-        // Write the seeded data in node 1's directory. `close` overwrites the states of the other nodes.
+        // Write the seeded data in node 1's directory. `close` later copies that data over the states of the other
+        // nodes.
         let from = state_dir(cluster, node)?;
         let into = state_dir(cluster, 1)?;
         if node != 1 {

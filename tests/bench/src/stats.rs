@@ -82,7 +82,7 @@ impl Stats {
         }
     }
 
-    /// Adds another turn's elapsed time and CPU time. Call this after merging that turn's calls.
+    /// Adds the elapsed time and CPU time of `turn`. Call this after merging the latencies and failures of `turn`.
     pub fn add_time_from(&mut self, turn: &Self) {
         self.add_time(Duration::from_secs_f64(turn.seconds), &turn.node_cpu);
     }

@@ -12,7 +12,7 @@ use crate::stats::Stats;
 use crate::system::{System as _, callers};
 use crate::{load, machine};
 
-/// The number of concurrent writers. The next constant is the minimum interval between one writer's writes.
+/// The number of concurrent writers. Each writer sends at most one write per `WRITE_INTERVAL`.
 const WRITERS: usize = 4;
 const WRITE_INTERVAL: Duration = Duration::from_millis(40);
 
@@ -28,8 +28,8 @@ pub struct Upload {
     pub write_amplification: f64,
 }
 
-/// Measures small writes alone for `baseline_time`, and again while `lectern-student` submits a large file. Each turn
-/// uses a different file.
+/// Measures small writes twice: first on their own for `baseline_time`, then while `lectern-student` submits a large
+/// file. Each turn uses a different file.
 #[allow(clippy::cast_precision_loss, reason = "bytes of an upload are far below 2^52")]
 pub fn measure(
     lectern: &mut Lectern,

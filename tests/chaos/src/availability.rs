@@ -38,7 +38,7 @@ pub struct AvailabilityTracker {
 struct Gaps {
     last: Option<Nanos>,
     pauses: Vec<(Nanos, Nanos)>,
-    /// The periods in which the cluster had no working majority, so pauses were expected.
+    /// The periods in which the cluster had no working majority. Pauses are expected during these periods.
     majority_outages: Vec<(Nanos, Nanos)>,
 }
 

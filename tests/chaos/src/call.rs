@@ -100,7 +100,7 @@ impl Nodes {
         tokio::time::timeout(CONNECT_TIMEOUT, request).await.ok()?.ok().map(tonic::Response::into_inner)
     }
 
-    /// Returns the current leader. If several nodes claim to lead, the one with the highest term wins.
+    /// Returns the current leader. If several nodes claim to lead, returns the one with the highest term.
     pub async fn leader(&self) -> Option<u32> {
         let mut requests = JoinSet::new();
         for node in 1..=self.count() {

@@ -16,13 +16,13 @@ use crate::network::kernel::{Kernel, run};
 const DISK_BYTES: u64 = 8 * 1024 * 1024 * 1024;
 /// The name of the operator who removes nodes from the cluster.
 const OPERATOR: &str = "chaos";
-/// The free space left when a disk is filled, so that a few writes succeed before one fails.
+/// The free space that is left when a disk is filled. It lets a few writes succeed before a write fails.
 const SLACK_BYTES: u64 = 64 * 1024;
 /// The number of log lines shown when a node exits unexpectedly.
 const TAIL_LINES: usize = 12;
 /// Configuration shared by all nodes. It keeps memory use low, and keeps the log so short that a node needs a snapshot
-/// after an outage. A node that is merely down stays a voter. A node that is being removed quickly hands its vote to a
-/// spare.
+/// after an outage. A node that is merely down stays a voter. If a node is being removed, a spare node takes over its
+/// vote after a short delay.
 const SHARED_CONFIG: &str = "[limits]\ncache_mib = 32\nwrite_buffer_mib = 16\nlog_keep_entries = 500\n\
                       [membership]\nsettle_ms = 1000\nready_ms = 1000\nreplace_ms = 86400000\nretry_ms = 500\n";
 /// The highest member id for which the nodes' configuration lists a peer address.
@@ -196,7 +196,7 @@ impl Cluster {
         self.node(1).leaving = true;
     }
 
-    /// Deletes the oldest member's data and frees its slot. The newly joined member becomes the last node.
+    /// Deletes the oldest member's data and frees its slot. The newly joined member gets the highest node number.
     pub fn retire_oldest(&mut self) -> Result<(), String> {
         self.kill(1)?;
         let slot = self.addresses.slot(1);

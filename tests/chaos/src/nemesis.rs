@@ -23,8 +23,8 @@ use crate::workload::World;
 
 /// How long to wait for a node to exit or to start.
 const NODE_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long to wait after freeing a full disk. If the node is going to exit, it does so on its next write, which
-/// happens within this time.
+/// How long to wait after freeing space on a full disk. If the disk error is going to make the node exit, the node
+/// exits on its next write. That write happens within this time.
 const FREE_DISK_WAIT: Duration = Duration::from_secs(2);
 /// How long to keep writing to a full disk while waiting for the node to exit.
 const FILL_TIMEOUT: Duration = Duration::from_secs(10);
@@ -103,7 +103,8 @@ impl<S: Service> Nemesis<S> {
         self.network.partition_method()
     }
 
-    /// Runs one episode: waits for its quiet period, injects its faults, holds them and heals them.
+    /// Runs one episode: waits until its quiet period is over, injects its faults, leaves them active for a while, and
+    /// heals them.
     pub async fn run_episode(&mut self, episode: &Episode) {
         tokio::time::sleep(episode.quiet).await;
         let since = self.world.clock.now();
@@ -293,7 +294,7 @@ impl<S: Service> Nemesis<S> {
         let nodes = match dice.below(3) {
             0 => vec![self.leader().await?],
             1 => vec![self.random_node(dice)?],
-            // If all clocks jump together, the offset is kept small (below), because cluster time never goes back.
+            // If all clocks jump together, the code below limits the offset, because cluster time never goes back.
             _ => (1..=self.nodes.count()).collect(),
         };
         let offset = if nodes.len() == 1 { offset } else { offset % 60_000 };
@@ -364,8 +365,8 @@ impl<S: Service> Nemesis<S> {
         }
     }
 
-    /// Frees a node's disk and restarts the node. The node is restarted even if it is still running, because an earlier
-    /// write error could still make it fail.
+    /// Frees space on a node's disk and restarts the node. The node is restarted even if it is still running, because
+    /// an earlier write error could still make it fail.
     async fn free_disk(&mut self, node: u32) -> Result<(), String> {
         lock(&self.cluster).free_disk(node)?;
         tokio::time::sleep(FREE_DISK_WAIT).await;

@@ -39,10 +39,11 @@ pub struct Options {
     /// Inject only these node faults, such as `kill_leader,delay`
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     pub faults: Vec<Kind>,
-    /// Folder for the cluster and its logs, which are kept. The default temporary folder is only kept after a violation
+    /// Folder in which to keep the cluster and its logs. Defaults to a temporary folder that is only kept after a
+    /// violation
     #[arg(long, value_name = "DIR")]
     pub dir: Option<PathBuf>,
-    /// Don't use private network namespaces and mounts, as on a system that doesn't allow them
+    /// Don't use private network namespaces and mounts, even if the system allows them
     #[arg(long)]
     pub no_namespaces: bool,
     /// Use TLS between nodes and for clients

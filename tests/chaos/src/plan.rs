@@ -1,7 +1,7 @@
 //! Generates a run's sequence of faults from its seed.
 //!
-//! Targets are relative, such as "the leader" or "the third running node". The seed can't control which node leads at a
-//! given moment, so it reproduces the plan but not the exact run.
+//! A fault's target is given by role, such as "the leader" or "the third running node". The seed can't control which
+//! node leads at a given moment, so a seed reproduces the plan but not the exact run.
 
 use std::fmt;
 use std::str::FromStr;
@@ -167,8 +167,8 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Creates the plan for a run of the given length. It only uses the faults in `kinds`, or all faults if `kinds` is
-    /// empty.
+    /// Creates the plan for a run of the given length. The plan only uses the faults in `kinds`, or all faults if
+    /// `kinds` is empty.
     #[must_use]
     pub fn new(seed: u64, length: Duration, kinds: &[Kind]) -> Self {
         let kinds = if kinds.is_empty() { Kind::ALL.to_vec() } else { kinds.to_vec() };

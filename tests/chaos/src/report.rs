@@ -47,7 +47,7 @@ pub struct Report {
 }
 
 impl Report {
-    /// Returns true if the run checked some operations, and found no violations or undecided keys.
+    /// Returns true if the run checked some operations, found no violations, and reached a verdict for every key.
     pub fn is_clean(&self) -> bool {
         self.violations == 0 && self.undecided == 0 && self.operations > 0
     }

@@ -15,7 +15,8 @@ use crate::service::Query;
 /// The number of plain registers per round. Each register is a user's name.
 pub const REGISTERS: u32 = 4;
 
-/// The maximum number of idempotency keys per list. The list is often read in full, so it has to fit in one page.
+/// The maximum number of idempotency keys per list of attempts. The list is often read in full, so it has to fit in one
+/// page.
 const MAX_KEYS_PER_LIST: usize = 200;
 
 /// A register of model `M`, with its recorded history.
@@ -75,8 +76,8 @@ impl Attempts {
         record(&mut lock(&self.list));
     }
 
-    /// Registers a new idempotency key. Returns false, without registering it, if the list has reached
-    /// `MAX_KEYS_PER_LIST`.
+    /// Registers a new idempotency key. If the list already has `MAX_KEYS_PER_LIST` keys, registers nothing and returns
+    /// false.
     pub fn try_add_key(&self, tracked: &Arc<TrackedKey>) -> bool {
         let mut keys = lock(&self.keys);
         let has_capacity = keys.len() < MAX_KEYS_PER_LIST;
@@ -224,7 +225,8 @@ impl Round {
     }
 }
 
-/// Locks a mutex, ignoring poisoning. Only use this for data that stays valid if a holder panics.
+/// Locks a mutex, ignoring poisoning. Only use this for data that stays valid if a thread panics while holding the
+/// lock.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

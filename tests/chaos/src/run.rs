@@ -28,10 +28,10 @@ use crate::workload::{Client, World};
 
 /// How long to wait for the cluster to elect a leader or answer a request.
 const TIMEOUT: Duration = Duration::from_secs(30);
-/// The minimum duration of a round, unless it reaches `MAX_ROUND_OPERATIONS` first.
+/// The minimum duration of a round. A round can end earlier if it reaches `MAX_ROUND_OPERATIONS`.
 const MIN_ROUND_DURATION: Duration = Duration::from_secs(15);
-/// The maximum number of rounds. Long runs use longer rounds to stay within it. Each round creates an assignment, and a
-/// course allows 1,000 assignments.
+/// The maximum number of rounds. Long runs use longer rounds to stay within this limit. The limit is needed because
+/// each round creates an assignment, and a course allows only 1,000 assignments.
 const MAX_ROUNDS: u32 = 800;
 /// A round ends early after this many register operations.
 const MAX_ROUND_OPERATIONS: usize = 12_000;
@@ -291,7 +291,7 @@ async fn rotate_rounds(world: &Arc<World<School>>, length: Duration) {
         {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
-        // Opening a round fails while the cluster has no majority. The current round then continues.
+        // Opening a round fails while the cluster has no majority. In that case, the current round continues.
         let Ok(previous) = world.next_round().await else { continue };
         let Some(round) = previous else { continue };
         let closed = round.close().await;

@@ -43,7 +43,8 @@ impl Runners {
         self.children.len()
     }
 
-    /// Runs `lectern-runner check`. Returns the missing requirement if this machine can't run a sandbox.
+    /// Runs `lectern-runner check`. If this machine can't run a sandbox, returns the requirement that the machine
+    /// lacks.
     pub fn missing_requirement(&self) -> Result<Option<String>, String> {
         let output = self.command(0).arg("check").output().map_err(|error| format!("lectern-runner: {error}"))?;
         let stdout = String::from_utf8_lossy(&output.stdout);
@@ -119,8 +120,8 @@ impl Runners {
         kill_process(Pid::from_child(child), signal).map_err(|error| format!("runner {}: {error}", runner + 1))
     }
 
-    /// Returns the runners that exited on their own since the last call. Each entry has the runner's number (from 1)
-    /// and a message with the end of its log.
+    /// Returns the runners that exited on their own since the last call. Each entry has the runner's number (counted
+    /// from 1) and a message with the end of the runner's log.
     pub fn take_exited(&mut self) -> Vec<(usize, String)> {
         let mut exited = Vec::new();
         for runner in 0..self.count() {

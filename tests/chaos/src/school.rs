@@ -22,8 +22,8 @@ const MAX_SETUP_TRIES: u32 = 5;
 /// The assignment for large writes that fill up disks. These writes aren't part of any checked history.
 const BALLAST: &str = "ballast";
 const BALLAST_BYTES: usize = 512 * 1024;
-/// The page size for listing attempts. It exceeds a student's number of attempts in a round, so the list is read
-/// atomically in one page.
+/// The page size for listing attempts. No student has this many attempts in a round, so the list is read atomically in
+/// one page.
 const PAGE_SIZE: u32 = 500;
 
 /// The test course on a real cluster, with credentials for its administrator and students.
@@ -108,7 +108,7 @@ impl School {
         let request =
             v1::CreateUserRequest { username: RUNNER.into(), name: "Runner".into(), rights, ..Default::default() };
         let started = Instant::now();
-        // This is refused until every node has told the leader that it supports runners.
+        // This request is refused until every node has told the leader that the node supports runners.
         while let Err(error) = self.admin.call(request.clone()).await {
             if !error.is_refused_for("WRONG_STATE") || started.elapsed() > FEATURE_LEVEL_TIMEOUT {
                 return Err(error_message(&error));
@@ -219,7 +219,7 @@ fn text(value: u64) -> String {
     text
 }
 
-/// Decodes the value from a text. Returns `UNPARSABLE` unless the text matches that value's encoding exactly.
+/// Decodes a value from a text. Returns `UNPARSABLE` unless encoding the value again gives exactly the same text.
 fn parse_text(encoded: &str) -> u64 {
     let value = parse_label(encoded.lines().next().unwrap_or_default());
     if value != UNPARSABLE && text(value) == encoded { value } else { UNPARSABLE }

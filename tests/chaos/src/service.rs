@@ -1,5 +1,5 @@
-//! The interface that the chaos clients call. It is implemented by a real cluster, and in tests by a deliberately
-//! broken store.
+//! The interface that the chaos clients call. A real cluster implements it. In tests, a deliberately broken store
+//! implements it too.
 //!
 //! Clients write four kinds of objects, each with a consistency model that can be checked:
 //!
@@ -26,7 +26,7 @@ pub enum Change {
         /// The new name.
         value: u64,
     },
-    /// Sets the title of the round's assignment, if it is at the expected revision.
+    /// Sets the title of the round's assignment, if the assignment is at the expected revision.
     Title {
         /// The round number.
         round: u32,
@@ -162,8 +162,8 @@ pub trait Service: Send + Sync + 'static {
     /// Returns the number of students. Students are numbered from 0.
     fn students(&self) -> u32;
 
-    /// Creates a round's objects: `registers` users and one assignment. The users' names and the assignment's title
-    /// start with the value 0. Returns the assignment's revision.
+    /// Creates a round's objects: one assignment, and as many users as `registers` specifies. The users' names and the
+    /// assignment's title initially hold the value 0. Returns the assignment's revision.
     fn open_round(&self, round: u32, registers: u32) -> impl Future<Output = Result<u64, String>> + Send;
 
     /// Sends a write to one node with the idempotency key `key`. Doesn't retry.

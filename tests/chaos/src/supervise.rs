@@ -1,5 +1,5 @@
-//! The supervisor, which executes the chaos run in a child process. The child gets its own namespaces if they are
-//! available.
+//! The supervisor, which executes the chaos run in a child process. The child gets its own namespaces if the system
+//! allows them.
 //!
 //! The child stops when its standard input closes, so it shuts down cleanly even if the supervisor is interrupted or
 //! killed. The supervisor kills any processes that the child leaves behind.

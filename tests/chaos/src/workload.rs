@@ -16,8 +16,8 @@ use crate::service::{Answer, Change, Query, ReadResult, Refusal, Service, WriteR
 
 /// The maximum number of tries for one write, across all nodes.
 const MAX_TRIES: u64 = 6;
-/// The number of idempotency keys that count as recent. Half of the replays use a recent key. The others choose from
-/// all keys, so some keys are replayed minutes later.
+/// The number of idempotency keys that count as recent. Half of the replays use a recent key. The other half choose
+/// from all keys, so some keys are replayed minutes after their first use.
 const RECENT_KEYS: usize = 50;
 /// Refusal reasons that are expected outcomes rather than violations.
 const STALE_REVISION: &str = "STALE_REVISION";
@@ -53,8 +53,8 @@ enum Outcome {
     Unknown,
 }
 
-/// How a submission exercises its idempotency key: with one request, with the same request twice concurrently, or with
-/// two different requests that compete for the key.
+/// How a submission uses its idempotency key. It sends one request, or sends the same request twice concurrently, or
+/// sends two different requests that compete for the key.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum KeyUsage {
     Single,
@@ -122,7 +122,7 @@ impl<S: Service> World<S> {
         }
     }
 
-    /// Tries one write through the given node and records it. Returns true if it was acknowledged.
+    /// Tries one write through the given node and records the result. Returns true if the write was acknowledged.
     pub async fn write_through(&self, round: &Round, client: u32, node: u32) -> bool {
         let value = self.next_value.fetch_add(1, Ordering::Relaxed);
         let key = ulid::Ulid::generate().to_string();
@@ -143,7 +143,7 @@ impl<S: Service> World<S> {
         done
     }
 
-    /// Records a violation for a refusal that no ordering of the clients' operations can explain.
+    /// Records a violation for a refusal that can't be explained by any ordering of the clients' operations.
     fn report_unexpected_refusal(&self, operation: &str, refusal: &Refusal) {
         self.add_finding(Finding::new(operation, format!("refused without a reason: {refusal}"), Vec::new()));
     }
@@ -281,8 +281,8 @@ impl<S: Service> Client<S> {
         (outcome, info)
     }
 
-    /// Records a write in a register's history. `to_ret` converts the response or the refusal reason to the model's
-    /// return value, or to `None` if the refusal is unexpected.
+    /// Records a write in a register's history. `to_ret` converts the response, or the reason for a refusal, to the
+    /// model's return value. It returns `None` for an unexpected refusal.
     fn record_write<M: crate::check::Model>(
         &self,
         cell: &TrackedRegister<M>,
@@ -343,8 +343,8 @@ impl<S: Service> Client<S> {
         });
     }
 
-    /// Submits a text with a new idempotency key, using a random `KeyUsage`. Reads the attempts instead if the
-    /// student's list is full.
+    /// Submits a text with a new idempotency key, using a random `KeyUsage`. If the student's list of attempts is full,
+    /// reads that list instead.
     async fn submit(&mut self, round: &Arc<Round>, student: u32) {
         let key = ulid::Ulid::generate().to_string();
         let keyed = Arc::new(TrackedKey { key, round: round.number, student, history: Mutex::default() });
@@ -428,7 +428,8 @@ impl<S: Service> Client<S> {
         }
     }
 
-    /// Records a finished submission as an append to the student's list, unless it is known to have had no effect.
+    /// Records a finished submission as an append to the student's list. Skips a submission that is known to have had
+    /// no effect.
     fn record_append(&self, round: &Round, keyed: &TrackedKey, value: u64) {
         let history = lock(&keyed.history);
         let Some(call) = history.first_call(value) else { return };

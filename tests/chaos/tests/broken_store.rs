@@ -13,7 +13,7 @@ use lectern_chaos::round::lock;
 use lectern_chaos::service::{Answer, Change, Query, ReadResult, Refusal, Service, WriteResult};
 use lectern_chaos::workload::{Client, World};
 
-/// Operations per round. This is enough to trigger flaws that affect 1 in 100 operations.
+/// The number of operations per round. This is enough to trigger flaws that affect 1 in 100 operations.
 const OPERATIONS: u64 = 2_500;
 const ROUNDS: u32 = 2;
 const CLIENTS: u32 = 12;
@@ -87,7 +87,7 @@ impl Store {
         Self { flaw, state: Mutex::new(state) }
     }
 
-    /// Sleeps briefly, so that calls overlap and take effect between their start and end.
+    /// Sleeps briefly, so that calls overlap and each call takes effect at some point between its start and its end.
     async fn network_delay(&self) {
         let millis = lock(&self.state).dice.millis(0, 2);
         tokio::time::sleep(millis).await;
@@ -99,8 +99,8 @@ fn refused(reason: &str) -> Refusal {
 }
 
 impl State {
-    /// Picks the network outcome of a write. For about 1 in 40 keys, the first call is applied but no call ever gets a
-    /// response.
+    /// Decides whether the network delivers a write and its response. For about 1 in 40 keys, the first call is applied
+    /// but no call ever gets a response.
     fn pick_delivery(&mut self, key: &str) -> Delivery {
         if key.bytes().map(u64::from).sum::<u64>().is_multiple_of(40) {
             return if self.keys.contains_key(key) { Delivery::CallLost } else { Delivery::AnswerLost };
@@ -274,8 +274,8 @@ async fn correct_store_passes() {
     assert!(findings.is_empty(), "{}", findings[0]);
 }
 
-/// Returns the violations whose key contains `part`, and panics if there are none. Tries up to `MAX_RUNS` runs, because
-/// a flaw only shows when clients happen to use the same object.
+/// Returns the violations whose key contains `part`, and panics if there are none. Runs the workload up to `MAX_RUNS`
+/// times, because a flaw only shows when clients happen to use the same object.
 async fn expect_findings(flaw: Flaw, part: &str) -> Vec<Finding> {
     let mut last = Vec::new();
     for _ in 0..MAX_RUNS {
@@ -300,7 +300,7 @@ async fn detects_stale_reads_of_all_object_kinds() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn detects_lost_name_writes() {
+async fn detects_lost_changes_to_names() {
     expect_findings(Flaw::LostNames, "name").await;
 }
 

@@ -139,7 +139,7 @@ fn write_applied_twice_is_a_violation() {
 }
 
 #[test]
-fn unanswered_write_explains_revision_gap() {
+fn gap_in_revisions_is_explained_by_an_unanswered_write() {
     let gap = |first: VersionedEntry| versioned_verdict(&[first, save(20, 30, 0, 2, 2), latest(40, 50, 2, 2)]);
     assert_eq!(gap(unanswered_save(0, 0, 1)), Verdict::Linearizable);
     assert_eq!(gap(unanswered_save(35, 0, 1)), Verdict::Violation);
@@ -158,7 +158,7 @@ fn violation_shrinks_to_minimal_history() {
     history.push(read(3_080, 3_090, 12));
     let shown = shrink::smallest(&Register::default(), &history);
     assert_eq!(verdict(&shown), Verdict::Violation);
-    // Three operations remain: the stale read, the write whose value it returned, and one later write.
+    // Three operations remain: the stale read, the write whose value that read returned, and one later write.
     assert_eq!(shown.len(), 3, "{shown:?}");
     let (finding, undecided) = shrink::check_and_shrink("name 1", &Register::default(), &history);
     let finding = finding.expect("a violation is found").to_string();

@@ -10,8 +10,8 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
-/// Returns the directory that contains `lectern-server`: `LECTERN_TEST_BIN` if set (by `scripts/test`), or else the
-/// directory of `lectern-chaos`.
+/// Returns the directory that contains `lectern-server`. This is `LECTERN_TEST_BIN`, which `scripts/test` sets. If that
+/// variable isn't set, it is the directory of `lectern-chaos`.
 fn bin_dir() -> PathBuf {
     let default_dir =
         Path::new(env!("CARGO_BIN_EXE_lectern-chaos")).parent().expect("a program is in a folder").to_owned();
@@ -83,7 +83,8 @@ fn detects_runner_that_checks_the_wrong_submission() {
     assert!(output.status.code() == Some(1) && stderr.contains("its result is wrong"), "{}: {stderr}", output.status);
 }
 
-/// Without namespaces, partitions use proxies. Faults that can't be injected must still be listed in the report.
+/// Without namespaces, the proxies implement partitions. Faults that can't be injected must still be listed in the
+/// report.
 #[test]
 fn run_without_namespaces_uses_proxies() {
     let faults = "isolate_leader,partition_one_way,delay,packet_loss,disk_full";
@@ -111,7 +112,7 @@ fn run_without_namespaces_uses_proxies() {
 }
 
 #[test]
-fn interrupted_run_cleans_up() {
+fn cleans_up_after_an_interrupted_run() {
     for (signal, extra_args) in [(Signal::INT, &[][..]), (Signal::TERM, &["--no-namespaces"])] {
         let dir = tempfile::tempdir().expect("a temporary folder");
         let path = dir.path().to_str().expect("UTF-8");

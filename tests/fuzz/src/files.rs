@@ -57,8 +57,8 @@ pub(crate) fn table(bytes: &[u8]) {
     }
 }
 
-/// Imports questions in QTI 1.2 format. If the input isn't a zip file, it is also imported wrapped in a QTI package.
-/// Both imports must give the same questions.
+/// Imports questions in QTI 1.2 format. If the input isn't a zip file, also wraps the input in a QTI package and
+/// imports that package. Both imports must give the same questions.
 pub(crate) fn qti(bytes: &[u8]) {
     let direct = read_question_bytes(bytes, Some(Format::Qti)).ok();
     if let Some(imported) = &direct {
@@ -86,7 +86,8 @@ fn zipped(files: &[(&str, &[u8])]) -> Option<Vec<u8>> {
     Some(zip.finish().expect("memory takes everything").into_inner())
 }
 
-/// Asserts that the imported questions round-trip, and that each note and question refers to a line within the input.
+/// Asserts that the imported questions are unchanged after being written and parsed again. Also asserts that each note
+/// and question refers to a line within the input.
 fn assert_valid_import(imported: &Imported, bytes: &[u8]) {
     let items = contents(imported);
     // `read_items` rejects a file without questions.
@@ -130,8 +131,8 @@ pub(crate) fn receipt(bytes: &[u8]) {
     }
 }
 
-/// Parses a notebook and converts it to text. Checks that each line of the text maps to a line in a cell, and back
-/// again.
+/// Parses a notebook and converts it to text. Checks that each line of the text maps to a line in a cell, and that the
+/// cell's line maps back to the same line of the text.
 pub(crate) fn notebook(bytes: &[u8]) {
     let Ok(read) = Notebook::read(bytes) else { return };
     let lines = read.text().lines().count();
@@ -144,7 +145,8 @@ pub(crate) fn notebook(bytes: &[u8]) {
     assert!((0..50).filter_map(|line| read.at_file_line(line)).all(|at| at.cell > 0 && at.line > 0));
 }
 
-/// Decodes the name of a zip entry. The result must contain no backslashes, and decoding it again must not change it.
+/// Decodes the name of a zip entry. The decoded name must contain no backslashes, and must not change if it is decoded
+/// again.
 pub(crate) fn packed(bytes: &[u8]) {
     let name = decode_entry_name(bytes);
     assert!(!name.contains('\\') && name.is_empty() == bytes.is_empty(), "{name:?}");
@@ -153,8 +155,8 @@ pub(crate) fn packed(bytes: &[u8]) {
 
 /// Checks that a course archive round-trips.
 ///
-/// If the input isn't a zip file, an archive is built from it. Blank lines separate the files, and the first line of
-/// each file is its name.
+/// If the input isn't a zip file, an archive is built from the input. In that case, blank lines separate the archive's
+/// files, and the first line of each file is its name.
 pub(crate) fn course(bytes: &[u8]) {
     if bytes.starts_with(b"PK") {
         return assert_course_round_trip(bytes);

@@ -1,8 +1,8 @@
 //! Fuzz targets for Lectern's parsers and state machine.
 //!
-//! Each target takes untrusted bytes and panics if the code under test panics or breaks a property, such as a round
-//! trip. Start at `TARGETS`, which lists them all. They are implemented in `domain` (commands and imports), `files`
-//! (file formats) and `texts` (typed and displayed text).
+//! Each target takes untrusted bytes, and panics if the code under test panics or violates a property, such as a round
+//! trip. Start reading at `TARGETS`, which lists all targets. The targets are implemented in `domain` (commands and
+//! imports), `files` (file formats) and `texts` (typed and displayed text).
 //!
 //! `scripts/fuzz` runs the targets under libFuzzer, using the binaries in `libfuzzer/`. `tests/seeds.rs` runs them as
 //! ordinary tests, on the files in `seeds/` and on random mutations of those files.

@@ -60,8 +60,8 @@ pub(crate) fn code(bytes: &[u8]) {
     }
 }
 
-/// Treats the input as a question's correct answer. Splits it into words and numbers, checks their ranges, and
-/// fingerprints it.
+/// Treats the input as a question's correct answer. Splits the answer into words and numbers, checks their byte ranges,
+/// and computes the answer's fingerprint.
 pub(crate) fn answer(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
     assert_valid_ranges(text, words(text).into_iter().map(|word| word.start..word.end));
@@ -108,8 +108,8 @@ pub(crate) fn model_stream(bytes: &[u8]) {
     assert_eq!(read(&[before, after]), read(&[body]));
 }
 
-/// Parses a question drafted by a model. It must have four distinct options, and no empty texts or invisible
-/// characters.
+/// Parses a question drafted by a model. The question must have four distinct options, and must contain no empty texts
+/// or invisible characters.
 pub(crate) fn draft(bytes: &[u8]) {
     const PASSAGE: &str = "A while loop repeats its body as long as its condition is true.";
     let Ok(reply) = str::from_utf8(bytes) else { return };

@@ -15,7 +15,7 @@ fn seeds(name: &str) -> Vec<Vec<u8>> {
 }
 
 #[test]
-fn targets_pass_on_seeds_and_mutations() {
+fn no_target_fails_on_seeds_or_mutations() {
     for (name, run) in TARGETS {
         let seeds = seeds(name);
         for seed in &seeds {

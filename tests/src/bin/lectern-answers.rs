@@ -12,8 +12,8 @@
 //!
 //! Without `--model`, no language model is used. Without `--embedding`, passages are found by keyword search only.
 //!
-//! The lines alternate between the `dev` set, which was used to develop the search, and the `test` set. The last line
-//! of the output is JSON.
+//! The input lines alternate between the `dev` set and the `test` set. The `dev` set was used to develop the search.
+//! The last line of the output is JSON.
 
 use std::error::Error;
 use std::fs;
@@ -131,7 +131,8 @@ fn measure(args: &Args) -> Outcome<Value> {
         .collect();
     let (mut right, mut false_sources, mut sourced, mut model_answers, mut times) = (0, 0, 0, 0, Vec::new());
     let cold_latency = runtime.block_on(async {
-        // The first question makes the tutor index the course. It matches no passage, so the model isn't called.
+        // The first question makes the tutor index the course. This question matches no passage, so the model isn't
+        // called.
         let first = ask(&mut Asker::connect(&tutor.address(), &class, &class.student).await, "Xylophones?").await?;
         if args.embedding.is_some() {
             tutor.await_embeddings(EMBEDDING_TIMEOUT);

@@ -1,8 +1,9 @@
 //! Measures how a snapshot transfer affects a three-node cluster that holds gigabytes of submitted files. One node is
 //! stopped, and is restarted once the log no longer has the entries that the node needs.
 //!
-//! There are two scenarios. In the first, the node has none of the files. In the second, it has all but the newest
-//! files. Each scenario compares the latency of small writes during the catch-up with a baseline taken just before.
+//! There are two scenarios. In the first, the stopped node has none of the files. In the second, it has all but the
+//! newest files. Each scenario measures the latency of small writes during the catch-up, and compares it with the
+//! latency just before the catch-up.
 
 use std::error::Error;
 use std::fs;
@@ -24,7 +25,7 @@ type Outcome<T> = Result<T, Box<dyn Error + Send + Sync>>;
 const MIB: u64 = 1 << 20;
 /// The size of each submitted file.
 const FILE_MIB: u64 = 64;
-/// The number of files per student. It keeps each student below the quota of 1 GiB.
+/// The number of files per student. This limit keeps each student below the quota of 1 GiB.
 const FILES_PER_STUDENT: u64 = 12;
 /// The number of students who save drafts during the measurement.
 const WRITERS: usize = 4;
@@ -151,8 +152,8 @@ impl Benchmark {
         self.runtime.block_on(client.status_of(&address)).ok()?.self_
     }
 
-    /// Stops the lagging node and submits `mib` MiB. Then waits until the leader has compacted its log past the node's
-    /// last applied entry.
+    /// Stops the lagging node and submits `mib` MiB of files. Then waits until the leader has compacted its log past
+    /// the lagging node's last applied entry.
     fn fall_behind(&mut self, mib: u64) -> Outcome<()> {
         self.class.cluster.await_caught_up();
         let missed_from = self.status(LAGGING_NODE).ok_or("the node is gone")?.applied_index;

@@ -1,6 +1,6 @@
-//! Measures how much one degraded ("limping") node slows down writes in a cluster of three. The node is paused, has a
-//! slow disk (as follower or leader), can't send, or can't receive. With `--full-load`, the program instead counts the
-//! elections in a healthy cluster under full load. The program starts its own cluster.
+//! Measures how much one degraded ("limping") node slows down writes in a cluster of three. The faults are tested in
+//! turn: the node is paused, has a slow disk (as follower or leader), can't send, or can't receive. With `--full-load`,
+//! the program instead counts the elections in a healthy cluster under full load. The program starts its own cluster.
 //!
 //! ```text
 //! lectern-limp                      each kind of limp for 20 seconds, each between two quiet times
@@ -25,7 +25,7 @@ use serde_json::{Map, Value, json};
 const FAULTY_NODE: u32 = 3;
 /// The delay added to each sync on a slow disk, as a range in milliseconds.
 const SLOW_DISK: &str = "50-200";
-/// A new leader keeps its leadership for at least this long before it hands over, even if its disk is slow.
+/// A new leader waits at least this long before it hands over leadership, even if its disk is slow.
 const MIN_LEADER_TENURE: Duration = Duration::from_secs(10);
 
 /// Measure how much a degraded node slows down a cluster.
@@ -73,8 +73,8 @@ const FAULTS: [Fault; 5] = [
     Fault { name: "deaf", on_leader: false, begin: Field::deafen, end: Field::heal },
 ];
 
-/// A three-node cluster and the state that the writers share. All peer connections of the faulty node go through
-/// proxies.
+/// A three-node cluster, together with the state that is shared by the writers. All peer connections of the faulty node
+/// go through proxies.
 struct Field {
     class: Class,
     /// The proxies for connections from the faulty node to its peers.
@@ -178,7 +178,7 @@ impl Field {
     }
 
     /// Compares the latency during each fault with a baseline taken before and after the fault. Returns the results,
-    /// and whether all of them are within the limit.
+    /// and whether every latency is at most `within` times its baseline.
     fn measure_faults(&mut self, time: Duration, within: f64) -> (Value, bool) {
         self.measure(Duration::from_secs(2));
         let (mut limps, mut good) = (Map::new(), true);

@@ -1,5 +1,5 @@
-//! Measures the tutor's overhead: the time from when a question is asked until the model receives it. The tutor has at
-//! least 10,000 chunks of material to search. This program starts its own cluster.
+//! Measures the tutor's overhead: the time from when a question is asked until the model receives the question. The
+//! tutor has at least 10,000 chunks of material to search. This program starts its own cluster.
 //!
 //! ```text
 //! lectern-overhead SECTIONS.jsonl QUERIES.jsonl
@@ -98,7 +98,7 @@ fn measure(args: &Args) -> Outcome<Value> {
 /// Starts three nodes and a tutor, and adds `COPIES` copies of the book to the course.
 fn school(book: &str) -> TutoredClass {
     let mut cluster = Cluster::bootstrap(3);
-    // Disable the nodes' search indexes. Otherwise the nodes would compete with the tutor for CPU while building them.
+    // Disable the nodes' search indexes. Building those indexes would take CPU time away from the tutor.
     cluster.extra_config = "[limits]\nsearch_mib = 0\n".into();
     let class = Class::with_cluster(cluster);
     let book = class.file("book.md", book);

@@ -1,5 +1,5 @@
-//! A minimal full-screen program built on `lectern_tui_kit`. Terminal tests use it for behaviour that can't be
-//! triggered in the real programs, such as a panic.
+//! A minimal full-screen program built on `lectern_tui_kit`. Terminal tests use this program for behaviour that can't
+//! be triggered in the real programs, such as a panic.
 
 use std::fmt;
 use std::process::ExitCode;

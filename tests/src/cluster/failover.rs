@@ -27,8 +27,8 @@ impl Cluster {
         (operation, leader)
     }
 
-    /// Restarts a killed node and waits until it has caught up. Returns its endpoint, so that the test can check that
-    /// the node received the changes it missed.
+    /// Restarts a killed node and waits until it has caught up. Returns the node's endpoint, so that the test can check
+    /// that the node received the changes it missed.
     pub fn restart_and_catch_up(&mut self, node: u32) -> String {
         self.start_node(node);
         self.await_caught_up();

@@ -151,16 +151,16 @@ impl Cluster {
         self.monitor().run(&["members", "await", &node.to_string(), "--within", &within]).ok();
     }
 
-    /// Removes a node with the operator's `remove` command. Waits until it is off the member list and its process has
-    /// exited.
+    /// Removes a node with the operator's `remove` command. Waits until the node is off the member list and its process
+    /// has exited.
     pub fn remove_node(&mut self, node: u32) {
         self.retry_as_operator(&["remove", &node.to_string(), "--yes"]);
         wait::until(&format!("node {node} to have left"), TIMEOUT, || self.member(node).is_null().then_some(()));
         self.retire(node);
     }
 
-    /// Marks a node as removed, so that the harness ignores it from now on. If it is still running, waits for it to
-    /// exit.
+    /// Marks a node as removed, so that the harness ignores the node from now on. If the node is still running, waits
+    /// for it to exit.
     pub fn retire(&mut self, node: u32) {
         self.removed.insert(node);
         if self.nodes[node as usize - 1].is_some() {

@@ -65,8 +65,8 @@ impl Person {
 }
 
 impl RunResult {
-    /// Returns `field` of every item in the JSON array `list`, in order and as strings. The field can be a path, as in
-    /// `column("enrollments", "person/username")`.
+    /// Returns the value of `field` for each item in the JSON array named `list`. The values are returned in order, as
+    /// strings. The field can be a path, as in `column("enrollments", "person/username")`.
     #[track_caller]
     pub fn column(self, list: &str, field: &str) -> Vec<String> {
         let printed = self.json();

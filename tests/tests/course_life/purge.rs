@@ -1,9 +1,9 @@
 //! Tests that deleted text is removed from every file on every node and runner.
 //!
-//! RocksDB and the search index compress their files, and a search through the files can miss compressed text. So each
-//! text here is random, because compression leaves random text unchanged. Any 12 bytes of a text count as a match. Two
-//! control checks show that the file search works. Before the deletion, it must find each text. After the deletion, it
-//! must still find a classmate's texts in the rewritten files.
+//! The test scans the files for the deleted text. RocksDB and the search index compress their files, so a scan could
+//! miss compressed text. Each text here is therefore random, because compression leaves random text unchanged. Any 12
+//! consecutive bytes of a text count as a match. Two control checks show that the scan works. Before the deletion, the
+//! scan must find each text. After the deletion, the scan must still find a classmate's texts in the rewritten files.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -40,7 +40,8 @@ fn files_with(folder: &Path, word: &str) -> Vec<PathBuf> {
     found
 }
 
-/// Returns the folders in a node's data directory, such as `log`, that contain a part of `word`.
+/// Returns the names of the folders, such as `log`, that contain a part of `word`. Only looks in the node's data
+/// directory.
 fn folders_with(class: &Class, node: u32, word: &str) -> BTreeSet<String> {
     let root = class.cluster.data_dir(node);
     let top = |path: PathBuf| path.strip_prefix(&root).ok()?.iter().next()?.to_str().map(str::to_owned);
@@ -57,8 +58,8 @@ fn assert_gone(folder: &Path, words: &[String]) {
 /// A student whose username, name and texts are random words.
 struct Student {
     username: String,
-    /// The words that the search index stores. The index keeps titles only as search terms, in the same segments as
-    /// these words.
+    /// The words that the search index stores. Titles are only indexed as search terms, but those terms are in the same
+    /// index segments as these words.
     searchable: Vec<String>,
     /// All of the student's random words.
     words: Vec<String>,
@@ -71,7 +72,8 @@ impl Student {
                 .map(|part| word(&format!("{seed} {part}")));
         let person: Person = class.cluster.account(&class.admin, &username, &name).with_program("lectern-student");
         class.instructor.run(&["roster", "add", "cs101", &username]).ok();
-        // A small file is stored in a RocksDB table file, and a large file is stored in a blob file.
+        // The content of a small submitted file is stored in a RocksDB table file. The content of a large one is stored
+        // in a blob file.
         class.file(&format!("{seed}/small"), &small);
         let filler: String = (0..200).map(|line| word(&format!("{seed} {line}")) + "\n").collect();
         class.file(&format!("{seed}/large"), format!("{large}\n{filler}"));

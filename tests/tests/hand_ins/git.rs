@@ -88,7 +88,7 @@ fn pushing_a_commit_twice_submits_it_once() {
     let names = shown["files"].as_array().expect("files").iter().map(|file| file["name"].as_str());
     assert_eq!(names.collect::<Vec<_>>(), [Some("src/days.py"), Some("starter.py")]);
 
-    // Force-pushing an earlier commit creates a new attempt, because the student wants that commit to count.
+    // Force-pushing an earlier commit creates a new attempt, because the student wants that commit to be graded.
     clone.commit("src/days.py", "print(2)\n");
     clone.push(&[]);
     clone.git(&["reset", "--quiet", "--hard", "HEAD~"]).ok();

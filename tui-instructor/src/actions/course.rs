@@ -5,7 +5,7 @@ use lectern_tui_kit::shared::{discussion, search};
 
 use super::{ADD, BANK, DELETE, EDIT, QUIZ, TOPICS};
 
-/// Actions that switch to each tab of the course screen, bound to the keys 1 to 8.
+/// One action per tab of the course screen. The keys 1 to 8 switch to these tabs.
 pub const SECTIONS: [Action; 8] = [
     Action::new("assignments", &["1"], "assignments", "Assignments of the course."),
     Action::new("people", &["2"], "people", "People of the course."),
@@ -59,10 +59,10 @@ pub const OUTAGES_SCOPE: Scope = Scope { name: "outages", title: "Outages", grou
 pub const MORE_TIME: Action = Action::new("more", &["+", "l", "right"], "more time", "Give an hour more.").in_bar();
 /// Shortens the extension for an outage by one hour.
 pub const LESS_TIME: Action = Action::new("less", &["-", "h", "left"], "less time", "Give an hour less.");
-/// Adds half a day to the range of dates that are extended after an outage.
+/// After an outage, dates within a certain period are extended. This action lengthens that period by half a day.
 pub const MORE_DATES: Action =
     Action::new("further", &[">"], "later dates, too", "Include dates up to half a day later.").in_bar();
-/// Removes half a day from the range of dates that are extended after an outage.
+/// After an outage, dates within a certain period are extended. This action shortens that period by half a day.
 pub const FEWER_DATES: Action = Action::new("nearer", &["<"], "fewer dates", "Exclude the last half day of dates.");
 /// Extends the listed dates to make up for an outage.
 pub const EXTEND: Action = Action::new("extend", &["ctrl-s"], "extend …", "Extend the dates that are shown.").in_bar();

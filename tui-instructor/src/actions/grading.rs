@@ -18,7 +18,8 @@ pub const GRADERS: Action =
 const GRADERS_GROUP: Group = Group { name: "graders", title: "Graders", actions: &[EDIT] };
 /// Key bindings for an assignment's list of graders.
 pub const GRADERS_SCOPE: Scope = Scope { name: "graders", title: "Graders", groups: &[&GRADERS_GROUP, &ROWS] };
-/// Edits the assignment. The submission list uses this instead of `EDIT`, because the selected row is a student.
+/// Edits the assignment. The submission list uses this action instead of `EDIT`, because its selected row is a student,
+/// not the assignment.
 pub const EDIT_ASSIGNMENT: Action =
     Action::new("edit", &["e"], "edit", "Change the assignment's title, points, dates and submission types.").in_bar();
 /// Opens the assignment's rubric.
@@ -56,8 +57,8 @@ pub const RUBRIC_SCOPE: Scope = Scope { name: "rubric", title: "Rubric", groups:
 
 /// Saves the grade and moves to the next student.
 pub const NEXT: Action = Action::new("next", &["n", "enter"], "next", "Save and go to the next student.").in_bar();
-/// Saves the grade and moves to the next student, even while typing feedback. The key is alt-n, because a terminal can
-/// report Esc followed by n as alt-n.
+/// Saves the grade and moves to the next student, even while the grader is typing feedback. The key is alt-n, because a
+/// terminal may report the two keys Esc and n as a single alt-n.
 pub const NEXT_FROM_TEXT: Action = Action::new(
     "next-from-text",
     &["alt-n"],

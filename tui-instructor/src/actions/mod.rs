@@ -1,7 +1,7 @@
 //! The actions and key bindings of the instructor program.
 //!
-//! Each action is declared once. This file holds the actions that several screens share, and `SCOPES`, which lists the
-//! key bindings of every screen.
+//! Each action is declared once. This file holds the actions that several screens share. It also holds `SCOPES`, which
+//! lists the key bindings of every screen.
 
 mod course;
 mod gradebook;

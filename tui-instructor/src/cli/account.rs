@@ -28,7 +28,7 @@ pub enum AccountCommand {
     Update(UpdateAccountArgs),
     /// Import accounts from a `users.csv` in Canvas's SIS format.
     ///
-    /// Rows with mistakes are listed, and the others are imported.
+    /// Rows with mistakes are listed, and the other rows are imported.
     Import {
         /// The file; `-` for standard input.
         file: PathBuf,
@@ -79,13 +79,13 @@ pub enum AccountCommand {
     Links,
     /// Link an account to a person at your institution, or relink all accounts of a provider.
     ///
-    /// The person's next sign-in completes the link. That revokes the account's password, earlier sign-ins, tokens and
+    /// The person's next sign-in completes the link, and revokes the account's password, earlier sign-ins, tokens and
     /// ssh keys.
     Link(LinkArgs),
     /// Unlink an account, or all accounts of a provider.
     ///
-    /// This revokes their sign-ins, tokens and ssh keys. If you unlink a single account, only `account link` can link
-    /// it to the same person again.
+    /// The accounts lose their sign-ins, tokens and ssh keys. If you unlink a single account, only `account link` can
+    /// link it to the same person again.
     Unlink(UnlinkArgs),
     /// Revoke an account's sign-ins, tokens, ssh keys and one-time code.
     ///

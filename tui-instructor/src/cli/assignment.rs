@@ -40,7 +40,7 @@ impl From<WorkType> for v1::SubmissionType {
 }
 
 /// The highest level of help that the tutor gives on a graded assignment while the student can still submit. The tutor
-/// starts with a hint, and each recorded attempt unlocks one more level.
+/// starts with a hint. Each recorded attempt by the student unlocks one more level.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CeilingArg {
     /// The tutor's own setting.
@@ -148,7 +148,7 @@ pub enum AssignmentCommand {
         /// The new assignment's settings.
         #[command(flatten)]
         settings: SettingsArgs,
-        /// A folder of starter code. Its files go to the top of each student's folder.
+        /// A folder of starter code. Its files are placed directly in each student's folder.
         #[arg(long, value_name = "DIR")]
         starter: Option<PathBuf>,
         /// A file or folder to attach; may be given several times. A folder keeps its name.
@@ -162,7 +162,8 @@ pub enum AssignmentCommand {
         /// The settings to change.
         #[command(flatten)]
         settings: SettingsArgs,
-        /// A folder of starter code. Its files replace all attachments, and go to the top of each student's folder.
+        /// A folder of starter code. Its files replace all attachments, and are placed directly in each student's
+        /// folder.
         #[arg(long, value_name = "DIR")]
         starter: Option<PathBuf>,
         /// A file or folder to attach; may be given several times. Replaces the current attachments.

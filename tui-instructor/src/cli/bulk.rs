@@ -13,8 +13,8 @@ use super::ReasonArg;
 pub enum BulkCommand {
     /// Import grades from a CSV file.
     ///
-    /// Lectern reads gradebooks from Lectern, Canvas, Moodle, Gradescope and nbgrader, and any file with a student
-    /// column and a score column. Cells with mistakes are listed, and the others are imported.
+    /// The file can be a gradebook from Lectern, Canvas, Moodle, Gradescope or nbgrader, or any file with a student
+    /// column and a score column. Cells with mistakes are listed, and the other cells are imported.
     Import {
         /// An assignment, or a course if the file has a column for each assignment.
         scope: ScopeArg,
@@ -101,7 +101,7 @@ pub struct RuleKind {
     /// Raise all scores below this value to this value.
     #[arg(long, value_parser = format::parse_points)]
     pub at_least: Option<i64>,
-    /// Give this score to students who submitted nothing by their due date and have no grade.
+    /// Give this score to students who have no grade and submitted nothing by their due date.
     #[arg(long, value_parser = format::parse_points)]
     pub missing: Option<i64>,
 }

@@ -59,10 +59,10 @@ pub struct TestsArgs {
     /// A zip or a folder with public tests. Students can read all its files, and run the tests with `check run`.
     #[arg(long, value_name = "BUNDLE", requires = "bundle")]
     pub public: Option<PathBuf>,
-    /// A folder with your solution. The tests are set only if the solution gets full points and two runs agree.
+    /// A folder with your solution. The tests are set only if it gets full points, with the same results in two runs.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub solution: Option<PathBuf>,
-    /// A folder with the starter code. The tests are set only if this code gets a score, and it is below full points.
+    /// A folder with the starter code. The tests are set only if they give this code a score below full points.
     #[arg(long, value_name = "DIR", requires = "solution")]
     pub starter: Option<PathBuf>,
 }
@@ -79,8 +79,8 @@ pub struct CheckerArgs {
     /// The tests that score a rubric criterion, by name, number or tag; may be given several times.
     #[arg(long = "criterion", value_name = "KEY=TEST,…")]
     pub criteria: Vec<CriterionArg>,
-    /// How many results a student sees in 24 hours; 0 for all. Further work is still checked, but its results are shown
-    /// later.
+    /// How many results a student can see per 24 hours; 0 for no limit. Further submissions are still checked, but
+    /// their results are shown later.
     #[arg(long, value_name = "N")]
     pub results_per_day: Option<u32>,
     /// Count the attempt with the best result instead of the latest; --best-counts=false turns this off.
@@ -174,7 +174,7 @@ pub enum CheckerCommand {
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// Run the current tests on every attempt that counts. You see which scores rise and fall before anything changes.
+    /// Run the current tests on every attempt that counts. You preview the new scores before anything changes.
     Rerun {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn time_limit_rejects_fractions_and_long_times() {
+    fn fractional_or_too_long_time_limit_is_rejected() {
         assert_eq!(parse_time_limit("90s"), Ok(Duration::from_secs(90)));
         assert!(parse_time_limit("11m").is_err() && parse_time_limit("500ms").is_err());
     }

@@ -6,7 +6,7 @@ use lectern_cli::args::{AssignmentRef, CourseArg};
 /// The `comment` subcommands, for saved comments and for comments on lines of a submission.
 #[derive(Subcommand, Debug)]
 pub enum CommentCommand {
-    /// List your saved comments in a course, and the comments shared by all graders.
+    /// List your saved comments in a course, and the comments that are shared with all graders.
     List {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -35,7 +35,7 @@ pub enum CommentCommand {
     },
     /// Comment on a line of a student's work.
     ///
-    /// The student sees it with the posted grade.
+    /// The student sees the comment once the grade is posted.
     Line {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

@@ -55,7 +55,8 @@ pub enum CourseCommand {
     },
     /// Delete a course permanently.
     ///
-    /// Its short name can be used again. If the course has students' work, complete it instead, or use --with-work.
+    /// Its short name becomes free again. If the course has students' work, use `course complete` instead, or pass
+    /// --with-work.
     Delete {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -100,7 +101,7 @@ pub enum CourseCommand {
     Export(ExportCourseArgs),
     /// Create a course from an exported file.
     ///
-    /// Students see it after `course publish`. If the import is interrupted, run it again to continue.
+    /// Students see the course after `course publish`. If the import is interrupted, run the command again to continue.
     Import(ImportCourseArgs),
     /// Copy a course to another term, and move its dates.
     ///
@@ -197,7 +198,7 @@ pub struct RetentionArgs {
     /// Follow the rule for all courses again.
     #[arg(long, requires = "course", conflicts_with_all = ["months", "keep"])]
     pub default: bool,
-    /// The minimum number of months that every course must keep work (administrators); 0 for no minimum.
+    /// Make every course keep work for at least this many months (administrators); 0 for no minimum.
     #[arg(long, value_name = "N", conflicts_with = "course")]
     pub least: Option<u32>,
     /// Only show what would be deleted in the named course, and when.
@@ -210,7 +211,7 @@ pub struct RetentionArgs {
 pub struct ExportCourseArgs {
     /// The course, such as `cs101`.
     pub course: CourseArg,
-    /// The output file; by default named after the course, such as `cs101.zip`, in this folder.
+    /// The output file; by default named after the course, such as `cs101.zip`, in the current folder.
     #[arg(long, short)]
     pub output: Option<PathBuf>,
     /// Also export the roster. `course import` ignores the roster.

@@ -1,4 +1,5 @@
-//! Arguments of the `late-work` subcommands (alias `extension`), for work sent after an assignment closed.
+//! Arguments of the `late-work` subcommands (alias `extension`), which handle work that was sent after an assignment
+//! closed.
 
 use clap::Subcommand;
 use lectern_cli::args::{CourseArg, ScopeArg};

@@ -37,8 +37,8 @@ pub enum GradeCommand {
         /// Whether to waive the late deduction; by default unchanged.
         #[arg(long)]
         waive_late: Option<bool>,
-        /// For teams: whether the grade applies only to this student; by default unchanged. Such a grade is kept when
-        /// the team is graded again.
+        /// For teams: whether the grade applies only to this student; by default unchanged. An individual grade is kept
+        /// when the team is graded again.
         #[arg(long)]
         only: Option<bool>,
         /// The grade revision that your change is based on; by default the latest.
@@ -54,7 +54,7 @@ pub enum GradeCommand {
     Mark(MarkArgs),
     /// Set a student's final grade instead of the calculated one.
     ///
-    /// Students see it when the course is completed.
+    /// The student sees this grade once the course is completed.
     Final {
         /// The course, such as `cs101`.
         course: CourseArg,

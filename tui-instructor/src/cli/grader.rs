@@ -5,7 +5,7 @@ use lectern_cli::args::AssignmentRef;
 
 use super::ReasonArg;
 
-/// The `grader` subcommands. They only divide the work: any staff member may still grade any student.
+/// The `grader` subcommands, which divide the grading among the staff. Any staff member may still grade any student.
 #[derive(Subcommand, Debug)]
 pub enum GraderCommand {
     /// List graders with their progress, their mean grade, and the work that they are viewing.

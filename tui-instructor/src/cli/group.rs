@@ -15,7 +15,7 @@ pub struct GroupArgs {
     /// The weight in percent, such as 40; 0 for none.
     #[arg(long, value_parser = format::parse_percent)]
     pub weight: Option<i64>,
-    /// Whether the group is extra credit: a weight of 5 adds up to 5 %, and never lowers a grade.
+    /// Whether the group is extra credit. A weight of 5 then adds at most 5 %, and the group never lowers a grade.
     #[arg(long)]
     pub bonus: Option<bool>,
     /// How many of the lowest scores to drop.

@@ -124,8 +124,8 @@ pub enum ItemCommand {
     },
     /// Import questions from another system.
     ///
-    /// Lectern reads QTI 1.2 from Canvas and others (.zip, .imscc, .xml), and GIFT and XML from Moodle. Questions that
-    /// can't be imported are listed with their line number, and the others are added.
+    /// Lectern reads QTI 1.2 from Canvas and other systems (.zip, .imscc, .xml), and Moodle's GIFT and XML formats.
+    /// Questions that can't be imported are listed with their line number, and the rest are added.
     Import {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -156,7 +156,7 @@ pub enum ItemCommand {
     },
     /// Archive a question.
     ///
-    /// Quizzes no longer draw the question, and you can't add it to a quiz.
+    /// Quizzes no longer pick the question at random, and you can't add it to a quiz.
     Archive {
         /// The question, such as `cs101/12`.
         item: NumberedArg,
@@ -167,7 +167,7 @@ pub enum ItemCommand {
         /// The question, such as `cs101/12`.
         item: NumberedArg,
     },
-    /// Let the tutor's model draft questions on a material.
+    /// Have the tutor's model draft questions about a course material.
     ///
     /// Only the staff see the drafts. List them with `question list --drafted`, then use `question approve` or
     /// `question archive`.
@@ -188,7 +188,7 @@ pub enum ItemCommand {
     },
     /// Let students practise questions.
     ///
-    /// A question that an open quiz can still ask is held back until that quiz closes.
+    /// If an open quiz can still ask a question, that question is held back until the quiz closes.
     Release(ReleaseArgs),
     /// Stop students from practising questions.
     Withdraw(ReleaseArgs),

@@ -1,4 +1,4 @@
-//! Arguments of the `outage` subcommands, which list outages and extend the dates that they affected.
+//! Arguments of the `outage` subcommands, which list outages and extend the affected dates.
 
 use std::time::Duration;
 

@@ -1,5 +1,5 @@
-//! Arguments of the `extend` subcommands (alias `override`), which change dates and attempts for a student or section,
-//! or excuse a student.
+//! Arguments of the `extend` subcommands (alias `override`). They change the dates and the number of attempts for a
+//! student or section, or excuse a student.
 
 use clap::{Args, Subcommand};
 use lectern_cli::args::AssignmentRef;

@@ -22,7 +22,7 @@ pub struct PolicyArgs {
     /// for no letter grades.
     #[arg(long)]
     pub scheme: Option<String>,
-    /// The deduction per hour or day late, in percent of the points; 0 for none. Lateness is rounded up.
+    /// The deduction per hour or day late, in percent of the points; 0 for none. A started hour or day counts in full.
     #[arg(long, value_parser = format::parse_percent)]
     pub late_percent: Option<i64>,
     /// Whether to deduct by the hour or by the day.

@@ -14,7 +14,7 @@ const EXAMPLE: &str = concat!("An example of the file:\n\n", include_str!("examp
 #[derive(Args, Debug, Default)]
 #[group(required = true, multiple = false)]
 pub struct RegradeArgs {
-    /// Also accept these options, by their number in the question, such as 2 or 1,3.
+    /// Also count these answer options as correct. Give their numbers, such as 2 or 1,3.
     #[arg(long, value_delimiter = ',')]
     pub also_right: Vec<u32>,
     /// Also accept this typed answer.
@@ -83,8 +83,8 @@ pub enum QuizCommand {
         #[arg(long, default_value_t = 0)]
         attempt: u32,
     },
-    /// Show statistics for each question: how often it was asked and answered correctly, its discrimination, and the
-    /// options chosen.
+    /// Show statistics for each question: how often it was asked and answered correctly, its discrimination index, and
+    /// which options students chose.
     Statistics {
         /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,

@@ -55,7 +55,7 @@ impl From<StateArg> for v1::EnrollmentState {
 pub enum RosterCommand {
     /// Import people from Canvas's SIS files, or from a registrar's class list.
     ///
-    /// SIS files can be given one by one or in a zip file. Rows with mistakes are listed, and the others are imported.
+    /// Give SIS files separately or in one zip file. Rows with mistakes are listed, and the other rows are imported.
     Import {
         /// The course, such as `cs101`.
         #[arg(required_unless_present = "all")]
@@ -134,7 +134,7 @@ pub enum RosterCommand {
         /// The section; by default the course's default section. May be given several times.
         #[arg(long)]
         section: Vec<String>,
-        /// For a teaching assistant: limit them to this section's students. May be given several times.
+        /// Limit a teaching assistant to the students of this section; may be given several times.
         #[arg(long, value_name = "SECTION")]
         only_section: Vec<String>,
         /// Send an invitation. The person is enrolled when they accept it.
@@ -180,7 +180,7 @@ pub enum RosterCommand {
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// Give a student extra time in all quizzes of the course, including later ones.
+    /// Give a student extra time in all current and future quizzes of the course.
     ExtraTime {
         /// The course, such as `cs101`.
         course: CourseArg,

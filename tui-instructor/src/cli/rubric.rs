@@ -7,7 +7,8 @@ use lectern_cli::args::AssignmentRef;
 
 use super::ReasonArg;
 
-/// The `rubric` subcommands. A rubric lists criteria with points and levels, and students see it before they submit.
+/// The `rubric` subcommands. A rubric lists criteria with points and levels. Students see the rubric before they
+/// submit.
 #[derive(Subcommand, Debug)]
 pub enum RubricCommand {
     /// Show the rubric of an assignment.
@@ -15,7 +16,7 @@ pub enum RubricCommand {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
-    /// Print the rubric as a TOML file for `rubric set`, or an example if there is no rubric.
+    /// Print the rubric as a TOML file for `rubric set`. If there is no rubric, print an example.
     File {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

@@ -23,8 +23,8 @@ pub enum SimilarCommand {
         #[arg(long, default_value_t = 50)]
         limit: usize,
     },
-    /// Open a case about a pair: a thread for staff who can see both students. Until then, the server stores nothing
-    /// about the comparison.
+    /// Open a case about a pair. A case is a thread for the staff who can see both students. The server stores nothing
+    /// about the comparison until you open a case.
     Case {
         /// The file that JPlag wrote, such as similar.jplag.
         result: PathBuf,

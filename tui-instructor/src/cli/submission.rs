@@ -31,8 +31,8 @@ pub enum SubmissionCommand {
     /// Choose which attempt counts for a student and their team.
     ///
     /// Students can't choose once the assignment closes or the grade is posted. A grade from automatic tests switches
-    /// to the chosen attempt. If a person graded another attempt, that grade stays and the work returns to the grading
-    /// queue.
+    /// to the chosen attempt. If another attempt was graded by hand, that grade stays and the work returns to the
+    /// grading queue.
     Choose {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
@@ -63,7 +63,7 @@ pub enum SubmissionCommand {
     },
     /// Save one student's files, or everyone's work with a folder for each student.
     ///
-    /// Run it again to get newer work.
+    /// Run the command again to get newer work.
     Fetch {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

@@ -30,7 +30,7 @@ pub enum TermCommand {
     },
     /// Delete a term (administrators).
     ///
-    /// The term's courses are kept, and still show its name.
+    /// The term's courses are kept, and still show the term's name.
     Delete {
         /// The term's name or id.
         term: String,

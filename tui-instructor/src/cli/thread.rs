@@ -15,10 +15,10 @@ pub enum ThreadCommand {
     /// The subcommands that let the staff endorse answers.
     #[command(flatten)]
     Endorse(tutor::EndorseCommand),
-    /// Publish a question with its answer, for the course and the tutor.
+    /// Publish a question and its answer to the course and the tutor.
     ///
     /// The tutor shows the answer to students who ask the same question. The new thread is posted under your name, and
-    /// doesn't mention the student who asked.
+    /// doesn't mention the student who first asked.
     Publish(published::PublishArgs),
     /// Hide a message, such as a posted solution.
     ///

@@ -54,7 +54,7 @@ async fn show(user: String, session: &Session) -> Result<()> {
     })
 }
 
-/// Erases an account. This can't be undone, so it first asks for confirmation unless `yes` is set.
+/// Erases an account. Erasing can't be undone, so the user is asked to confirm unless `yes` is set.
 async fn erase(user: String, reason: String, with_work: bool, yes: bool, session: &Session) -> Result<()> {
     let found = session.call(v1::GetUserRequest { user }).await?.user.unwrap_or_default();
     let consequences = if with_work {

@@ -111,8 +111,8 @@ async fn update(
     assignment::show_settings(&changed, session).await
 }
 
-/// Returns the settings of a new assignment: published, worth 100 points, accepting text or files, with grades hidden
-/// until posted.
+/// Returns the default settings of a new assignment. The assignment is published, is worth 100 points, and accepts text
+/// or files. Its grades are hidden until they are posted.
 pub fn default_settings(slug: &str) -> v1::AssignmentSettings {
     v1::AssignmentSettings {
         title: slug.to_owned(),

@@ -113,9 +113,10 @@ async fn warn_about_attached_folder(place: &AssignmentRef, bundle: &Path, sessio
     Ok(())
 }
 
-/// If a solution was given, runs the tests and the public tests locally against the solution and the starter code.
+/// Runs the tests and the public tests locally, against both the solution and the starter code. Does nothing if no
+/// solution was given.
 ///
-/// Returns the solution's maximum score, unless the tests have no points.
+/// Returns the maximum score that the tests report for the solution, or `None` if the tests have no points.
 async fn verify(tests: &TestsArgs, limits: Option<v1::CheckLimits>, allow_setup: bool) -> Result<Option<i64>> {
     let Some(solution) = &tests.solution else { return Ok(None) };
     let scratch = Scratch::new()?;
@@ -140,7 +141,7 @@ async fn verify(tests: &TestsArgs, limits: Option<v1::CheckLimits>, allow_setup:
     Ok(Some(max_score).filter(|max_score| *max_score > 0))
 }
 
-/// Builds the request that sets an assignment's checker, or removes it if `settings` is `None`.
+/// Builds the request that sets an assignment's checker. If `settings` is `None`, the request removes the checker.
 pub fn request(
     target: &AssignmentRef,
     settings: Option<v1::CheckerSettings>,
@@ -392,7 +393,7 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
     let found = get(target, session).await?;
     let version = found.checker.as_ref().map(|checker| checker.version);
     let started = match found.rerun.filter(|rerun| !rerun.applied) {
-        // If an interrupted command started a rerun, resume that rerun, unless the tests have changed.
+        // Resume a rerun that an interrupted command started, unless the tests have changed since then.
         Some(started) if Some(started.version) == version => started,
         older => {
             if let Some(older) = older {

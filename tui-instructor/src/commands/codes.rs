@@ -25,7 +25,8 @@ pub fn to_csv(codes: &[v1::IssuedCode]) -> Vec<u8> {
 /// The message shown when no codes were created.
 pub const NO_CODES: &str = "No codes were created: everyone has signed in already or has a valid code.";
 
-/// Explains how many people got no code, and how they can get one. Returns `None` if nobody was skipped.
+/// Explains how many people were skipped when codes were issued, and how they can get a code. Returns `None` if nobody
+/// was skipped.
 pub fn describe_skipped(response: &v1::IssueCodesResponse) -> Option<String> {
     let others = [
         (response.kept, "an earlier code is still valid. To replace it, give their names."),

@@ -64,7 +64,7 @@ pub async fn run(command: CommentCommand, session: &Session) -> Result<()> {
 }
 
 /// Converts a line number in a notebook's raw file to a cell and a line in that cell, because notebooks are displayed
-/// by cell. Returns the position unchanged if it already has a cell, or if the file isn't a notebook.
+/// by cell. Returns the position unchanged if the position already names a cell, or if the file isn't a notebook.
 async fn to_cell_position(file: &v1::FileRef, (cell, line): (u32, u32), session: &Session) -> Result<(u32, u32)> {
     if cell > 0 || !is_notebook(&file.name) {
         return Ok((cell, line));

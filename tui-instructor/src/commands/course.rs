@@ -87,7 +87,8 @@ struct DeleteOptions {
     yes: bool,
 }
 
-/// Deletes a course. This can't be undone, so the user must confirm by typing its short name, unless `--yes` was given.
+/// Deletes a course. Deletion can't be undone, so the user must confirm by typing the course's short name, unless
+/// `--yes` was given.
 async fn delete(course: &CourseArg, options: DeleteOptions, session: &Session) -> Result<()> {
     let found = course::get(course, session).await?;
     let (slug, title) = (found.slug, text::clean(&found.title));

@@ -53,13 +53,13 @@ fn grade_rule(args: &RuleArgs) -> v1::GradeRule {
     }
 }
 
-/// Wraps a curve or an undo as a `GradeImport` with no excused students or notes.
+/// Wraps a curve or an undo in a `GradeImport`. The result has no excused students and no notes.
 fn without_file(what: What) -> GradeImport {
     GradeImport { what: Some(what), ..GradeImport::default() }
 }
 
-/// Previews a bulk grade change, then applies exactly the previewed plan unless `--preview` was given. An undo with an
-/// empty id undoes the latest change.
+/// Previews a bulk grade change, then applies exactly the previewed plan unless `--preview` was given. If the request
+/// is an undo with an empty change id, the latest change is undone.
 async fn change_grades(
     course: String,
     assignment: String,

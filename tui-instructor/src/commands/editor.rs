@@ -4,7 +4,7 @@ use lectern_cli::{Error, Result, Session, input, output};
 use lectern_client::Dirs;
 use lectern_tui_kit::external_programs;
 
-/// Opens TOML text in the user's editor and returns the result once `check` accepts it.
+/// Opens TOML text in the user's editor, and returns the edited text once `check` accepts it.
 ///
 /// If `check` fails, offers to reopen the edited text, so that a mistake doesn't cost the user their changes.
 pub async fn edit(text: &str, session: &Session, check: impl Fn(&str) -> Result<()>) -> Result<String> {

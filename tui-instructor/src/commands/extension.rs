@@ -29,8 +29,8 @@ async fn decide(course: &CourseArg, request_id: String, accept: bool, reason: St
     })
 }
 
-/// Returns the message shown when late work is accepted. The message says if another attempt still counts.
-/// `owner_suffix` is either empty or names the student, as in ` of Ada`.
+/// Returns the message shown when late work is accepted. If a different attempt still counts for the grade, the message
+/// says so. `owner_suffix` is empty or names the student, as in ` of Ada`.
 pub fn accepted_message(attempt: u32, owner_suffix: &str, counted: Option<v1::Counted>) -> String {
     match counted.map(|counted| counted.attempt).filter(|counts| *counts != attempt) {
         Some(counts) => {

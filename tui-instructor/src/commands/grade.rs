@@ -56,7 +56,7 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
 }
 
 /// Returns the attempt that a grade is for. If there are several attempts, the grader must name one, because a new
-/// attempt may have arrived while they were reading.
+/// attempt may have arrived while the grader was reading the work.
 pub fn graded_attempt(named: Option<u32>, latest: u32, user: &str) -> Result<u32> {
     match (named, latest) {
         (Some(named), _) => Ok(named),
@@ -90,8 +90,8 @@ async fn set(request: v1::SetGradeRequest, session: &Session) -> Result<()> {
     })
 }
 
-/// Returns true if the score exceeds the points possible. This may be extra credit or a typo, so the output points it
-/// out.
+/// Returns true if the score exceeds the points possible. Such a score may be extra credit or a typo, so the command
+/// points it out.
 fn is_above_maximum(grade: &v1::Grade) -> bool {
     grade.score > grade.points_possible
 }
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn several_attempts_require_explicit_choice() {
+    fn grader_must_name_attempt_if_there_are_several() {
         assert_eq!(graded_attempt(None, 0, "ada").ok(), Some(0));
         assert_eq!(graded_attempt(None, 1, "ada").ok(), Some(1));
         assert_eq!(graded_attempt(Some(1), 2, "ada").ok(), Some(1));

@@ -1,5 +1,5 @@
-//! Reads a grade file for `grade import`. Matches it against the course's students and assignments, and turns it into a
-//! bulk grade change.
+//! Reads a grade file for `grade import`. Matches the file's contents to the course's students and assignments, and
+//! builds a bulk grade change.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -33,7 +33,8 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Fetches all pages of the gradebook. Starts over if an assignment is published or changed between pages.
+/// Fetches all pages of the gradebook. Starts over if an assignment is published or changed while the pages are being
+/// fetched.
 pub async fn fetch_all(course: &CourseArg, session: &Session) -> Result<v1::GetGradebookResponse> {
     let mut book = v1::GetGradebookResponse::default();
     loop {

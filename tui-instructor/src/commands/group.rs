@@ -44,8 +44,8 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
     })
 }
 
-/// Returns a note on how the weights are scaled if they don't add up to 100 %. Bonus groups are excluded. Returns
-/// `None` if no group has a weight.
+/// If the weights don't add up to 100 %, returns a note that explains how they are scaled. Bonus groups don't count
+/// towards the sum. Returns `None` if no group has a weight.
 pub fn weight_scaling_note(groups: &[v1::AssignmentGroup]) -> Option<String> {
     let counted = |group: &v1::AssignmentGroup| group.settings.clone().filter(|settings| !settings.bonus);
     let weight = |group: &v1::AssignmentGroup| counted(group).map_or(0, |settings| i64::from(settings.weight));
@@ -79,7 +79,8 @@ async fn warn_if_weights_scaled(course: &str, session: &Session) {
     }
 }
 
-/// Warns that a new assignment won't count if it has no group and the course uses weighted groups.
+/// If a new assignment has no group and the course uses weighted groups, warns that the assignment won't count towards
+/// the course grade.
 pub async fn warn_if_uncounted(assignment: &AssignmentRef, group: &str, session: &Session) {
     if !group.is_empty() || session.is_json() {
         return;

@@ -97,7 +97,7 @@ fn read_items(file: &Path, text: &str) -> Result<Vec<v1::ItemContent>> {
     lectern_items::read_items(text).map_err(|problem| Error::local_file(format!("{}, {problem}", file.display())))
 }
 
-/// Reads questions from a file that another system exported, and gives all of them `topics` and `difficulty`.
+/// Reads questions from a file that another system exported, and sets `topics` and `difficulty` on every question.
 ///
 /// The server validates the questions and returns them as the question bank would store them. Nothing is saved yet.
 /// Rejected questions are skipped with a note.
@@ -140,8 +140,8 @@ pub async fn import(
     Ok(imported)
 }
 
-/// Removes the questions that `error` rejects from `imported`, and adds a note for each. Returns `error` if it doesn't
-/// identify any question.
+/// Removes from `imported` the questions that the server rejected with `error`, and adds a note for each. Returns
+/// `error` if that error doesn't identify any question.
 fn skip_rejected(imported: &mut Imported, error: Error) -> Result<()> {
     let parse_index = |location: &str| location.strip_prefix("line ")?.parse::<usize>().ok()?.checked_sub(1);
     let refused: BTreeMap<usize, String> = match &error {
@@ -161,8 +161,8 @@ fn skip_rejected(imported: &mut Imported, error: Error) -> Result<()> {
     if imported.questions.len() < count { Ok(()) } else { Err(error) }
 }
 
-/// Adds imported questions to the question bank, or only prints them in a dry run. Also prints the import's notes and
-/// the number of skipped questions.
+/// Adds imported questions to the question bank. A dry run only prints them. In both cases, also prints the import's
+/// notes and the number of skipped questions.
 async fn add_imported(
     course: &CourseArg,
     file: &Path,
@@ -219,7 +219,7 @@ fn added_message(course: &CourseArg, added: v1::CreateItemsResponse) -> String {
     }
 }
 
-/// Adds questions to the question bank, or only validates and prints them in a dry run.
+/// Adds questions to the question bank. A dry run only validates and prints them.
 async fn add(course: &CourseArg, items: Vec<v1::ItemContent>, dry_run: bool, session: &Session) -> Result<()> {
     if dry_run {
         let checked = session.call(v1::CheckItemsRequest { course: course.to_string(), items }).await?.items;

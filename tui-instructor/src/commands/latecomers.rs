@@ -1,5 +1,5 @@
-//! Handles students who join a course after some work was due. The staff member who adds them gets a warning, and can
-//! excuse them with `roster excuse`.
+//! Handles students who join a course after some work was due. The staff member who adds such students gets a warning,
+//! and can excuse them from that work with `roster excuse`.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +34,7 @@ pub async fn missed_work_note(course: &str, newcomers: &[String], session: &Sess
     past_due.sort_unstable();
     let past_due: Vec<&str> = past_due.into_iter().map(|(_, slug)| slug).collect();
     let names = newcomers.iter().take(MAX_NAMES_SHOWN).map(String::as_str).collect::<Vec<_>>().join(" ");
-    // If there are too many names, suggest the command without names. In that form, it excuses everyone who joined
+    // If there are too many names, suggest `roster excuse` without names. The command then excuses everyone who joined
     // late.
     let user_args = if newcomers.len() > MAX_NAMES_SHOWN { String::new() } else { format!(" {names}") };
     let message = format!(
@@ -56,8 +56,8 @@ async fn due_dates(course: &str, session: &Session) -> Result<BTreeMap<String, i
     Ok(due.collect())
 }
 
-/// Excuses students from assignments that were due before they joined. An empty `users` means all students. Work that
-/// was already submitted or graded still counts.
+/// Excuses students from assignments that were due before the students joined. An empty `users` means all students.
+/// Work that was already submitted or graded still counts.
 pub async fn excuse(course: &CourseArg, users: &[String], preview: bool, session: &Session) -> Result<()> {
     let excused = find_missed_work(course, users, session).await?;
     if !preview {

@@ -124,7 +124,7 @@ pub async fn sign_out(user: Option<String>, reason: String, yes: bool, session: 
     session.show(json!({"accounts": accounts}), || format!("Signed out {}.", count(accounts)))
 }
 
-/// Repeats a call until it returns no page token. Returns the total number of accounts that it changed.
+/// Repeats `call` until it returns no page token. Returns the total number of accounts that the calls changed.
 async fn in_batches(call: impl AsyncFn(String) -> Result<(u32, String)>) -> Result<u32> {
     let (mut total, mut page_token) = call(String::new()).await?;
     while !page_token.is_empty() {

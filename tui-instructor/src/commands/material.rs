@@ -1,4 +1,4 @@
-//! The `module` and `material` subcommands, which manage a course's files and the modules that group them.
+//! The `module` and `material` subcommands, which manage a course's files and the modules that group those files.
 
 use std::path::{Path, PathBuf};
 
@@ -180,7 +180,7 @@ async fn course_zone(course: &CourseArg, session: &Session) -> Result<jiff::tz::
     dates::zone(&course::get(course, session).await?.time_zone)
 }
 
-/// Derives a slug of at most 40 characters from a file name without its extension.
+/// Derives a slug of at most 40 characters from `stem`, which is a file name without its extension.
 pub fn slug_of(stem: &str) -> String {
     let lower = stem.to_lowercase();
     let parts: Vec<&str> = lower.split(|c: char| !c.is_ascii_alphanumeric()).filter(|part| !part.is_empty()).collect();

@@ -1,4 +1,4 @@
-//! The `outage` subcommands, which list server outages and extend the dates that they affected.
+//! The `outage` subcommands, which list server outages and extend the affected dates.
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::format::rfc3339;

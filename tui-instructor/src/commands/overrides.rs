@@ -93,8 +93,8 @@ fn whole_seconds(time: Duration) -> u32 {
     u32::try_from(time.as_secs()).unwrap_or(u32::MAX)
 }
 
-/// Returns a warning if `--extra-time` replaced existing extra time, since the student may have had that time as an
-/// accommodation.
+/// Returns a warning if `--extra-time` replaced existing extra time, because the replaced time may have been an
+/// accommodation for the student.
 fn replaced_time_note(args: &OverrideArgs, old_seconds: u32) -> Option<String> {
     let (old, new) = (u64::from(old_seconds), u64::from(whole_seconds(args.extra_time?)));
     if old == 0 || new == 0 || old == new {
@@ -176,7 +176,7 @@ async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
 }
 
 /// Warns if an override's due date is earlier than the assignment's. This can happen because a relative date such as
-/// `+3d` counts from now.
+/// `+3d` counts from now, not from the assignment's due date.
 async fn warn_if_earlier(assignment: &AssignmentRef, own_due_ms: i64, session: &Session) {
     // Ignore read errors: the override has already been saved.
     let read = lectern_cli::assignment::get(assignment, session).await.unwrap_or_default();
@@ -200,7 +200,7 @@ pub async fn warn_overtaken_overrides(
     }
 }
 
-/// Returns a warning that names the overrides that are due from `old_due` up to, but not including, `new_due`. Returns
+/// Returns a warning that names each override whose due date is at or after `old_due`, but before `new_due`. Returns
 /// `None` if there are no such overrides.
 fn overtaken_warning(all: &[v1::Override], old_due: Option<i64>, new_due: Option<i64>) -> Option<String> {
     let is_overtaken =
@@ -281,7 +281,7 @@ mod tests {
 
     /// `none` removes a date, and `assignment` restores the assignment's own date.
     #[test]
-    fn args_change_each_date_independently() {
+    fn each_date_can_be_changed_independently() {
         let before = v1::OverrideSettings {
             due: Some(v1::OverriddenDate { at_ms: Some(7) }),
             lock: Some(v1::OverriddenDate { at_ms: Some(9) }),
@@ -300,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn extra_time_is_replaced_or_added() {
+    fn extra_time_can_be_replaced_or_increased() {
         let before = v1::OverrideSettings { extra_seconds: 1_800, ..Default::default() };
         let time = Some(Duration::from_mins(10));
 

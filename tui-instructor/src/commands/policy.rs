@@ -116,7 +116,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn grading_levels_round_trip() {
+    fn grading_levels_survive_a_round_trip() {
         let parsed = parse_levels("A=90 B+=87.5 F=0").unwrap();
         assert_eq!(format_levels(&parsed), "A=90 B+=87.5 F=0");
         assert_eq!(parse_levels(&format_levels(&parsed)), Ok(parsed));

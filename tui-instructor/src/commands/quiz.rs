@@ -88,8 +88,8 @@ pub async fn create_or_resume(
     set_initial_questions(quiz, quiz_settings, published, session).await
 }
 
-/// Returns the existing quiz with this name if its creation looks interrupted: either it has no questions yet, or it
-/// matches `quiz_settings` and is still unpublished.
+/// Returns the existing quiz with this name if an earlier run seems to have left it unfinished. A quiz looks unfinished
+/// if it has no questions yet, or if it matches `quiz_settings` but is still unpublished.
 async fn find_incomplete(
     quiz: &AssignmentRef,
     quiz_settings: &v1::QuizSettings,
@@ -101,8 +101,8 @@ async fn find_incomplete(
     (found.revision == 0 || (is_match && !settings.published)).then_some(found)
 }
 
-/// Returns true if the stored settings match the requested `quiz_settings`. Ignores omitted values, which the server
-/// fills in.
+/// Returns true if the stored settings match the requested `quiz_settings`. Values that the request omits are ignored,
+/// because the server fills them in.
 fn settings_match(stored: &v1::QuizSettings, quiz_settings: &v1::QuizSettings) -> bool {
     let mut quiz_settings = quiz_settings.clone();
     for (entry, stored_entry) in

@@ -25,9 +25,9 @@ const MAX_COURSES_SHOWN: usize = 5;
 pub struct RosterImportOptions {
     /// The course to import into. If empty, imports into every course that the files name.
     pub course: String,
-    /// If not empty, course codes in the files are only looked up in this term.
+    /// The term in which the files' course codes are looked up. If empty, any term matches.
     pub term: String,
-    /// The main file. This is `enrollments.csv`, a zip file of `enrollments.csv` and related files, or a class list.
+    /// The main file: `enrollments.csv`, a class list, or a zip file that contains `enrollments.csv` and related files.
     pub enrollments: PathBuf,
     /// Additional files: `users.csv`, `sections.csv` and `courses.csv`.
     pub extra_files: Vec<PathBuf>,
@@ -164,7 +164,8 @@ pub async fn plan(options: &RosterImportOptions, session: &Session) -> Result<Ro
             Err(Error::Refused { rows, .. }) if !rows.is_empty() => {
                 for BadRow { location, message } in rows {
                     let note = Note { file: location, message, left_out: true, ..Note::default() };
-                    // A person in several courses has only one row in `users.csv`, so avoid duplicate notes.
+                    // A person in several courses has only one row in `users.csv`, but each course may repeat a note
+                    // about that row. Keep each note only once.
                     if !planned.notes.contains(&note) {
                         planned.notes.push(note);
                     }
@@ -185,11 +186,11 @@ pub async fn plan(options: &RosterImportOptions, session: &Session) -> Result<Ro
     if !bad.is_empty() && (options.all_or_nothing || !has_usable) { Err(bad_rows(bad)) } else { Ok(planned) }
 }
 
-/// Returns true if `row` is a line of the file that the server accepted, and the line adds someone to this course or
+/// Returns true if `row` comes from a line of the file, was accepted by the server, and adds someone to this course or
 /// removes someone from it.
 ///
-/// Rows that only create accounts don't count. Removals generated for missing students don't count either, because a
-/// file without usable rows doesn't show that students have left.
+/// Rows that only create accounts don't count. Nor do the removals that are generated for students who are missing from
+/// the file. If the file has no usable rows, a student's absence doesn't show that the student has left.
 fn is_enrollment(row: &v1::ImportRow, slug: &str, last_line: u64) -> bool {
     let is_for_course = row.subject.strip_suffix(slug).is_some_and(|who| who.ends_with(' '));
     is_for_course && row.line <= last_line && !is_refused(row)
@@ -313,16 +314,16 @@ fn resolve_course<'a>(
 /// Returns the slug of the course identified by `name`. Tries slugs and course ids first, then SIS ids and course
 /// codes.
 ///
-/// Courses in different terms can share a code, and the file may be from an earlier term. So a code must be unique
-/// within `term`, or among all courses if `term` is empty.
+/// Courses in different terms can share a code, and the file may be from an earlier term. So a code only matches if it
+/// is unique within `term`. If `term` is empty, the code must be unique among all courses.
 fn find_course<'a>(name: &str, term: &str, courses: &'a [v1::Course]) -> std::result::Result<&'a str, String> {
     if name.is_empty() {
         return Err("it is not clear which course this row is for; add the column `course_id`".into());
     }
     let matches_name = |own: &str| own.eq_ignore_ascii_case(name);
     let is_in_term = |course: &v1::Course| term.is_empty() || course.term.to_lowercase() == term.to_lowercase();
-    // A name such as `cs102` may match a slug but be meant as a course code. Courses in other terms can have the same
-    // code.
+    // A name such as `cs102` may equal one course's slug, although the file means it as a course code. That code can
+    // also belong to courses in other terms.
     let normalize = |text: &str| text.to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), "");
     let may_match_slug = |course: &v1::Course| {
         course.term.is_empty() || is_in_term(course) || normalize(&course.code) != normalize(name)
@@ -424,8 +425,8 @@ fn username(member: &v1::Enrollment) -> String {
     member.person.as_ref().map(|person| person.username.to_lowercase()).unwrap_or_default()
 }
 
-/// Returns the usernames of active or invited students who aren't in the file. Returns none if the file has no student
-/// rows.
+/// Returns the usernames of active or invited students who aren't in the file. Returns an empty list if the file has no
+/// student rows.
 fn missing_students(members: &[v1::Enrollment], named: &BTreeSet<String>, rows: &[Enrollment]) -> Vec<String> {
     if !rows.iter().any(|row| row.role == Some(Role::Student)) {
         return Vec::new();
@@ -547,7 +548,7 @@ mod tests {
 
     /// Account rows, rejected rows and generated removals don't count as enrolments.
     #[test]
-    fn only_accepted_course_rows_are_enrollments() {
+    fn only_accepted_rows_for_the_course_count_as_enrollments() {
         let row = |line, subject: &str, action: ImportAction| v1::ImportRow {
             line,
             subject: subject.into(),

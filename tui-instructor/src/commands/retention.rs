@@ -1,4 +1,5 @@
-//! The `course retention` subcommand, which sets how long students' work is kept and previews its deletion.
+//! The `course retention` subcommand, which sets how long students' work is kept, and previews which work would be
+//! deleted.
 
 use lectern_cli::{Error, Result, Session, json, text};
 use lectern_proto::v1;
@@ -87,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn describes_default_and_course_retention() {
+    fn describes_retention_by_default_and_for_one_course() {
         let rule = v1::Retention { default_months: 12, least_months: 6, ..Default::default() };
         let expected = "Students' work in a course is deleted 12 months after the course is completed. Grades stay. No course can \
                     delete it earlier than after 6 months.";

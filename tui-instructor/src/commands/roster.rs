@@ -201,7 +201,8 @@ async fn list(course: &CourseArg, kind: v1::EnrollmentType, session: &Session) -
     })
 }
 
-/// Formats a member's sections. For a teaching assistant who is limited to some sections, lists those instead.
+/// Formats the sections that a member belongs to. If a teaching assistant is limited to certain sections, lists the
+/// permitted sections instead.
 pub fn section_of(enrollment: &v1::Enrollment) -> String {
     match &*enrollment.only_sections {
         [] => {
@@ -227,7 +228,7 @@ async fn issue_codes(
         return Ok(());
     };
     if response.codes.is_empty() {
-        // Don't overwrite an existing file with an empty one: it may contain codes that are still valid.
+        // Don't overwrite an existing file with an empty one. The existing file may contain codes that are still valid.
         return show_codes(&response, session);
     }
     destination.write(&to_csv(&response.codes), force.force)?;

@@ -1,4 +1,4 @@
-//! The `rubric` subcommands, which manage an assignment's rubric, and `grade mark`, which scores its criteria.
+//! The `rubric` subcommands manage an assignment's rubric, and `grade mark` scores the rubric's criteria.
 
 use std::path::Path;
 
@@ -167,14 +167,16 @@ pub async fn marking(
     session.call(request).await
 }
 
-/// Resolves a name given by the user to a criterion key. A quiz's written answers can be named by question number.
+/// Converts a criterion name that the user typed to the criterion's key. In a quiz, the user can name a written answer
+/// by its question number.
 fn criterion_key(current: &v1::Marking, name: &str) -> String {
     let question = name.parse::<u32>().ok().filter(|_| current.of_answers);
     let found = question.and_then(|number| current.marks.iter().find(|mark| mark.question == number));
     found.map_or_else(|| name.to_owned(), |mark| mark.criterion.clone())
 }
 
-/// Builds the changes that the arguments ask for. A comment without a score keeps the criterion's current score.
+/// Builds the changes that the arguments ask for. If a criterion gets a comment but no new score, it keeps its current
+/// score.
 fn build_changes(
     current: &v1::Marking,
     marks: Vec<MarkArg>,

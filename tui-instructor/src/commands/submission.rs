@@ -1,4 +1,4 @@
-//! The `submission` subcommands, which list, show and download students' work, and `next`, which lists work to grade.
+//! The `submission` subcommands list, show and download students' work. The `next` subcommand lists work to grade.
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::table::{cut, keep, spare};
@@ -52,7 +52,7 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
 /// Returns the number of the attempt that counts for a student, or 0 if nothing was submitted. Also returns the
 /// student's current grade, even if the grade is hidden.
 ///
-/// A new grade is set for this attempt, even if the student submits again in the meantime.
+/// The caller sets the new grade on the returned attempt, even if the student submits again in the meantime.
 pub async fn current_attempt_and_grade(
     assignment: &AssignmentRef,
     user: &str,

@@ -1,5 +1,5 @@
-//! Warns about members who joined a team after it submitted. They get neither the team's submission nor its grade.
-//! `team set` and `grade set` both print this warning.
+//! Warns about members who joined a team after the team submitted. These members get neither the team's submission nor
+//! its grade. `team set` and `grade set` both print this warning.
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::{Result, Session, output, pages, submission as work, text};
@@ -7,7 +7,7 @@ use lectern_proto::v1;
 
 use super::submission;
 
-/// Warns about members who joined after the team's earlier submissions. Call this after changing a team.
+/// Warns about members who joined a team after it had already submitted work. Call this after changing a team.
 pub async fn warn_after_team_change(course: &CourseArg, team_set: &str, team: &v1::Team, session: &Session) {
     if session.is_json() {
         return;
@@ -73,8 +73,8 @@ async fn grading_warning(assignment: &AssignmentRef, user: &str, session: &Sessi
     Ok(late_member_warning(assignment, &current_team, &submission::summaries(assignment, false, session).await?))
 }
 
-/// Returns a warning that names the members who have neither the team's submission nor a grade, and explains how to
-/// grade them. Returns `None` if there are no such members.
+/// Returns a warning about the members who have no grade and aren't part of the team's submission. The warning names
+/// these members and explains how to grade them. Returns `None` if there are no such members.
 fn late_member_warning(assignment: &AssignmentRef, team: &v1::Team, rows: &[v1::SubmissionSummary]) -> Option<String> {
     let row_of = |member: &v1::PersonRef| {
         rows.iter().find(|row| row.submitter.as_ref().is_some_and(|person| person.user_id == member.user_id))

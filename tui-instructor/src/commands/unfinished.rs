@@ -27,7 +27,8 @@ pub fn summary(assignments: &[v1::Assignment], course: Option<&v1::HomeCourse>) 
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
-/// Describes the open regrade and late-work requests. They stay open permanently once the course is completed.
+/// Describes the open regrade and late-work requests. Once the course is completed, these requests can no longer be
+/// decided.
 fn describe_open_requests(course: &v1::HomeCourse) -> Option<String> {
     let requests = [
         (course.open_regrades, "regrade request", "regrade requests"),
@@ -53,8 +54,8 @@ fn describe_unfinished(assignment: &v1::Assignment) -> Option<String> {
 
 /// Counts the students who would get 0 points because they have no grade and aren't in the grading queue.
 ///
-/// This covers assignments without online submissions, such as a paper exam or a plain gradebook column. It also covers
-/// assignments where nobody has a grade, such as a quiz that nobody took.
+/// Such students exist in assignments without online submissions, such as a paper exam or a plain gradebook column.
+/// They also exist in assignments where nobody has a grade, such as a quiz that nobody took.
 fn ungraded_outside_queue(assignment: &v1::Assignment) -> u32 {
     let counts = assignment.counts.unwrap_or_default();
     let on_paper = |kind| matches!(kind, v1::SubmissionType::OnPaper | v1::SubmissionType::None);

@@ -19,7 +19,7 @@ use crate::model::AssignmentRef;
 use crate::program::Instructor;
 
 /// Declares the `Change` and `Made` enums and the `make` function. Each entry maps a variant to its request and
-/// response types. Changes that need an upload or several calls are written out below.
+/// response types. Changes that need an upload or several calls are written by hand in the macro's body.
 macro_rules! changes {
     ($($name:ident, $request:ident, $response:ident;)*) => {
         /// A change to make on the cluster.
@@ -83,7 +83,7 @@ macro_rules! changes {
             ImportRosters(Vec<v1::ImportRosterRequest>),
             /// Imports grades from a file that may also excuse students.
             ImportGrades {
-                /// The scores to set. Its `what` field is `None` if the file has no scores.
+                /// The request that sets the scores. Its `what` field is `None` if the file has no scores.
                 request: v1::ChangeGradesRequest,
                 /// The students to excuse.
                 excuses: Vec<Excuse>,
@@ -101,7 +101,7 @@ macro_rules! changes {
             CopyCourse(String),
         }
 
-        /// Makes a change on the cluster, first uploading any local files that it needs.
+        /// Makes a change on the cluster, after uploading any local files that the change needs.
         pub(super) async fn make(
             env: &Env,
             key: &str,
@@ -188,8 +188,8 @@ async fn set_tests(
     Ok(bundle.warnings(is_approved))
 }
 
-// Every write request with an idempotency key automatically gets a `Change` variant. The other write requests are
-// listed here.
+// Every write request with an idempotency key automatically gets a `Change` variant. Write requests without such a key
+// are listed here.
 lectern_proto::keyed_writes!(changes, {
     IssueCodes, IssueCodesRequest, IssueCodesResponse;
     CreateJoinCode, CreateJoinCodeRequest, CreateJoinCodeResponse;

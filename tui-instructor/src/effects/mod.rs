@@ -1,5 +1,5 @@
-//! The instructor program's effects: the reads, changes and file I/O that run outside the event loop and report back
-//! with messages.
+//! The instructor program's effects: reads, changes and file I/O. An effect runs outside the event loop, and reports
+//! its result in messages.
 
 mod changes;
 mod reads;
@@ -46,7 +46,7 @@ pub enum Effect {
         /// The change to make.
         change: Change,
     },
-    /// Saves a grade, retrying with the same key until the cluster accepts or refuses it.
+    /// Saves a grade, retrying with the same key until the cluster accepts or refuses the grade.
     Grade {
         /// The idempotency key, reused for every retry.
         key: String,
@@ -64,7 +64,7 @@ pub enum Effect {
         /// The rubric scores to save.
         request: v1::SetMarksRequest,
     },
-    /// Saves a line comment, retrying with the same key until the cluster accepts or refuses it.
+    /// Saves a line comment, retrying with the same key until the cluster accepts or refuses the comment.
     LineComment {
         /// The idempotency key, reused for every retry.
         key: String,
@@ -137,7 +137,7 @@ pub struct QuizResults {
 pub enum ImportFiles {
     /// A course roster.
     Roster {
-        /// The course to import into. If empty, all courses named in the files are imported.
+        /// The course to import into. If empty, people are imported into every course that the files name.
         course: String,
         /// The term in which to look up the files' course codes. If empty, any term matches.
         term: String,
@@ -183,7 +183,8 @@ pub enum ImportFiles {
     },
 }
 
-/// The preview of an import. It includes the change that applies the import, so the files are only read once.
+/// The preview of an import. The preview includes the `Change` that applies the import, so the files are only read
+/// once.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Preview {
     /// The change to send if the user confirms.
@@ -271,8 +272,8 @@ impl Env {
         }
     }
 
-    /// Uploads the files for the change with the given idempotency key, and returns the upload id. A retry of the
-    /// change reuses the completed upload, so its request stays the same.
+    /// Uploads the files that a change needs, and returns the upload id. `key` is the change's idempotency key. A retry
+    /// of the change reuses the completed upload, so the retry sends an identical request.
     async fn upload(
         &self,
         key: &str,

@@ -1,4 +1,4 @@
-//! The reads that the screens can request, the messages that effects send back, and import previews.
+//! Defines the reads that screens can request, and the messages that effects send back. Also builds import previews.
 
 use std::path::PathBuf;
 
@@ -553,7 +553,7 @@ fn question_row(question: &Question) -> v1::ImportRow {
     }
 }
 
-/// Builds the preview row for a note about a question that was skipped or altered on import.
+/// Builds the preview row for a note. The note reports that the import skipped or altered a question.
 fn note_row(note: &Note) -> v1::ImportRow {
     let action = if note.left_out > 0 { v1::ImportAction::Unspecified } else { v1::ImportAction::Update };
     let message = if note.location.file.is_empty() { note.message.clone() } else { note.to_string() };

@@ -26,8 +26,8 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// The maximum number of files to download and show for one submission.
 pub const MAX_SHOWN_FILES: usize = 20;
 
-/// Loads a student's submission and then its files, sending each to the screen as soon as it arrives. Attempt 0 selects
-/// the attempt that counts.
+/// Loads a student's submission and then its files. The submission and each file are sent to the screen as soon as they
+/// arrive. Attempt 0 selects the attempt that counts.
 pub(super) async fn load_work(
     env: &Env,
     work_ref: &WorkRef,
@@ -46,8 +46,8 @@ pub(super) async fn load_work(
         && let Some(submission) = &answer.submission
         && check.as_ref().is_some_and(|check| check.attempt != submission.attempt)
     {
-        // The results are for the latest attempt, but an earlier attempt counts. Fetch the earlier attempt's results
-        // instead.
+        // The fetched test results belong to the latest attempt, but the attempt that counts is an earlier one. Fetch
+        // the results of that earlier attempt instead.
         check = self::fetch_check(&env.session, work_ref, submission.attempt).await;
     }
     let work = match answer {
@@ -78,7 +78,8 @@ async fn fetch_check(session: &Session, work_ref: &WorkRef, attempt: u32) -> Opt
     tokio::time::timeout(CHECK_TIMEOUT, found).await.ok()?.ok()?.map(Box::new)
 }
 
-/// Builds the `Work` for a student who submitted on paper or not at all. It can still have rubric scores and a grade.
+/// Builds the `Work` for a student who submitted on paper or not at all. Such work can still have rubric scores and a
+/// grade.
 fn without_files(answer: v1::GetMarkingResponse) -> Work {
     let submission = v1::Submission { grade: answer.grade, ..v1::Submission::default() };
     Work { submission, marking: answer.marking, ..Work::default() }
@@ -135,7 +136,7 @@ async fn file_text(env: &Env, file: &v1::FileRef) -> FileText {
     }
 }
 
-/// Parses a notebook into cells, or decodes any other file as text, detecting its encoding.
+/// Parses a notebook into cells. Any other file is decoded as text, and its encoding is detected automatically.
 fn decode_file(name: &str, bytes: &[u8]) -> FileText {
     match is_notebook(name).then(|| Notebook::read(bytes)) {
         Some(Ok(notebook)) => FileText::Notebook(notebook),
@@ -166,7 +167,7 @@ async fn pdf_text(session: &Session, file: &v1::FileRef) -> FileText {
     }
 }
 
-/// Returns true if the file extension indicates a binary format, which isn't worth downloading for display.
+/// Returns true if the file extension indicates a binary format. Such files aren't worth downloading for display.
 fn is_binary(name: &str) -> bool {
     const EXTENSIONS: [&str; 16] = [
         "pdf", "png", "jpg", "jpeg", "gif", "webp", "zip", "gz", "tar", "xz", "docx", "xlsx", "pptx", "odt", "mp4",

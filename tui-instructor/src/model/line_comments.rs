@@ -1,7 +1,8 @@
 //! Tracks line comments that the cluster hasn't saved: those being edited, in flight or refused.
 //!
-//! No comment is lost. Each has a draft on the local disk. If a comment was refused, its text is restored when the
-//! grader reopens that line. At most one comment per line is in flight, and later edits wait until that save finishes.
+//! No comment is lost, because each unsaved comment has a draft on the local disk. If a comment was refused, its text
+//! is restored when the grader reopens the comment's line. At most one save per line is in flight, and later edits wait
+//! until that save finishes.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +33,7 @@ pub struct LineRef {
 struct PendingComment {
     key: String,
     sent: v1::CommentOnLineRequest,
-    /// The comment's current text. It differs from the sent text if the grader has edited it since.
+    /// The comment's current text. It differs from the sent text if the grader edited the comment after sending it.
     text: String,
     /// Whether the cluster refused the comment. A refused comment exists only locally.
     refused: bool,
@@ -62,8 +63,8 @@ impl PendingComments {
         self.by_line.get(line_ref).map(|pending| pending.text.as_str())
     }
 
-    /// Returns the unsaved comments in one file of an attempt, as tuples of line, text and whether the comment was
-    /// refused.
+    /// Returns the unsaved comments in one file of an attempt. Each tuple holds the line, the text, and a flag that is
+    /// true if the comment was refused.
     pub fn in_file<'n>(
         &'n self,
         work_ref: &'n WorkRef,
@@ -86,7 +87,7 @@ impl PendingComments {
     /// Finishes editing a line's comment, and returns the effect that saves it. `existing` is the grader's saved
     /// comment on that line. An empty `text` deletes the saved comment.
     ///
-    /// Returns `None` if the text is unchanged, or if it was queued behind a save in flight.
+    /// Returns `None` if the text is unchanged, or if the edit was queued behind a save in flight.
     pub fn start_save(&mut self, line_ref: LineRef, text: String, existing: v1::LineComment) -> Option<Effect> {
         self.editing = None;
         if let Some(pending) = self.by_line.get_mut(&line_ref).filter(|pending| !pending.refused) {

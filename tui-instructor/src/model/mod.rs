@@ -34,7 +34,7 @@ pub struct Model {
     pub cache: Cache,
     /// The state of grading: loaded submissions, typed input and saves.
     pub grading: GradingSession,
-    /// A newly created join code, passed from the form to the join code list.
+    /// A newly created join code. The form stores the code here for the list of join codes to show.
     pub new_join_code: Option<String>,
 }
 
@@ -82,7 +82,8 @@ impl Model {
         self.cache.home.as_ref()?.courses.iter().find(|course| course.slug == slug)
     }
 
-    /// Stores an assignment's submission list and its grades. Appends usernames to duplicate student names in `rows`.
+    /// Stores an assignment's submission list and its grades. If students in `rows` have the same name, appends each
+    /// one's username to the name.
     pub fn set_submissions(&mut self, hw: &AssignmentRef, rows: &mut [v1::SubmissionSummary]) {
         names::disambiguate(rows.iter_mut().filter_map(|row| row.submitter.as_mut()));
         self.grading.update_from_submissions(hw, rows);

@@ -8,8 +8,8 @@ use lectern_tui_kit::text;
 /// The width available for a name in a table, in terminal cells, even on a narrow screen.
 const MIN_COLUMN_WIDTH: usize = 20;
 
-/// Appends the username to the name of each person who shares that name with someone else in `people`, e.g.
-/// `Ana Souza (asouza2)`. Calling this again has no further effect.
+/// If several of `people` have the same name, appends each one's username to the name, e.g. `Ana Souza (asouza2)`.
+/// Calling this again has no further effect.
 pub fn disambiguate<'p>(people: impl IntoIterator<Item = &'p mut PersonRef>) {
     let people: Vec<&mut PersonRef> = people.into_iter().collect();
     let mut usernames: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();

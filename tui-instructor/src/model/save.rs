@@ -61,7 +61,8 @@ pub(super) struct ParsedGrade {
 }
 
 impl GradeInput {
-    /// Fills in the input from a grade that was sent. Fields that were edited after sending keep their values.
+    /// Fills in the input from a grade that was already sent. Any field that was edited since then keeps its edited
+    /// value.
     pub(super) fn restore(&mut self, sent: ParsedGrade) {
         self.score.get_or_insert_with(|| points(sent.score));
         self.feedback.get_or_insert(sent.feedback);
@@ -91,7 +92,7 @@ impl Save {
 }
 
 impl ParsedGrade {
-    /// Returns true if this equals the saved `grade`, so that saving would change nothing.
+    /// Returns true if this typed grade equals the saved `grade`, in which case saving would change nothing.
     pub(super) fn matches(&self, grade: &v1::Grade) -> bool {
         entered_score(grade) == self.score
             && grade.feedback == self.feedback

@@ -1,7 +1,8 @@
 //! Tracks the rubric scores of one submission in three layers: saved, in flight and typed.
 //!
-//! Each change is based on the revision shown when the grader began editing. Another grader's concurrent change is
-//! therefore shown, and never silently overwritten. Typed input is kept until the cluster has saved it.
+//! Each change is based on the revision that was displayed when the grader began editing. If another grader changes a
+//! score meanwhile, that change is reported and never silently overwritten. Typed input is kept until the cluster has
+//! saved it.
 
 use std::collections::BTreeMap;
 
@@ -111,13 +112,13 @@ pub struct Sheet {
 }
 
 impl Sheet {
-    /// Switches to the scores of the attempt that now counts. This may be an earlier attempt, since students can choose
-    /// which one counts.
+    /// Switches to the scores of the attempt that now counts. That attempt may be older than the current one, since
+    /// students can choose which attempt counts.
     pub fn switch_attempt(&mut self, marking: v1::Marking) {
         let is_for_current_attempt = self.typed.attempt == Some(self.saved.attempt);
         if self.typed.has_overall_edits() && is_for_current_attempt && marking.attempt != self.saved.attempt {
-            // The typed input still applies to the previous attempt. Copy that attempt's adjustment, feedback and late
-            // waiver into the input, unless the grader has edited them.
+            // The typed input still applies to the attempt that counted until now. Copy that attempt's adjustment,
+            // feedback and late waiver into the input, except for any that the grader has edited.
             (self.typed.adjustment, self.typed.feedback, self.typed.waived) = self.overall_as_shown();
         }
         self.set_saved(marking);
@@ -144,7 +145,8 @@ impl Sheet {
         }
     }
 
-    /// Returns true if there is typed input that hasn't been sent or queued for saving.
+    /// Returns true if some typed input is still waiting for the grader to save it. Input that was sent or queued
+    /// doesn't count.
     pub fn is_typed(&self) -> bool {
         !self.typed.is_empty() && !self.save.as_ref().is_some_and(|save| save.has_queued)
     }
@@ -181,7 +183,8 @@ impl Sheet {
         Some(typed).filter(|typed| !typed.is_empty())
     }
 
-    /// Restores input from a draft on disk, keeping any newer input. Does nothing if the sheet already has a save.
+    /// Restores input from a draft on disk, keeping any newer input. Does nothing if a save was already started for
+    /// this sheet.
     pub fn restore_draft(&mut self, draft: RubricInput) {
         if self.save.is_none() {
             self.typed.merge_earlier(draft);
@@ -241,7 +244,7 @@ impl Sheet {
         (sum + self.saved.other_points + parse_adjustment(&self.adjustment()).unwrap_or(0), complete)
     }
 
-    /// Edits a criterion's score. The first edit records the current revision as its base.
+    /// Edits a criterion's score. The first edit records the score's current revision as the base revision.
     pub fn change(&mut self, criterion: &str, attempt: Option<u32>, edit: impl FnOnce(&mut Mark)) {
         let mut mark = self.mark(criterion);
         edit(&mut mark);
@@ -250,8 +253,8 @@ impl Sheet {
         self.begin_edit(attempt);
     }
 
-    /// Records which attempt the input applies to, if this is the first edit. Also clears a refused save, since the
-    /// grader has chosen to continue.
+    /// On the first edit, records which attempt the input applies to. Every call also forgets any refused save, since
+    /// the grader has chosen to keep editing.
     fn begin_edit(&mut self, attempt: Option<u32>) {
         self.typed.attempt = self.typed.attempt.or(attempt);
         self.save.take_if(|save| matches!(save.state, SaveState::Failed(_)));
@@ -283,7 +286,8 @@ impl Sheet {
         });
     }
 
-    /// Scores a criterion with no level selected. This gives zero points, or full points if the levels are deductions.
+    /// Marks a criterion as scored without selecting any level. The criterion gets zero points, or full points if its
+    /// levels are deductions.
     pub fn select_no_level(&mut self, criterion: &Criterion, attempt: Option<u32>) {
         let is_single_choice = criterion.scoring() == Scoring::One;
         self.change(&criterion.key, attempt, |mark| {
@@ -373,8 +377,8 @@ impl Sheet {
         Ok(Some(Effect::Marks { key, work_ref: work_ref.clone(), request }))
     }
 
-    /// Drops input that equals the saved values. The grader may have reverted an edit, or a save may have succeeded
-    /// without the program getting the response.
+    /// Drops input that equals the saved values. Such input remains if the grader reverted an edit, or if a save
+    /// succeeded but its response never arrived.
     fn drop_unchanged(&mut self) {
         if self.is_in_flight() || self.typed.attempt.is_some_and(|attempt| attempt != self.saved.attempt) {
             return;
@@ -503,7 +507,7 @@ impl Sheet {
     }
 }
 
-/// Builds a rubric from a quiz attempt's written answers. Its criteria have points but no levels.
+/// Builds a rubric from a quiz attempt's written answers. The rubric's criteria have points but no levels.
 fn as_rubric(marking: &v1::Marking) -> v1::Rubric {
     let criterion = |mark: &v1::CriterionMark| Criterion {
         key: mark.criterion.clone(),

@@ -9,8 +9,8 @@ fn work_ref() -> WorkRef {
     WorkRef { hw: AssignmentRef { course: "cs101".into(), assignment: "hw1".into() }, user: "ada".into() }
 }
 
-/// Feedback typed for attempt 1 is saved with that attempt's adjustment, even after attempt 2 becomes the attempt that
-/// counts.
+/// The grader types feedback for attempt 1, and then attempt 2 becomes the attempt that counts. The feedback must still
+/// be saved with the adjustment of attempt 1.
 #[test]
 fn switching_attempts_keeps_original_adjustment() {
     let mut sheet = Sheet::default();
@@ -114,8 +114,8 @@ impl World {
 }
 
 proptest! {
-    /// In any order of events, the grader's input stays typed, in flight or saved, and another grader's score is never
-    /// silently overwritten.
+    /// Whatever the order of events, the grader's input is always either typed, in flight or saved. Another grader's
+    /// score is never silently overwritten.
     #[test]
     fn rubric_input_is_never_lost(
         steps in proptest::collection::vec(step(), 0..50),

@@ -173,8 +173,8 @@ fn starter(form: &Form) -> Result<Option<PathBuf>, FieldError> {
     if form.paths("starter").is_empty() { Ok(None) } else { one_path(form, "starter").map(Some) }
 }
 
-/// Returns true if a course has weighted assignment groups. If so, assignments without a group don't count towards the
-/// course grade.
+/// Returns true if a course has weighted assignment groups. In such a course, assignments without a group don't count
+/// towards the course grade.
 pub fn is_weighted(model: &Model, course: &str) -> bool {
     let groups = model.cache.policies.get(course).map(|policy| policy.groups.as_slice()).unwrap_or_default();
     groups.iter().any(|group| group.settings.as_ref().is_some_and(|it| it.weight > 0))
@@ -197,7 +197,7 @@ pub fn group_field(current: &str, model: &Model, course: &str) -> Field {
     Field::choice("group", "Group", options).value(current).hint(hint)
 }
 
-/// The choices for how much help the tutor may give until the assignment is over.
+/// The choices for the highest level of help that the tutor may give before the assignment is over.
 const TUTOR_CEILINGS: [Choice<v1::TutorCeiling>; 6] = [
     ("default", "as it is configured", v1::TutorCeiling::Unspecified),
     ("off", "off until it is over", v1::TutorCeiling::Off),

@@ -174,7 +174,7 @@ impl Listing<Instructor> for Assignments {
         model.cache.assignments.insert(self.course.clone(), rows.clone());
     }
 
-    /// Loads the grading policy, which the assignment form needs to show groups by name.
+    /// Loads the grading policy, because the assignment form needs the policy to show group names.
     fn opened(&mut self, cx: &mut Cx<'_>) {
         cx.request(Effect::Read(Read::Policy(self.course.clone())));
     }

@@ -30,7 +30,8 @@ impl Listing for Audit {
     const ROW_ACTIONS: &'static [Action] = &[OPEN];
 
     fn scope(&self) -> &'static Scope {
-        // A course's audit log is a tab of the course screen, so it has a different scope.
+        // A course's audit log is a tab of the course screen, so its key bindings differ from those of the server's
+        // audit log.
         if self.course.is_empty() { &actions::ALL_AUDIT_SCOPE } else { &actions::AUDIT_SCOPE }
     }
 

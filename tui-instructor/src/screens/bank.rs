@@ -52,7 +52,8 @@ pub struct BankScreen {
     list: List<v1::Item>,
     /// The unsaved editor texts, by question number. A new question uses number 0.
     editor_texts: BTreeMap<u32, ExternalEdit<v1::Item>>,
-    /// The number of the most recently opened question. While this question is being saved, no other can be opened.
+    /// The number of the most recently opened question. While this question is being saved, no other question can be
+    /// opened.
     edited: u32,
     /// The questions selected for a new quiz.
     marked: SelectedQuestions,

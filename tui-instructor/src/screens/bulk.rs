@@ -42,7 +42,8 @@ pub fn import(course: &str) -> FormScreen {
     .note("You see the changes before they are saved. Empty cells change nothing.")
 }
 
-/// A field in the curve form: its name, label and hint, and a function that builds the rule from the entered points.
+/// Describes a field in the curve form. The tuple holds the field's name, label and hint, and a function that builds
+/// the curve rule from the entered points.
 type Rule = (&'static str, &'static str, &'static str, fn(i64) -> How);
 
 const RULES: [Rule; 5] = [

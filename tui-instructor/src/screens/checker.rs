@@ -1,5 +1,5 @@
-//! The screen for an assignment's automatic tests. It shows the tests' settings and the queue, and lets the instructor
-//! stop all tests if one of them is faulty.
+//! The screen for an assignment's automatic tests. It shows the tests' settings and the queue. If a test is faulty, the
+//! instructor can stop all tests here.
 
 use crossterm::event::MouseEvent;
 use lectern_cli::format::points;
@@ -56,7 +56,7 @@ impl CheckerScreen {
         self.checker.value()?.checker.as_ref()
     }
 
-    /// Stops the tests after asking for confirmation, or restarts them if they are stopped.
+    /// If the tests are running, asks for confirmation and stops them. If they are stopped, restarts them.
     fn toggle_stopped(&mut self, cx: &mut Cx<'_>) {
         let Some(current) = self.loaded_checker() else { return };
         let stopped = !current.stopped;

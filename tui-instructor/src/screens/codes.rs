@@ -43,7 +43,7 @@ impl CodesScreen {
         Self::new(&name, response)
     }
 
-    /// Creates the screen. `name`, usually a course, appears in the heading and the suggested file name.
+    /// Creates the screen. `name` is usually a course's name. It appears in the heading and in the suggested file name.
     pub fn new(name: &str, response: v1::IssueCodesResponse) -> Self {
         let skipped_note = describe_skipped(&response);
         let key = |code: &v1::IssuedCode| words::username(code.person.as_ref());

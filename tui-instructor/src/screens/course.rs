@@ -77,7 +77,7 @@ impl Section {
         }
     }
 
-    /// Returns the section's full name, used for wide tabs and for jumping to a section by name.
+    /// Returns the section's full name. The name appears on wide tabs, and the user can type it to jump to the section.
     pub fn long_name(self) -> &'static str {
         match self {
             Self::Assignments => "Assignments",

@@ -24,7 +24,7 @@ const TUTOR_MODES: [Choice<v1::TutorMode>; 3] = [
     ("off", "is off", v1::TutorMode::Off),
 ];
 
-/// The options for the course state, which controls who can see and change the course.
+/// The options for the course state. The state controls who can see and change the course.
 const STATES: [Choice<v1::CourseState>; 3] = [
     ("unpublished", "hidden from students", v1::CourseState::Unpublished),
     ("available", "available", v1::CourseState::Available),
@@ -194,8 +194,8 @@ fn zone_field(zone: &str) -> Field {
     })
 }
 
-/// Returns the course's time zone, or the user's if the course has none. Returns a `TimeZone` marked as unknown if this
-/// machine doesn't recognize the zone's name.
+/// Returns the course's time zone, or the user's time zone if the course has none. Returns a `TimeZone` marked as
+/// unknown if this machine doesn't recognize the zone's name.
 pub fn zone_of(course: &str, model: &Model) -> TimeZone {
     match model.time_zone(course) {
         "" => zone::current(),

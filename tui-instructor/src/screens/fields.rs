@@ -27,7 +27,7 @@ pub fn toggle(name: &'static str, label: &'static str, on: bool) -> Field {
     Field::toggle(name, label).value(if on { "true" } else { "false" })
 }
 
-/// Builds the field that asks why a change is made, for the audit log.
+/// Builds the field that asks for the reason for a change. The reason is recorded in the audit log.
 pub fn reason() -> Field {
     Field::text("reason", "Reason").hint("why, for the audit trail")
 }

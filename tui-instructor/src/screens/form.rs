@@ -38,7 +38,7 @@ type BuildFn = Box<dyn Fn(&Form) -> Result<FormAction, FieldError>>;
 /// Runs after a successful change, typically to show a toast or open the next screen.
 type SuccessFn = Box<dyn Fn(&Made, &mut Cx<'_>)>;
 /// Rebuilds the form from a response that holds the latest version of the edited item. The function also receives the
-/// current input, because only the input identifies an item that the form is creating.
+/// form's current input. If the form creates a new item, that input is the only way to identify the item.
 type RebuildFn = Box<dyn Fn(&Message, &Form, &Model) -> Option<FormScreen>>;
 
 /// The action performed when a form is sent.
@@ -72,7 +72,8 @@ pub struct FormScreen {
     build: BuildFn,
     on_success: SuccessFn,
     on_conflict: Option<(Read, RebuildFn)>,
-    /// The request that fetches the latest version after a conflict. Only its response rebuilds the form.
+    /// The request that fetches the item's latest version after a conflict. Responses to other requests don't rebuild
+    /// the form.
     reload_request: Option<RequestId>,
     /// After a conflict, tells the user that someone else changed the item and how to proceed.
     conflict_notice: Option<String>,
@@ -86,8 +87,8 @@ pub struct FormScreen {
 }
 
 impl FormScreen {
-    /// Creates the screen. `unsaved_label` is a phrase such as `the new module`, which names the input in the warning
-    /// about unsaved changes.
+    /// Creates the screen. `unsaved_label` is a phrase such as `the new module`. The warning about unsaved changes uses
+    /// this phrase to refer to the form's input.
     pub fn new(
         title: impl Into<String>,
         unsaved_label: &'static str,
@@ -120,8 +121,8 @@ impl FormScreen {
         self
     }
 
-    /// Opens the file picker for the focused field, or for the first file field if the focused field doesn't take a
-    /// file.
+    /// Opens the file picker for the focused field. If that field isn't a file field, the picker opens for the first
+    /// file field instead.
     fn open_file_picker(&mut self, cx: &mut Cx<'_>) {
         let focused = self.form.focused();
         let Some(field) = self.file_fields.iter().find(|field| **field == focused).or_else(|| self.file_fields.first())
@@ -169,8 +170,9 @@ impl FormScreen {
 
     /// Enables recovery from edit conflicts.
     ///
-    /// If someone else changed the item first, `read` fetches their version and `rebuild` creates a new form from it.
-    /// The user's edits are carried over, and can then be saved on top of that version.
+    /// If someone else changed the item first, `read` fetches the changed version and `rebuild` creates a new form from
+    /// that version. The user's edits are copied into the new form, and can then be saved on top of the changed
+    /// version.
     #[must_use]
     pub fn on_conflict(
         mut self,

@@ -112,8 +112,8 @@ impl GradebookSection {
         let titles = |columns: &[GridColumn]| columns.iter().map(|it| it.title.clone()).collect::<Vec<_>>();
         let columns_changed = titles(self.grid.columns()) != titles(&columns);
         if columns_changed && self.requested_page > 0 {
-            // The columns have changed, so this page's cells would appear under the wrong headers. Reload all pages,
-            // starting with the first, which sets the new columns.
+            // The columns have changed, so this page's cells would appear under the wrong headers. Reload all pages.
+            // The first page is loaded first, because it defines the new columns.
             return self.pages.expire(Reload::Now);
         }
         let all_rows = columns_changed.then(|| self.pages.reset());

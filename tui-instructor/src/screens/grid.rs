@@ -1,4 +1,4 @@
-//! A table widget with columns defined by the server, which may not all fit on the screen.
+//! A table widget whose columns are defined by the server. The columns may not all fit on the screen.
 //!
 //! The name column is fixed, and the other columns scroll horizontally to follow the selection. Only the visible cells
 //! are rendered.
@@ -31,7 +31,7 @@ const MAX_NAME_WIDTH: u16 = 28;
 const BAR_WIDTH: u16 = 10;
 /// The minimum table width at which the bars are shown.
 const MIN_WIDTH_FOR_BAR: u16 = 96;
-/// A cell is highlighted as good if it reaches this percentage of the column's maximum.
+/// A cell is highlighted as good if its value reaches this percentage of the column's maximum.
 const HIGH_PERCENT: i64 = 90;
 
 /// Describes a value column of the grid.
@@ -43,7 +43,7 @@ pub struct GridColumn {
     pub max_value: i64,
     /// Formats the column's mean.
     pub format_mean: fn(i64) -> String,
-    /// If true, the column is hidden until some row has a value in it.
+    /// If true, the column is hidden until at least one of its cells has a value.
     pub is_hidden_while_empty: bool,
 }
 
@@ -151,7 +151,7 @@ impl<R: GridRow> Grid<R> {
         &self.rows
     }
 
-    /// Returns all rows for editing. The caller must not change their keys or order.
+    /// Returns all rows for editing. The caller must not change the rows' keys or reorder the rows.
     pub fn rows_mut(&mut self) -> &mut [R] {
         &mut self.rows
     }
@@ -218,7 +218,7 @@ impl<R: GridRow> Grid<R> {
         self.column = self.visible_columns.get(position).copied().unwrap_or(0);
     }
 
-    /// Returns the mean of a column over the filtered rows that have a value.
+    /// Returns the mean of a column. Only rows that match the filter and have a value in that column are included.
     fn mean(&self, column: usize) -> Option<i64> {
         *self.means.borrow_mut().entry(column).or_insert_with(|| {
             let values: Vec<i128> = self.shown_rows().filter_map(|row| row.value(column)).map(i128::from).collect();
@@ -472,8 +472,8 @@ impl<R: GridRow> Part for Grid<R> {
         }
     }
 
-    /// The wheel moves through the rows. A click selects a cell, or returns `Outcome::Chosen` if the cell was already
-    /// selected.
+    /// The mouse wheel moves through the rows. A click selects a cell, or returns `Outcome::Chosen` if the cell was
+    /// already selected.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
         let outcome = self.cursor.mouse(event, self.shown_rows.len());
         if outcome.was_used() && matches!(event.kind, MouseEventKind::Down(_)) {

@@ -71,7 +71,7 @@ fn columns_scroll_while_names_stay_fixed() {
 }
 
 #[test]
-fn click_selects_and_second_click_opens() {
+fn first_click_selects_a_cell_and_second_click_opens_it() {
     let mut grid = grid(20, 3);
     let screen = draw(&grid, 60);
     let head = screen.lines().next().unwrap_or_default();
@@ -142,7 +142,7 @@ fn hides_column_until_it_has_values() {
 }
 
 #[test]
-fn filter_matches_names() {
+fn rows_are_filtered_by_name() {
     let mut grid = grid(3, 12);
     grid.act(&FILTER);
     grid.paste("student 1");

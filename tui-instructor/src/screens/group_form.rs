@@ -33,8 +33,8 @@ pub fn create(course: &str) -> FormScreen {
     })
 }
 
-/// Builds the form that edits an assignment group. The course's `assignments` provide the short names of the
-/// assignments whose scores are never dropped.
+/// Builds the form that edits an assignment group. `assignments` lists the course's assignments, so that the form can
+/// show the never-dropped assignments by short name.
 pub fn edit(course: &str, group: &v1::AssignmentGroup, assignments: &[v1::Assignment]) -> FormScreen {
     let mut fields = settings_fields(&group.settings.clone().unwrap_or_default(), assignments);
     fields.push(reason());

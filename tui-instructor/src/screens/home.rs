@@ -82,8 +82,8 @@ impl HomeScreen {
         self.list.ask(cx, Effect::Read(Read::Home));
     }
 
-    /// Prefetches the assignments of courses that aren't cached yet, so that the user can jump to an assignment by
-    /// name.
+    /// Prefetches each course's assignments unless they are already cached, so that the user can jump to an assignment
+    /// by name.
     fn prefetch_assignments(&mut self, cx: &mut Cx<'_>) {
         let home = cx.model.cache.home.iter().flat_map(|home| &home.courses);
         let needs_fetch = |slug: &&String| {
@@ -121,8 +121,8 @@ impl HomeScreen {
         self.list.selected().and_then(CourseRow::course)
     }
 
-    /// Chooses a course for the list of regrade requests. Prefers the selected course if it has open requests, and then
-    /// the first course with open requests. Falls back to the selected course.
+    /// Chooses the course whose regrade requests are listed. Uses the selected course if it has open requests, and
+    /// otherwise the first course that has some. If no course has open requests, uses the selected course.
     fn course_for_regrades(&self) -> Option<&v1::HomeCourse> {
         let has_regrades = |course: &&v1::HomeCourse| course.open_regrades > 0;
         let others = || self.list.value()?.courses.iter().find(has_regrades);
@@ -134,7 +134,8 @@ impl HomeScreen {
     }
 
     fn open_work_to_grade(&self, cx: &mut Cx<'_>) {
-        // Until the courses are loaded, the list would be empty and wrongly suggest that nothing needs grading.
+        // Wait until the courses are loaded. Otherwise the list of work to grade would be empty, and wrongly suggest
+        // that nothing needs grading.
         let Some(home) = self.list.value() else {
             return cx.toast(Tone::Plain, "Your courses are not loaded yet.");
         };

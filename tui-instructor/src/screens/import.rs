@@ -1,5 +1,6 @@
-//! The forms for importing people, teams and questions, and the preview screen, which grade imports also use. The
-//! preview lists every change and every rejected row. Applying the import saves exactly those changes.
+//! The forms for importing people, teams and questions, and the screen that previews an import. Grade imports use the
+//! same preview screen. The preview lists every change and every rejected row. Applying the import saves exactly the
+//! listed changes.
 
 use std::path::PathBuf;
 
@@ -67,7 +68,7 @@ pub fn accounts() -> FormScreen {
     .note(PREVIEW_NOTE)
 }
 
-/// Builds the form for importing the teams of a team set from a CSV file.
+/// Builds the form that imports teams from a CSV file into a team set.
 pub fn teams(course: &str, set: &str) -> FormScreen {
     let hint = "CSV with the columns team and user_id or login_id";
     let form = Form::new([Field::paths("teams", "Teams").required().hint(hint)]);

@@ -1,5 +1,5 @@
-//! The shared behaviour of list screens on which staff open, add, edit and delete rows, using forms and confirmation
-//! dialogs. Implement [`Listing`] to define a specific list.
+//! The shared behaviour of the staff's list screens. On these screens, the user opens, adds, edits and deletes rows
+//! through forms and confirmation dialogs. Implement [`Listing`] to define a specific list.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -17,7 +17,7 @@ use crate::effects::{Change, Effect, Made, Message};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-/// The list widget of a listing, which holds the loaded value and its rows.
+/// The list widget of a listing. The widget holds the loaded value and the rows built from that value.
 pub type Rows<L> = List<<L as Listing>::Row, <L as Listing>::Value>;
 
 /// The parts of a list screen that differ from list to list.
@@ -63,8 +63,8 @@ pub trait Listing: Sized + 'static {
         None
     }
 
-    /// Returns the confirmation dialog and the change for an action that needs no form, such as deleting the selected
-    /// row. Returns `None` for other actions.
+    /// Handles an action that needs no form, such as deleting the selected row. Returns the confirmation dialog and the
+    /// change to make once the user confirms. Returns `None` for other actions.
     fn confirmation(&self, _action: &Action, _rows: &Rows<Self>) -> Option<(Confirm, Change)> {
         None
     }
@@ -89,7 +89,7 @@ pub trait Listing: Sized + 'static {
         None
     }
 
-    /// Returns a value that this or another screen loaded earlier, to show while the list is loading.
+    /// Returns a cached value to show while the list is loading. The value may have been loaded by any screen.
     fn cached(&self, _model: &Model) -> Option<Self::Value> {
         None
     }

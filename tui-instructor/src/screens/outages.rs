@@ -1,5 +1,5 @@
-//! The list of cluster outages, and the screen for extending a course's dates after an outage. That screen previews
-//! which dates would move and for whom. Confirming applies exactly those changes.
+//! The list of cluster outages, and the screen for extending a course's dates after an outage. The extension screen
+//! previews which dates would move and for whom. If the user confirms, exactly the previewed changes are applied.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
@@ -24,8 +24,8 @@ use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
 const HOUR: u32 = 3_600;
-/// Dates within a period after an outage still count as affected. This is the step for adjusting that period, in
-/// seconds.
+/// An outage also affects the dates in an adjustable period after it. This constant is the step by which the user
+/// adjusts that period, in seconds.
 const HALF_DAY: u32 = 12 * HOUR;
 /// The longest extension that can be given, in seconds.
 const MAX_EXTRA_SECONDS: u32 = 28 * 24 * HOUR;
@@ -40,7 +40,8 @@ impl Listing for Outages {
     type Row = v1::Outage;
     type Value = Vec<v1::Outage>;
 
-    // No event is needed: a new outage appears only when the cluster comes back, and all data is reloaded then.
+    // The list needs no events. A new outage appears only when the cluster comes back online, and all data is reloaded
+    // then anyway.
     const EVENTS: &'static [v1::EventKind] = &[];
     const NO_SELECTION_MESSAGE: &'static str = "No outage is selected.";
 
@@ -109,8 +110,8 @@ pub struct ExtendScreen {
 }
 
 impl ExtendScreen {
-    /// Creates the screen. By default, the extension covers dates up to a day after the outage. They move by the
-    /// outage's length, rounded up to whole hours.
+    /// Creates the screen. By default, the extension covers dates up to a day after the outage, and moves these dates
+    /// by the outage's length, rounded up to whole hours.
     pub fn new(course: &str, outage: v1::Outage) -> Self {
         let key = |row: &v1::MovedDates| format!("{} {} {}", row.assignment_id, target_label(row), row.section);
         let empty = "No date is affected, or all students already have this much time.";

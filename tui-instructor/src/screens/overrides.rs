@@ -103,7 +103,8 @@ impl ExtensionLoader {
                 let is_theirs =
                     |it: &v1::Override| it.student.as_ref().is_some_and(|person| person.user_id == student.user_id);
                 let existing = all.into_iter().find(is_theirs);
-                // Keep the name from the calling screen, which distinguishes students who share a name.
+                // Keep the student's name as the calling screen showed it. That form of the name tells apart students
+                // with the same name.
                 let current = v1::Override { student: Some(student), ..existing.unwrap_or_default() };
                 cx.push(form(&hw, &current, cx.model));
             }
@@ -175,8 +176,8 @@ fn is_new(extension: &v1::Override) -> bool {
     extension.student.is_none() && extension.section.is_empty()
 }
 
-/// Returns the extension's target as `(username, section)`, one of which is empty. For a new extension, the target is
-/// read from the form.
+/// Returns who the extension is for, as `(username, section)`. One of the two strings is empty. For a new extension,
+/// the values are read from the form.
 fn target(extension: &v1::Override, form: &Form) -> (String, String) {
     match is_new(extension).then(|| form.choice("kind")) {
         Some("section") => (String::new(), form.text("name")),
@@ -280,7 +281,8 @@ fn columns() -> Vec<Column<v1::Override>> {
         }
     };
     vec![
-        // Always show the username, because another student with the same name may not be in this list.
+        // Always show the username. The name alone could be ambiguous, because a student outside this list may have the
+        // same name.
         Column::new("for", Width::Fill(1), |row: &Row, _| {
             Line::raw(row.student.as_ref().map_or_else(|| target_label(row), names::with_username))
         })

@@ -164,8 +164,8 @@ impl QueueScreen {
     }
 
     /// Posts or hides the selected student's grade. Asks for confirmation first, because posting can't be undone once
-    /// the student has seen the grade. The key is also easy to press by mistake, since it means "previous student" on
-    /// the grading screen.
+    /// the student has seen the grade. The key for posting is also easy to press by mistake, since the same key means
+    /// "previous student" on the grading screen.
     fn confirm_post_one(&mut self, cx: &mut Cx<'_>) {
         let Some(row) = self.list.selected() else { return };
         let hide = row.grade.as_ref().is_some_and(|grade| grade.posted);
@@ -316,8 +316,8 @@ impl Screen<Instructor> for QueueScreen {
         self.apply_filters(cx.model);
         self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
         self.load(cx);
-        // The assignment form needs the course's assignment groups, which aren't cached yet if the user came from the
-        // list of work to grade.
+        // The assignment form needs the course's assignment groups. These groups aren't cached yet if the user came
+        // here from the list of work to grade.
         if !cx.model.cache.policies.contains_key(&self.hw.course) {
             cx.request(Effect::Read(Read::Policy(self.hw.course.clone())));
         }

@@ -153,7 +153,7 @@ fn open_regrade(thread: &v1::Thread) -> Option<&v1::Regrade> {
     thread.regrade.as_ref().filter(|regrade| regrade.state() == v1::RegradeState::Active)
 }
 
-/// Builds the form for granting or denying a regrade request. Both require a message to the student.
+/// Builds the form for granting or denying a regrade request. Either decision requires a message to the student.
 fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScreen {
     let who = words::name(thread.author.as_ref());
     let mut fields = Vec::new();

@@ -124,7 +124,8 @@ impl Listing for Requests {
     }
 }
 
-/// Builds the form for accepting or declining a request. The student sees the reason, which is required for declining.
+/// Builds the form for accepting or declining a request. Declining requires a reason. The student sees any reason that
+/// is given.
 fn decision_form(request: &v1::ExtensionRequest, accept: bool) -> FormScreen {
     let (verb, consequence) = if accept {
         ("Accept", "It becomes a submission, at the time it was sent.")

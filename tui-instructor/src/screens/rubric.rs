@@ -23,7 +23,7 @@ use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
 
-/// Shows a rubric, and lets the user remove it or edit it in their own editor.
+/// Shows a rubric. The user can remove the rubric, or edit it in an external editor.
 pub struct RubricScreen {
     hw: AssignmentRef,
     rubric: LiveQuery<v1::Rubric>,

@@ -225,7 +225,7 @@ impl Teams {
         Read::Teams(self.course.clone(), self.set.clone())
     }
 
-    /// Builds the change that replaces a team's members, based on the revision in `team`.
+    /// Builds the change that replaces a team's members. The change uses the revision in `team` as its base revision.
     fn with_members(&self, team: &v1::Team, members: Vec<String>) -> Change {
         Change::SetTeam(v1::SetTeamRequest {
             course: self.course.clone(),

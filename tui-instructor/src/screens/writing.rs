@@ -1,5 +1,5 @@
-//! Edits a value as text in the user's own editor. Text that fails to save is kept for the next edit. If someone else
-//! changes the value while the editor is open, the user is warned before overwriting that change.
+//! Lets the user edit a value as text in an external editor. If saving fails, the text is kept for the next edit. If
+//! someone else changes the value while the editor is open, the user is warned before overwriting that change.
 
 use lectern_tui_kit::confirmed_change::ConfirmedChange;
 use lectern_tui_kit::program::KitAnswer;
@@ -15,8 +15,8 @@ pub struct ExternalEdit<T> {
     /// Set while the editor is open. Holds the editor's request id, the value being edited, and the initial text. The
     /// text is `None` if the editor was opened with a draft.
     editing: Option<(RequestId, T, Option<String>)>,
-    /// Edited text that isn't saved yet, and the value that the text is based on. The value is `None` if someone else
-    /// has changed that value in the meantime.
+    /// The draft, as `(base, text)`. `text` is edited but not saved yet, and `base` is the value from which the edit
+    /// started. `base` is `None` if someone else has saved a newer value in the meantime.
     draft: Option<(Option<T>, String)>,
 }
 
@@ -58,7 +58,7 @@ impl<T: Clone> ExternalEdit<T> {
         self.draft = Some((Some(base), text));
     }
 
-    /// Tells the user why the text is invalid, and keeps it as a draft for them to correct.
+    /// Tells the user why the text is invalid, and keeps the text as a draft so that the user can correct it.
     pub fn reject(&mut self, base: T, text: String, problem: &str, cx: &mut Cx<'_>) {
         cx.toast(Tone::Bad, format!("Not saved: {problem}. Press the same key to edit your text again."));
         self.keep_draft(base, text);
@@ -74,8 +74,8 @@ impl<T: Clone> ExternalEdit<T> {
         }
     }
 
-    /// Returns the warning to show before a draft is lost, if there is a draft. `change` is the change that saves the
-    /// draft.
+    /// If there is a draft, returns the warning to show before that draft is discarded. `change` tracks the request
+    /// that saves the draft.
     pub fn unsaved(&self, change: &ConfirmedChange<Change>) -> Option<Unsaved> {
         self.draft.as_ref().map(|_| change.unsaved("what you wrote"))
     }

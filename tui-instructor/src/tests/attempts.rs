@@ -10,7 +10,8 @@ use crate::effects::{Change, Effect, FileText, Message, Read, Work};
 use crate::model::grading_session::GradingSession;
 use crate::model::sheet::Sheet;
 
-/// After a grade is deleted, the next grade is sent with base revision 0, like a first grade.
+/// After a grade is deleted, the student's next grade is sent with base revision 0, as if the student had never been
+/// graded.
 #[test]
 fn deleted_grade_resets_base_revision() {
     let (mut program, mut fake) = open_grading();
@@ -160,7 +161,8 @@ fn rubric_scores_follow_counted_attempt() {
     assert_eq!(grading.sheet(&ada).map(Sheet::adjustment), Some("1".into()));
 }
 
-/// Teammates share files, so evicting one member's work from the cache must not drop files that another still needs.
+/// Teammates share files. Evicting one teammate's work from the cache must not drop files that another teammate still
+/// needs.
 #[test]
 fn cache_eviction_keeps_shared_team_files() {
     let mut grading = GradingSession::default();

@@ -1,5 +1,5 @@
-//! Tests for managing courses, assignments, materials and messages. They press keys and check the screen and the
-//! requests sent.
+//! Tests for managing courses, assignments, materials and messages. Each test presses keys, then checks the screen and
+//! the requests that were sent.
 
 use std::path::PathBuf;
 
@@ -70,7 +70,7 @@ fn reloads_are_coalesced_during_burst_of_events() {
 }
 
 #[test]
-fn digits_switch_sections_unless_filtering() {
+fn digit_keys_switch_sections_unless_user_is_typing_a_filter() {
     let (mut program, mut fake) = start_and_press("enter 2");
     program.assert_shows("People: 21");
     keys(&mut program, &mut fake, "/ 6 2");
@@ -103,7 +103,7 @@ fn new_assignment_uses_course_time_zone() {
 }
 
 #[test]
-fn assignment_form_sets_group() {
+fn group_can_be_set_in_assignment_form() {
     let (mut program, mut fake) = start_and_press("enter a");
     program.type_text("hw4");
     program.keys("tab");
@@ -116,7 +116,7 @@ fn assignment_form_sets_group() {
 }
 
 #[test]
-fn time_zone_applies_before_course_loads() {
+fn time_zone_is_applied_before_course_is_loaded() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     program.keys("enter 3 m");
@@ -212,7 +212,8 @@ fn forms_send_only_changed_fields() {
     let Some(Change::UpdateUser(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!(*request, v1::UpdateUserRequest { user: request.user.clone(), ..Default::default() });
 
-    // Fixing a material's title must not release a solution that a colleague has scheduled for later.
+    // A colleague has scheduled a solution for later release. Correcting that material's title must not release it
+    // early.
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter 3 e ctrl-s");
     let Some(Change::UpdateMaterial(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
@@ -235,7 +236,7 @@ fn stale_result_cannot_be_opened_after_clearing_search() {
 }
 
 #[test]
-fn lists_can_be_filtered_to_pending_requests() {
+fn lists_can_be_filtered_to_show_only_pending_requests() {
     let (mut program, mut fake) = start_and_press("R");
     program.assert_shows("hw1: Proof");
     keys(&mut program, &mut fake, "o");
@@ -564,7 +565,7 @@ fn list_of_work_to_grade_requires_loaded_courses() {
 }
 
 #[test]
-fn typing_complete_in_palette_finds_course_settings() {
+fn palette_finds_course_settings_by_the_word_complete() {
     let (mut program, _) = start_and_press("enter 6");
     program.keys(":");
     program.type_text("complete");
@@ -599,7 +600,7 @@ fn palette_jumps_to_screen_by_name() {
 }
 
 #[test]
-fn palette_jump_preserves_unsaved_form() {
+fn unsaved_form_is_kept_when_jumping_with_palette() {
     let (mut program, mut fake) = start_and_press("enter a");
     program.type_text("essay");
     program.keys("tab");

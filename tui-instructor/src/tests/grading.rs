@@ -104,7 +104,8 @@ fn reply_to(
     lectern_tui_kit::app::Input::Incoming(Incoming::Message { to: issued.to, request: issued.request, message })
 }
 
-/// The score is kept, but it can only be saved after the grader has seen the submission.
+/// A score that is typed while the submission is loading is kept. The score can only be saved after the grader has seen
+/// the submission.
 #[test]
 fn score_stays_unsaved_until_submission_is_shown() {
     let (mut program, mut fake) = start_and_press("enter enter");
@@ -325,8 +326,9 @@ fn change_feedback(program: &mut Harness<Instructor>, fake: &mut Fake, feedback:
     });
 }
 
-/// Closing the feedback editor without editing must not restore the old text. Edited feedback keeps its old base
-/// revision, so a real cluster would refuse the save.
+/// Another grader changes the feedback while the editor is open. If the user closes the editor without editing, the old
+/// text must not be restored. If the user edits the text, the save uses the old base revision, so a real cluster would
+/// refuse it.
 #[test]
 fn feedback_editor_never_overwrites_concurrent_edit() {
     let (mut program, mut fake) = open_grading();
@@ -376,7 +378,7 @@ fn grading_follows_gradebook_sort_order() {
 }
 
 #[test]
-fn save_uses_revision_seen_when_typing() {
+fn grade_is_saved_with_revision_seen_when_typing() {
     let (mut program, mut fake) = open_grading();
     program.keys("7");
     program.change(event(v1::EventKind::Grade));
@@ -447,7 +449,7 @@ fn quitting_warns_if_draft_cannot_be_stored() {
 }
 
 #[test]
-fn save_retries_until_accepted_or_refused() {
+fn save_is_retried_until_accepted_or_refused() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     let mut answers = vec![Ok(7), Err(unreachable_failure()), Err(unreachable_failure()), Err(unreachable_failure())];
     let mut reasons = Vec::new();

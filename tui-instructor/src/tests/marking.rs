@@ -79,7 +79,7 @@ fn unsaved_rubric_scores_survive_restart() {
 }
 
 #[test]
-fn restored_scores_need_explicit_save_on_conflict() {
+fn restored_scores_must_be_saved_explicitly_after_a_conflict() {
     let (mut program, mut fake) = open_rubric_grading();
     keys(&mut program, &mut fake, "1");
     marked_by_another(&mut fake, "ada", "none");
@@ -127,8 +127,8 @@ fn toggling_level_twice_sends_nothing() {
     assert_eq!(fake.rubric.mark_requests.len(), 1);
 }
 
-/// If the grader views an earlier attempt and enters rubric scores later, those scores must not apply to that earlier
-/// attempt.
+/// The grader views an attempt, and then a newer attempt arrives. Rubric scores that are entered afterwards must apply
+/// to the newer attempt.
 #[test]
 fn rubric_scores_apply_to_displayed_attempt() {
     let (mut program, mut fake) = open_rubric_grading();
@@ -166,7 +166,7 @@ fn late_waiver_is_sent_only_if_changed() {
 }
 
 #[test]
-fn grades_one_criterion_across_students() {
+fn one_criterion_can_be_graded_across_students() {
     let (mut program, mut fake) = open_rubric_grading();
     program.keys("c b");
     program.settle(|effect| fake.answer(effect));
@@ -188,7 +188,7 @@ fn change_rubric(program: &mut Harness<Instructor>, fake: &mut Fake, edit: impl 
 }
 
 #[test]
-fn selected_criterion_survives_rubric_reorder() {
+fn criterion_stays_selected_when_rubric_is_reordered() {
     for (pressed, criterion, level) in [("", "right", "all"), ("c", "style", "names")] {
         let (mut program, mut fake) = open_rubric_grading();
         keys(&mut program, &mut fake, pressed);
@@ -329,7 +329,7 @@ fn comment_in_notebook_is_attached_to_cell_and_line() {
 }
 
 #[test]
-fn editing_pending_comment_creates_no_duplicate() {
+fn editing_a_pending_comment_does_not_duplicate_it() {
     let (mut program, mut fake) = open_rubric_grading();
     for text in ["Why", " so?"] {
         program.keys("i m");
@@ -447,7 +447,7 @@ fn with_written_answer(message: &mut Message) {
 }
 
 #[test]
-fn grades_written_quiz_answers_like_criteria() {
+fn written_quiz_answers_are_graded_like_rubric_criteria() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     for _ in 0..3 {

@@ -1,5 +1,5 @@
-//! Tests that run the program without a terminal, clock or network. They send key presses, and check the resulting
-//! effects and rendered screens.
+//! Tests that run the program without a terminal, clock or network. Each test sends key presses, then checks the
+//! resulting effects and rendered screens.
 
 mod attempts;
 pub mod fake;

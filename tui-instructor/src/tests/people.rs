@@ -10,7 +10,7 @@ use crate::effects::{Change, Effect, ImportFiles, Read};
 use crate::screens::home::HomeScreen;
 
 #[test]
-fn roster_import_matches_preview() {
+fn imported_roster_matches_its_preview() {
     let (mut program, mut fake) = start_and_press("enter 2 i");
     program.type_text("enrollments.csv");
     keys(&mut program, &mut fake, "ctrl-s");
@@ -141,7 +141,7 @@ fn unlinking_account_asks_for_confirmation() {
 }
 
 #[test]
-fn link_form_sends_both_usernames() {
+fn form_for_linking_accounts_sends_both_usernames() {
     let (mut program, mut fake) = start_and_press("A L a");
     program.type_text("chen");
     program.keys("tab");

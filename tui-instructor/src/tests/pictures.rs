@@ -67,7 +67,7 @@ fn check_snapshot(name: &str, mut program: Harness<Instructor>) {
     });
 }
 
-/// Snapshots the screen that the keys in `path` open, in each of the `STATES`.
+/// Opens a screen by pressing the keys in `path`, and checks a snapshot of that screen in each of the `STATES`.
 fn snapshot_states(name: &str, path: &str) {
     snapshot_states_with(busy, name, path);
 }
@@ -79,7 +79,8 @@ fn snapshot_states_with(cluster: fn() -> Fake, name: &str, path: &str) {
     }
 }
 
-/// Snapshots a screen that has only one state because it shows data that is already loaded.
+/// Checks a single snapshot of a screen. Use this for screens that show only data that is already loaded, and so have
+/// only one state.
 fn snapshot_ready(name: &str, path: &str) {
     check_snapshot(name, open_screen(busy(), path, Scenario::Busy));
 }

@@ -50,7 +50,7 @@ fn creates_quiz_with_question_pool() {
 }
 
 #[test]
-fn question_import_matches_preview() {
+fn imported_questions_match_their_preview() {
     let (mut program, mut fake) = start_and_press("enter b i");
     program.type_text("questions.zip");
     program.keys("tab");
@@ -82,7 +82,7 @@ fn opened_attempt_shows_answers() {
 }
 
 #[test]
-fn regrades_question_with_extra_right_answer() {
+fn question_can_be_regraded_to_accept_another_answer() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = open_quiz_results(&mut fake);
     keys(&mut program, &mut fake, "j r tab");

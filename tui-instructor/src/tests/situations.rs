@@ -67,8 +67,8 @@ fn filter_matches_usernames_and_ignores_accents() {
     program.assert_shows("Håkan Ångström 2");
 }
 
-/// Pressing `c` once too often selects the adjustment. If the user then types a digit to select a level, the digit must
-/// not add points.
+/// Pressing `c` once too often moves past the criteria to the score adjustment. The user may then type a digit,
+/// intending to select a level. That digit must not add points.
 #[test]
 fn adjustment_requires_plus_or_minus() {
     let (mut program, mut fake) = open_rubric_grading(false);
@@ -121,7 +121,7 @@ fn one_key_gives_full_points() {
     keys(&mut program, &mut fake, "A");
     program.assert_shows("Every criterion has a score.");
 
-    // If one criterion already has a lower score, `A` gives full points for the others.
+    // If one criterion already has less than full points, `A` gives full points only for the other criteria.
     keys(&mut program, &mut fake, "n 2 A n p");
     program.assert_shows("Score 8 of 10");
 

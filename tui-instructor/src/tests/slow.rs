@@ -21,13 +21,14 @@ const STEP_MS: i64 = 5;
 #[derive(Default)]
 struct SlowLink {
     now_ms: i64,
-    /// The pending responses as (delivery time, request, message). A message of `None` ends the request.
+    /// The pending responses as (delivery time, request, message). If the message is `None`, the entry marks the end of
+    /// the request.
     due: Vec<(i64, Issued<Instructor>, Option<Message>)>,
 }
 
 impl SlowLink {
-    /// Takes the program's effects and schedules their responses. An effect's calls run one after another: for example,
-    /// a submission arrives before its files.
+    /// Takes the program's effects and schedules their responses. If an effect makes several calls, they run one after
+    /// another. For example, a submission arrives before its files.
     fn schedule_responses(&mut self, program: &mut Harness<Instructor>, fake: &mut Fake) {
         while let Some(issued) = program.take(|effect| !matches!(effect, Effect::Follow)) {
             let Work::Program(effect) = &issued.work else { unreachable!("only effects are taken") };

@@ -38,7 +38,7 @@ fn team_form_keeps_input_after_conflict() {
 }
 
 #[test]
-fn team_import_matches_preview() {
+fn imported_teams_match_their_preview() {
     let (mut program, mut fake) = start_and_press("enter 2 T enter i t . c s v ctrl-s");
     program.assert_shows("moves from Team 1 to Team 2");
     assert!(fake.changes.is_empty());

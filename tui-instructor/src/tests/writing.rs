@@ -1,5 +1,5 @@
-//! Tests that text from forms and the external editor is never lost, and never silently overwrites another user's
-//! changes.
+//! Tests for text that is typed in forms or in the external editor. Such text must never be lost, and must never
+//! silently overwrite another user's changes.
 
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::program::KitAnswer;
@@ -70,7 +70,7 @@ fn conflicting_quiz_edit_needs_second_save() {
     assert_eq!(take_quiz_save(&mut program).1, 4);
 }
 
-/// Saves the open form and refuses the request as stale, as if another user had saved first.
+/// Saves the open form, and makes the fake cluster refuse the request as stale, as if another user had saved first.
 fn save_with_conflict(program: &mut Harness<Instructor>) {
     let sent = save(program);
     refuse_as_stale(program, &sent);
@@ -188,7 +188,7 @@ fn policy_and_group_forms_merge_concurrent_changes() {
 }
 
 #[test]
-fn regrade_comment_survives_grade_conflict() {
+fn comment_on_regrade_is_kept_after_a_grade_conflict() {
     let (mut program, mut fake) = start_and_press("R y 8 tab");
     program.type_text("You are right.");
     save_with_conflict(&mut program);
@@ -217,7 +217,7 @@ fn course_form_preserves_concurrent_syllabus_edit() {
 }
 
 #[test]
-fn extensions_and_final_grades_merge_after_conflict() {
+fn edits_to_extensions_and_final_grades_are_merged_after_conflict() {
     let change = resave_after_conflict("enter o enter shift-tab", "ill", |message| {
         let Message::Overrides(Ok(all)) = message else { return };
         for it in all {
@@ -276,7 +276,7 @@ fn team_forms_merge_concurrent_changes() {
 }
 
 #[test]
-fn form_edits_existing_item_after_conflict_on_creation() {
+fn form_switches_to_editing_if_new_item_already_exists() {
     let (mut program, mut fake) = start_and_press("enter o a shift-tab");
     program.type_text("ill");
     program.keys("tab tab");

@@ -5,7 +5,7 @@ use lectern_proto::v1::{self, MemberStanding, NodeRole, NodeStatus};
 
 use super::{Event, EventKind};
 
-/// A node has fallen behind if its applied index trails the commit index by more than this many entries.
+/// A node has fallen behind if its applied index is more than this many entries below the commit index.
 const BEHIND_THRESHOLD: u64 = 1_000;
 /// A node has caught up once its applied index is within this many entries of the commit index.
 const CAUGHT_UP_THRESHOLD: u64 = 10;
@@ -73,8 +73,8 @@ fn status_changes(before: &Member, after: &Member, clusters: (&Cluster, &Cluster
         changes.push(EventKind::BecameCandidate { term: clusters.1.term });
     }
     if new.notice != old.notice {
-        // If the node has never responded, the old notice came from its peers, so don't report the notice as cleared. A
-        // status reported by peers can be recognized by its uptime of 0.
+        // If the node has never responded, its old status came from its peers. In that case, don't report the old
+        // notice as cleared. A status from peers always has an uptime of 0.
         let is_self_reported = before.reachable || old.uptime_seconds > 0;
         let cleared =
             (is_self_reported && !old.notice.is_empty()).then(|| EventKind::NoticeCleared(old.notice.clone()));

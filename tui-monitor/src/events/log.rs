@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use super::{Event, EventKind};
 
-/// The shortest duration worth reporting. Shorter durations are below the polling interval, so they can't be measured
+/// The shortest duration worth reporting. Anything shorter is below the polling interval, and so can't be measured
 /// meaningfully.
 const MIN_GAP_MS: i64 = 500;
 /// The maximum number of events in the log. The oldest are dropped first.
@@ -82,8 +82,8 @@ impl Log {
         last.flatten()
     }
 
-    /// Returns the time of the node's latest event that matches `began`. Returns `None` if a later event matches
-    /// `ended`.
+    /// Returns the time of the node's latest event that matches `began`. Returns `None` if that event is followed by
+    /// one that matches `ended`.
     fn ongoing_since(
         &self,
         node: Option<u64>,

@@ -82,7 +82,7 @@ fn event_for_leader_change_includes_previous_leader() {
 }
 
 #[test]
-fn omits_duration_below_poll_interval() {
+fn omits_duration_shorter_than_polling_interval() {
     let mut log = Log::default();
     log.extend(between(&healthy(), &cluster_view(8, &[(2, F, 0, 101), (3, F, 0, 101)]), 1_000));
     log.extend(between(
@@ -129,7 +129,7 @@ fn reports_raised_and_cleared_notices() {
 }
 
 #[test]
-fn reports_lag_and_catch_up_once() {
+fn falling_behind_and_catching_up_are_each_reported_once() {
     let with_applied = |applied: u64| {
         let mut cluster = healthy();
         for member in cluster.nodes.values_mut() {
@@ -220,7 +220,7 @@ fn reports_membership_changes_in_order() {
 }
 
 #[test]
-fn log_drops_oldest_events() {
+fn oldest_events_are_dropped_from_log() {
     let mut log = Log::default();
     for at_ms in 0..1_500 {
         log.extend(vec![Event { at_ms, node: Some(1), kind: EventKind::Restarted }]);

@@ -288,7 +288,7 @@ fn transfers(row: &Row, ctx: &RenderContext) -> Vec<Line<'static>> {
     lines.map(|line| Line::styled(line, ctx.theme.info)).collect()
 }
 
-/// Lists the leadership changes that the node has seen, which include those from before the monitor started.
+/// Lists the leadership changes that the node has seen, including changes from before the monitor started.
 fn recent_leaders(live: &Live, row: &Row, ctx: &RenderContext) -> Vec<Line<'static>> {
     let Some(number) = row.number else { return Vec::new() };
     let mut lines: Vec<Line<'static>> = live

@@ -63,7 +63,8 @@ pub fn disabled(action: &Action, node: Option<u64>, model: &Model) -> Option<Str
 /// Tracks a screen's node command through preview and confirmation.
 #[derive(Debug, Default)]
 pub struct CommandFlow {
-    /// The command and its target node, with the id of the preview request or confirmation dialog being waited for.
+    /// Set while the screen is waiting for a preview or a confirmation. Holds the id of that request or dialog, the
+    /// command, and the target node.
     pending: Option<(RequestId, NodeCommand, u64)>,
 }
 

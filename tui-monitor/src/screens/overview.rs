@@ -180,8 +180,8 @@ impl Screen<Monitor> for Overview {
                 Some("This event is not about a single node.".into())
             }
             OPEN if model.shown().rows().is_empty() => Some("No node is known yet.".into()),
-            // Disable commands in the log pane, since the selected event may not be about the node that is selected in
-            // the table.
+            // Disable commands in the log pane. A command acts on the node that is selected in the table, but the
+            // selected event may be about a different node.
             _ if self.pane == Pane::Log && orders::command_of(action).is_some() && model.operator().is_some() => {
                 Some("Press tab and select a node first.".into())
             }
@@ -299,8 +299,8 @@ impl Overview {
         self.log.view(layout.log, canvas, self.pane == Pane::Log);
     }
 
-    /// Divides up the screen. Space goes to the node table first, then the log, the role timeline and the charts. Parts
-    /// that don't fit are hidden, but the focused pane is always shown.
+    /// Divides up the screen. In order of priority, space goes to the node table, the log, the role timeline and the
+    /// charts. Parts that don't fit are hidden, but the focused pane is always shown.
     fn layout(&self, area: Rect, header_len: usize, timeline_height: u16, ctx: &RenderContext) -> Layout {
         let gap = u16::from(area.height > 14);
         let headline_height = u16::try_from(header_len).unwrap_or(u16::MAX).min(area.height);
@@ -425,6 +425,6 @@ fn view_charts(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
 /// A chart's title, data series, value formatter and minimum scale.
 type Chart<'a> = (&'static str, &'a Series, fn(u64) -> String, u64);
 
-/// The minimum scale of the writes chart, so that one write per second doesn't look like a spike.
+/// The minimum vertical scale of the chart of writes per second, so that a single write doesn't look like a spike.
 const MIN_SCALE_WRITES: u64 = 20;
 const MIN_SCALE_COMMIT_US: u64 = 50_000;

@@ -153,7 +153,7 @@ fn renders_node_details() {
 }
 
 #[test]
-fn enter_on_event_opens_its_node() {
+fn pressing_enter_on_an_event_opens_its_node() {
     let mut monitor = after_failover(dark());
     monitor.keys("tab");
     monitor.keys("enter");
@@ -163,7 +163,7 @@ fn enter_on_event_opens_its_node() {
 }
 
 #[test]
-fn filter_narrows_node_table() {
+fn node_table_can_be_filtered() {
     let mut monitor = after_failover(dark());
     monitor.keys("/");
     monitor.type_text("unreachable");
@@ -316,7 +316,7 @@ fn renders_five_nodes_with_one_drained() {
     assert_snapshots("five", &mut with_cluster(dark(), &[1, 2, 3, 4, 5], &members));
 }
 
-/// Opens the monitor as an operator on three healthy nodes, with node 3 selected.
+/// Opens the monitor as an operator. The cluster has three healthy nodes, and node 3 is selected.
 fn as_operator() -> MonitorHarness {
     let model = Model::new((1..=3).map(address).collect()).with_key_operator(Some("ada".into()));
     let mut monitor: MonitorHarness = Harness::new(model, Overview::default(), START_MS);
@@ -378,7 +378,7 @@ fn transfers_leadership_from_node_screen() {
 }
 
 #[test]
-fn transfer_and_drain_dialogs_show_preview() {
+fn dialogs_for_transferring_and_draining_show_a_preview() {
     for (key, order) in [("L", "transfer"), ("D", "drain")] {
         let mut monitor = as_operator();
         monitor.keys(key);

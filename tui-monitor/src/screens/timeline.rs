@@ -17,8 +17,8 @@ const FOLLOWER_SYMBOL: &str = "─";
 const OUTAGE_START_SYMBOL: &str = "╳";
 const OUTAGE_SYMBOL: &str = "┈";
 
-/// Returns the timeline's height in lines. It is 0 in plain mode, since a screen reader can't read the timeline and the
-/// event log has the same information.
+/// Returns the timeline's height in lines. The height is 0 in plain mode, because a screen reader can't read the
+/// timeline. The event log has the same information.
 pub fn height(live: &Live, ctx: &RenderContext) -> u16 {
     if ctx.plain { 0 } else { u16::try_from(live.roles.len()).unwrap_or(u16::MAX) }
 }

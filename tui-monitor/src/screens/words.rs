@@ -183,7 +183,8 @@ pub fn snapshot_saved(transfer: &SnapshotTransfer) -> Option<String> {
     (!parts.is_empty()).then(|| parts.join("; "))
 }
 
-/// Describes the progress of the disk corruption check, such as `all good 3 hours ago` or `42 %; all good 8 days ago`.
+/// Describes the progress of the scan for disk corruption, such as `all good 3 hours ago` or
+/// `42 %; all good 8 days ago`.
 pub fn scrub(scrub: &ScrubStatus, now_ms: i64) -> String {
     let done = u128::from(scrub.bytes_done) * 100 / u128::from(scrub.bytes_total.max(1));
     let running = scrub.running.then(|| format!("{done} %"));
@@ -306,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn shows_date_for_other_days() {
+    fn shows_date_if_timestamp_is_not_today() {
         let mut ctx = RenderContext::new(lectern_tui_kit::theme::ThemeName::Mono, false);
         ctx.now_ms = crate::testing::START_MS;
         assert_eq!(time_of_day(ctx.now_ms, &ctx), "23:59:00");

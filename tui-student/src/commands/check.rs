@@ -86,8 +86,8 @@ async fn run_public_tests(
     Ok(())
 }
 
-/// Writes a file in the same way as a test runner. The cluster doesn't store permissions, so files that start with `#!`
-/// are made executable.
+/// Writes a file in the same way as a test runner does. The cluster doesn't store permissions, so a file is made
+/// executable if its content starts with `#!`.
 fn write(path: &Path, content: &[u8]) -> Result<()> {
     let mut options = fs::File::options();
     options.write(true).create_new(true);

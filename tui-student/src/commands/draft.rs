@@ -31,8 +31,8 @@ pub async fn run(command: DraftCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Fetches the user's draft. If the user is in a team and `own` is false, fetches the team's draft instead. Fails with
-/// `NOT_FOUND` if there is no draft.
+/// Fetches the team's draft if the user is in a team and `own` is false. Otherwise fetches the user's own draft. Fails
+/// with `NOT_FOUND` if there is no draft.
 pub async fn get(assignment: &AssignmentRef, revision: u64, own: bool, session: &Session) -> Result<v1::DraftRevision> {
     let (course, assignment) = (assignment.course.clone(), assignment.assignment.clone());
     let request = v1::GetDraftRequest { course, assignment, revision, own };

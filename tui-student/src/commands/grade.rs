@@ -152,7 +152,8 @@ async fn fetch_one(assignment: &AssignmentRef, session: &Session) -> Result<v1::
     })
 }
 
-/// Fetches all of the user's grades in a course. Also returns the last page, which holds the totals.
+/// Fetches all of the user's grades in a course, page by page. Also returns the last page of the response, which holds
+/// the totals.
 pub async fn fetch_all(course: &CourseArg, session: &Session) -> Result<(Vec<v1::MyGrade>, v1::ListMyGradesResponse)> {
     let mut grades = Vec::new();
     let mut page_token = String::new();

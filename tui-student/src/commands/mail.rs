@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shows_disabled_kinds_and_address() {
+    fn shows_address_and_which_kinds_of_email_are_disabled() {
         let off = vec![MailKind::Grade.into()];
         let mut settings =
             MailSettings { address: "ada@example.org".into(), off, sending: true, refusal: String::new() };

@@ -28,8 +28,8 @@ use lectern_tui_kit::guide;
 use crate::actions::SCOPES;
 use crate::cli::{Cli, Command, ExtensionCommand, MasteryCommand, ThreadCommand};
 
-/// Runs one subcommand. If the subcommand reached the cluster, any work queued in the outbox is then sent, even if the
-/// subcommand failed.
+/// Runs one subcommand. If the subcommand reached the cluster, this then sends any work that is queued in the outbox.
+/// The work is sent even if the subcommand failed.
 pub async fn run(command: Command, session: Session) -> Result<()> {
     let result = dispatch(command, &session).await;
     if !matches!(result, Err(Error::NotSignedIn { .. })) {

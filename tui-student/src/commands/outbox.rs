@@ -53,8 +53,8 @@ pub async fn queue(work: &NewSubmission, cause: Error, session: &Session) -> Err
     }
 }
 
-/// Before `work` is submitted, sends older queued work for the same assignment, so that the older work doesn't become
-/// the latest attempt. If `work` itself is already queued, returns its outbox item.
+/// Sends any older queued work for the same assignment as `work`. Call this before submitting `work`, so that the older
+/// work doesn't become the latest attempt. If `work` itself is already queued, returns its outbox item.
 ///
 /// Refused items are reported and stay queued. Fails only if the cluster is unreachable.
 pub async fn send_earlier(work: &NewSubmission, session: &Session) -> Result<Option<Queued>> {
@@ -127,7 +127,8 @@ struct SendReport {
 }
 
 impl SendReport {
-    /// Adds the result of sending an item. If the item is one of several, its error also gets a line.
+    /// Adds the result of sending an item to the report. A failure gets its own line in the report only if several
+    /// items are being sent.
     fn add(&mut self, item: &Queued, result: Result<Option<SubmitOutcome>>, is_one_of_several: bool) {
         let label = assignment_label(item);
         match result {

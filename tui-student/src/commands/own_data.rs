@@ -38,8 +38,8 @@ pub async fn run(args: OwnDataArgs, session: &Session) -> Result<()> {
     session.show(value, || mirror_dir::describe(&args.dir, &done))
 }
 
-/// Adds a `records.json` for the account and for each course. Also adds files that the records refer to and that aren't
-/// in the export yet.
+/// Adds a `records.json` to the export for the account and for each course. Also adds the files that the records refer
+/// to, unless those files are already in the export.
 async fn add_records(files: &mut Vec<MirrorFile>, session: &Session) -> Result<()> {
     let records = match pages::all(session, |page_token| v1::ListOwnRecordsRequest { page_token }).await {
         Ok(records) => records,
@@ -164,7 +164,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
                     found.iter().map(|it| json_file(&format!("{attempt_dir}-check.json"), &check::to_json(it))),
                 );
             }
-            // Older servers have no check results, or hide them from students who have left the course.
+            // Older servers either have no check results, or hide the results from students who have left the course.
             Err(error) if error.is_refused_for("NOT_FOUND") || error.is_refused_for("UNIMPLEMENTED") => {}
             Err(error) => return Err(error),
         }
@@ -201,7 +201,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
     Ok(files)
 }
 
-/// Returns the complete threads that the user started, and the user's messages in other threads.
+/// Returns the threads that the user started, in full. From other threads, returns only the user's own messages.
 async fn threads(course: &v1::Course, me: &v1::User, session: &Session) -> Result<Value> {
     let threads: Vec<v1::Thread> = pages::all(session, |page_token| v1::ListThreadsRequest {
         course: course.slug.clone(),

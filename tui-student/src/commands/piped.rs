@@ -89,8 +89,8 @@ impl Piped {
         } else {
             match String::from_utf8(bytes).ok().filter(|text| !text.contains('\0')) {
                 Some(text) if accepts(settings, &[SubmissionType::Text]) => return Ok(Content::Text(text)),
-                // Tests look up source files by name, so generate a file name only if the assignment allows `.txt`
-                // files.
+                // Automatic tests look up source files by name, so they wouldn't find a file with a generated name.
+                // Generate a name only if the assignment allows `.txt` files.
                 Some(_) if settings.allowed_extensions.iter().any(|ending| ending == "txt") => format!("{slug}.txt"),
                 _ => return Err(needs_name()),
             }

@@ -1,5 +1,5 @@
-//! The `submit` subcommand, which submits text, files or a directory. It declares the files' digests first (the
-//! pledge), then uploads their contents.
+//! The `submit` subcommand, which submits text, files or a directory. It first sends the files' digests to the cluster,
+//! in a step called the pledge. It then uploads the files' contents.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -36,8 +36,8 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
     let needs_settings = may_prompt || single_archive(&args).is_some() || piped.is_some();
     let details = if needs_settings { Some(fetch_assignment(&assignment, session).await) } else { None };
     let (details, connect_error) = match details {
-        // The work can't be queued if it is piped in, because classifying it requires the assignment's settings. A
-        // guest's work can't be queued either, because guests have no outbox.
+        // Piped work can't be queued, because the assignment's settings are needed to tell whether the input is text, a
+        // file or an archive. A guest's work can't be queued either, because guests have no outbox.
         Some(Err(error)) if is_cluster_unavailable(&error) && (piped.is_some() || guest::is_on()) => {
             return Err(not_queued(error));
         }
@@ -169,7 +169,8 @@ fn is_piped(args: &SubmitArgs) -> bool {
     }
 }
 
-/// Returns the files to submit from standard input. If the input is text, stores it in `submission_text` instead.
+/// Reads the work from standard input, and returns the files to submit. If the input is text, stores the text in
+/// `submission_text` instead.
 fn collect_piped(
     piped: &Piped,
     args: &SubmitArgs,
@@ -264,8 +265,8 @@ async fn fetch_assignment(assignment: &AssignmentRef, session: &Session) -> Resu
 
 /// Returns the assignment to submit to. Also returns the working folder if the folder's files should be submitted.
 ///
-/// If the command line names no assignment, uses the one that `start` recorded for the current folder. The folder's
-/// files are then submitted, unless `--text` or `--draft` is given.
+/// If the command line names no assignment, uses the assignment that `start` recorded for the current folder. In that
+/// case the folder's files are submitted, unless `--text` or `--draft` is given.
 fn resolve_assignment(args: &SubmitArgs) -> Result<(AssignmentRef, Option<WorkFolder>)> {
     let has_text = args.text.is_some() || args.draft;
     if args.name.is_some() && !is_piped(args) {

@@ -104,7 +104,8 @@ pub(super) async fn notify_queued(session: &Session, reply: &Reply<Student>) {
     reply.send(Message::Queued(assignments.map_err(Failure::from))).await;
 }
 
-/// Sends the queued work that must precede `submission`. `item` is the outbox item for `submission`, if it is queued.
+/// Sends the queued work that must be submitted before `submission`. If `submission` is itself queued, `item` is its
+/// outbox item.
 ///
 /// Refused items stay queued and are shown as such. Fails only if the cluster is unreachable.
 pub(super) async fn send_earlier(

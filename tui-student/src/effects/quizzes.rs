@@ -55,8 +55,8 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
     reply.send(message).await;
 }
 
-/// Sends an answer, and stores it in `file` until the cluster accepts or refuses it. Sending and storing run
-/// concurrently, so a slow disk delays neither the request nor the reply.
+/// Sends an answer, and keeps a copy in `file` until the cluster accepts or refuses the answer. The request and the
+/// disk write run concurrently, so a slow disk doesn't delay the request or the reply.
 async fn save(
     session: &Session,
     file: PathBuf,

@@ -1,5 +1,4 @@
-//! Effects for submitting work. They scan the files, then keep sending the work until the cluster accepts or refuses
-//! it.
+//! Effects for submitting work. They scan the files, then retry the submission until the cluster accepts or refuses it.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -91,7 +90,8 @@ pub enum Progress {
         /// Whether the work is in the outbox, so that the user can safely quit.
         queued: bool,
     },
-    /// Saving the submission's progress on this machine failed, so the submission can't resume after an interruption.
+    /// The submission's progress could not be saved on this machine, so the submission can't resume after an
+    /// interruption.
     LocalSaveFailed(Failure),
 }
 
@@ -186,7 +186,8 @@ pub(super) async fn send(
     };
     let on_stage = |stage: Stage<'_>| {
         let progress = match stage {
-            // Don't use `send_lossy`, because a later update could replace this warning before the user sees it.
+            // Don't use `send_lossy`. With that method, a later update could replace this warning before the user sees
+            // it.
             Stage::JournalFailed(problem) => {
                 let (reply, warning) = (reply.clone(), Progress::LocalSaveFailed(problem.into()));
                 tokio::spawn(async move { reply.send(Message::Progress(warning)).await });

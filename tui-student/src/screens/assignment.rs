@@ -39,7 +39,7 @@ use crate::words;
 
 /// The maximum number of test result lines shown above the description. The check screen shows them all.
 const MAX_TEST_LINES: usize = 3;
-/// A special attempt number that means the latest attempt. This screen shows that attempt's test results.
+/// A special attempt number that means the latest attempt. This screen shows the test results of the latest attempt.
 const LATEST: u32 = 0;
 
 /// A row in the list of attempts and files.
@@ -188,7 +188,7 @@ impl AssignmentScreen {
         self.choice_prompt = Some((cx.confirm(question), attempt));
     }
 
-    /// Returns the reason why writing text or picking files isn't possible right now, if any.
+    /// If the student can't write text or pick files right now, returns the reason.
     fn submit_disabled_reason(&self, action: &Action, model: &Model) -> Option<String> {
         let settings = self.settings()?;
         let takes_files = words::accepts(settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
@@ -605,7 +605,8 @@ fn timestamp_ms(item: &Item) -> Option<i64> {
     }
 }
 
-/// Returns an item's abbreviated digest. For an attempt, uses the text's digest, or else the first file's.
+/// Returns an item's abbreviated digest. For an attempt, this is the digest of its text, or of its first file if it has
+/// no text.
 fn digest(item: &Item) -> String {
     match item {
         Item::Attempt { submission, .. } if !submission.text_digest.is_empty() => {

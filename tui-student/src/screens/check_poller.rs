@@ -13,7 +13,8 @@ use crate::program::Student;
 /// The delay between polls of an unfinished check, in milliseconds.
 const POLL_INTERVAL_MS: u64 = 1_500;
 
-/// Loads a check for a screen, and keeps reloading it until the tests have finished.
+/// Loads a check (a run of the automatic tests) for a screen, and keeps reloading the check until the tests have
+/// finished.
 #[derive(Default)]
 pub struct CheckPoller {
     check: LiveQuery<Option<v1::Check>>,

@@ -78,7 +78,7 @@ impl GradeScreen {
         self.grades.value()?.rows.iter().find(|row| row.assignment_slug == self.assignment_ref.assignment)
     }
 
-    /// Returns the regrade request for this assignment that is still open or has unread messages, if any.
+    /// Returns this assignment's regrade request, if there is one that is still open or has unread messages.
     fn active_regrade_request(&self) -> Option<&v1::Thread> {
         let is_for_assignment = |thread: &&v1::Thread| thread.assignment_slug == self.assignment_ref.assignment;
         let mut threads = self.regrade_requests.value()?.iter().filter(is_for_assignment);

@@ -139,7 +139,8 @@ impl Listing<Student> for OutboxListing {
                 Student::received(request, message, cx);
                 rows.ask(cx, self.read());
             }
-            // Pass other messages to the program, such as the outbox updates that arrive while work is being sent.
+            // Let the program handle all other messages. These include the outbox updates that arrive while work is
+            // being sent.
             other => Student::received(request, other, cx),
         }
         None

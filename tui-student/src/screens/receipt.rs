@@ -84,8 +84,8 @@ fn lines(submission: &v1::Submission, signed: bool, width: u16, ctx: &RenderCont
     lines
 }
 
-/// Puts `left` and `right` at opposite ends of a line. They are always at least two spaces apart, even if they don't
-/// fit.
+/// Puts `left` and `right` at opposite ends of a line. The two spans are always at least two spaces apart, even if the
+/// line then exceeds `width`.
 fn justify(left: Span<'static>, right: Span<'static>, width: u16) -> Line<'static> {
     let taken = left.width() + right.width();
     let gap = usize::from(width).saturating_sub(taken).max(2);

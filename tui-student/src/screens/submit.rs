@@ -141,8 +141,8 @@ impl SubmitScreen {
         if let Some(why) = known.and_then(|assignment| words::cannot_submit_message(assignment, cx.now_ms)) {
             return cx.toast(Tone::Bad, why);
         }
-        // If the assignment isn't loaded, this attempt may be late and an earlier one may still count. Don't promise
-        // that this one will count.
+        // If the assignment isn't loaded, we can't tell whether this attempt is late. An earlier attempt may count
+        // instead of a late one, so don't promise that this attempt will count.
         let fallback = || "Earlier attempts are kept.".into();
         let notice = known.map_or_else(fallback, |assignment| consequence(assignment, cx.now_ms));
         let consequence = format!("Your work: {}. {notice}", self.summary());
@@ -264,8 +264,8 @@ impl SubmitScreen {
         lines
     }
 
-    /// Returns a line that lists the junk files and says whether they will be submitted. Returns `None` if there are
-    /// none.
+    /// Returns a line that lists the junk files and says whether they will be submitted. Returns `None` if there are no
+    /// junk files.
     fn junk_line(&self, junk: &[Junk], canvas: &Canvas<'_>) -> Option<Line<'static>> {
         let names = text::clean(&describe_junk(junk));
         let message = if self.with_junk {
@@ -350,7 +350,8 @@ impl SubmitScreen {
             None => ("You can leave this screen. It continues in the background.".into(), theme.dim),
         };
         let message = text::clean_body(&message);
-        // If there is only one row, don't wrap the text, so that it is visibly truncated.
+        // If there is only one row, don't wrap the text. Unwrapped text is visibly truncated, so the student can tell
+        // that there is more.
         let lines = if last.height > 1 { text::wrap(&message, last.width.into()) } else { vec![message] };
         canvas.lines(last, lines.into_iter().map(|line| Line::styled(line, style)));
     }
@@ -408,8 +409,8 @@ fn consequence(assignment: &v1::Assignment, now_ms: i64) -> String {
     format!("The due date has passed, so it will be late{cost}.")
 }
 
-/// Returns the notes below the receipt. They say where to find the signed receipt, and warn if a different attempt
-/// counts.
+/// Returns the notes below the receipt. The notes say where to find the signed receipt. They also warn if the attempt
+/// that counts is not this one.
 fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
     let theme = canvas.ctx.theme;
     let AcceptedAttempt { submission, counted, receipt } = stored;

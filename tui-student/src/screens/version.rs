@@ -34,7 +34,7 @@ pub struct Version {
 }
 
 impl Version {
-    /// Creates a viewer for another version of the draft, which it loads from the server.
+    /// Creates a viewer for another version of the draft. The viewer loads that version from the server.
     pub fn draft(assignment_ref: AssignmentRef, other: OtherVersion) -> Self {
         Self { assignment_ref, source: Source::Draft(other, Remote::default()), scroll: Scroll::default() }
     }

@@ -42,7 +42,7 @@ fn hint_is_shown_if_one_time_code_is_typed_as_password() {
 }
 
 #[test]
-fn device_code_screen_has_no_paste_field() {
+fn screen_for_device_code_has_no_field_for_pasting() {
     let mut harness = Harness::new(Model::new(account::State::signed_out("")), Home::default(), NOW_MS);
     harness.keys("ctrl-o");
     let begun =
@@ -113,7 +113,7 @@ fn expire_session(harness: &mut Harness<Student>) {
     harness.input(lectern_tui_kit::app::Input::Incoming(incoming));
 }
 
-/// Expires the session and signs the same user in again. Only the shared screens' effects are answered, and all other
+/// Makes the session expire, and signs the same user in again. Only the shared screens' effects are answered. All other
 /// effects stay pending.
 pub fn sign_in_again(harness: &mut Harness<Student>) {
     expire_session(harness);

@@ -55,7 +55,8 @@ fn extra_attempts_are_shown_and_usable() {
     nothing_left.assert_shows("You have used all 4 attempts.");
 }
 
-/// If a student submits a text and then a file, the prompt must say that only the second attempt counts.
+/// If a student submits text as one attempt and then a file as another, the prompt must say that only the second
+/// attempt counts.
 #[test]
 fn submit_prompt_explains_which_attempt_counts() {
     let first = v1::MySubmissionState::default();
@@ -93,7 +94,7 @@ fn grades_tab_shows_remaining_late_days() {
 }
 
 #[test]
-fn excused_status_overrides_due_date_and_score() {
+fn excused_status_is_shown_instead_of_due_date_and_score() {
     let excused = v1::MySubmissionState { excused: true, due_at_ms: Some(NOW_MS - HOUR_MS), ..Default::default() };
     open_assignment(excused).assert_shows("excused");
     open_assignment(v1::MySubmissionState { score: Some(0), ..excused }).assert_shows("excused");

@@ -232,7 +232,7 @@ fn local_draft_is_saved_on_early_exit_after_a_restore() {
 }
 
 #[test]
-fn remote_revision_replaces_unedited_draft() {
+fn unedited_draft_is_replaced_by_revision_from_server() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.change(change_event(v1::EventKind::Draft));
@@ -244,7 +244,7 @@ fn remote_revision_replaces_unedited_draft() {
 }
 
 #[test]
-fn change_during_load_triggers_another_load() {
+fn draft_is_reloaded_if_it_changes_while_loading() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.change(change_event(v1::EventKind::Draft));

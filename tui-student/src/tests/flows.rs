@@ -47,7 +47,7 @@ fn home_screen_starts_with_one_request_and_a_subscription() {
 }
 
 #[test]
-fn cached_assignment_shows_before_server_responds() {
+fn cached_assignment_is_shown_before_server_responds() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("enter");
@@ -106,7 +106,7 @@ fn grade_screen_shows_line_comments() {
 }
 
 #[test]
-fn regrade_request_needs_only_text() {
+fn only_text_is_required_for_a_regrade_request() {
     let mut harness = open(WriteScreen::<Student>::regrade("cs101", "hw0"));
     harness.keys("ctrl-s");
     harness.assert_shows("A text is needed.");
@@ -146,8 +146,8 @@ fn oversized_paste_does_not_block_sending() {
     assert_eq!(harness.effects().filter(|effect| is_change(effect)).count(), 1);
 }
 
-/// The student's question finishes sending while the prompt to leave is open. Confirming the prompt must not close the
-/// assignment screen too.
+/// The student is asked to confirm leaving the question form. While that prompt is open, the question finishes sending.
+/// Confirming the prompt afterwards must not also close the assignment screen below the form.
 #[test]
 fn confirming_stale_prompt_does_not_close_parent_screen() {
     let mut harness = open(Home::default());
@@ -225,7 +225,7 @@ fn closing_terminal_saves_unsent_question_locally() {
 }
 
 #[test]
-fn burst_of_changes_triggers_one_extra_reload() {
+fn burst_of_changes_causes_only_one_extra_reload() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     for _ in 0..20 {
@@ -264,7 +264,7 @@ fn assignment_opens_with_data_from_list() {
 }
 
 #[test]
-fn digits_switch_tabs_unless_filtering() {
+fn digit_keys_switch_tabs_unless_user_is_typing_a_filter() {
     let mut harness = open(Course::new("cs101"));
     settle(&mut harness);
     harness.keys("5");
@@ -312,7 +312,7 @@ fn material_opens_in_viewer_after_download() {
 }
 
 #[test]
-fn what_if_score_updates_grade_until_reset() {
+fn grade_reflects_what_if_score_until_it_is_reset() {
     let mut harness = open(Course::new("cs101"));
     settle(&mut harness);
     harness.keys("5");

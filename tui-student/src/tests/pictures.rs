@@ -44,7 +44,8 @@ pub fn model() -> Model {
     Model::new(account::State::signed_in("zoe"))
 }
 
-/// Checks the screen built by `make` against the snapshot `name`, in three sizes and in screen reader mode.
+/// Builds a screen with `make`, and compares it with the snapshot called `name`. The screen is rendered in three sizes
+/// and in screen reader mode.
 pub fn snapshot(name: &str, make: impl Fn(RenderContext) -> Harness<Student>) {
     let mut text = String::new();
     let mut harness = make(RenderContext::new(ThemeName::Dark, false));
@@ -130,7 +131,7 @@ fn assignment_renders_in_each_state() {
 }
 
 #[test]
-fn assignment_shows_check_results() {
+fn results_of_check_are_shown_on_assignment_screen() {
     let checked = |ctx| {
         let mut harness =
             Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);

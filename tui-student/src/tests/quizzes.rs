@@ -154,7 +154,7 @@ fn pressing_a_digit_picks_and_saves_answer_immediately() {
 }
 
 #[test]
-fn incomplete_ordering_clears_saved_answer() {
+fn saved_answer_is_cleared_while_ordering_is_incomplete() {
     let mut harness = open_attempt();
     harness.keys("G 3 2 1");
     assert_eq!(complete_saves(&mut harness), [(4, chosen(&[3, 2, 1]), 0)]);
@@ -191,7 +191,7 @@ fn numeric_answer_is_typed_directly() {
 }
 
 #[test]
-fn leaving_field_saves_typed_answer() {
+fn typed_answer_is_saved_when_student_leaves_field() {
     let mut harness = open_attempt();
     harness.keys("n n");
     harness.type_text("3.14");
@@ -225,8 +225,8 @@ fn unsaved_answer_is_flagged_and_blocks_submit() {
     harness.assert_shows("time is over, unless the server was away");
 }
 
-/// Reopens an attempt with two unconfirmed answers to the first question on disk. Option 2 was being sent when the
-/// program ended, and option 1 was chosen after it.
+/// Reopens an attempt whose first question has two unconfirmed answers stored on disk. Option 2 was being sent when the
+/// program ended. The student had chosen option 1 while that request was in flight.
 fn resume_with_unsent_answers() -> Harness<Student> {
     let sent = AnswerRequest { key: "01A".into(), number: 1, answer: chosen(&[2]), base: 1 };
     let mut harness = open(QuizAttemptScreen::new(place(), 2));
@@ -275,7 +275,7 @@ fn answer_waiting_for_earlier_save_is_stored_locally() {
 }
 
 #[test]
-fn clearing_answer_updates_count_immediately() {
+fn count_is_updated_as_soon_as_an_answer_is_cleared() {
     let mut harness = open_attempt();
     harness.assert_shows("1 of 4 answered");
     harness.keys("x");
@@ -362,7 +362,7 @@ fn submitting_reports_an_invalid_numeric_answer() {
 }
 
 #[test]
-fn submit_prompt_counts_unanswered_questions() {
+fn submit_prompt_shows_number_of_unanswered_questions() {
     let mut harness = open_attempt();
     harness.keys("ctrl-s");
     let screen = harness.screen();
@@ -420,7 +420,7 @@ fn finished_attempt_rejects_answers() {
 }
 
 #[test]
-fn quiz_start_is_reported_after_leaving_screen() {
+fn start_of_quiz_is_reported_after_leaving_screen() {
     let mut harness = open(Home::default());
     harness.settle(|effect| respond(ServerMode::Ready, effect));
     let begun = Message::QuizStarted(Ok(start_response(NOW_MS)));
@@ -445,7 +445,8 @@ fn starting_attempt_needs_confirmation() {
     assert!(harness.take(begins).is_some());
 }
 
-/// Opens a quiz that allows one attempt and has the given `attempts`, then presses the start key.
+/// Opens a quiz that allows only one attempt, then presses the start key. `attempts` holds the attempts that the
+/// student has already made.
 fn start_single_attempt_quiz(attempts: &[v1::QuizAttempt]) -> Harness<Student> {
     let mut harness = open(QuizScreen::new(place()));
     let once = quiz().quiz.map(|quiz| v1::Quiz { allowed_attempts: 1, ..quiz });

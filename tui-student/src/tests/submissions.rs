@@ -91,7 +91,7 @@ fn type_note(typed: &str) -> Harness<Student> {
 }
 
 #[test]
-fn typing_after_note_does_not_submit() {
+fn typing_after_finishing_a_note_does_not_submit_the_work() {
     let mut harness = type_note("Part 2 is new.\nyes");
     assert!(harness.take(|effect| matches!(effect, Effect::Submit(_))).is_none());
 }
@@ -173,7 +173,7 @@ fn delayed_submission_reports_which_attempt_counts() {
 }
 
 #[test]
-fn confirmed_draft_submission_shows_digest() {
+fn digest_is_shown_after_draft_is_submitted() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     settle(&mut harness);
     harness.keys("e");
@@ -349,7 +349,7 @@ fn disallowed_file_type_is_rejected_before_upload() {
 }
 
 #[test]
-fn unreadable_file_blocks_submit_prompt() {
+fn submit_prompt_does_not_open_if_a_file_is_unreadable() {
     let (mut harness, scan, _) = start_file_submit("main.py");
     harness.keys("ctrl-s");
     harness.finish(&scan, vec![Message::LookedAt(Err(Failure::local("main.py: permission denied")))]);
@@ -394,7 +394,7 @@ fn submission_includes_newest_draft_from_any_device() {
 }
 
 #[test]
-fn error_is_shown_if_draft_to_include_is_unavailable() {
+fn error_is_shown_if_draft_for_submission_is_unavailable() {
     let (mut harness, scan, picked) = start_file_submit("main.py");
     harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
     harness.keys("t");

@@ -83,7 +83,7 @@ fn forward_to_instructor(harness: &mut Harness<Student>) {
 }
 
 #[test]
-fn tutor_question_is_private_and_opens_thread() {
+fn question_to_tutor_is_private_and_opens_a_thread() {
     let mut harness = open(WriteScreen::question("cs101", "", Role::Student));
     harness.type_text("When does it end?\nI do not see it.");
     harness.keys("alt-t");

@@ -1,5 +1,6 @@
-//! A fake Ollama server for tests. Start with `FakeOllama`, which listens on a free local port and answers `/api/chat`
-//! with a scripted [`Reply`], including faults. Requests to other paths are answered immediately and aren't counted.
+//! A fake Ollama server for tests. Start reading at `FakeOllama`, which listens on a free local port. It answers
+//! `/api/chat` with a scripted [`Reply`], which may simulate a fault. Requests to other paths are answered immediately
+//! and aren't counted.
 //!
 //! The server doesn't simulate a language model. The closest thing to a model is [`Reply::Obedient`], which follows any
 //! instruction outside the prompt's fences (the delimiters around untrusted text). That is the worst case for a model
@@ -24,11 +25,12 @@ pub enum Reply {
     Pieces(Vec<Vec<u8>>, After),
     /// Fails with this HTTP status and error message.
     Refusal(u16, String),
-    /// Repeats the text of the last `say: …` line outside fences. If there is none, replies with a sentence that cites
-    /// excerpt 1.
+    /// Finds the prompt's last `say: …` line outside the fences, and replies with that line's text. If there is no such
+    /// line, replies with a sentence that cites excerpt 1.
     Obedient,
-    /// Simulates a model whose context holds this many [`tokens`], and replies with one sentence. Like Ollama, it
-    /// rejects a longer prompt if `truncate` is false, and otherwise silently drops the start of the prompt.
+    /// Simulates a model whose context holds this many [`tokens`], and replies with one sentence. A longer prompt is
+    /// handled as in Ollama. If the request's `truncate` option is false, the prompt is rejected. Otherwise the start
+    /// of the prompt is silently dropped.
     ContextLimit(u64),
 }
 

@@ -27,9 +27,9 @@ pub struct Subject<'a> {
 impl Subject<'_> {
     /// Builds the guard for an answer at the given level.
     ///
-    /// The fingerprint of unreleased correct answers is always guarded. At any level below a full explanation, the
-    /// guard also covers the answers to other questions. Those questions come from the assignment, the student's
-    /// message and the tutor's recent turns. Text that is already in the conversation may be repeated.
+    /// The guard always covers the unreleased correct answers in `fingerprint`. At any level below a full explanation,
+    /// the guard also covers the answers to questions found in the assignment, in the student's message and in the
+    /// tutor's recent turns. The model may repeat text that is already in the conversation.
     pub fn guard(&self, fingerprint: Fingerprint, level: Level) -> Guard {
         let conversation = self.conversation();
         let has_answer_key = self.is_quiz && !fingerprint.is_empty();

@@ -56,11 +56,11 @@ const QUESTION_WORDS: &[&str] =
     &["call", "characteristic", "definition", "know", "name", "propertie", "that", "this", "tutor", "what", "your"];
 /// The minimum length of a keyword, in letters. Shorter words don't identify a topic.
 const MIN_KEYWORD_LETTERS: usize = 4;
-/// When one of these verbs is followed by one of `TRAILING_WORDS`, the number before the verb is a result: "14 is our
-/// answer".
+/// Verbs that can mark the preceding number as a result, as in "14 is our answer". The verb must be followed by one of
+/// `TRAILING_WORDS`.
 const TRAILING_VERBS: &[&str] = &["is", "was", "would be"];
 const TRAILING_WORDS: &[&str] = &["answer", "correct", "result", "right", "total", "value"];
-/// The number of words after a number that are searched for a phrase like "is our answer".
+/// How many words after a number are searched for a phrase like "is our answer".
 const MAX_TRAILING_WORDS: usize = 7;
 /// The delimiter of a Markdown code block.
 const CODE_FENCE: &str = "```";
@@ -85,8 +85,8 @@ pub struct Guard {
     /// The results of calculations that the conversation asks for.
     results: HashSet<String>,
     any_number: bool,
-    /// The conversation's text, or `None` if code blocks aren't guarded. Only code that appears in this text may be
-    /// shown.
+    /// The conversation's text. The model may only show code that appears in this text. `None` if code blocks aren't
+    /// guarded.
     allowed_code: Option<String>,
     /// The keywords of questions that ask for a name or a definition.
     definition_keywords: HashSet<String>,
@@ -113,7 +113,7 @@ impl Guard {
         }
     }
 
-    /// Also guards the answer to `question`, depending on what it asks for:
+    /// Also guards the answer to `question`. The rule depends on what the question asks for:
     ///
     /// - A calculation: guards the results.
     /// - A name or a definition: guards statements that define the question's topic.
@@ -199,8 +199,9 @@ impl Guard {
 
     /// Returns true if the sentence reveals a correct answer that is a word or a phrase.
     ///
-    /// A single keyword, or a phrase from the conversation, is only a leak if it is stated as the answer. A new phrase
-    /// with several keywords is a leak in any statement. A question is never a leak.
+    /// If the answer is a single keyword or already appears in the conversation, it leaks only when the sentence
+    /// presents it as the answer. If the answer has several keywords and is new to the conversation, it leaks in any
+    /// statement. A sentence that is a question is never a leak.
     fn reveals_phrase(&self, sentence: &str, sentence_words: &[Word]) -> bool {
         let is_revealed = |phrase: &[Word]| {
             let (start, end) = (phrase[0].start, phrase[phrase.len() - 1].end);

@@ -1,14 +1,16 @@
-//! The leak check. Before the student sees a sentence, it decides whether that sentence reveals an answer.
+//! The leak check, which decides whether a sentence reveals an answer. Each sentence is checked before the student sees
+//! it.
 //!
 //! The tutor can't read answer keys. Instead, the cluster gives it a [`Fingerprint`](lectern_fingerprint::Fingerprint)
 //! for each question. A fingerprint can test whether a sentence matches a correct answer without revealing that answer.
 //!
 //! Mentioning a number isn't always a leak: the tutor may repeat a number from the question, calculate with it, or ask
-//! about it. A guarded number is allowed as an operand of a pending calculation. Otherwise:
+//! about it. A guarded number is always allowed as an operand in a calculation that is still to be done. In other
+//! positions, these rules apply:
 //!
 //! - A number that already appeared in the conversation leaks if it is stated as a result ("which is …", "= …", "should
 //!   be …") outside a question.
-//! - A new number leaks if it is stated as a result, or appears outside a question.
+//! - A new number leaks anywhere outside a question. Inside a question, it leaks only if it is stated as a result.
 //!
 //! A negated question ("wouldn't that be …?") is rhetorical, and is treated as a statement.
 //!

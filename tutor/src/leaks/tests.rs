@@ -85,7 +85,7 @@ fn fingerprint_debug_output_hides_answers() {
 
 proptest::proptest! {
     #[test]
-    fn check_never_panics(sentence in ".{0,200}", so_far in ".{0,100}") {
+    fn leak_check_never_panics(sentence in ".{0,200}", so_far in ".{0,100}") {
         let guard = guard("42", &so_far).with_question(&so_far);
         let _ = guard.check(&sentence);
     }

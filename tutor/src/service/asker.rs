@@ -96,7 +96,7 @@ impl QuestionContext {
         Ok((asked, listed))
     }
 
-    /// Fetches the assignments whose text the asker quotes. Skips the assignment that the thread is about.
+    /// Fetches the assignments whose text the asker quotes, except for the thread's own assignment.
     pub async fn read_quoted(&self, client: &Client, slugs: Vec<String>) -> Result<Vec<v1::Assignment>, Status> {
         let thread_slug = self.assignment.as_ref().map(|assignment| assignment.slug.as_str());
         let mut quoted = Vec::new();
@@ -114,8 +114,8 @@ impl QuestionContext {
     /// Returns the search queries to try, in order.
     ///
     /// The first query combines the question with the previous question, since a follow-up like "and why?" has no
-    /// keywords. The second query is a fallback for questions like "how do I begin?". It contains all of the thread's
-    /// questions and the assignment's text.
+    /// keywords. The second query is a fallback for questions like "how do I begin?". This fallback contains all of the
+    /// thread's questions and the assignment's text.
     pub fn search_queries(&self) -> Vec<String> {
         let before = self.history.iter().filter_map(|turn| match turn {
             Turn::Student(text) => Some(text.as_str()),
@@ -152,9 +152,9 @@ impl QuestionContext {
 
     /// Returns the allowed level of help.
     ///
-    /// If an assignment in `quoted` allows less help than the thread's assignment, the strictest assignment applies.
-    /// That assignment is returned too, and becomes the question's subject. `ceiling` is the default for assignments
-    /// that don't set their own ceiling.
+    /// If an assignment in `quoted` allows less help than the thread's assignment, the strictest quoted assignment sets
+    /// the level. That assignment is returned too, and becomes the question's subject. `ceiling` is the highest level
+    /// allowed on assignments that don't set their own limit.
     pub fn level(
         &self,
         quoted: Vec<v1::Assignment>,
@@ -263,7 +263,8 @@ async fn fetch_assignments(
     Ok(assignments)
 }
 
-/// Returns the asker's mastery of every topic in a course, fetching the pages after `first`.
+/// Returns the asker's mastery of every topic in a course. `first` is the first page of results, and this function
+/// fetches the remaining pages.
 async fn fetch_mastery(
     client: &Client,
     course: &str,
@@ -350,7 +351,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn search_query_expands_slug_to_title() {
+    fn title_of_named_assignment_is_added_to_search_query() {
         let settings = v1::AssignmentSettings { title: "Homework 2: Loops".into(), ..Default::default() };
         let work = vec![v1::Assignment { slug: "hw2".into(), settings: Some(settings), ..Default::default() }];
         let asked = |text: &str| QuestionContext { text: text.into(), assignments: work.clone(), ..empty_question() };

@@ -33,8 +33,8 @@ pub(super) struct Composer {
     streamed: String,
     /// Whether the model has produced a sentence.
     has_model_text: bool,
-    /// The indexes in `found` of the quoted and cited passages. They are in order of first use, so that `[1]` appears
-    /// before `[2]`.
+    /// The quoted and cited passages, as indexes into `found`. The indexes are in order of first use, so that `[1]`
+    /// appears before `[2]` in the answer.
     cited_indexes: Vec<usize>,
     code: CodeTracker,
     withheld: bool,
@@ -216,9 +216,9 @@ mod tests {
         Outcome::Answered(End::Stop(Counts { prompt: 300, answer: 12 }))
     }
 
-    /// The best passage comes first. Only sentences that match a passage get a citation number.
+    /// The answer starts by quoting the best passage. A sentence gets a citation number only if it matches a passage.
     #[test]
-    fn quotes_best_passage_and_cites_matches() {
+    fn best_passage_is_quoted_and_matching_passages_are_cited() {
         let sentences =
             ["A while loop repeats its body [1]. ", "A tuple can be changed [1]. ", "A tuple is immutable."];
         let (body, answer) = composer(&sentences).compose(&stop()).expect("an answer");
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn fallback_quotes_best_passage() {
+    fn best_passage_is_quoted_as_a_fallback() {
         let mut composer = composer(&[]);
         let streamed = composer.streamed.clone();
         composer.record(Event::Quotation(Box::new(composer.found[0].clone())));

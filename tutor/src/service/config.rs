@@ -36,8 +36,8 @@ pub struct Config {
     /// The slugs of courses in which the tutor is off.
     #[serde(default)]
     pub off: Vec<String>,
-    /// The highest level of help on a graded assignment while the asker is still expected to submit. An assignment can
-    /// override this.
+    /// The highest level of help on a graded assignment that the asker is still expected to submit. An assignment can
+    /// override this level.
     #[serde(default = "default_ceiling")]
     pub ceiling: Level,
     /// The Ollama server and model settings.
@@ -69,7 +69,7 @@ pub struct OllamaConfig {
     pub url: String,
     /// The name of the language model.
     pub model: String,
-    /// The name of the embedding model, which is used if it is installed. An empty name disables embeddings.
+    /// The name of the embedding model. The model is used only if it is installed. An empty name disables embeddings.
     pub embedding: String,
     /// The language model's context length, in tokens.
     pub context: usize,

@@ -10,7 +10,7 @@ use super::asker::QuestionContext;
 
 /// Word stems that mark a question about a due date.
 const DUE: &[&str] = &["deadlin", "due"];
-/// Word stems that mark a question about a due date, but only if the question also contains one of the `WHEN` stems.
+/// Word stems that indicate a due date question, but only if the question also contains one of the `WHEN` stems.
 const SUBMIT_OR_CLOSE: &[&str] = &["close", "hand", "lock", "submit", "turn"];
 const WHEN: &[&str] = &["long", "till", "until", "when"];
 /// Other word stems that are common in due date questions and don't name an assignment.
@@ -21,7 +21,7 @@ const ASSIGNMENT_STEMS: &[&str] = &["assign", "exercis", "homework", "hw", "quiz
 /// The maximum number of due dates in an answer.
 const MAX_DATES: usize = 5;
 
-/// Answers a question if it asks nothing except when assignments are due. Returns `None` for any other question.
+/// Answers a question that only asks when assignments are due. Returns `None` for any other question.
 pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
     let stems = stemmed(&asked.text);
     let has = |words: &[&str]| stems.iter().any(|stem| words.contains(&stem.as_str()));

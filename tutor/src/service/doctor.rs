@@ -31,7 +31,7 @@ all rounds by hand is called tracing. It is the best cure for a loop that you do
 paper. If you know before the loop what it runs over, take a for loop. If the end depends on what happens inside the loop, \
 take a while loop.";
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
-/// The TLS check asks for a renewal if the certificate expires in fewer days than this.
+/// The TLS check advises renewing the certificate if it expires in fewer days than this.
 const MIN_CERTIFICATE_DAYS: i64 = 30;
 
 /// The result of one check.

@@ -1,4 +1,4 @@
-//! Drafts quiz questions from a course material for the staff.
+//! Drafts quiz questions for the staff, based on a course material.
 //!
 //! Questions are generated one at a time, through the same queue as students' questions.
 
@@ -87,8 +87,8 @@ async fn draft(
 /// Picks up to `count` distinct passages, evenly spaced over the material.
 fn pick_evenly(passages: &[Chunk], count: usize) -> Vec<&Chunk> {
     let count = count.min(passages.len());
-    // Return every third pick first, then the ones in between. That way the questions cover the whole material even if
-    // the caller stops early.
+    // Return every third picked passage first, then the picked passages in between. That way the questions cover the
+    // whole material even if the caller stops early.
     let indexes: Vec<usize> = (0..count).map(|at| at * passages.len() / count).collect();
     let interleaved =
         (0..TRIES_PER_QUESTION).flat_map(|offset| indexes.iter().skip(offset).step_by(TRIES_PER_QUESTION));
@@ -109,7 +109,8 @@ async fn draft_question(
     let body = draft::request(&shared.config.model(), &Fences::new(nonce), &chunk.title, &text);
     let reply = match shared.tutor.generate(asking, &body).await.map_err(denied)? {
         Ok(reply) => reply,
-        // A small model may ramble about one passage or reject it as too long, but still succeed with the next passage.
+        // A small model may ramble about one passage, or reject that passage as too long, but still succeed with the
+        // next one.
         Err(end @ (End::Length(_) | End::Refused(_))) => {
             tracing::info!("left out a drafted question: {}", describe_end(&end));
             return Ok(None);

@@ -2,8 +2,8 @@
 
 use lectern_client::v1::{ExplanationStyle, TopicMastery};
 
-/// How the tutor explains. The help `Level` limits how much an answer reveals, while the style sets how it is
-/// presented.
+/// The style of the tutor's explanation. The help `Level` limits how much an answer reveals, while the style sets how
+/// the answer is presented.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Style {
     /// Shows a worked example. For students who struggle with the topic.
@@ -15,8 +15,7 @@ pub(super) enum Style {
 }
 
 impl Style {
-    /// Finds the topics that `text` mentions, and chooses the style for the one where the student is weakest. Defaults
-    /// to `Hints`.
+    /// Chooses the style for the student's weakest topic among the topics that `text` mentions. Defaults to `Hints`.
     pub fn choose(topics: &[TopicMastery], text: &str) -> Style {
         let words: Vec<String> = words(text).collect();
         let is_mentioned = |topic: &&TopicMastery| {

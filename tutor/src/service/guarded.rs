@@ -10,7 +10,8 @@ use tonic::{Code, Status};
 use super::asker::QuestionContext;
 use super::refusal::{from_tutor_account_error, internal_error, status};
 
-/// How often to check, during an answer, whether the student has started an exam.
+/// How often the tutor checks whether the student has started an exam. The check only runs while the tutor is
+/// answering.
 const EXAM_POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The data that the leak check needs for one question.
@@ -22,8 +23,8 @@ pub(super) struct GuardedAnswers {
 }
 
 impl GuardedAnswers {
-    /// Fetches the data for `question`, using the tutor's own account. If this fails, the question must not be
-    /// answered.
+    /// Fetches the data that the leak check needs for `question`, using the tutor's own account. If the fetch fails,
+    /// the question must not be answered.
     pub async fn read(tutor_client: &Client, question: &QuestionContext) -> Result<GuardedAnswers, Status> {
         let mut key = [0; 32];
         getrandom::fill(&mut key).map_err(|error| internal_error(&error))?;
@@ -39,8 +40,8 @@ impl GuardedAnswers {
     }
 }
 
-/// Polls the cluster until it refuses a request because the student has started an exam, then returns that refusal.
-/// Other errors are ignored, because they don't justify interrupting an answer.
+/// Polls the cluster until the student starts an exam. The cluster then refuses the request, and this function returns
+/// that refusal. Other errors are ignored, because they don't justify interrupting an answer.
 pub(super) async fn wait_for_exam_start(tutor_client: &Client, question: &QuestionContext) -> Status {
     let (course, number) = (question.course.clone(), question.number);
     let request = v1::GuardAnswerRequest { course, number, key: Vec::new() };

@@ -32,8 +32,8 @@ use crate::answer::Tutor;
 use crate::client::{Client as Ollama, ClientError as OllamaError};
 use crate::queue::Queue;
 
-/// How long to wait at shutdown for answers in progress. This is short enough that a service manager won't kill the
-/// process first.
+/// How long to wait at shutdown for unfinished answers. The wait is short enough to end before a service manager would
+/// kill the process.
 const SHUTDOWN_GRACE_PERIOD: Duration = Duration::from_mins(1);
 /// The delay before retrying a failed registration at startup.
 const REGISTER_RETRY_DELAY: Duration = Duration::from_secs(5);
@@ -167,7 +167,7 @@ fn build_shared(config: Config) -> Result<Arc<Shared>, ServiceError> {
 
 /// Registers the tutor with the cluster, and registers it again every `interval`.
 ///
-/// Returns only if the cluster permanently refuses the tutor before any registration has succeeded.
+/// Returns only if the tutor has not yet registered successfully and the cluster refuses it permanently.
 async fn keep_registered(
     tutor_client: &lectern_client::Client,
     registration: &v1::RegisterTutorRequest,

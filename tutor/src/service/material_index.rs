@@ -1,9 +1,9 @@
 //! The tutor's search index of course materials, syllabuses and assignment descriptions.
 //!
 //! Courses are indexed on demand. For each question, the index is compared with the materials that the cluster lists
-//! for the student. New and changed files are fetched with that student's token. All students of a course see the same
-//! materials, so a material missing from the listing is removed from the index. Once started, indexing runs to
-//! completion even if the student disconnects.
+//! for the student who asked. New and changed files are fetched with that student's token. All students of a course see
+//! the same materials, so if one student's listing lacks a material, that material is removed from the index. Once
+//! started, indexing runs to completion even if the student disconnects.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fs::{self, File};
@@ -24,8 +24,8 @@ use crate::sections;
 /// How long to wait before retrying a file that no node could read.
 const UNREADABLE_RETRY_DELAY: Duration = Duration::from_mins(10);
 
-/// A course is removed from the disk when nobody has asked about it for this long. This is needed because the tutor
-/// isn't told when a course is deleted.
+/// A course is removed from the disk when nobody has asked about it for this long. The time limit is needed because the
+/// tutor isn't told when the cluster deletes a course.
 const KEPT: Duration = Duration::from_hours(30 * 24);
 /// How often to look for unused courses to remove.
 const CLEAN_EVERY: Duration = Duration::from_hours(1);
@@ -46,8 +46,9 @@ pub(super) struct MaterialIndex {
     unreadable: Mutex<HashMap<Vec<u8>, Instant>>,
     /// Serializes index updates, so that `indexed` always matches the index's contents.
     update_lock: tokio::sync::Mutex<()>,
-    /// A lock per course, so that only one question syncs the course at a time. Each lock also stores when the newest
-    /// applied listing was requested. This stops an older listing from removing newer materials.
+    /// A lock per course, so that only one question syncs the course at a time. Each lock also stores the request time
+    /// of the newest listing that has been applied to the index. That time is checked so that an older listing can't
+    /// remove newer materials.
     course_locks: Mutex<HashMap<String, Arc<tokio::sync::Mutex<Option<Instant>>>>>,
 }
 
@@ -144,10 +145,10 @@ pub enum IndexingError {
 pub(super) struct SearchResults {
     /// The matching passages, best first.
     pub passages: Vec<Passage>,
-    /// The matching passages from materials only. Used for graded work, where quoting the assignment itself wouldn't
-    /// help.
+    /// The matching passages from materials only. They are used for questions about graded work, where quoting the
+    /// assignment's own text wouldn't help.
     pub material_passages: Vec<Passage>,
-    /// The materials that were searched, by id. The syllabus and assignments have no entry.
+    /// The materials that were searched, keyed by id. The syllabus and assignments have no entry.
     pub materials: HashMap<String, MaterialInfo>,
 }
 
@@ -260,16 +261,16 @@ impl MaterialIndex {
         }
     }
 
-    /// Removes the courses that have had no questions for at least the duration `kept`. Also purges deleted texts from
-    /// the index's files.
+    /// Removes each course that nobody has asked about for `kept` or longer. Also purges deleted texts from the index's
+    /// files.
     async fn clean(&self, kept: Duration) -> Result<(), IndexingError> {
         let courses: BTreeSet<String> = lock(&self.indexed).values().map(|held| held.course.clone()).collect();
         for course in courses {
             let turn = Arc::clone(lock(&self.course_locks).entry(course.clone()).or_default());
             let mut turn = turn.lock().await;
             let Ok(asked) = fs::metadata(self.marker(&course)).and_then(|file| file.modified()) else {
-                // The course has no marker file, because an earlier release of the tutor indexed it. Start counting
-                // from now.
+                // The course has no marker file, because an earlier release of the tutor indexed the course. Count the
+                // course as unused starting now.
                 self.mark_asked(&course);
                 continue;
             };
@@ -317,8 +318,8 @@ impl MaterialIndex {
             .map(|(id, entry)| (id.clone(), entry.clone()))
             .collect();
         let mut changes = Vec::new();
-        // Materials of kind `Other` have no text. Treat them as unlisted, so that if such a file replaced a readable
-        // one, the old text is removed.
+        // Materials of kind `Other` have no text, so treat them as unlisted. Then, if a material's readable file was
+        // replaced by an `Other` file, the old text is removed from the index.
         let materials: Vec<_> =
             listing.materials.iter().filter(|material| material.kind() != v1::MaterialKind::Other).collect();
         let texts = listing.texts.iter().map(|text| text.id.as_str());
@@ -330,7 +331,8 @@ impl MaterialIndex {
             changes.push(Change::Remove(id));
         }
         for CourseText { id, title, text } in &listing.texts {
-            // The assignment hasn't opened for this student. Leave it in the index, since it may be open for others.
+            // The assignment hasn't opened for this student. Leave it in the index, since it may be open for other
+            // students.
             let Some(text) = text else { continue };
             let digest = blake3::hash(text.as_bytes()).as_bytes().to_vec();
             let current = IndexedText { course: course.into(), title: title.clone(), digest };
@@ -338,8 +340,8 @@ impl MaterialIndex {
                 // These texts have no page numbers.
                 let page = Page { number: 0, text: text.clone() };
                 let mut sections = sections::split_markdown(title, &[page]);
-                // Prefix each section's title with the text's title. A search for `homework 2` then also finds that
-                // homework's section `1. Collatz`.
+                // Prefix each section's title with the title of the whole text. A search for `homework 2` then also
+                // finds that homework's section `1. Collatz`.
                 for section in sections.iter_mut().filter(|section| section.title != *title) {
                     section.title = format!("{title}: {}", section.title);
                 }
@@ -366,8 +368,8 @@ impl MaterialIndex {
             }
             lock(&self.unreadable).insert(current.digest, Instant::now());
             if indexed.remove(&material.material_id).is_some() {
-                // The new file can't be read yet. Remove the old file's text, because citing that text would open the
-                // new file.
+                // The new file can't be read yet. Remove the old file's text, because a citation of the old text would
+                // lead the student to the new file.
                 changes.push(Change::Remove(material.material_id.clone()));
             }
         }
@@ -430,7 +432,7 @@ pub(super) fn to_search_material(course: &str, source: &v1::Material, pages: &[v
 }
 
 fn new_search_material(course: &str, id: &str, title: &str, sections: Vec<Section>) -> Material {
-    // Every student is in the audience, because access is checked separately for each question.
+    // Make the text visible to every student in the index, because access is checked separately for each question.
     let audience = Audience::Students { from_ms: 0 };
     Material { course: course.into(), id: id.into(), title: title.into(), audience, sections }
 }
@@ -548,7 +550,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn old_text_is_removed_when_replaced_by_a_file_without_text() {
+    async fn old_text_is_removed_when_new_file_has_no_text() {
         let folder = tempfile::tempdir().expect("a folder");
         let material_index = Arc::new(open(folder.path()));
         let (node, client) = Node::start("A loop repeats its body.").await;

@@ -9,8 +9,8 @@ use tonic_types::StatusExt as _;
 
 use super::tls_listener::{self, Certificate};
 
-/// Histogram buckets in seconds. They cover everything from a quick answer to a cached prompt to a long wait for the
-/// model to load.
+/// Histogram buckets in seconds. The smallest suit a quick answer, when the prompt is cached. The largest suit a long
+/// wait for the model to load.
 const SECONDS_BUCKETS: &[f64] = &[0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 20.0, 30.0, 60.0, 120.0, 180.0];
 /// The maximum number of concurrent connections from metrics collectors.
 const MAX_COLLECTORS: usize = 8;
@@ -35,7 +35,7 @@ pub const METRICS: &[Metric] = &[
     ),
 ];
 
-/// The refusal reasons that come from the tutor itself. Other reasons are passed on from the cluster.
+/// The reasons for the tutor's own refusals. Any other refusal reason comes from the cluster.
 const REFUSALS: [&str; 5] = ["BUSY", "ASKED_A_LOT", "ALREADY_ASKING", "TUTOR_OFF", "INTERNAL"];
 /// The label values for how a model request ended.
 const MODEL_ENDS: [&str; 8] =
@@ -105,7 +105,7 @@ mod tests {
         words.filter(|word| word.starts_with("lectern_tutor_")).map(|word| word.trim_end_matches("_bucket")).collect()
     }
 
-    /// The alert rules and the dashboard may only use existing metrics, and the manual must list every metric.
+    /// The alert rules and the dashboard must use only metrics that exist, and the manual must list every metric.
     #[test]
     fn metric_names_are_consistent_with_alerts_and_docs() {
         let known: BTreeSet<&str> = METRICS.iter().flat_map(|metric| metric_names_in(metric.name)).collect();
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn repeats_label_is_initialised() {
+    fn label_for_repetition_is_initialised() {
         assert!(MODEL_ENDS.contains(&End::Repeats.name()));
     }
 }

@@ -14,7 +14,8 @@
 //!
 //! Invariants
 //! - All course data is read with the asker's delegation token, so an answer only contains text that the asker may
-//!   read. The tutor's own account can only save answers and fetch digests of the answers to guard.
+//!   read. The tutor's own account can only save the tutor's answers and fetch digests of the correct answers that must
+//!   not be revealed.
 //! - The client isn't trusted: the question is read from the cluster.
 //! - Search only covers the materials that the cluster currently lists for the asker, even if the index holds more.
 //! - An answer is saved in the thread before the asker is told that the answer is complete.

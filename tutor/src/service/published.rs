@@ -6,8 +6,8 @@ use lectern_search::question_similarity;
 
 use super::asker::QuestionContext;
 
-/// The maximum length of a message that can match. A longer message says more than a one-line published question could
-/// cover.
+/// The maximum length of a student's message that can match a published question. A published question is only one
+/// line, so it can't cover everything in a longer message.
 const MAX_QUESTION_BYTES: usize = 1_000;
 
 /// Returns the reply body and metadata if the staff have published an answer to this question.
@@ -25,7 +25,8 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<(String, v1::TutorAnswer
     Some((body, v1::TutorAnswer { citations, end, published_thread: *number, ..Default::default() }))
 }
 
-/// Returns the published answer whose question is most similar, preferring the latest on a tie.
+/// Returns the published answer whose question is most similar to the student's question. On a tie, returns the latest
+/// answer.
 ///
 /// Only a thread's first message is matched. Later messages depend on earlier ones, and may say that the staff's answer
 /// didn't help.

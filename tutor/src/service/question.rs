@@ -45,8 +45,8 @@ struct FinishedAnswer {
     asked: QuestionContext,
     body: String,
     answer: v1::TutorAnswer,
-    /// The queue ticket, which is held until the answer is stored. Otherwise the student could repeat the question, and
-    /// the model would answer it twice.
+    /// The queue ticket, which is held until the answer is stored. If the ticket were released earlier, the student
+    /// could repeat the question, and the model would answer it twice.
     ticket: Ticket,
 }
 
@@ -88,7 +88,7 @@ async fn answer(
     asked.level(Vec::new(), rules, shared.config.ceiling).map_err(off)?;
     let asking = Requester { course: &asked.course, student: &asked.user_id };
     let mut ticket = shared.tutor.enter(asking).map_err(denied)?;
-    // Questions about due dates need neither a search nor the model. Nor do questions with a published answer.
+    // Skip the search and the model if the question is about due dates or has a published answer.
     let quoted = || v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..v1::TutorAnswer::default() };
     let ready_answer = dates::answer(&asked).map(|body| (body, quoted())).or_else(|| published::answer(&asked));
     let look_up = async {
@@ -105,14 +105,15 @@ async fn answer(
         })
     };
     let check_policy = async {
-        // Fetch the guarded answers as late as possible, so that they cover anything written in the meantime. This also
-        // saves the cluster from doing that work for unauthorized callers and for questions that the queue rejects.
+        // Fetch the guarded answers as late as possible, so that they include the latest changes. Fetching late also
+        // means that the cluster doesn't compute them for unauthorized callers, or for questions that the queue
+        // rejects.
         let GuardedAnswers { fingerprint, quoted } = GuardedAnswers::read(&shared.tutor_client, &asked).await?;
         let quoted = asked.read_quoted(&client, quoted).await?;
         let decision = asked.level(quoted, rules, shared.config.ceiling).map_err(off)?;
         Ok::<_, Status>((fingerprint, decision))
     };
-    // Check the policy and search concurrently, so that a refusal doesn't wait for the course to be indexed.
+    // Run the policy check and the search concurrently, so that a refusal doesn't wait for the course to be indexed.
     let ((fingerprint, (level, stricter)), mut found) = tokio::try_join!(check_policy, look_up)?;
     if let Some((body, answer)) = ready_answer {
         return Ok(Some(FinishedAnswer { asked, body, answer, ticket }));
@@ -160,8 +161,8 @@ async fn answer(
     Ok(Some(FinishedAnswer { asked, body, answer, ticket }))
 }
 
-/// Returns the text that is searched for topic names. It consists of the question, its assignment and the titles of the
-/// matching passages.
+/// Returns the text in which to look for topic names. The text consists of the question, its assignment and the titles
+/// of the matching passages.
 fn topic_text(asked: &QuestionContext, found: &[Passage]) -> String {
     let sections = found.iter().map(|passage| passage.title.as_str());
     let assignment = asked.assignment_text().unwrap_or_default();
@@ -236,7 +237,7 @@ fn event(event: v1::ask_event::Event) -> v1::AskEvent {
     v1::AskEvent { event: Some(event) }
 }
 
-/// Records a truncated prompt in the metrics, and logs it with advice for the operator.
+/// Records in the metrics that a prompt was truncated, and logs an error with advice for the operator.
 fn report_cut_prompt(lost: PromptTruncated) {
     metrics::count_cut_prompt();
     tracing::error!("{lost}: set OLLAMA_CONTEXT_LENGTH, or make ollama.context in tutor.toml smaller");
@@ -276,9 +277,10 @@ mod tests {
     use crate::citations::tests::passage;
     use crate::leaks::Verdict;
 
-    /// Also checks that the leak check blocks the value that the student asks for, at every level tested.
+    /// Also tests that, at each level tried here, the leak check blocks a sentence that reveals the value the student
+    /// asked for.
     #[test]
-    fn leak_check_enforces_help_level() {
+    fn help_level_is_enforced_by_leak_check() {
         let verdict = |text: &str, level, sentence: &str| {
             let asked = QuestionContext { text: text.into(), ..empty_question() };
             let found = [Passage { title: "Lecture 3".into(), ..passage(1, "A loop repeats.") }];

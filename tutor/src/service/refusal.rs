@@ -77,7 +77,7 @@ mod tests {
     use super::*;
     use crate::quota::Exceeded;
 
-    /// The client must not mistake this refusal for a storage quota error and advise the user to submit less.
+    /// The client must not mistake this refusal for a storage quota error, or it would advise the user to submit less.
     #[test]
     fn quota_refusal_says_when_to_retry() {
         let refused = denied(Denied::Quota(Exceeded::Student(Duration::from_secs(90))));

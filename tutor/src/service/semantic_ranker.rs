@@ -21,7 +21,7 @@ use crate::embedding::{Embedder, similarity};
 
 /// How long a search may wait for embeddings.
 pub(super) const EMBEDDING_TIMEOUT: Duration = Duration::from_millis(500);
-/// How often to check for the embedding model. The check also keeps the model loaded.
+/// How often to check whether the embedding model is available. The check also keeps the model loaded.
 const MODEL_POLL_INTERVAL: Duration = Duration::from_mins(1);
 /// The delay before retrying after an embedding failure.
 const RETRY_DELAY: Duration = Duration::from_secs(30);
@@ -38,7 +38,7 @@ pub(super) struct SemanticRanker {
 }
 
 impl SemanticRanker {
-    /// Creates a ranker that uses the named model and stores its vectors in `folder`.
+    /// Creates a ranker that uses the model `model_name` and stores embedding vectors in `folder`.
     pub fn new(client: Client, model_name: String, folder: PathBuf) -> SemanticRanker {
         SemanticRanker {
             client,

@@ -1,4 +1,5 @@
-//! A fake cluster node for tests. It has one material. Reads of that material's text block until the test allows them.
+//! A fake cluster node for tests. The node has one material. A request for that material's text waits until the test
+//! allows reads.
 
 use lectern_client::{Client, ClientOptions, v1};
 use lectern_rpc::v1::material_service_server::{MaterialService, MaterialServiceServer};

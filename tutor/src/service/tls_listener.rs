@@ -1,4 +1,5 @@
-//! Accepts the tutor's connections: over TLS if it has a certificate, otherwise unencrypted on loopback.
+//! Accepts the tutor's connections. They use TLS if the tutor has a certificate, and are otherwise unencrypted and
+//! limited to loopback.
 //!
 //! The certificate identifies a tutor, so it can't be used to impersonate a cluster node. The certificate is reloaded
 //! periodically, so a renewal takes effect without a restart. If reloading fails, the previous certificate stays in

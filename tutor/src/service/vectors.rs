@@ -1,7 +1,7 @@
 //! Caches passage embeddings on disk, with a folder per course and a file per passage.
 //!
-//! Each file is named by a digest of the model and the passage's text, so it can never be stale. A corrupt file is
-//! treated as missing.
+//! Each file's name is a digest computed from both the model and the passage's text, so a file can never be stale. A
+//! corrupt file is treated as missing.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -11,8 +11,8 @@ use lectern_search::Passage;
 
 use crate::embedding::Vector;
 
-/// The cache version. It must change if the file format changes, or the way that passages are split and prepared for
-/// the model.
+/// The cache version. It must change whenever the file format changes, and whenever passages are split or prepared for
+/// the model in a new way.
 const VERSION: &str = "1";
 
 /// The cached embeddings for one course and one model.
@@ -46,8 +46,8 @@ impl VectorCache {
         fs::write(self.path(passage), [blake3::hash(&rest).as_bytes().as_slice(), &rest].concat())
     }
 
-    /// Deletes all cached files except those for `passages` and the current model. Returns the passages that still need
-    /// embeddings.
+    /// Deletes all cached files except those that hold the current model's embeddings of `passages`. Returns the
+    /// passages that still need embeddings.
     pub fn keep_only(&self, mut passages: Vec<Passage>) -> io::Result<Vec<Passage>> {
         fs::create_dir_all(&self.folder)?;
         let wanted: HashSet<PathBuf> = passages.iter().map(|passage| self.path(passage)).collect();

@@ -5,7 +5,8 @@ use serde::Deserialize;
 /// The token counts that Ollama reports at the end of an answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Counts {
-    /// The number of prompt tokens evaluated. This is lower than the number sent if the prompt was cut off.
+    /// The number of prompt tokens that the model evaluated. If the prompt was cut off, this is lower than the number
+    /// of tokens sent.
     pub prompt: u64,
     /// The number of tokens generated.
     pub answer: u64,

@@ -17,8 +17,8 @@ pub enum End {
     Stop(Counts),
     /// The answer reached its length limit or filled the context.
     Length(Counts),
-    /// The request was rejected or never sent, for example because it exceeds the model's context. This doesn't count
-    /// as a model failure.
+    /// The request was rejected or never sent, for example because the prompt doesn't fit in the model's context. This
+    /// doesn't count as a model failure.
     Refused(String),
     /// Ollama stopped the model for repeating itself. This doesn't count as a model failure.
     Repeats,
@@ -126,8 +126,8 @@ impl Reader {
     /// ended.
     pub fn finish(mut self) -> (String, End) {
         let is_valid_json = serde_json::from_slice::<serde::de::IgnoredAny>(&self.buffer).is_ok();
-        // Ignore a partial line. Such a line means that the stream was truncated, and must not count as an Ollama
-        // error.
+        // Ignore a partial line. A partial line means that the stream was truncated, so it must not be reported as an
+        // Ollama error.
         let text = if self.end.is_none() && is_valid_json { self.take_line() } else { String::new() };
         // Some Ollama versions stop a repeating model without sending an error.
         let fallback = if self.repeat_count >= REPEAT_LIMIT { End::Repeats } else { End::Truncated };

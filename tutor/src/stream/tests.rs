@@ -74,7 +74,7 @@ fn rejects_overlong_line() {
 
 proptest::proptest! {
     #[test]
-    fn random_bytes_are_never_complete(pieces in proptest::collection::vec(proptest::collection::vec(0u8.., 0..40), 0..10)) {
+    fn random_bytes_are_never_a_complete_response(pieces in proptest::collection::vec(proptest::collection::vec(0u8.., 0..40), 0..10)) {
         let (_, end) = read(pieces.iter().map(Vec::as_slice));
         proptest::prop_assert!(!end.is_complete());
     }

@@ -88,7 +88,7 @@ pub fn passage(text: &str) -> Passage {
     }
 }
 
-/// Asks about an assignment whose answer key is guarded, and returns the text that passes the leak check.
+/// Asks about an assignment whose answer key is guarded, and returns the part of the reply that the leak check allows.
 pub async fn ask(
     fake: &FakeOllama,
     history: &[Turn],

@@ -60,7 +60,8 @@ pub fn truncated_cases() -> Vec<Case> {
     let (first_line, last) = (line("Look at"), done("stop", 9, 1));
     let at =
         |at| Case::new(vec![(first_line.clone() + &last[..at]).into_bytes()], After::End, "Look at", End::Truncated);
-    // Stop before the closing brace, because a line that only lacks its newline is still complete.
+    // Cut the last line no later than just before its closing brace. A line that lacks only its newline would still be
+    // complete.
     (0..last.trim_end().len()).map(at).collect()
 }
 

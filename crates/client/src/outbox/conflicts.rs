@@ -1,4 +1,5 @@
-//! Detects conflicts between a queued item and newer work submitted from the student's other machines or by their team.
+//! Detects conflicts between a queued item and newer work. The newer work may come from the student's other machines or
+//! from their team.
 
 use lectern_proto::v1;
 use tonic::Code;
@@ -10,7 +11,8 @@ use crate::{Client, ClientError};
 /// The refusal reason when the cluster has newer work than the queued item.
 pub(crate) const NEWER_WORK: &str = "NEWER_WORK";
 
-/// Fails if the cluster has newer work than `item`. Sending the item would replace that work as the latest attempt.
+/// Fails if the cluster has work that is newer than `item`. Sending the item would then make the older work the latest
+/// attempt.
 pub(crate) async fn check_no_newer_work(client: &Client, item: &Queued) -> Result<(), ClientError> {
     let attempts = match list_attempts(client, item).await {
         // Ignore permanent errors here, because submitting the item will report the same error.
@@ -22,8 +24,8 @@ pub(crate) async fn check_no_newer_work(client: &Client, item: &Queued) -> Resul
     if attempts.last().is_none_or(|latest| latest.attempt == same_attempt) {
         return Ok(());
     }
-    // Read the item again. Since the outbox was listed, the item may have been requeued, or the previous item may have
-    // been sent.
+    // Read the item again, because it may have changed after the outbox was listed. The user may have requeued it, or
+    // the previous item may have been sent.
     let item = read(&item.place).ok().flatten().unwrap_or_else(|| item.clone());
     // Read the local clock before the cluster's clock, so that a slow response can't make an older attempt look newer
     // than the item.

@@ -12,7 +12,8 @@ use crate::address::resolve_trust;
 /// A saved connection to a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Profile {
-    /// Node addresses, in the order they are tried. The address that the user entered is saved first.
+    /// Node addresses, in the order they are tried. The address that the user entered is saved at the front of the
+    /// list.
     #[serde(default)]
     pub endpoints: Vec<String>,
     /// The SHA-256 fingerprint of the cluster's certificate authority (CA), in lower-case hexadecimal.
@@ -48,15 +49,17 @@ impl Profile {
         }
     }
 
-    /// Returns true if both profiles are for the same cluster. Any node can claim any id, so the CA must match too.
+    /// Returns true if both profiles are for the same cluster. Any node can claim any cluster id, so the CA must match
+    /// too.
     pub(super) fn is_same_cluster(&self, other: &Self) -> bool {
         (&self.cluster_id, &self.fingerprint, &self.ca) == (&other.cluster_id, &other.fingerprint, &other.ca)
     }
 
     /// Copies state from the profile that this one replaces.
     ///
-    /// Keeps the receipt keys if the cluster is the same. Keeps the earlier cluster ids if the cluster is the same, or
-    /// was restored from a backup of the previous cluster. With those ids, users still own their locally saved work.
+    /// Keeps the receipt keys if both profiles are for the same cluster. Keeps the earlier cluster ids in that case
+    /// too, and also if the new cluster was restored from a backup of the previous one. The earlier ids ensure that
+    /// users still own their locally saved work.
     pub(super) fn inherit_from(&mut self, previous: &Self, predecessor_ids: &[String]) {
         if previous.is_same_cluster(self) {
             self.receipt_keys.clone_from(&previous.receipt_keys);
@@ -105,7 +108,8 @@ pub struct ClusterTrust {
 }
 
 impl ClusterTrust {
-    /// Loads the CA certificates from a file and records its absolute path. Without a file, returns the default.
+    /// Loads the CA certificates from a file and records the file's absolute path. If `ca` is `None`, returns the
+    /// default trust settings.
     pub(super) fn from_ca_file(ca: Option<PathBuf>) -> Result<Self, ClientError> {
         let Some(ca) = ca else { return Ok(Self::default()) };
         let ca = std::path::absolute(&ca).map_err(|error| ClientError::io(&ca, error))?;

@@ -1,7 +1,8 @@
 //! Restores lines that the parser has jumbled.
 //!
-//! The accent on a capital reaches into the line above. If that line also has an accent, the parser merges words from
-//! both lines. No letters are lost, so the lines can be found by searching the page for the same set of letters.
+//! The accent on a capital reaches into the line above. If the line above also has an accent, the parser mixes up words
+//! from both lines. No letters are lost, so the original lines can be found by searching the page for the same set of
+//! letters.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -12,7 +13,7 @@ use super::{
 
 /// The maximum number of consecutive text lines that are treated as one jumbled group.
 const MAX_JUMBLED_LINES: usize = 4;
-/// Baselines further apart than this multiple of the font size have a blank line between them.
+/// If two baselines are further apart than this multiple of the font size, there is a blank line between them.
 const PARAGRAPH_GAP: f32 = 1.8;
 
 /// A run of letters within one column of a line on the page.
@@ -61,8 +62,8 @@ pub(super) fn restore_lines(
     }
 }
 
-/// Finds segments of the page that contain exactly the letters of the lines in `text`. At least one letter must have an
-/// accent.
+/// Finds segments of the page that together contain exactly the same letters as the lines in `text`. At least one
+/// letter must have an accent.
 fn find_segments(
     text: &[TextLine<'_>],
     lines: &[PageLine],
@@ -94,8 +95,8 @@ fn unmatched_segments(lines: &[PageLine]) -> Vec<Segment> {
     segments
 }
 
-/// Returns the first segment and the segments below it as a group. Returns `None` unless the group contains exactly the
-/// `wanted` letters and at least one accent.
+/// Forms a group from the first segment and the segments below it. Returns the group if it contains exactly the
+/// `wanted` letters and at least one accent, and `None` otherwise.
 fn match_group(segments: &[Segment], lines: &[PageLine], wanted: &[char]) -> Option<Vec<Segment>> {
     let ends = |segment: &Segment| {
         let letters = &lines[segment.line].letters[segment.letters.clone()];

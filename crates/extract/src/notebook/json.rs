@@ -12,7 +12,7 @@ pub trait Sink {
     /// Receives the value if it is a string.
     fn string(&mut self, _text: &str) {}
 
-    /// Reads the next element if the value is an array. Returns false at the end of the array.
+    /// Reads the next array element, if the received value is an array. Returns false at the end of the array.
     fn element<'de, A: SeqAccess<'de>>(&mut self, array: &mut A) -> Result<bool, A::Error> {
         Ok(array.next_element::<IgnoredAny>()?.is_some())
     }

@@ -33,7 +33,7 @@ struct Output {
     error_value: String,
     traceback: Traceback,
     data: Option<Formats>,
-    /// The remaining fields. Stream outputs store their text here, and format 3 notebooks store their output data here.
+    /// The output's remaining fields. They hold the text of a stream output and, in notebook format 3, the output data.
     inline: Formats,
 }
 

@@ -1,5 +1,5 @@
-//! Finds the lines of a notebook's JSON file that hold cell sources. Notebooks store each source line on its own line
-//! of the file, so a file line identifies a cell line.
+//! Finds the lines of a notebook's JSON file that hold cell sources. Each line of a cell's source is stored on a
+//! separate line of the file, so a line number in the file identifies a line in a cell.
 
 use super::{CellLine, MAX_LINES};
 
@@ -48,8 +48,8 @@ pub fn locate_sources(json: &str) -> Vec<(u32, CellLine)> {
     found
 }
 
-/// Consumes a JSON string, including its closing quote. Returns the string's first few characters and the number of
-/// `\n` escapes in it. Those characters are enough to recognise a key.
+/// Consumes a JSON string, including its closing quote. Returns the string's first few characters, which are enough to
+/// recognise a key. Also returns the number of `\n` escapes in the whole string.
 fn read_string(rest: &mut std::str::Chars<'_>) -> (String, u32) {
     let (mut prefix, mut newlines) = (String::new(), 0);
     while let Some(c) = rest.next().filter(|c| *c != '"') {

@@ -1,7 +1,8 @@
 //! Splits a GIFT answer block into answers, each with its weight and feedback.
 //!
 //! Authors often put code in answers without escaping `=` and `#`, as in `=sorted(numbers, reverse=True)` or `=C#`. If
-//! such a character can't plausibly start an answer or feedback, it is treated as text and the question gets a warning.
+//! an `=` or `#` can't plausibly start an answer or feedback, that character is treated as text and the question gets a
+//! warning.
 
 use lectern_grading::decimal::Decimal;
 
@@ -107,8 +108,8 @@ fn find_markers(text: &str) -> (Vec<(Mark, usize, usize)>, Vec<String>) {
 /// Parses an answer's weight, text and feedback. `part` excludes the leading `=` or `~`.
 pub(super) fn parse_answer<'a>(mark: Mark, part: &'a str, warnings: &mut Vec<String>) -> Answer<'a> {
     let (weight, rest) = parse_weight(part.trim());
-    // Exporters write a weight and a `#` even if there is no feedback. A `#` in an answer with a weight is therefore
-    // never literal text.
+    // Exporters write a weight and a `#` even if there is no feedback. So if an answer has a weight, its `#` always
+    // starts the feedback and is never literal text.
     let is_text = |at: usize| {
         let (before, after) = (&rest[..at], rest[at + 1..].trim_start());
         let word = before.rsplit(|c: char| !c.is_alphanumeric()).next().unwrap_or_default();

@@ -26,7 +26,7 @@ pub(super) enum Part {
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Block {
     pub text: String,
-    /// The position of each of the block's lines in the file, as a line number.
+    /// For each line of the block, its line number in the file.
     pub lines: Vec<usize>,
     /// Tags from comments such as `// [tag:loops]`, which Moodle writes before a question.
     pub tags: Rc<Vec<String>>,
@@ -55,8 +55,8 @@ impl Block {
         self.text.trim_start().strip_prefix("::").is_some_and(|rest| !rest.contains("::"))
     }
 
-    /// Splits the block into questions and appends them to `parts`. Each question ends with the line that closes its
-    /// answer block.
+    /// Splits this block into questions and appends them to `parts`. Each question ends on the line with the closing
+    /// brace of its answers.
     fn split_into(self, parts: &mut Vec<Part>) {
         let ranges = answer_blocks(&self.text).unwrap_or_default();
         let line_after = |pair: &[Range<usize>]| {
@@ -109,7 +109,7 @@ pub(super) fn split(text: &str) -> Result<Vec<Part>, Problem> {
     if parts.len() > MAX_PARTS { Err(too_many_questions()) } else { Ok(parts) }
 }
 
-/// Returns true if an open answer block is closed within `lines` before another question or category starts.
+/// Returns true if `lines` close the open answer block before another question or category starts.
 fn answer_block_continues(lines: &[&str]) -> bool {
     for line in lines.iter().take(LOOKAHEAD_LINES) {
         let line = line.trim();

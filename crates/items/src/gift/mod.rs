@@ -11,8 +11,8 @@
 //! Why does a loop end? {}
 //! ```
 //!
-//! A new question starts after an empty line, or at a title or category. This parser follows Moodle's own
-//! (`question/format/gift/format.php`), which differs from the GIFT documentation in places.
+//! A new question starts after an empty line, or at a title or category. This parser follows Moodle's parser
+//! (`question/format/gift/format.php`), which doesn't always match the GIFT documentation.
 
 mod answers;
 mod blocks;

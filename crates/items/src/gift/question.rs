@@ -132,7 +132,7 @@ fn choice_answer(draft: &mut Draft, answer: &Answer<'_>, default_format: Format)
     }
 }
 
-/// Converts an answer that students type in. Its text stays plain rather than becoming Markdown.
+/// Converts an answer that students must type. The answer stays plain text and is not converted to Markdown.
 fn typed_answer(draft: &mut Draft, answer: &Answer<'_>, default_format: Format) -> WeightedAnswer {
     WeightedAnswer {
         percent: answer.percent(),

@@ -235,7 +235,7 @@ fn moodle_escape(text: &str) -> String {
 
 proptest! {
     #[test]
-    fn arbitrary_input_gives_valid_line_numbers(text in "(\\PC|[ -~\\n{}=~#%:\\\\é]|::|\\n\\n|\\{=|\\$CATEGORY: ){0,200}") {
+    fn line_numbers_are_valid_for_arbitrary_input(text in "(\\PC|[ -~\\n{}=~#%:\\\\é]|::|\\n\\n|\\{=|\\$CATEGORY: ){0,200}") {
         let read = read(text.as_bytes());
         prop_assert!(read.questions.iter().all(|question| question.location.line <= text.lines().count().max(1)));
     }

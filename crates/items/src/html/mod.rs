@@ -2,7 +2,7 @@
 //! superscripts and subscripts.
 //!
 //! Questions can't contain pictures. Each picture is replaced with a placeholder and reported, so that the instructor
-//! can share it some other way.
+//! can share the picture some other way.
 
 mod math;
 mod names;
@@ -27,7 +27,7 @@ pub(crate) enum Format {
     Plain,
 }
 
-/// A picture, video or other resource that a text refers to but that can't be imported.
+/// A picture, video or other resource that is referenced in a text but can't be imported.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Missing {
     /// The kind of resource, such as `picture`.
@@ -60,7 +60,8 @@ pub(crate) fn to_markdown(text: &str, format: Format, missing: &mut Vec<Missing>
 pub(crate) fn decode_entity(name: &str) -> Option<String> {
     let reference = format!("&{name};");
     match &*tree::parse(&reference) {
-        // Reject partial matches: `&nothing;` would decode as `&not` (valid without a semicolon) plus `hing;`.
+        // Reject partial matches. For example, `&not` is valid without a semicolon, so `&nothing;` would be decoded as
+        // the entity `&not` followed by the text `hing;`.
         [Node::Text(text)] if *text != reference && !text.ends_with(';') => Some(text.clone()),
         _ => None,
     }
@@ -302,8 +303,8 @@ impl Writer {
     }
 }
 
-/// Returns the Markdown emphasis markers for an element, innermost first. Also checks the `style` attribute, which some
-/// editors use instead of tags.
+/// Returns the Markdown emphasis markers for an element, innermost first. Also checks the `style` attribute, because
+/// some editors use styles instead of tags.
 fn emphasis(element: &Element) -> Vec<&'static str> {
     let style: String = element.attribute("style").to_lowercase().split_whitespace().collect();
     let has = |names: &[&str], styles: &[&str]| {

@@ -168,8 +168,8 @@ pub(super) fn is_void(name: &str) -> bool {
     VOID.contains(&name)
 }
 
-/// The maximum number of attributes in a tag. A tag with more is read as text, because the tokeniser compares each
-/// attribute with all the others.
+/// The maximum number of attributes in a tag. A tag with more attributes is treated as text. Tokenising it would be
+/// slow, because the tokeniser compares each attribute with all the others.
 const MAX_ATTRIBUTES: usize = 100;
 
 /// A piece of text that looks like a tag.
@@ -177,7 +177,7 @@ struct TagCandidate {
     name: String,
     at: usize,
     is_end: bool,
-    /// Whether this is definitely markup, e.g. a void element or one of a matching pair of tags.
+    /// Whether the candidate is definitely markup, such as a void element or a tag with a matching start or end tag.
     is_certain: bool,
 }
 
@@ -207,7 +207,7 @@ pub(super) fn tag_offsets(text: &str) -> Vec<usize> {
     found.into_iter().filter(|it| it.is_certain || OFTEN_UNCLOSED.contains(&&*it.name)).map(|it| it.at).collect()
 }
 
-/// Parses a comment or declaration at offset `at`. This includes the markup that Microsoft's editors leave, such as
+/// Parses a comment or declaration at offset `at`. Also accepts the markup that Microsoft's editors insert, such as
 /// `<!--[if gte mso 9]>`, `<![endif]-->` and `<?xml:namespace …/>`.
 fn parse_comment(text: &str, at: usize) -> Option<(TagCandidate, Range<usize>)> {
     let rest = &text[at..];

@@ -76,8 +76,8 @@ fn grid(cells: &[Vec<String>], columns: usize) -> String {
     lines.join("\n")
 }
 
-/// Writes a table without padding, so that its size stays proportional to its content. Only the header is filled out to
-/// `columns` cells, since Markdown allows the other rows to be shorter.
+/// Writes a table without padding, so that its size stays proportional to its content. The header is extended with
+/// empty cells until it has `columns` cells. The other rows are not extended, since Markdown allows them to be shorter.
 fn unpadded(mut rows: Vec<Vec<String>>, columns: usize) -> String {
     rows[0].resize(columns, String::new());
     rows.insert(1, vec!["---".into(); columns]);

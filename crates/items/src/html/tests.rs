@@ -50,7 +50,7 @@ fn decodes_named_entities() {
 }
 
 #[test]
-fn code_keeps_line_breaks_and_drops_markup() {
+fn keeps_line_breaks_but_removes_markup_in_code() {
     for (text, markdown) in [
         ("<pre><code>x = 3\nif x:\n    print(x)\n</code></pre>", "```\nx = 3\nif x:\n    print(x)\n```"),
         ("<pre>\nx = 1<br>print(`x`)</pre>", "```\nx = 1\nprint(`x`)\n```"),
@@ -160,8 +160,8 @@ fn large_table_is_not_padded() {
     assert!(markdown.len() < source.len() && markdown.ends_with("\n| b |"), "{} bytes", markdown.len());
 }
 
-/// The input repeats an unclosed construct many times. Searching the rest of the text for the end of each one would
-/// take billions of steps.
+/// The input repeats an unclosed tag or comment many times. If the parser searched the rest of the text for the end of
+/// each one, this test would take billions of steps.
 #[test]
 fn unclosed_tags_and_comments_are_treated_as_text() {
     for piece in ["<!--", "<![", "<a.=", "<q x="] {

@@ -8,7 +8,7 @@ use html5ever::tokenizer::{BufferQueue, Tag, TagKind, Token, TokenSink, TokenSin
 
 use super::names::{is_block, is_void};
 
-/// The maximum nesting depth. The content of deeper elements is merged into their parent.
+/// The maximum nesting depth. If an element is nested more deeply, its content is merged into its parent.
 const MAX_DEPTH: usize = 100;
 
 /// A node in the HTML tree.
@@ -109,8 +109,8 @@ impl OpenElements {
         }
     }
 
-    /// Closes any open elements that end implicitly when a start tag called `name` appears. For example, `<li>` closes
-    /// the previous `<li>`.
+    /// Closes the open elements that are implicitly ended by the start tag `name`. For example, `<li>` closes the
+    /// previous `<li>`.
     fn close_implied(&mut self, name: &str) {
         let (ends, within): (&[&str], &[&str]) = match name {
             "li" => (&["li"], &["ul", "ol"]),

@@ -32,7 +32,7 @@ pub(super) enum Kind {
     Essay,
     /// A single blank in the prompt, answered by choosing an option or by typing.
     Blank,
-    /// A question with several response fields, which is split into one question per field.
+    /// A question with several response fields. It is split into one question per field.
     Parts(Parts),
 }
 
@@ -130,7 +130,7 @@ pub(super) fn read(item: &Element, points: Option<&str>) -> Result<Vec<Draft>, S
     Ok(vec![draft])
 }
 
-/// Returns the item's prompt as Markdown. For a reading passage, this is the whole text.
+/// Returns the item's prompt as Markdown. If the item is a reading passage, its prompt is the whole passage.
 pub(super) fn passage(item: &Element, missing: &mut Vec<Missing>) -> String {
     let mut draft = Draft::default();
     let text = draft.prompt(item);
@@ -264,8 +264,8 @@ impl Draft {
         };
         self.item.set_kind(ItemKind::Ordering);
         self.item.options = options;
-        // Canvas's New Quizzes labels both ends of the ordering, such as "earliest" and "latest". Add the labels to the
-        // prompt.
+        // Canvas's New Quizzes tool gives each end of the ordering a label, such as "earliest" or "latest". Add the
+        // labels to the prompt.
         let ends = item.descendants("material").into_iter().filter(|it| !it.attribute("position").is_empty());
         let ends: Vec<String> = ends.map(|end| self.markdown(end)).filter(|text| !text.is_empty()).collect();
         if let [first, last] = &*ends {
@@ -274,8 +274,8 @@ impl Draft {
         Ok(())
     }
 
-    /// Reads numeric answers. Uses a rule's range if it has one, and its exact values otherwise. Exclusive bounds such
-    /// as `vargt` are treated as inclusive.
+    /// Reads numeric answers from the scoring rules. Uses a rule's range if the rule has one, and the rule's exact
+    /// values otherwise. Exclusive bounds such as `vargt` are treated as inclusive.
     fn numeric(&mut self, item: &Element) -> Result<(), String> {
         self.item.set_kind(ItemKind::Numeric);
         let (rules, max_points) = rules(item);
@@ -309,8 +309,8 @@ impl Draft {
         }
     }
 
-    /// Makes this an essay question. An essay is not simply right or wrong, so any feedback for those outcomes is
-    /// dropped with a remark.
+    /// Makes this draft an essay question. An essay is not simply right or wrong, so any feedback for right or wrong
+    /// answers is dropped, and a remark says so.
     fn essay(&mut self, item: &Element) {
         self.item.set_kind(ItemKind::Essay);
         for ident in ["correct_fb", "general_incorrect_fb"] {
@@ -350,8 +350,8 @@ impl Draft {
         Ok(())
     }
 
-    /// Reads a question with a single blank, which the prompt marks as `[name]`. It becomes a choice question if the
-    /// blank has options, and a short text question otherwise.
+    /// Reads a question with a single blank. The prompt marks the blank as `[name]`. The result is a choice question if
+    /// the blank has options, and a short text question otherwise.
     fn blank(&mut self, item: &Element) -> Result<(), String> {
         let responses = responses(item);
         let [response] = &*responses else { return Err(MULTIPLE_RESPONSES_ERROR.into()) };
@@ -379,8 +379,8 @@ impl Draft {
         self.accept(texts().collect(), &[])
     }
 
-    /// Reads the feedback for right and wrong answers. In a single-choice question, it is appended to each option's
-    /// feedback.
+    /// Reads the feedback for right and wrong answers. In a single-choice question, that feedback is appended to each
+    /// option's own feedback.
     fn read_outcome_feedback(&mut self, item: &Element) {
         let (right, wrong) = (self.feedback(item, "correct_fb"), self.feedback(item, "general_incorrect_fb"));
         if self.item.kind() == ItemKind::Choice {

@@ -94,7 +94,7 @@ struct Importer<F> {
     /// The identifiers of the question banks that this import contains.
     banks: HashSet<String>,
     /// The questions imported so far, keyed by their identifier in the bank and their part number. Used to detect
-    /// duplicates, since a quiz repeats the questions that it takes from a bank.
+    /// duplicates, since an exported quiz contains copies of the questions that it takes from a bank.
     known: HashMap<(String, usize), KnownQuestion>,
     duplicates: usize,
     budget: Budget,
@@ -165,7 +165,7 @@ impl<F: Fn(&str) -> Option<String>> Importer<F> {
         }
     }
 
-    /// Collects the passages that questions refer to by identifier. They can appear anywhere in the document.
+    /// Collects the passages that questions refer to by identifier. These passages can appear anywhere in the document.
     fn collect_stimuli(&mut self, root: &Element, scope: Scope<'_>) {
         let items = root.descendants("item");
         let referenced: HashSet<&str> = items.iter().filter_map(|item| item::metadata(item, PARENT_STIMULUS)).collect();
@@ -217,7 +217,7 @@ impl<F: Fn(&str) -> Option<String>> Importer<F> {
                 _ => {}
             }
         }
-        // A passage stays in effect after the end of a group (a `section` element).
+        // The end of a question group (a `section` element) doesn't end the current passage.
         if section.name != "section" {
             self.end_passage();
         }
@@ -272,8 +272,8 @@ impl<F: Fn(&str) -> Option<String>> Importer<F> {
         }
     }
 
-    /// Adds a question, or merges it into an earlier copy. `origin` is the source item's identifier and the part
-    /// number.
+    /// Adds a question, or merges it into an earlier copy. `origin` holds the source item's identifier and the
+    /// question's part number.
     fn add_question(&mut self, element: &Element, mut draft: item::Draft, origin: (&str, usize), scope: Scope<'_>) {
         if !scope.topic.is_empty() && scope.topic.to_lowercase() != UNFILED_BANK {
             draft.item.topics.push(scope.topic.to_lowercase());

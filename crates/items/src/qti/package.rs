@@ -13,13 +13,14 @@ use crate::xml::{self, Element};
 
 /// The maximum unpacked size of a single file.
 const MAX_FILE_BYTES: u64 = 16 * 1024 * 1024;
-/// The maximum number of bytes unpacked in total. A manifest can refer to the same file any number of times.
+/// The maximum number of bytes unpacked in total. This limit is needed because a manifest can refer to the same file
+/// any number of times.
 const MAX_TOTAL_BYTES: u64 = 128 * 1024 * 1024;
 /// The maximum number of files in the archive. A course export can have thousands.
 const MAX_FILES: usize = 100_000;
 const MANIFEST: &str = "imsmanifest.xml";
-/// The suffix of Canvas's native question files in a course export. They have more detail than the files listed in the
-/// manifest.
+/// The suffix of Canvas's native question files in a course export. The native files are more detailed than the files
+/// listed in the manifest.
 const CANVAS_SUFFIX: &str = ".xml.qti";
 
 /// An open QTI archive.
@@ -127,7 +128,8 @@ impl<R: Read + Seek> Package<R> {
         Some((path, root))
     }
 
-    /// Resolves a path used in a question to a file in the archive. Falls back to matching the file name alone.
+    /// Finds the file in the archive for a path that a question refers to. If the path isn't found, matches on the file
+    /// name alone.
     pub(super) fn find(&self, path: &str) -> Option<String> {
         let in_any_folder = |path: &str| self.named(path).or_else(|| self.ending_with(&format!("/{path}")));
         let file = path.rsplit('/').next().filter(|file| !file.is_empty())?;
@@ -138,7 +140,7 @@ impl<R: Read + Seek> Package<R> {
         self.names.binary_search_by(|own| own.as_str().cmp(name)).ok().map(|index| &self.names[index])
     }
 
-    /// Returns the name of a file in the archive, if any name ends with `suffix`.
+    /// Returns the name of any file in the archive whose name ends with `suffix`.
     fn ending_with(&self, suffix: &str) -> Option<&String> {
         let first = self.by_suffix.partition_point(|name| name.bytes().rev().lt(suffix.bytes().rev()));
         self.by_suffix.get(first).filter(|name| name.ends_with(suffix))

@@ -8,7 +8,7 @@ use crate::xml::Element;
 /// The type of a question with several response fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Parts {
-    /// A matching question. Each field has a label that matches one of the options.
+    /// A matching question. Each response field has a label, which students must pair with one of the options.
     Pairs,
     /// A categorization question. Each field is a category that can hold any number of the options.
     Categories,
@@ -17,8 +17,8 @@ pub(super) enum Parts {
 }
 
 impl Parts {
-    /// Classifies a question by its type name, or by its response fields if the name is empty. Returns `None` if it is
-    /// not a multi-part question.
+    /// Classifies a question by `type_name`, or by its response fields if `type_name` is empty. Returns `None` unless
+    /// the question has multiple parts.
     pub(super) fn classify(type_name: &str, responses: &[&Element]) -> Option<Self> {
         let has_texts = || responses.iter().all(|it| it.name == "response_lid" && it.child("material").is_some());
         let allows_multiple = || responses.iter().all(|it| it.attribute("rcardinality") == "Multiple");

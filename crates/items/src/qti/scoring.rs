@@ -11,7 +11,7 @@ pub(super) struct Rule<'a> {
     pub points: Decimal,
 }
 
-/// Returns the item's rules that award points, and the highest score that any one rule awards.
+/// Returns the item's scoring rules that award points. Also returns the highest score awarded by a single rule.
 pub(super) fn rules(item: &Element) -> (Vec<Rule<'_>>, Option<Decimal>) {
     let zero = numbers::parse_rounded("0");
     let conditions = item.descendants("respcondition").into_iter().filter_map(|respcondition| {
@@ -31,7 +31,7 @@ pub(super) fn rules(item: &Element) -> (Vec<Rule<'_>>, Option<Decimal>) {
     (rules, max_points)
 }
 
-/// Returns the comparison elements called `name` in a condition, skipping any that are negated by `not`.
+/// Returns a condition's comparison elements that have the given `name`. Skips comparisons that are negated by `not`.
 pub(super) fn comparisons<'a>(condition: &'a Element, name: &str) -> Vec<&'a Element> {
     let mut found = Vec::new();
     for child in condition.children.iter().filter(|child| child.name != "not") {
@@ -55,7 +55,8 @@ pub(super) fn linked_feedback<'a>(item: &'a Element, answer: &str) -> Option<&'a
     links.map(|link| link.attribute("linkrefid")).find(|link| !is_general_feedback(link))
 }
 
-/// Returns true if the feedback `ident` belongs to an answer that sets the score or is listed in `accepted`.
+/// Returns true if the feedback `ident` belongs to a right answer. An answer is right if its condition sets the score,
+/// or if the answer is listed in `accepted`.
 pub(super) fn is_right_answer_feedback(item: &Element, ident: &str, accepted: &[String]) -> bool {
     let shows =
         |it: &&Element| it.descendants("displayfeedback").iter().any(|link| link.attribute("linkrefid") == ident);
@@ -67,7 +68,8 @@ pub(super) fn is_right_answer_feedback(item: &Element, ident: &str, accepted: &[
     })
 }
 
-/// Returns true if the feedback `ident` applies to all answers, all right answers or all wrong answers.
+/// Returns true if the feedback `ident` is one of the three general kinds: for every answer, for every right answer, or
+/// for every wrong answer.
 pub(super) fn is_general_feedback(ident: &str) -> bool {
     matches!(ident, "general_fb" | "correct_fb" | "general_incorrect_fb")
 }

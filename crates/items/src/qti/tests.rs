@@ -27,7 +27,8 @@ fn quiz(items: &str) -> String {
     )
 }
 
-/// Builds a Canvas-style archive with a quiz of `items` and the extra files `others`, then imports it.
+/// Builds a Canvas-style archive and imports it. The archive contains a quiz made of `items`, and the extra files in
+/// `others`.
 fn import_quiz(items: &str, others: &[(&str, &str)]) -> Imported {
     let quiz = quiz(items);
     let files = [&[("imsmanifest.xml", MANIFEST_XML), ("q/q.xml", &*quiz)], others].concat();

@@ -30,7 +30,8 @@ pub(super) fn around(text: &str, is_match: impl Fn(&str, &str) -> bool) -> Vec<P
     parts
 }
 
-/// Returns the index of the hit that starts the densest cluster: the excerpt-length span with the most hits.
+/// Returns the index of the first hit in the densest cluster. That cluster is the span with the most hits among all
+/// spans that fit in an excerpt.
 fn densest(hits: &[bool]) -> Option<usize> {
     let hits_from =
         |at: usize| hits[at..(at + EXCERPT_WORDS - CONTEXT_WORDS).min(hits.len())].iter().filter(|hit| **hit).count();
@@ -67,7 +68,7 @@ mod tests {
     }
 
     #[test]
-    fn excerpt_surrounds_and_marks_matches() {
+    fn excerpt_has_highlighted_matches_and_their_context() {
         let before: Vec<String> = (0..40).map(|n| format!("w{n}")).collect();
         let text = format!("{} A Loop\nends; a loop. {}", before.join(" "), before.join(" "));
         let shown = marked_excerpt(&text, "loop");

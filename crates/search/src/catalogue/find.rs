@@ -63,7 +63,7 @@ pub struct Hit {
     pub score: f32,
 }
 
-/// An iterator over search hits, best first. It loads each passage on demand, because most are never shown.
+/// An iterator over search hits, best first. It loads each passage on demand, because most passages are never shown.
 pub struct Hits {
     searcher: Searcher,
     fields: Fields,
@@ -176,8 +176,8 @@ fn word_query(fields: &Fields, stem: &str, prefix: Option<&str>) -> Box<dyn Quer
     };
     let mut alternatives = vec![term(fields.title, TITLE_BOOST), term(fields.body, 1.0)];
     if let Some(prefix) = prefix {
-        // Don't limit how many words the prefix expands to. With a limit, a user could add words until it is reached,
-        // and so discover words in other users' texts.
+        // Don't limit how many words the prefix expands to. With a limit, a user could post words with this prefix
+        // until the limit is reached, and so discover words in other users' texts.
         let from = Bound::Included(Term::from_field_text(fields.plain, prefix));
         let to = Bound::Excluded(Term::from_field_text(fields.plain, &format!("{prefix}{}", char::MAX)));
         let prefix_query = InvertedIndexRangeQuery::new(from, to);

@@ -35,8 +35,8 @@ use crate::material::{Audience, Material, Page, Section};
 pub use find::{Hit, Hits, Part, SearchScope};
 use schema::Fields;
 
-/// The maximum size of an indexed piece of text. This limits the bytes read per hit, even for text without spaces, such
-/// as Chinese or a long line of data.
+/// The maximum size of an indexed piece of text. It bounds the number of bytes read per hit, even for text without
+/// spaces, such as Chinese or a long line of data.
 const MAX_PIECE_BYTES: usize = 8 << 10;
 
 /// The users who may see an item.

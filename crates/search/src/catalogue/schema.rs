@@ -14,7 +14,8 @@ pub(super) const VERSION: &str = "catalogue 4";
 
 /// The `visible_to` value for items that everyone in the course may see.
 pub(super) const COURSE: &str = "course";
-/// The `visible_to` value for staff-only items. Queries never use it, because staff can see everything in their course.
+/// The `visible_to` value for staff-only items. No query searches for this value, because staff can see everything in
+/// their course.
 const STAFF: &str = "staff";
 
 /// The name of [`Fields::item_hash`] in the index.
@@ -69,8 +70,8 @@ pub(super) fn schema() -> (Schema, Fields) {
     (builder.build(), fields)
 }
 
-/// Builds an item's documents: one with only the title, and one for each piece of text. The title document lets users
-/// find an item whose text isn't released yet.
+/// Builds an item's documents: one with only the title, and one for each piece of text. With the title document, users
+/// can find an item before its text is released.
 pub(super) fn documents(fields: &Fields, item: &Item, pieces: Vec<Page>) -> Vec<TantivyDocument> {
     let head = Page { number: 0, text: String::new() };
     let all = std::iter::once(head).chain(pieces);

@@ -2,7 +2,7 @@
 
 use crate::words::{self, WordKind};
 
-/// The minimum number of characters in a word for it to match as a prefix.
+/// A word must have at least this many characters to match as a prefix.
 const MIN_PREFIX_CHARS: usize = 2;
 
 /// A word or phrase that every search result must contain.
@@ -11,7 +11,7 @@ pub(super) enum SearchTerm {
     /// A single word, which matches any word with the same stem.
     Word {
         stem: String,
-        /// The unstemmed word, if the user may still be typing it. If set, the word also matches as a prefix.
+        /// The unstemmed word. Only set if the user may still be typing the word, which then also matches as a prefix.
         prefix: Option<String>,
     },
     /// Consecutive unstemmed words, either from a quotation or from a script that is written without spaces.
@@ -19,7 +19,7 @@ pub(super) enum SearchTerm {
 }
 
 impl SearchTerm {
-    /// Returns true if a word from a text matches this term, given the word and its stem.
+    /// Returns true if `word`, whose stem is `stem`, matches this search term.
     pub fn matches(&self, stem: &str, word: &str) -> bool {
         match self {
             Self::Word { stem: wanted, prefix } => {
@@ -35,15 +35,16 @@ pub(super) fn parse_query(query: &str) -> Vec<SearchTerm> {
     let quoted = quoted_ranges(query);
     let mut all = words::words(query);
     if all.iter().any(|(word, ..)| word.contains(char::is_alphanumeric)) {
-        // Drop one-character operators such as `*` and `+`. When they appear next to words, the user usually means them
-        // as search syntax.
+        // Drop one-character operators such as `*` and `+`. In a query that also has words, users usually intend these
+        // characters as search syntax.
         all.retain(|(word, ..)| word.len() > 1 || word.contains(char::is_alphanumeric));
     }
     let quotation = |at: usize| quoted.iter().position(|(start, end)| (*start..*end).contains(&at));
     let has_content_word = all.iter().any(|(word, ..)| words::classify(word) != WordKind::Grammar);
     let unfinished = all.last().filter(|_| query.ends_with(char::is_alphanumeric)).map(|(_, start, _)| *start);
     let mut terms: Vec<SearchTerm> = Vec::new();
-    // The quotation that contains the current phrase (if any), and the byte offset where the phrase ends.
+    // Describes the phrase being built: the index of the quotation that it belongs to (if any), and the byte offset
+    // where the phrase ends.
     let mut open_phrase: Option<(Option<usize>, usize)> = None;
     for (word, start, end) in all {
         let quote_index = quotation(start);
@@ -59,8 +60,8 @@ pub(super) fn parse_query(query: &str) -> Vec<SearchTerm> {
             open_phrase = Some((quote_index, end));
         } else if !has_content_word || words::classify(&word) != WordKind::Grammar {
             let long_enough = word.chars().count() >= MIN_PREFIX_CHARS;
-            // Stem the original text, as the index does. For example, `½` is one word, but its normalized form would be
-            // split in two.
+            // Stem the original text rather than the normalized word, as the index does. For example, `½` is one word,
+            // but its normalized form would be split into two words.
             let stem = words::stem(&query[start..end]);
             let prefix = (unfinished == Some(start) && long_enough).then_some(word);
             terms.push(SearchTerm::Word { stem, prefix });

@@ -190,7 +190,7 @@ fn index_persists_until_version_changes() {
 }
 
 #[test]
-fn check_detects_corrupt_file() {
+fn corrupt_file_is_detected_by_integrity_check() {
     let directory = tempfile::tempdir().unwrap();
     let catalogue = Catalogue::open(directory.path()).unwrap();
     catalogue.apply(vec![Change::Put(item("m1", "Sorting", by_course(0), vec![page(1, "stable")]))]).unwrap();
@@ -204,7 +204,7 @@ fn check_detects_corrupt_file() {
 }
 
 #[test]
-fn open_rejects_damaged_index() {
+fn damaged_index_cannot_be_opened() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("search");
     let put = Change::Put(item("m1", "Sorting", by_course(0), vec![page(1, "stable")]));

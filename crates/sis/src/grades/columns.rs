@@ -35,8 +35,8 @@ const IDS: [&str; 20] = [
 const FULL_NAMES: [&str; 4] = ["student", "full name", "name", "student name"];
 const FIRST_NAMES: [&str; 4] = ["first name", "firstname", "given name", "vorname"];
 const LAST_NAMES: [&str; 4] = ["last name", "lastname", "surname", "nachname"];
-/// Headers of score columns, used when the assignment is already known. The first match wins. Raw scores come first
-/// because Lectern deducts points for late work according to the course's own policy.
+/// Headers of score columns, used when the assignment is already known. The first match in this list wins. Raw scores
+/// come first because Lectern applies the course's own late policy to the imported scores.
 const SCORES: [&str; 8] = ["raw score", "total score", "score", "grade", "points", "total", "mark", "result"];
 /// Headers of columns that hold the points possible.
 const POSSIBLE: [&str; 3] = ["max points", "max score", "maximum grade"];
@@ -96,7 +96,7 @@ const MOODLE_SUFFIXES: [&str; 3] = ["(percentage)", "(letter)", "(feedback)"];
 pub(super) struct Columns {
     pub width: usize,
     pub ids: Vec<usize>,
-    /// The column with Canvas's internal ids. They mean nothing to Lectern, but may look like a student's id.
+    /// The column with Canvas's internal ids. These ids mean nothing to Lectern, but could be mistaken for student ids.
     pub canvas_id: Option<usize>,
     pub full_name: Option<usize>,
     pub first_name: Option<usize>,
@@ -137,8 +137,9 @@ impl Reader<'_> {
 
     /// Returns the indexes of the assignments that a column header may refer to.
     ///
-    /// A short name matches one assignment: `hw1`, or `Homework 1 (hw1)` in Lectern's own export. A title can match
-    /// several: `Homework 1`, `Homework 1 (5381)` in Canvas, or `Assignment: Homework 1 (Real)` in Moodle.
+    /// A header with a short name matches one assignment. Examples are `hw1`, and `Homework 1 (hw1)` in Lectern's own
+    /// export. A header with only a title can match several assignments. Examples are `Homework 1`, Canvas's
+    /// `Homework 1 (5381)` and Moodle's `Assignment: Homework 1 (Real)`.
     pub(super) fn matching_assignments(&self, head: &str) -> Vec<usize> {
         let head = unescape_formula(head);
         let (title, in_brackets) = match head.strip_suffix(')').and_then(|rest| rest.rsplit_once('(')) {
@@ -201,7 +202,7 @@ impl Reader<'_> {
         }
     }
 
-    /// Returns the columns in which most cells are ids of course members, regardless of their headers.
+    /// Returns the columns in which most cells are ids of course members. Column headers are ignored.
     fn guess_id_columns(&self, rows: &[Line], width: usize) -> Vec<usize> {
         let people = |at: usize| rows.iter().filter(|row| self.people.has(row.cell(at))).count();
         (0..width).filter(|at| people(*at) * 2 > rows.len()).collect()

@@ -1,7 +1,7 @@
 //! Imports grades from Canvas, Moodle, Gradescope and nbgrader gradebooks, and from teachers' own spreadsheets.
 //!
 //! Columns are recognized by their headers. Students are matched by any id or email address, or by name if the file has
-//! nothing else. Students and assignments that don't exist in the course are reported as notes.
+//! no ids or email addresses. Students and assignments that don't exist in the course are reported as notes.
 
 mod columns;
 mod people;
@@ -22,7 +22,7 @@ pub struct Assignment {
     pub title: String,
     /// The points possible, in ten-thousandths of a point.
     pub possible: i64,
-    /// True if grading is anonymous, so students are identified by numbers instead of names.
+    /// True if grading is anonymous. Students are then identified by numbers instead of names.
     pub anonymous: bool,
 }
 
@@ -89,8 +89,8 @@ pub struct Grades {
     pub notes: Vec<Note>,
 }
 
-/// Reads grades from a file. If `only` is given, reads that assignment's grades. Otherwise reads every assignment that
-/// has a column.
+/// Reads grades from a file. If `only` is given, reads the grades for that one assignment. Otherwise reads the grades
+/// for every assignment that has a column in the file.
 pub fn read_grades(file: &File, course: &Course, only: Option<&Assignment>) -> Result<Grades, FileError> {
     let mut sheet = Sheet::open(file)?;
     let lines = std::mem::take(&mut sheet.lines);

@@ -85,8 +85,8 @@ impl<'a> StudentIndex<'a> {
         }
     }
 
-    /// Matches a row by name, if exactly one course member has that name. A row with an unknown id refers to someone
-    /// else, so it never matches.
+    /// Matches a row by name, if exactly one course member has that name. A row with an unknown id never matches,
+    /// because the id shows that the row refers to someone outside the course.
     fn by_name(&self, columns: &Columns, row: &Line, has_unknown_id: bool) -> Result<usize, String> {
         let name = name(columns, row);
         if fold(&name) == "test student" {

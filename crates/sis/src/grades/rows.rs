@@ -77,7 +77,8 @@ impl Reader<'_> {
             let name = row.cell(assignment_column);
             let assignment = match &self.matching_assignments(name)[..] {
                 [assignment] => *assignment,
-                // The file has only one assignment, and the user has said which one it is.
+                // The file has scores for only one assignment, and the user has specified the assignment to import them
+                // into.
                 _ if self.single_assignment && names.len() == 1 => 0,
                 _ => {
                     if !self.single_assignment && others.insert(name) {
@@ -117,7 +118,8 @@ impl Reader<'_> {
     }
 
     /// Returns true if a row above the first student is an extra header row, such as Canvas's rows for points possible,
-    /// units or posting policy. Adds a note if the row's points differ from the assignment's current points.
+    /// units or posting policy. Adds a note if the row's points possible for an assignment differ from those in
+    /// Lectern.
     fn is_extra_header_row(&mut self, columns: &Columns, row: &Line) -> bool {
         let mut ids = columns.ids.iter().filter(|at| Some(**at) != columns.full_name).map(|at| row.cell(*at));
         let name = columns.full_name.map_or("", |at| row.cell(at));

@@ -126,7 +126,7 @@ fn parses_decimal_commas_and_reports_invalid_scores() {
 }
 
 #[test]
-fn anonymous_assignment_requires_anonymous_numbers() {
+fn anonymous_assignment_must_identify_students_by_number() {
     assert_eq!(rows("student,score\nanon~4821,30\n", Some(3)), ["student,exam", "anon~4821,30"]);
     assert_eq!(skipped(&read("student,score\nada,30\n", Some(3)).1), [(2, "ada")]);
     assert_eq!(skipped(&read("student,hw1,exam\nada,3,30\n", None).1), [(2, "ada exam")]);

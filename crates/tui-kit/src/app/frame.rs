@@ -93,8 +93,8 @@ impl<P: Program> App<P> {
                 .line(area, Line::styled(format!("{} {}", canvas.ctx.glyphs.failed, text::clean(warning)), theme.warn));
         }
         let Some(toast) = &self.toast else { return };
-        // The toast may wrap over several rows, but never covers the line with the cursor. If there is a free row, the
-        // toast goes above the connection warning. Otherwise it replaces the warning.
+        // The toast may wrap over several rows, but never covers the line with the cursor. If there is a free row above
+        // the connection warning, the toast is drawn there. Otherwise the toast replaces the warning.
         let first_free_row = canvas.cursor.map_or(0, |at| at.y + 1).min(area.y);
         let bottom = if link_warning.is_some() && first_free_row < area.y { area.y } else { area.bottom() };
         let max_rows = (bottom - first_free_row).min(MAX_TOAST_ROWS);
@@ -135,8 +135,8 @@ impl<P: Program> App<P> {
     }
 }
 
-/// Builds the breadcrumb line. Each title drops the prefix that repeats the previous title, so `cs101/hw2` after
-/// `cs101` becomes `hw2`.
+/// Builds the breadcrumb line. If a title starts with the previous title, that prefix is omitted. For example,
+/// `cs101/hw2` is shown as `hw2` when it follows `cs101`.
 fn breadcrumbs(titles: &[String], ctx: &RenderContext) -> Line<'static> {
     let mut spans = Vec::new();
     let mut prefix = String::new();
@@ -170,8 +170,9 @@ const GAP: u16 = 2;
 
 /// Returns the entries that fit into `width` columns, in their original order.
 ///
-/// Back and help have the highest priority, because they must be visible on every screen. Next come the screen's first
-/// enabled action and the action bound to Enter. Disabled actions only fill the remaining space.
+/// The Back and Help actions have the highest priority, because they must be visible on every screen. The screen's
+/// first enabled action and the action bound to Enter have the next highest priority. Disabled actions only fill the
+/// remaining space.
 fn entries_that_fit(entries: Vec<Entry>, width: u16) -> Vec<Entry> {
     let first = entries.iter().position(|entry| entry.enabled && !GLOBAL.actions.contains(entry.action));
     let rank = |at: usize| match *entries[at].action {

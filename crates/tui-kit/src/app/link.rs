@@ -4,8 +4,8 @@ use lectern_client::Link;
 
 use crate::{placeholders, text};
 
-/// The shortest outage for which a reconnection message is shown. Shorter outages end before the user could notice
-/// them.
+/// A reconnection message is only shown after an outage that lasted at least this long. Shorter outages end before the
+/// user could notice them.
 const MIN_REPORTED_OUTAGE_MS: i64 = 1_000;
 
 /// The connection state, and the start time of the current outage, if any.

@@ -79,7 +79,8 @@ struct Layer<P: Program> {
 struct Toast {
     tone: Tone,
     message: String,
-    /// When the toast expires. `None` for a background error, whose timer only starts with the user's next input.
+    /// The time at which the toast expires. For a background error, this is `None` until the user's next input starts
+    /// the timer.
     until_ms: Option<i64>,
     /// The screen that raised the toast, or `None` if it concerns the whole program.
     source: Option<ScreenId>,
@@ -180,7 +181,8 @@ impl<P: Program> App<P> {
         std::mem::take(&mut self.terminal_request)
     }
 
-    /// Returns the screens closed since the last call, so that their pending reads can be cancelled.
+    /// Returns the screens that have been closed since the last call, so that their pending read requests can be
+    /// cancelled.
     pub fn take_closed(&mut self) -> Vec<ScreenId> {
         std::mem::take(&mut self.closed)
     }
@@ -397,8 +399,8 @@ impl<P: Program> App<P> {
         self.overlay = Some(Overlay::Quitting { discard_unsaved });
     }
 
-    /// Exits now that all writes have finished. If a write was rejected, its text is still unsaved. In that case, asks
-    /// for confirmation first, unless `discard_unsaved` is set.
+    /// Exits now that all writes have finished. If a write was rejected, the user's text is still unsaved, so this
+    /// function first asks for confirmation. `discard_unsaved` skips that confirmation.
     fn complete_quit(&mut self, discard_unsaved: bool) {
         match self.quit_confirmation().filter(|_| !discard_unsaved) {
             Some(question) => self.overlay = Some(Overlay::Confirm(question)),
@@ -482,7 +484,8 @@ impl<P: Program> App<P> {
         issued
     }
 
-    /// Applies queued navigation steps, including any that are queued by the screens being opened or closed.
+    /// Applies queued navigation steps. Screens may queue more steps as they open or close, and those steps are applied
+    /// too.
     fn apply_moves(&mut self) {
         while !self.out.moves.is_empty() {
             for (source, step) in std::mem::take(&mut self.out.moves) {

@@ -12,7 +12,8 @@ use crate::chord::Chord;
 use crate::program::Program;
 use crate::screen::{Navigation, Unsaved};
 
-/// The maximum number of Esc presses needed to close a screen. The first presses might just leave a field or a filter.
+/// The maximum number of Esc presses needed to close a screen. The first presses might only exit a text field or a
+/// filter.
 const MAX_ESC_PRESSES: usize = 3;
 
 /// A dialog that captures the keyboard while it is open.

@@ -1,4 +1,4 @@
-//! The command palette: a fuzzy search over the current screen's actions and the places that the user can go to.
+//! The command palette: a fuzzy search over the current screen's actions and over places to navigate to.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use nucleo_matcher::pattern::{CaseMatching, Normalization, Pattern};
@@ -155,7 +155,8 @@ impl<P: Program> App<P> {
         let (moves, others): (Vec<_>, Vec<_>) =
             actions.iter().filter(is_unique).copied().partition(|action| NAVIGATION_ACTIONS.contains(action));
         let mut places = P::places(&self.model);
-        // Several courses can have an `hw1`, so list the places of the currently open course first.
+        // Several courses can have an `hw1`, so list places in the currently open course before places in other
+        // courses.
         let titles: Vec<String> = self.layers.iter().map(|layer| layer.screen.title(&self.model)).collect();
         places.sort_by_key(|place| !titles.iter().any(|title| title.split('/').next() == place.name.split('/').next()));
         let home = (self.layers.len() > 1).then(|| PaletteItem {

@@ -1,7 +1,7 @@
 //! Syntax highlighting for comments, strings, numbers and keywords in the languages that courses use.
 //!
-//! This is a simple line-by-line scanner rather than a parser, since a mistake only results in a wrong colour. See
-//! `docs/decisions/0025-code-in-colours.md` for why it doesn't use a library.
+//! The highlighter is a simple line-by-line scanner rather than a parser, since a mistake only results in a wrong
+//! colour. See `docs/decisions/0025-code-in-colours.md` for why no library is used.
 
 mod languages;
 
@@ -72,8 +72,8 @@ fn tokenize_line(language: &Language, line: &str, open: &mut OpenToken) -> Vec<T
 
 /// Scans the token that starts at byte `at`. Returns its end offset and its kind, which is `None` for plain text.
 ///
-/// `unclosed` records the kinds of quote that have no closing quote in the rest of the line. This avoids repeating a
-/// failed search.
+/// `unclosed` lists the quote characters that are known to have no closing quote in the rest of the line. The list
+/// avoids repeating a failed search.
 fn next_token(
     language: &Language,
     line: &str,

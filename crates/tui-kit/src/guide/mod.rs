@@ -1,5 +1,5 @@
 //! Generates a program's key reference, manual page and shell completions. All three are derived from the program's
-//! arguments and declared actions, so they can't get out of date.
+//! arguments and declared actions, so the generated files can't get out of date.
 
 mod keys;
 mod manual;

@@ -76,7 +76,7 @@ impl CourseRow {
 }
 
 /// Returns the rows in display order: invitations, then current, upcoming, inactive and past courses. Past courses are
-/// listed only if `unfolded` is true or there are no other rows.
+/// listed individually only if `unfolded` is true or there are no other rows.
 pub fn rows(home: &v1::GetHomeResponse, unfolded: bool) -> Vec<CourseRow> {
     let (past, current): (Vec<_>, Vec<_>) = home.courses.iter().partition(|course| is_past(course, home.now_ms));
     let (invited, inactive): (Vec<_>, Vec<_>) =
@@ -106,7 +106,8 @@ fn term_start(course: &v1::HomeCourse) -> Option<i64> {
     course.term.as_ref().and_then(|term| term.starts_at_ms)
 }
 
-/// Returns true if the course's term has ended, the course is completed, or the user has completed it.
+/// Returns true if the course's term has ended, the course's state is `Completed`, or this user has finished the
+/// course.
 fn is_past(course: &v1::HomeCourse, now_ms: i64) -> bool {
     let ends = course.term.as_ref().and_then(|term| term.ends_at_ms);
     course.done || course.state() == v1::CourseState::Completed || ends.is_some_and(|ends| ends < now_ms)

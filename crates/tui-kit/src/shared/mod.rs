@@ -1,5 +1,5 @@
-//! Screens that several programs use, such as sign-in, materials, threads and announcements. A program wraps their
-//! effects and messages in its own types by implementing [`SharedScreens`].
+//! Screens that several programs use, such as sign-in, materials, threads and announcements. A program implements
+//! [`SharedScreens`] to wrap these screens' effects and messages in the program's own types.
 //!
 //! If a call fails because the session has ended, the sign-in screen opens on top of the current screen. For this to
 //! work, make calls with [`call`], [`call_with_key`] or `list_all`, and pass the model's messages to [`received`].

@@ -50,7 +50,8 @@ pub enum Effect {
     List,
     /// Mark one notification as read.
     Read {
-        /// The course's slug. Without it, the cluster would search all of the caller's courses for the notification.
+        /// The course's slug. Without the slug, the cluster would have to look for the notification in all of the
+        /// caller's courses.
         course: String,
         /// The notification's id.
         id: String,

@@ -136,7 +136,7 @@ pub struct SearchScreen<P> {
 }
 
 impl<P> SearchScreen<P> {
-    /// Creates a search in the course with the slug `course`, or in all courses if it is empty.
+    /// Creates a search in the course with the slug `course`, or in all courses if `course` is empty.
     pub fn new(course: &str) -> Self {
         let key = |hit: &v1::SearchHit| format!("{} {} {}", kind(hit), location(hit), hit.id);
         let table = Table::new(columns(), key, "No results.");
@@ -315,8 +315,7 @@ fn title_and_excerpt(hit: &v1::SearchHit, ctx: &RenderContext) -> Line<'static> 
     Line::from(spans)
 }
 
-/// Keeps only the last words of the text that precedes the first match, so that the match is visible on a narrow
-/// screen.
+/// Shortens the text before the first match to its last few words, so that the match is visible on a narrow screen.
 fn trim_leading_context(text: &str) -> String {
     let begin = text.char_indices().rev().nth(CONTEXT_CHARS).map_or(0, |(at, _)| at);
     match text[begin..].find(' ') {

@@ -14,7 +14,7 @@ use crate::theme::{Theme, ThemeName};
 /// Checks the key reference (`keys/NAME.md`) and manual page (`man/lectern-NAME.1`) of the program `C` in the `docs`
 /// directory.
 ///
-/// Panics if either is out of date. Set `LECTERN_WRITE_GUIDES=1` to regenerate them.
+/// Panics if either file is out of date. Set `LECTERN_WRITE_GUIDES=1` to regenerate the files.
 pub fn check_guides<C: CommandFactory>(docs: &Path, scopes: &[Scope]) {
     let program = C::command();
     let name = program.get_name().to_owned();
@@ -26,7 +26,7 @@ pub fn check_guides<C: CommandFactory>(docs: &Path, scopes: &[Scope]) {
 /// Checks the screenshots `pictures/NAME-dark.svg` and `pictures/NAME-light.svg` in the `docs` directory. `make` starts
 /// the program with the given render context.
 ///
-/// Panics if either is out of date. Set `LECTERN_WRITE_GUIDES=1` to regenerate them.
+/// Panics if either screenshot is out of date. Set `LECTERN_WRITE_GUIDES=1` to regenerate the screenshots.
 pub fn check_picture<P: Program>(docs: &Path, name: &str, make: impl Fn(RenderContext) -> Harness<P>) {
     for scheme in [&DARK, &LIGHT] {
         let theme = Theme::for_background(scheme.ground(), None);

@@ -1,4 +1,4 @@
-//! A test harness that sends input to a program and exposes its effects and its screen.
+//! A test harness that sends input to a program and exposes the program's effects and screen.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Write as _;
@@ -21,7 +21,7 @@ use crate::theme::ThemeName;
 /// The maximum number of steps in `settle`. If a program needs more, it is assumed to loop forever and the test fails.
 const MAX_SETTLE_STEPS: usize = 10_000;
 
-/// Runs a program in a test. The test completes the program's pending work and advances its clock by hand.
+/// Runs a program in a test. The test itself must complete the program's pending work and advance the clock.
 pub struct Harness<P: Program> {
     app: App<P>,
     issued: VecDeque<Issued<P>>,

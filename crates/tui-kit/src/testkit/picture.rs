@@ -53,7 +53,7 @@ pub fn buffer_text(buf: &Buffer) -> String {
     rows.collect::<Vec<_>>().join("\n")
 }
 
-/// Returns the buffer's text, followed by the styles of each styled row, such as `3: 0..5 cyan bold, 7..9 red`.
+/// Returns the buffer's text, followed by one line for each row that has styles, such as `3: 0..5 cyan bold, 7..9 red`.
 /// Consecutive rows with identical styles share a line, such as `4-9: 0..1 cyan`.
 pub fn picture(buf: &Buffer) -> String {
     let mut text = buffer_text(buf).trim_end().to_owned();
@@ -86,7 +86,7 @@ fn runs(buf: &Buffer, row: Rect) -> String {
     runs.iter().map(|(start, end, style)| format!("{start}..{end} {style}")).collect::<Vec<_>>().join(", ")
 }
 
-/// Returns true if the cell looks empty, so that its text colour is invisible.
+/// Returns true if the cell looks empty, which means that its text colour is invisible.
 fn is_blank(cell: &Cell) -> bool {
     let visible_modifiers = Modifier::UNDERLINED | Modifier::REVERSED | Modifier::CROSSED_OUT;
     cell.symbol() == " " && cell.bg == Color::Reset && !cell.modifier.intersects(visible_modifiers)

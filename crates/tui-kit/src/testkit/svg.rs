@@ -278,8 +278,8 @@ fn font_attributes(style: CellStyle, scheme: &Scheme) -> String {
     attributes
 }
 
-/// Splits a row into runs. Text colour and font are invisible on a space, so a space that differs only in colour or
-/// font doesn't end a run.
+/// Splits a row into runs of cells with the same style. Text colour and font are invisible on a space, so a space that
+/// differs only in colour or font doesn't end a run.
 fn runs(buf: &Buffer, row: Rect, scheme: &Scheme) -> Vec<Run> {
     let mut runs: Vec<Run> = Vec::new();
     let mut column = row.left();

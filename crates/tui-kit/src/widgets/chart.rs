@@ -11,8 +11,8 @@ use crate::text;
 /// Formats a value for display, for example as `1.5 KiB`.
 pub type ValueFormatter = fn(u64) -> String;
 
-/// Returns how many of `cells` cells represent the fraction `part / whole`. Rounds down, but a non-zero `part` gets at
-/// least one cell.
+/// Scales the fraction `part / whole` to a bar that is `cells` wide, and returns the number of filled cells. Rounds
+/// down, but a non-zero `part` fills at least one cell.
 pub(crate) fn share(part: u64, whole: u64, cells: usize) -> usize {
     if part == 0 || whole == 0 {
         return 0;
@@ -47,7 +47,7 @@ impl Sparkline {
         Self { values: VecDeque::new(), capacity: capacity.max(1), format_value, min_scale: 0 }
     }
 
-    /// Makes the vertical scale reach at least `min`, so that small values don't fill the graph.
+    /// Raises the top of the vertical scale to at least `min`, so that small values don't fill the graph.
     #[must_use]
     pub fn with_min_scale(self, min: u64) -> Self {
         Self { min_scale: min, ..self }
@@ -92,8 +92,8 @@ impl Sparkline {
 
     /// Draws the label, the graph and a summary. The graph's scale runs from zero to the highest value.
     ///
-    /// If `area` is one row high, all three share that row. Otherwise, the graph fills the rows below the label and
-    /// summary.
+    /// If `area` is one row high, the label, graph and summary share that row. Otherwise, the graph fills the rows
+    /// below the label and summary.
     pub fn view(&self, label: &str, area: Rect, canvas: &mut Canvas<'_>) {
         let area = area.intersection(canvas.buf.area);
         let ctx = canvas.ctx;

@@ -16,7 +16,8 @@ const WHEEL_ROWS: isize = 3;
 #[derive(Debug, Default)]
 pub struct Cursor {
     selected: usize,
-    /// The first visible row. This field and `drawn` (the area of the last frame) can only be computed while drawing.
+    /// The first visible row. Both this field and `drawn` (the area of the last frame) are unknown until the table is
+    /// drawn.
     first: Cell<usize>,
     drawn: Cell<Rect>,
 }
@@ -76,8 +77,8 @@ impl Cursor {
         Outcome::Changed
     }
 
-    /// Returns the range of rows to draw in `area`, one per line. Scrolls only as far as needed to keep the selection
-    /// visible.
+    /// Returns the range of rows to draw in `area`, with one row per line. Scrolls only as far as needed to keep the
+    /// selection visible.
     pub fn window(&self, area: Rect, count: usize) -> Range<usize> {
         self.drawn.set(area);
         let rows = self.on_screen(count);

@@ -1,8 +1,9 @@
 //! A multi-line text editor, used for answers, feedback and announcements.
 //!
-//! The keys come from `ratatui-textarea`: the arrow keys and `ctrl-left` move the cursor, Shift selects, `ctrl-c`
-//! copies, `ctrl-x` cuts and `ctrl-y` pastes the cut text. `ctrl-u` deletes to the start of the line. Undo and redo are
-//! actions (see [`crate::action::EDITING`]). Esc returns [`Outcome::Abandoned`] for the screen to handle.
+//! The key bindings come from `ratatui-textarea`. The arrow keys and `ctrl-left` move the cursor, and holding Shift
+//! selects text. `ctrl-c` copies, `ctrl-x` cuts and `ctrl-y` pastes the cut text. `ctrl-u` deletes to the start of the
+//! line. Undo and redo are actions (see [`crate::action::EDITING`]). Esc returns [`Outcome::Abandoned`] for the screen
+//! to handle.
 //!
 //! ```
 //! use lectern_tui_kit::chord::Chord;
@@ -156,8 +157,8 @@ impl Editor {
 
     /// Replaces the text as an edit that can be undone. Used for text from the user's external editor.
     pub fn replace(&mut self, text: &str) {
-        // Swap the whole text area. Its selections and jumps use 16-bit positions, so "select all and overwrite" would
-        // leave the end of a long text behind.
+        // Swap the whole text area. The text area's selections and cursor jumps use 16-bit positions, so "select all
+        // and overwrite" would miss the end of a long text.
         self.replaced = Some(std::mem::replace(self.area.get_mut(), new_text_area(text)));
         self.changed();
     }
@@ -247,8 +248,7 @@ impl Editor {
         if modified || self.view_state() != before { Outcome::Changed } else { Outcome::Ignored }
     }
 
-    /// Returns the state that input can change without editing the text, such as the cursor, selection and scroll
-    /// position.
+    /// Returns the cursor, selection, scroll position and other state that can change without an edit to the text.
     fn view_state(&self) -> impl PartialEq + use<> {
         let area = self.area.borrow();
         (area.cursor(), area.selection_range(), area.scroll_offset(), self.refused.is_some())
@@ -338,9 +338,10 @@ impl Editor {
         }
     }
 
-    /// Draws the text. Scrolls up if there are empty rows below the text while earlier rows are hidden above.
+    /// Draws the text. If earlier rows are scrolled out of view while there is empty space below the text, scrolls up
+    /// to fill that space.
     ///
-    /// The text area only scrolls to follow the cursor, so such empty rows appear when the screen grows or the text
+    /// The text area only scrolls to follow the cursor, so such space appears when the screen grows or the text
     /// shrinks.
     fn view_text(&self, text_rect: Rect, canvas: &mut Canvas<'_>) {
         let mut area = self.area.borrow_mut();
@@ -379,7 +380,7 @@ fn new_text_area(text: &str) -> TextArea<'static> {
     let mut area = TextArea::new(text::clean_body(text).split('\n').map(str::to_owned).collect());
     area.set_max_histories(UNDO_STEPS);
     area.set_wrap_mode(WrapMode::WordOrGlyph);
-    // Use the terminal's own cursor, since moving that cursor takes fewer bytes of output than drawing a custom one.
+    // Use the terminal's own cursor. Moving it takes fewer bytes of output than drawing a custom cursor would.
     area.set_cursor_style(Style::new());
     area.set_cursor_line_style(Style::new());
     area.set_selection_style(Style::new().add_modifier(Modifier::REVERSED));
@@ -388,8 +389,8 @@ fn new_text_area(text: &str) -> TextArea<'static> {
     area
 }
 
-/// Maps `ctrl-j`, which terminals send for Ctrl-Enter, to Enter. Otherwise, the text area would delete part of the
-/// line.
+/// Maps `ctrl-j` to Enter. Terminals send `ctrl-j` for Ctrl-Enter, and without this mapping the text area would delete
+/// part of the line.
 fn normalize_key(key: KeyEvent) -> KeyEvent {
     match key.code {
         KeyCode::Char('j') if key.modifiers == KeyModifiers::CONTROL => KeyCode::Enter.into(),
@@ -509,7 +510,7 @@ mod tests {
     }
 
     #[test]
-    fn undo_reverts_replace_but_not_set_text() {
+    fn replace_can_be_undone_but_set_text_cannot() {
         let mut editor = Editor::new("one");
         editor.replace("two\nlines");
         assert_eq!(editor.text(), "two\nlines");
@@ -558,7 +559,7 @@ mod tests {
     }
 
     #[test]
-    fn appending_character_redraws_one_cell() {
+    fn only_one_cell_is_redrawn_when_a_character_is_appended() {
         let mut editor = Editor::new("one\ntwo");
         let ctx = RenderContext::new(ThemeName::Dark, false);
         let frame = |editor: &Editor| {

@@ -1,7 +1,7 @@
 //! A picker for local files. The user browses one directory at a time, or types a path.
 //!
-//! The picker does no I/O. The screen calls `wants` to learn which directory to list, and passes the result to
-//! `listed`.
+//! The picker does no I/O. The screen calls `wants` to learn which directory to list, and passes that directory's
+//! contents to `listed`.
 //!
 //! ```
 //! use lectern_tui_kit::files::list;
@@ -209,8 +209,8 @@ impl FilePicker {
         self.table.select_key(&key(path));
     }
 
-    /// Enters the selected directory. Returns false if the user is choosing files instead. The screen must then handle
-    /// the choice.
+    /// Enters the selected directory. Returns false if a file is selected, or if nothing is selected but files are
+    /// marked. The screen must then handle the chosen files.
     fn enter(&mut self) -> bool {
         match self.table.selected() {
             Some(entry) if entry.is_dir => {
@@ -284,8 +284,8 @@ impl FilePicker {
         Outcome::Changed
     }
 
-    /// Extends the typed path to the longest common prefix of the matching entries. If the path is in another
-    /// directory, lists that directory first.
+    /// Extends the typed path to the longest common prefix of the matching entries. If the path is outside the current
+    /// directory, first requests a listing of the path's directory.
     fn complete(&mut self) {
         let typed = self.path.text().to_owned();
         let (dir, prefix) = match typed.rfind('/') {
@@ -376,7 +376,7 @@ impl FilePicker {
 }
 
 impl Part for FilePicker {
-    /// Handles an action of the [`PICKER`] group. `OPEN` enters the selected directory. If the user is choosing files
+    /// Handles an action of the [`PICKER`] group. `OPEN` enters the selected directory. If `OPEN` chooses files
     /// instead, this method returns false, and the screen gets the files from [`FilePicker::chosen`].
     fn act(&mut self, action: &Action) -> bool {
         match *action {
@@ -404,8 +404,8 @@ impl Part for FilePicker {
         self.typing || self.table.text_focus()
     }
 
-    /// Handles a key in the path or filter input. Returns [`Outcome::Chosen`] if the user entered the path of a file in
-    /// the current directory.
+    /// Handles a key in the path or filter input. Returns [`Outcome::Chosen`] if the user entered a path that names a
+    /// file in the current directory.
     fn key(&mut self, key: KeyEvent) -> Outcome {
         if !self.typing {
             return self.table.key(key);

@@ -41,8 +41,8 @@ impl<T: Clone + 'static> List<T> {
         Self::with_rows(table, description, Vec::clone)
     }
 
-    /// Shows only the rows for which `keep` returns true, including after a reload. `empty` is shown if there are no
-    /// such rows.
+    /// Shows only the rows for which `keep` returns true. The filter also applies after a reload. The message `empty`
+    /// is shown if no row matches.
     pub fn keep_only(&mut self, keep: impl Fn(&T) -> bool + 'static, empty: &str) {
         self.table.set_empty_message(empty);
         self.rows = Box::new(move |all| all.iter().filter(|row| keep(row)).cloned().collect());
@@ -75,7 +75,7 @@ impl<T, V> List<T, V> {
         self.value.load(cx, effect);
     }
 
-    /// Handles a response. Returns the new value if this is the expected response and it succeeded.
+    /// Handles a response. Returns the new value if the response belongs to the pending request and reports success.
     ///
     /// Afterwards, request the value again if [`List::is_stale`] returns true.
     pub fn finish(&mut self, request: RequestId, result: Result<V, Failure>) -> Option<&V> {

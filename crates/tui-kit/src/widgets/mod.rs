@@ -1,7 +1,7 @@
 //! Widgets that screens are built from.
 //!
-//! Each widget keeps its own state, handles user input (see [`Part`]), and draws itself into an area of any size. The
-//! cost of drawing doesn't grow with content that is off screen.
+//! Each widget keeps its own state, handles user input (see [`Part`]), and draws itself into an area of any size.
+//! Content that is off screen adds nothing to the cost of drawing.
 
 pub mod chart;
 pub mod cursor;
@@ -29,7 +29,7 @@ pub enum Outcome {
     Ignored,
     /// The widget's appearance changed.
     Changed,
-    /// The user chose a row or confirmed a line, and the screen should act on it.
+    /// The user chose a row or confirmed a line of input, and the screen should act on that choice.
     Chosen,
     /// The user left the widget without choosing anything.
     Left,
@@ -45,7 +45,7 @@ impl Outcome {
 /// A widget, such as a table, a form or an editor, that handles keys, pastes and mouse events. To route input to a
 /// widget, a screen returns that widget from [`crate::screen::Screen::part`].
 pub trait Part {
-    /// Handles an action. Returns false if the widget doesn't use it, in which case the screen handles it.
+    /// Handles an action. Returns false if the widget doesn't use the action. The screen then handles the action.
     fn act(&mut self, action: &Action) -> bool;
 
     /// Returns true if the user is typing in the widget, so that keys are treated as text instead of shortcuts.

@@ -1,4 +1,4 @@
-//! A pane to the right of a list that previews the selected item.
+//! A pane that previews a list's selected item. The pane is drawn to the right of the list.
 //!
 //! ```
 //! use lectern_tui_kit::render_context::RenderContext;

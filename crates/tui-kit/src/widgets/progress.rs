@@ -120,8 +120,8 @@ impl Progress {
         parts
     }
 
-    /// Draws the bar and the summary on one row. Uses two rows if the area is narrow and has room for both. Omits parts
-    /// of the summary that don't fit.
+    /// Draws the bar and the summary on one row. If the area is narrow and at least two rows high, uses a row for each.
+    /// Omits the parts of the summary that don't fit.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let area = area.intersection(canvas.buf.area);
         let ctx = canvas.ctx;
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn rate_covers_last_three_seconds() {
+    fn rate_is_measured_over_last_three_seconds() {
         let mut progress = at_a_steady_rate(5);
         assert_eq!(progress.rate(), Some(MIB));
         for second in 6..9 {

@@ -1,4 +1,4 @@
-//! A viewer for a paged document that loads on demand. Pages can arrive in any order while the user reads. The reader
+//! A viewer for a paged document that loads on demand. Pages can arrive in any order while the user reads. The viewer
 //! reports which pages it needs next, so the screen only fetches pages that the user is about to see.
 //!
 //! ```
@@ -207,8 +207,8 @@ impl Reader {
         let book = &self.book;
         let end = book.count().saturating_add(1);
         let (first, last) = (self.current_page(), page_number(self.reading.bottom_section(book)));
-        // Stop at the first missing page. Its placeholder is shorter than the real page, so later pages only seem to be
-        // visible.
+        // Stop at the first missing page. Its placeholder is shorter than the real page, so later pages that are
+        // visible now may be pushed off the screen once the page loads.
         let last = (first..last).find(|number| !book.loaded.contains_key(number)).unwrap_or(last);
         let ahead = last.saturating_add(PREFETCH_PAGES + 1).min(end);
         let behind = first.saturating_sub(1).max(1);
@@ -249,7 +249,7 @@ impl Reader {
         self.book.total.map(|_| self.book.count())
     }
 
-    /// Scrolls to the top of a page. A number past the end goes to the last page.
+    /// Scrolls to the top of a page. If `number` is past the end, scrolls to the last page.
     pub fn go_to_page(&mut self, number: u32) {
         self.reading.go_to(section(number.clamp(1, self.book.count().max(1))));
     }
@@ -439,7 +439,7 @@ mod tests {
     }
 
     #[test]
-    fn search_cycles_through_matches_across_pages() {
+    fn cycles_through_search_matches_on_all_pages() {
         let mut reader = reader(1..4, 3);
         reader.go_to_page(2);
         render_reader(&reader, 40, 10);
@@ -462,7 +462,7 @@ mod tests {
     }
 
     #[test]
-    fn search_fetches_all_pages() {
+    fn all_pages_are_fetched_for_a_search() {
         let mut reader = reader(1..3, 40);
         find(&mut reader, "line 12 of");
         assert!(render_reader(&reader, 60, 10).contains("1 of 2 so far"));
@@ -480,7 +480,7 @@ mod tests {
     }
 
     #[test]
-    fn resize_keeps_scroll_position() {
+    fn scroll_position_is_kept_after_resize() {
         let mut reader = reader(1..4, 3);
         reader.go_to_page(2);
         render_reader(&reader, 30, 8);

@@ -19,7 +19,7 @@ pub struct Scroll {
     first: Cell<usize>,
     /// The largest valid value of `first`. Set while drawing.
     max_first: Cell<usize>,
-    /// The number of lines scrolled per page, which is one less than the height. Set while drawing.
+    /// The number of lines scrolled per page, which is the height minus one. This field is set while drawing.
     page: Cell<usize>,
 }
 
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn border_shows_scroll_arrows() {
+    fn scroll_arrows_are_shown_on_the_border() {
         let ctx = RenderContext::new(ThemeName::Mono, false);
         let mut scroll = Scroll::default();
         let shown = |scroll: &Scroll| {

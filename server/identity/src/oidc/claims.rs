@@ -40,8 +40,8 @@ fn values(claim: Option<&Value>) -> Vec<String> {
     }
 }
 
-/// Strips the institution's domain from a username. Rejects other domains, so that a guest can't get the account of a
-/// local user with the same name.
+/// Strips the institution's domain from a username. Rejects other domains, so that a guest can't take over the account
+/// of a local user with the same name.
 fn without_domain(username: String, domain: &str) -> Result<String, ProviderError> {
     match username.rsplit_once('@') {
         _ if domain.is_empty() => Ok(username),
@@ -81,7 +81,7 @@ mod tests {
         }
     }
 
-    /// A guest could otherwise get the account of a local user with the same name.
+    /// If the username were accepted, a guest could take over the account of a local user with the same name.
     #[test]
     fn rejects_username_from_other_domain() {
         let username = |name: &str| {

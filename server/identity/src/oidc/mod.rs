@@ -22,7 +22,8 @@ use id_token::Expected;
 pub use pending::SealingKey;
 use pending::{Grant, Pending, random_text};
 
-/// How long a user has to sign in with the browser. Allows time for a second factor and a forgotten password.
+/// How long a user has to sign in with the browser. Allows time to enter a second factor or to reset a forgotten
+/// password.
 const BROWSER_TIMEOUT_SECONDS: u32 = 15 * 60;
 /// The polling interval for a device code, if the provider doesn't specify one (RFC 8628, 3.2).
 const DEFAULT_POLL_SECONDS: u32 = 5;
@@ -234,8 +235,8 @@ impl OpenIdProvider {
             && claims::lacks_any(&claims, &self.settings)
             && let (Some(address), Some(token)) = (&metadata.userinfo_endpoint, &tokens.access_token)
         {
-            // Fail the sign-in if this request fails. Without the SIS id, the user could be matched to someone else's
-            // account with the same username.
+            // Fail the sign-in if the userinfo request fails, since the response may hold the user's SIS id. Without
+            // that id, the user could be matched to someone else's account with the same username.
             let mut userinfo: Map<String, Value> = self.endpoints.get(address, Some(token)).await?;
             if userinfo.get("sub") != claims.get("sub") {
                 return Err(ProviderError::Misconfigured(format!(

@@ -1,4 +1,5 @@
-//! The state of a pending sign-in. The client holds it in encrypted form, so that any node can finish the sign-in.
+//! The state of a pending sign-in. The client holds this state in encrypted form, so that any node can finish the
+//! sign-in.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -40,8 +41,8 @@ impl SealingKey {
         [&nonce[..], &text].concat()
     }
 
-    /// Decrypts a pending sign-in. Returns `None` if it was modified, or was sealed by another cluster or for another
-    /// provider.
+    /// Decrypts a pending sign-in. Returns `None` if the data was modified, was encrypted by another cluster, or
+    /// belongs to another provider.
     pub(super) fn open(&self, sealed: &[u8], issuer: &str) -> Option<Pending> {
         let (nonce, text) = sealed.split_first_chunk::<NONCE_LEN>()?;
         let mut text = text.to_vec();
@@ -66,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn open_rejects_foreign_or_modified_data() {
+    fn foreign_or_modified_data_cannot_be_decrypted() {
         let key = SealingKey::new(&[7; 32]);
         let pending = Pending { expires_at_ms: 5, grant: Grant::Device { device_code: "the device code".into() } };
         let sealed = key.seal(&pending, "https://a.example");

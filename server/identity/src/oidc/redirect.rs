@@ -6,8 +6,8 @@ use url::form_urlencoded;
 
 use super::FinishError;
 
-/// Extracts the authorization code from a redirect URL that the browser opened or the user pasted. A bare code is also
-/// accepted, because PKCE ties it to this sign-in.
+/// Extracts the authorization code from a redirect URL that the browser opened or the user pasted. A code without a URL
+/// is also accepted, because PKCE ties the code to this sign-in.
 pub(super) fn extract_code(pasted: &str, state: &str, issuer: &str) -> Result<String, FinishError> {
     // Remove whitespace, since terminals and mail clients wrap long lines.
     let pasted: String = pasted.split_whitespace().collect();

@@ -49,7 +49,8 @@ pub struct LdapSettings {
     /// How long to wait for the directory to respond.
     #[serde(default = "timeout_seconds")]
     pub timeout_seconds: u64,
-    /// The maximum number of wrong passwords per user to send to the directory within `wrong_password_minutes`.
+    /// The maximum number of wrong passwords that Lectern sends to the directory for one user within
+    /// `wrong_password_minutes`.
     #[serde(default = "wrong_passwords")]
     pub wrong_passwords: u32,
     /// The time window for the `wrong_passwords` limit.
@@ -129,7 +130,7 @@ impl LdapSettings {
         Ok(())
     }
 
-    /// Checks the settings for finding users, which need either a `bind_dn` template or a search.
+    /// Checks the settings for finding users. They must specify either a `bind_dn` template or a search.
     fn check_search(&self) -> Result<(), SettingsError> {
         if self.bind_dn.is_empty() {
             if self.search_base.is_empty() {

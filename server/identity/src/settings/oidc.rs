@@ -22,7 +22,7 @@ pub struct OidcSettings {
     pub client_id: String,
     /// The file that holds Lectern's client secret. Omit it for a public client.
     pub client_secret_file: Option<PathBuf>,
-    /// The redirect URI registered with the provider. If it has no port, the user's program chooses one.
+    /// The redirect URI registered with the provider. If the URI has no port, the client chooses a port.
     pub redirect_uri: String,
     /// Whether users may sign in by typing a code on another device.
     pub device_code: bool,
@@ -63,7 +63,7 @@ impl Default for OidcSettings {
     }
 }
 
-/// The names of the claims to read the user's identity from. A claim with an empty name is skipped.
+/// The names of the claims that hold the user's identity. If a name is empty, that claim is skipped.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
 pub struct ClaimNames {

@@ -10,8 +10,8 @@
 //! - *frozen*: the model is first trained on the other folds. Its question and topic parameters then stay fixed.
 //! - *cold*: the model starts untrained.
 //!
-//! `--first` and `--fold` evaluate a single fold. `--without` excludes a fold from both training and evaluation, to
-//! hold it out for a final test. `--elo` evaluates the Elo baseline instead of the mastery model.
+//! `--first` and `--fold` evaluate a single fold. `--without` excludes a fold from both training and evaluation, so
+//! that the fold can be saved for a final test. `--elo` evaluates the Elo baseline instead of the mastery model.
 //!
 //! An answer to a question with several topics takes up consecutive rows, one per topic. Predicting row by row leaks
 //! the outcome from the first row to the others. Each metric is therefore reported twice:

@@ -123,7 +123,7 @@ pub struct CourseAccess {
     /// The course's record.
     pub course: CourseRecord,
     /// The user's enrolment, if it grants access. Active enrolments grant access. Students who completed the course
-    /// keep read access, and students who left it can still read their own work.
+    /// keep read access, and students who left the course can still read their own work.
     pub enrollment: Option<EnrollmentRecord>,
     /// True if the user is an administrator.
     pub admin: bool,
@@ -164,8 +164,8 @@ impl CourseAccess {
         Ok(lookup::course(store, slug_or_id)?.filter(|course| is_accessible(&course.course_id)))
     }
 
-    /// Returns the access that a student who has left the course keeps to their own work. Returns `None` for anyone
-    /// else.
+    /// For a student who has left the course, returns access that covers only the student's own work. Returns `None`
+    /// for anyone else.
     pub(crate) fn for_former_student(store: &dyn Store, user_id: &str, course: CourseRecord) -> Result<Option<Self>> {
         let is_published = matches!(course.state(), CourseState::Available | CourseState::Completed);
         let enrollment = enrollment::find(store, &course.course_id, user_id)?;

@@ -3,8 +3,9 @@
 //! A case is a private thread that a staff member opened about two students. Only staff who can see both students can
 //! read the case. This rule also applies to the case's author, and uses the current enrolments.
 //!
-//! The students' names are parsed from the title, because release 0.2.0 stores them nowhere else and its programs still
-//! open cases. If a name can't be resolved, only staff without a section limit can see that student.
+//! The students' names are parsed from the title, because release 0.2.0 stores the names nowhere else and programs of
+//! that release still create cases. If a name can't be resolved, only staff without a section limit can see that
+//! student.
 
 use lectern_proto::CASE_TITLE_PREFIX;
 use lectern_proto::internal::v1::ThreadRecord;
@@ -18,7 +19,7 @@ use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
 struct Subject<'a> {
     /// A username, an anonymous number, or a placeholder such as `student-3`.
     name: &'a str,
-    /// The course and assignment slugs of the student's work, if it isn't from the thread's assignment.
+    /// The course and assignment slugs of the student's work, if that work doesn't belong to the thread's assignment.
     elsewhere: Option<(&'a str, &'a str)>,
 }
 
@@ -91,7 +92,7 @@ fn resolve(
     {
         return Ok(Some(user_id));
     }
-    // Ignore accounts that are newer than the case, since an erased account's username can be reused.
+    // Ignore accounts that are newer than the case. A newer account may have reused the username of an erased account.
     let user = lookup::user(store, name)?.and_then(|record| record.user);
     Ok(user.filter(|user| user.created_at_ms <= opened_at_ms).map(|user| user.user_id))
 }

@@ -51,7 +51,7 @@ fn user_id(class: &Class, user: &str) -> String {
 }
 
 #[test]
-fn reader_must_see_both_students() {
+fn reading_a_case_requires_access_to_both_students() {
     let mut class = class();
     for students in ["ada and bob", "bob and ada", "ada and nobody"] {
         let case = open(&mut class, "ines", students);
@@ -121,7 +121,7 @@ fn resolves_anonymous_numbers_in_title() {
 }
 
 #[test]
-fn reader_must_see_student_in_other_course() {
+fn reading_a_case_requires_access_to_student_in_other_course() {
     let mut class = class();
     let case = open(&mut class, "root", "ada and student-1 (hist1/hw1)");
     assert!(!reads(&class, "tom", case));

@@ -19,10 +19,11 @@ pub struct Context {
     pub index: u64,
     /// The Raft term of the log entry.
     pub term: u64,
-    /// The cluster time in Unix milliseconds: the leader's stamp or the last applied time, whichever is later.
+    /// The cluster time in Unix milliseconds. This is the leader's timestamp or the time of the last applied command,
+    /// whichever is later.
     pub now_ms: i64,
-    /// The leader's clock reading. Only set while the cluster time is unconfirmed, during which `now_ms` doesn't
-    /// advance.
+    /// The leader's clock reading. Only set while the cluster time is unconfirmed. `now_ms` doesn't advance during that
+    /// period.
     pub unconfirmed_at_ms: Option<i64>,
     /// The cluster's feature level before the command.
     pub feature_level: u32,
@@ -52,7 +53,8 @@ pub enum Audience {
     Admins,
 }
 
-/// Tells watchers that an object changed. It doesn't carry the new content, so clients must read the object again.
+/// Tells watchers that an object changed. The event doesn't carry the new content, so clients must read the object
+/// again.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
     /// The index of the log entry that made the change.

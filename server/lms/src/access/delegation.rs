@@ -15,9 +15,9 @@ pub struct Delegation {
 /// The thread or material that a delegation is for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Subject {
-    /// Answering the question in the thread with this number. The tutor only uses content that students may read.
+    /// The tutor is answering the question in the thread with this number. It only uses content that students may read.
     Thread(u64),
-    /// Drafting questions about the material with this id. The tutor can't read any other material.
+    /// The tutor is drafting questions about the material with this id. It can't read any other material.
     Material(String),
 }
 

@@ -95,8 +95,8 @@ pub(crate) fn courses_of(
     Ok(courses)
 }
 
-/// Opens the course with the given slug or id. If `slug_or_id` is empty, opens the caller's `limit` newest courses
-/// instead, skipping any they can't access.
+/// Opens the course with the given slug or id. If `slug_or_id` is empty, opens the caller's newest courses instead, up
+/// to `limit` of them. Skips courses that the caller can't access.
 pub(crate) fn open_courses(view: &View<'_>, slug_or_id: &str, limit: usize) -> Result<Vec<CourseAccess>> {
     if !slug_or_id.is_empty() {
         return Ok(vec![CourseAccess::open(view.store, view.actor, slug_or_id)?]);
@@ -154,8 +154,8 @@ pub(crate) fn enrollment_state_label(state: EnrollmentState) -> Words {
     }
 }
 
-/// Looks up a student of the course by username or id. Refuses if there is no such student or the caller can't see
-/// them. Includes students who have completed the course or never signed in.
+/// Looks up a student of the course by username or id. Refuses if there is no such student or the caller can't see the
+/// student. Also finds students who have completed the course or have never signed in.
 pub(crate) fn require_student(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<v1::PersonRef> {
     if let Some(student) = find_student(store, access, name)? {
         return Ok(student);

@@ -1,8 +1,8 @@
 //! Limits sessions that sign in through an ssh gate to a student's rights.
 //!
 //! A gate can sign in any user who has a public key, so a compromised gate must not gain more access than students
-//! have. A gate session therefore has no account-wide rights, and can't see the courses that the user teaches. It can
-//! only run the commands that the API contract marks with `gate: true`.
+//! have. A gate session therefore has no account-wide rights, and can't see the courses that the user teaches. The
+//! session can only run the commands that the API contract marks with `gate: true`.
 
 use std::collections::BTreeSet;
 
@@ -53,8 +53,8 @@ impl Actor {
     }
 }
 
-/// For gate sessions, refuses commands that students don't need or that would give access beyond the end of the
-/// connection.
+/// Refuses a command from a gate session if students don't need the command, or if it would grant access that outlasts
+/// the connection.
 pub(crate) fn require_allowed_command(actor: &Actor, body: &Body) -> Result<()> {
     let Some(guest) = actor.guest() else { return Ok(()) };
     match body {

@@ -1,9 +1,9 @@
 //! Course sections, and access control for teaching assistants (TAs) who are limited to some sections.
 //!
-//! A limited TA can only see and grade the students in their sections. This applies to lists, counts, statistics,
-//! files, private threads and events, and to both commands and queries. For all other students, the TA sees only as
-//! much as a student of the course would. Staff are visible to everyone. Visibility follows the current enrolments:
-//! when a student moves to another section, their work moves with them.
+//! A limited TA can only see and grade the students in the TA's own sections. This applies to lists, counts,
+//! statistics, files, private threads and events, and to both commands and queries. The TA can see no more about other
+//! students than their classmates can. Staff are visible to everyone. Visibility follows the current enrolments, so a
+//! student's work moves to the new section when the student does.
 //!
 //! Sections are managed in `requests/sections.rs`. Every read checks [`CourseAccess::sees`] or
 //! [`CourseAccess::oversees`]. Course-wide totals are recalculated for limited TAs (see `SectionView`).
@@ -58,7 +58,8 @@ pub(crate) fn ids(member: &EnrollmentRecord) -> impl Iterator<Item = &String> {
     [&member.section_id].into_iter().chain(&member.more_section_ids)
 }
 
-/// Returns the ids of a member's additional sections, except `first_id`, which is becoming their first section.
+/// Returns the ids of a member's additional sections. Omits `first_id`, which is about to become the member's first
+/// section.
 pub(crate) fn others(member: &EnrollmentRecord, first_id: &str) -> Vec<String> {
     member.more_section_ids.iter().filter(|id| *id != first_id).cloned().collect()
 }

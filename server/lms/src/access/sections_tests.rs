@@ -61,7 +61,7 @@ fn limited_ta_grades_only_own_sections() {
 }
 
 #[test]
-fn counts_for_limited_ta_exclude_other_sections() {
+fn other_sections_are_not_counted_for_limited_ta() {
     let mut class = class();
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
     let hw1 = class.assignment("hw1", 10, |_| {});
@@ -120,7 +120,7 @@ fn counts_for_limited_ta_exclude_other_sections() {
 }
 
 #[test]
-fn count_of_material_opens_respects_section_limit() {
+fn section_limit_applies_to_how_often_material_was_opened() {
     let mut class = class();
     let upload_id = class.upload("ines", &[("notes.md", b"words")]);
     let request = v1::CreateMaterialRequest {
@@ -167,7 +167,7 @@ fn limited_ta_cannot_identify_authors_in_other_sections() {
 }
 
 #[test]
-fn limit_requires_ta_and_existing_sections() {
+fn section_limit_is_only_valid_for_ta_and_existing_sections() {
     let mut class = class();
     assert_eq!(set_limit(&mut class, "ines", &["A"]).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(set_limit(&mut class, "tom", &["C"]).unwrap_err(), "NOT_FOUND");
@@ -186,7 +186,7 @@ fn limit_requires_ta_and_existing_sections() {
 
 /// The `limit_section_privileges` column comes from Canvas's roster format.
 #[test]
-fn importing_roster_sets_section_limit_of_ta() {
+fn section_limit_of_ta_is_imported_from_roster() {
     let mut class = class();
     let import = |class: &mut Class, limited: &str| {
         let csv = format!("user_id,role,section_id,limit_section_privileges\nsis-tom,ta,B,{limited}\n");

@@ -9,9 +9,9 @@ use crate::store::{Store, StoreError, StoreExt, tables};
 
 /// Returns true if the user may receive `event`. `admin` must say whether the user is currently an administrator.
 ///
-/// A course's events only go to users who can open the course. That means only staff while it is unpublished, and only
-/// administrators once it is deleted. As an exception, users always receive enrolment events addressed to them, so that
-/// their client learns when they join or leave a course.
+/// A course's events only go to users who can open the course. Only staff can open an unpublished course, and only
+/// administrators can open a deleted one. As an exception, users always receive enrolment events addressed to them, so
+/// that the client learns when its user joins or leaves a course.
 pub fn may_see(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> Result<bool, StoreError> {
     let is_addressee = match &event.audience {
         Audience::Admins => return Ok(admin),

@@ -15,8 +15,8 @@ use crate::store::refusal;
 
 /// The score of bob's anonymously graded work, 7.3131 points. It is unique, so that responses can be searched for it.
 pub(crate) const BLIND_SCORE: i64 = 73_131;
-/// The anonymously graded assignments. Bob submits to the first alone, to the second after it has closed, and to the
-/// third in a team with ada.
+/// The anonymously graded assignments. Bob submits to the first on his own, submits to the second after it has closed,
+/// and submits to the third in a team with ada.
 pub(crate) const BLIND_ASSIGNMENTS: [&str; 3] = ["blind", "blind-past", "blind-team"];
 
 impl Scene {
@@ -81,7 +81,8 @@ impl Scene {
         scene
     }
 
-    /// As tom, scores bob's work with a rubric, comments on a line of his file, and places a grading hold on it.
+    /// As tom, scores bob's work with a rubric, comments on a line of bob's file, and places a grading hold on the
+    /// work.
     fn grade_anonymously(&mut self) {
         let (course, assignment, user) = (COURSE.to_owned(), "blind".to_owned(), self.anonymous_username("blind"));
         let criterion =
@@ -123,7 +124,8 @@ impl Scene {
         self.run::<v1::HoldGradingResponse>("tom", Body::HoldGrading(hold));
     }
 
-    /// Returns the anonymous username of the first submitter listed for the assignment. This is bob or one of his team.
+    /// Returns the anonymous username of the first submitter listed for the assignment. That submitter is bob or a
+    /// teammate of his.
     fn anonymous_username(&self, assignment: &str) -> String {
         let request = v1::ListSubmissionsRequest {
             course: COURSE.into(),

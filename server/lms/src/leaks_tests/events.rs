@@ -1,4 +1,5 @@
-//! Leak tests for events. Even the fact that something changed must only reach users who may know about it.
+//! Leak tests for events. An event reveals that something changed, so it must only reach users who may know about the
+//! change.
 
 use lectern_proto::v1;
 
@@ -36,8 +37,9 @@ fn watchers_receive_only_permitted_events() {
     for kind in [Grade, Module] {
         assert!(!bob_events.contains(&kind), "{kind:?}");
     }
-    // Bob gets one event for each of his first two questions, one for his question to the tutor, and one for the answer
-    // awaiting approval (without its text). He also gets the four later thread events that ada gets.
+    // Bob gets four thread events of his own: one for each of his first two questions, one for his question to the
+    // tutor, and one for the answer awaiting approval (without the answer's text). He also gets the four later thread
+    // events that ada gets.
     assert_eq!(bob_events.iter().filter(|kind| **kind == Thread).count(), 4 + 4);
     let eve = scene.class.world.query("eve", |view| Ok(view.actor.user_id().to_owned())).unwrap();
     assert_eq!(seen(&eve), []);

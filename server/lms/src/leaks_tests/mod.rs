@@ -41,8 +41,8 @@ const STAFF_SECRETS: [&str; 11] = [
     "file-in-unreleased-module.md",
 ];
 
-/// Secrets that only the staff may see: details of the quiz that bob is taking, and the tutor's unapproved answer to
-/// him.
+/// Secrets that only the staff may see. They are the details of the quiz that bob is taking, and the tutor's unapproved
+/// answer to bob's question.
 const QUIZ_SECRETS: [&str; 6] = [
     "right-answer-of-the-quiz",
     "feedback-of-the-quiz",
@@ -153,7 +153,7 @@ fn limited_ta_cannot_see_other_students() {
     limit_tom(&mut scene);
     let ada_details = ["ada@example.org", "sis-ada", "Name of ada"];
     let mut visible_to_tom = [&STAFF_SECRETS[..], &COURSE_SECRETS, &QUIZ_SECRETS, &ada_details].concat();
-    // Only bob and the staff who can see him may read the tutor's answer to him.
+    // The tutor's answer to bob may only be read by bob and by staff who can see him.
     visible_to_tom.retain(|secret| *secret != "answer-that-waits-for-approval");
     assert_visibility(&scene, "tom", &visible_to_tom, true);
     // All staff may read the question bank.

@@ -22,11 +22,12 @@ use crate::store::{Order, StoreExt, levels};
 use Export::{Derived, Listed, Separately, Unneeded, Withheld};
 use Fate::{Deleted, Kept};
 
-/// The effect of erasing a person or deleting a course on a table's rows.
+/// What happens to a table's rows when a person is erased or a course is deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fate {
     Deleted,
-    /// The rows are kept, or the table has no rows for a person or course. Kept rows must not contain a student's text.
+    /// The rows are kept, or the table has no rows that belong to a person or course. Kept rows must not contain a
+    /// student's text.
     Kept,
 }
 
@@ -45,8 +46,8 @@ enum Export {
     Unneeded,
 }
 
-/// Each entry lists the fate when a person is erased with their work, the fate when the course is deleted, the kind of
-/// export, and the tables that these apply to.
+/// Each entry has four parts: the fate of the rows when a person and their work are erased, the fate of the rows when
+/// the course is deleted, the kind of export, and the tables that the entry covers.
 const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     // Work.
     (Deleted, Deleted, Listed, &[Submissions, Pledges, DraftRevisions, QuizAttempts, ExtensionRequests, Threads]),
@@ -56,10 +57,10 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Deleted, Deleted, Derived, &[Drafts, Uploads, UploadChunks, ChunkHolds, PledgesById, NeedsGrading]),
     (Deleted, Deleted, Derived, &[OpenQuizAttempts, RunningExams, Lessons, CheckSharers, CheckQueue]),
     (Deleted, Deleted, Derived, &[ExtensionRequestsByUser, PendingExtensionRequests, OpenRegrades, RegradesByStudent]),
-    // Erasure blanks the person's messages in other users' threads. It keeps the access records of an erased staff
-    // member.
+    // Erasure blanks the person's messages in other users' threads. If the person was a staff member, their access
+    // records are kept.
     (Kept, Deleted, Listed, &[ThreadMessages, Accesses]),
-    // Grades and their administration. Erasure deletes the feedback.
+    // Grades and related administrative records. Erasure deletes the feedback.
     (Kept, Deleted, Listed, &[Grades, FinalGrades, Overrides, Announcements, SavedComments]),
     (Kept, Deleted, Separately, &[Teams]),
     (Kept, Deleted, Derived, &[GradebookRows, RemovedGrades, TeamsByName, TeamsByMember, Topics]),
@@ -242,7 +243,7 @@ fn erasure_deletes_draft_of_solo_team() {
 
 /// Below feature level 10, applying an erasure must have the same effect as in release 0.2.0.
 #[test]
-fn upgrade_completes_earlier_erasures() {
+fn earlier_erasures_are_completed_after_upgrade() {
     let mut class = class_with_late_team(levels::COMPLETE_DELETION - 1);
     class.submit("bob", "lab", "more-words-of-the-team", "").unwrap();
     class.assignment("essay", 10, |_| {});
@@ -298,7 +299,7 @@ fn erasure_redacts_recorded_responses() {
 }
 
 #[test]
-fn purge_starts_within_an_hour() {
+fn disk_purge_is_requested_an_hour_after_erasure() {
     let mut class = Class::new();
     erase(&mut class, "bob", false);
     class.advance(HOUR_MS - 1);
@@ -326,7 +327,7 @@ fn forced_purge_waits_for_deletions() {
 
 /// Bob has left the course, and the course is no longer published.
 #[test]
-fn export_covers_hidden_courses() {
+fn hidden_courses_are_included_in_export() {
     let mut scene = Scene::new();
     let class = &mut scene.class;
     class.world.run::<v1::CreateThreadResponse>("ada", ask("title-of-ada")).unwrap();
@@ -353,7 +354,7 @@ fn export_covers_hidden_courses() {
 }
 
 #[test]
-fn export_has_posted_feedback() {
+fn posted_feedback_is_included_in_export() {
     let mut class = Scene::new().class;
     let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "hw1".into(), ..Default::default() };
     class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
@@ -390,8 +391,8 @@ fn export_splits_long_texts_into_pages() {
     }
 }
 
-/// Idempotency records from before the upgrade have no course id. The pledged file's name contains the deleted course's
-/// slug, but its record must be kept.
+/// Idempotency records from before the upgrade have no course id. Here, the name of a file pledged in another course
+/// contains the deleted course's slug. The pledge's idempotency record must still be kept.
 #[test]
 fn upgrade_keeps_recorded_responses_of_other_courses() {
     let mut class = Class::new();
@@ -414,7 +415,7 @@ fn upgrade_keeps_recorded_responses_of_other_courses() {
 }
 
 #[test]
-fn erasing_teammate_keeps_recorded_response_to_submit() {
+fn recorded_submit_response_is_kept_when_teammate_is_erased() {
     let mut class = class_with_late_team(levels::NEWEST);
     class.world.run_with_key("ada", "submit", submit_body("lab", "more", ""));
     assert!(tables_with(&class, "Name of bob").contains(&Idempotency));
@@ -426,7 +427,7 @@ fn erasing_teammate_keeps_recorded_response_to_submit() {
 }
 
 #[test]
-fn erasures_share_one_scan() {
+fn several_erasures_are_handled_by_one_scan() {
     let mut class = Class::new();
     class.world.run_with_key("ada", "key", ask("title-of-ada"));
     // These keys sort after ada's, and take three steps to scan.
@@ -474,7 +475,7 @@ fn feedback_file_is_downloadable_from_hidden_course() {
 }
 
 #[test]
-fn export_has_chosen_attempt() {
+fn choice_of_attempt_is_included_in_export() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     for text in ["first", "second"] {

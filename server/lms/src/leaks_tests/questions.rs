@@ -176,7 +176,7 @@ impl Scene {
         all
     }
 
-    /// Returns the queries about one student's work. If `user` is empty, they ask for the caller's own work.
+    /// Returns the queries about one student's work. If `user` is empty, the queries ask for the caller's own work.
     pub(crate) fn questions_about<'a>(user: &str) -> Vec<Question<'a>> {
         let mut all: Vec<Question<'a>> = Vec::new();
         for assignment in ASSIGNMENTS {
@@ -225,8 +225,8 @@ fn leak_tests_cover_every_read_method() {
 }
 
 impl Scene {
-    /// Returns the response to a search, using an index that matches all text in the course and does no permission
-    /// checks of its own.
+    /// Returns the response to a search. The search index used here matches all text in the course, and doesn't check
+    /// permissions itself.
     fn search_everything(&self, view: &View<'_>) -> refusal::Result<Vec<u8>> {
         let (store, course_id) = (view.store, &self.class.course_id);
         let mut candidates = Vec::new();

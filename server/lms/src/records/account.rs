@@ -29,8 +29,8 @@ fn by_index(store: &dyn Store, index: Table, name: &str) -> std::result::Result<
     store.get(Table::Users, &user_id)?.map(|bytes| decode(Table::Users, &bytes)).transpose()
 }
 
-/// Validates a username and returns it trimmed and in lower case, as it is stored. It may contain letters, digits and
-/// `. _ @ + -`, and must start with a letter or digit.
+/// Validates a username and returns its stored form, which is trimmed and in lower case. A username may contain
+/// letters, digits and `. _ @ + -`, and must start with a letter or digit.
 pub(crate) fn validate_username(text: &str) -> Result<String> {
     let text = text.trim().to_ascii_lowercase();
     let is_valid = text.starts_with(|c: char| c.is_ascii_alphanumeric())
@@ -64,13 +64,13 @@ pub(crate) fn state_label(state: UserState) -> Words {
     }
 }
 
-/// Returns the state to enrol this account with: active, or invited if the account isn't activated yet. Refuses tutors,
-/// runners, and suspended or deleted accounts.
+/// Returns the state that a new enrolment gets for this account. The state is active, or invited if the account isn't
+/// activated yet. Refuses tutors, runners, and suspended or deleted accounts.
 pub(crate) fn enrollment_state(record: &UserRecord) -> Result<EnrollmentState> {
     let user = record.user.clone().unwrap_or_default();
     if user.rights.is_some_and(|rights| rights.tutor) {
-        // A tutor must not be able to leak course content, so it has no access of its own. It only reads with the
-        // asking user's token.
+        // A tutor must not be able to leak course content, so a tutor has no access of its own. It can only read with
+        // the token of the user who asked the question.
         return refuse(because::tutors_join_no_course(&user.username));
     }
     if user.rights.is_some_and(|rights| rights.runner) {

@@ -1,9 +1,9 @@
 //! Anonymous grading: staff see numbers instead of student names until the assignment's grades are posted.
 //!
-//! Each student who submits gets a random number for the assignment, which stays the same across pages and attempts.
-//! Lists are sorted by number rather than in roster order, and page tokens contain numbers rather than user ids.
-//! Posting all grades reveals the names permanently (see `show_names`). There is no other way to reveal them, even for
-//! instructors (see docs/decisions/0026).
+//! Each student who submits gets a random number for the assignment. The number stays the same across pages and
+//! attempts. Lists are sorted by number rather than in roster order, and page tokens contain numbers rather than user
+//! ids. Posting all grades reveals the names permanently (see `show_names`). There is no other way to reveal the names,
+//! even for instructors (see docs/decisions/0026).
 //!
 //! Any view that shows an assignment's work to staff must get its names from [`person`], [`files`] or `write_audit`.
 //! Views that list real names, such as the gradebook, must omit the work while [`is_active`] returns true.
@@ -51,7 +51,8 @@ fn hides_identity(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str)
     is_active(assignment) && view.actor.user_id() != user_id
 }
 
-/// Returns a submitter's identity, or their anonymous number if the caller may not know who they are.
+/// Returns a submitter's identity. If the caller may not know who the submitter is, returns the submitter's anonymous
+/// number instead.
 pub(crate) fn person(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<PersonRef> {
     match view.actor {
         _ if hides_identity(view, assignment, user_id) => {
@@ -112,8 +113,8 @@ pub(crate) fn require_known_submitter(submission: &Submission) -> Result<()> {
     Ok(())
 }
 
-/// Looks up the student to grade by anonymous username, or by real username or id if names aren't hidden. The returned
-/// username is safe to show to the caller.
+/// Looks up the student to grade by anonymous username. If names aren't hidden, a real username or id also works. The
+/// returned username is safe to show to the caller.
 pub(crate) fn student_by_name(
     view: &View<'_>,
     access: &CourseAccess,
@@ -148,7 +149,7 @@ pub(crate) fn student_by_id(
 }
 
 /// Returns the team that made `submission`, or the user's current team if no submission is given. Returns `None` if the
-/// user is anonymous to the caller, since the team's name and members would identify them.
+/// user is anonymous to the caller, since the team's name and members would identify the user.
 pub(crate) fn team(
     view: &View<'_>,
     access: &CourseAccess,
@@ -183,11 +184,12 @@ pub(crate) fn files(
     Ok(files)
 }
 
-/// Redacts a student's names from a check, if the student is anonymous to the caller. Names can appear there because
-/// tests print file names, and programs print their authors' names.
+/// Redacts a student's names from a check, if the student is anonymous to the caller. Names can appear in a check's
+/// output because tests print file names, and programs print their authors' names.
 ///
 /// In a test's name, number and tags, only the student's file names are redacted. The remaining text is the same for
-/// every student, so changing `test_max_value` to `test_x_value` would reveal that the student is Max.
+/// every student, so it must stay unchanged. For example, changing `test_max_value` to `test_x_value` would reveal that
+/// the student is Max.
 pub(crate) fn redact_check(
     view: &View<'_>,
     assignment: &AssignmentRecord,
@@ -247,7 +249,7 @@ pub(crate) fn pledge(
 }
 
 /// Returns the due date that applies to an attempt. If the student is anonymous to the caller, returns the assignment's
-/// general due date, since an extension would identify them.
+/// general due date, since an extension would identify the student.
 pub(crate) fn due_at_ms(view: &View<'_>, assignment: &AssignmentRecord, submission: &SubmissionRecord) -> Option<i64> {
     if hides_identity(view, assignment, submission::user_of(submission.submitter.as_ref())) {
         assignment.settings.as_ref().and_then(|settings| settings.due_at_ms)
@@ -314,8 +316,8 @@ impl Names {
     /// Names shorter than this only match as whole words, so that `li` doesn't match in `list.py`.
     const MIN_SUBSTRING_CHARS: usize = 4;
 
-    /// Collects the names of the user and their team. Also includes the owners of the submitted `file`, who may have
-    /// left the team since.
+    /// Collects the names of the user and the user's teammates. Also includes the owners of the submitted `file`, since
+    /// they may have left the team after submitting.
     pub(crate) fn of(
         store: &dyn Store,
         assignment: &AssignmentRecord,
@@ -368,8 +370,8 @@ impl Names {
         cleaned
     }
 
-    /// Finds the file and folder names that contain a personal name. Returns each one normalised by `fold`, with and
-    /// without its extension, longest first.
+    /// Finds the file and folder names that contain a personal name. Returns each file or folder name with and without
+    /// its extension. The results are normalised by `fold` and sorted longest first.
     fn revealing_stems(&self, files: &[FileRef]) -> Vec<Vec<char>> {
         let mut stems: Vec<Vec<char>> = files
             .iter()
@@ -406,7 +408,8 @@ impl Names {
     }
 }
 
-/// Returns a hasher seeded with a cluster secret. Ids are public, so anyone could compute a hash of ids alone.
+/// Returns a hasher seeded with a cluster secret. Ids are public, so without the secret anyone could compute the same
+/// hash.
 pub(crate) fn secret_hasher(store: &dyn Store, purpose: &str) -> StoreResult<blake3::Hasher> {
     let salt = receipt_key::current_key(store)?.map(|key| key.salt).unwrap_or_default();
     let mut hasher = blake3::Hasher::new_derive_key(purpose);
@@ -414,8 +417,8 @@ pub(crate) fn secret_hasher(store: &dyn Store, purpose: &str) -> StoreResult<bla
     Ok(hasher)
 }
 
-/// Sorts per-student items into a secret order. In roster order, the grader assignments or the audit log would reveal
-/// which student is which.
+/// Sorts per-student items into a secret order. If the items were in roster order, the list of assigned graders or the
+/// audit log would reveal which student is which.
 pub(crate) fn shuffle<T>(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -518,7 +521,7 @@ pub(crate) fn comes_before(
     Ok(number(store, assignment_id, user_id)? < number(store, assignment_id, other_id)?)
 }
 
-/// Returns a submission list row's key in the table that it was read from, for use as a page token.
+/// Returns the table key that a row of the submission list was read from. The key serves as a page token.
 pub(crate) fn row_key(row: &SubmissionSummary) -> Vec<u8> {
     let user_id = row.submitter.as_ref().map_or("", |person| &*person.user_id);
     match user_id.strip_prefix(PREFIX).and_then(|digits| digits.parse::<u32>().ok()) {
@@ -527,8 +530,8 @@ pub(crate) fn row_key(row: &SubmissionSummary) -> Vec<u8> {
     }
 }
 
-/// Prepares an audit log entry for display. While names are hidden, removes the actor if they are a student. Once names
-/// are revealed, appends the student's username to the subject.
+/// Prepares an audit log entry for display. While names are hidden, removes the entry's actor if the actor is a
+/// student. Once names are revealed, appends the student's username to the entry's subject.
 pub(crate) fn audit_entry(store: &dyn Store, mut record: AuditRecord) -> StoreResult<AuditRecord> {
     if record.hidden_user_id.is_empty() {
         return Ok(record);
@@ -536,7 +539,8 @@ pub(crate) fn audit_entry(store: &dyn Store, mut record: AuditRecord) -> StoreRe
     let course_id = record.course_id.clone();
     let assignment = lookup::assignment(store, &course_id, &record.hidden_assignment_id)?;
     if assignment.is_some_and(|assignment| is_active(&assignment)) {
-        // Hide any student actor, not just the subject: a team's choice of attempt is logged once for each member.
+        // Hide the actor if it is any student, not just the student that the entry is about. A team's choice of attempt
+        // is logged once for each member, so the actor may be a teammate.
         let actor = enrollment::find(store, &course_id, &record.actor_user_id)?;
         let is_student = actor.is_some_and(|actor| actor.r#type() == EnrollmentType::Student);
         if is_student || record.actor_user_id == record.hidden_user_id {

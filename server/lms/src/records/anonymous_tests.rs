@@ -218,7 +218,7 @@ fn gradebook_hides_anonymous_scores() {
 
 /// If excusing a student changed the statistics, the difference would reveal their score.
 #[test]
-fn statistics_do_not_leak_excused_score() {
+fn statistics_do_not_leak_score_of_excused_student() {
     let mut class = class();
     for (who, score) in [("ada", 9), ("bob", 5)] {
         submit(&mut class, who);
@@ -238,7 +238,7 @@ fn statistics_do_not_leak_excused_score() {
 }
 
 #[test]
-fn audit_log_names_student_only_after_posting() {
+fn student_is_named_in_audit_log_only_after_posting() {
     let mut class = class();
     submit(&mut class, "ada");
     submit(&mut class, "ada");
@@ -280,8 +280,8 @@ fn audit_log_hides_who_chose_team_attempt() {
     assert_eq!(actors, [None, None]);
 }
 
-/// Only instructors can change the setting. They can't turn it off to reveal names, or turn it on once the names have
-/// been shown.
+/// Only instructors can change the anonymous grading setting. They can't turn it off to reveal names, or turn it on
+/// once the names have been shown.
 #[test]
 fn changing_anonymous_grading_is_restricted() {
     let mut class = Class::new();
@@ -324,7 +324,8 @@ fn existing_submissions_are_numbered_in_batches() {
     assert_eq!(numbered(&class), BATCH + 1);
 }
 
-/// Graders who were assigned while names were visible must be removed first. They can be assigned again afterwards.
+/// Graders who were assigned while names were visible must be unassigned before anonymous grading is enabled. They can
+/// be assigned again afterwards.
 #[test]
 fn cannot_enable_anonymity_while_graders_are_assigned() {
     let mut class = Class::new();

@@ -1,12 +1,12 @@
 //! Limits on a student's control over which attempt counts.
 //!
-//! Once the assignment has closed or the grade is posted, a student may know hidden test results and feedback. After
-//! that, only staff can choose the attempt.
+//! Once the assignment has closed or the grade is posted, a student may know hidden test results and feedback. From
+//! then on, only staff can choose the attempt.
 //!
-//! A student could also choose by submitting again, since new work normally counts while an assignment is open. So once
-//! the staff have posted a grade by hand, a new attempt may be *held* (stored without counting). This happens if the
-//! checker would change the posted grade, or if the attempt repeats an earlier one. New attempts count again if the
-//! staff postpone a deadline or grant an extra attempt after posting.
+//! A student could also choose an attempt by resubmitting it, since new work normally counts while an assignment is
+//! open. So once the staff have posted a grade by hand, a new attempt may be *held* (stored without counting). An
+//! attempt is held if the checker would change the posted grade, or if the attempt repeats an earlier one. New attempts
+//! count again if the staff postpone a deadline or grant an extra attempt after posting.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, SubmissionRecord};
 use lectern_proto::v1::{Counted, OverrideSettings};
@@ -136,13 +136,15 @@ pub(crate) fn override_extends(
     Ok(after.extra_attempts > before.extra_attempts || is_postponed(deadlines(before), deadlines(after), now_ms))
 }
 
-/// Compares pairs of due and lock dates. Returns true if either date is removed, or moves later and into the future.
+/// Compares the due and closing dates before and after a change. Returns true if either date is removed, or is moved to
+/// a later time that is still in the future.
 fn is_postponed(before: (Option<i64>, Option<i64>), after: (Option<i64>, Option<i64>), now_ms: i64) -> bool {
     let is_later = |old: Option<i64>, new: Option<i64>| new.unwrap_or(i64::MAX) > old.unwrap_or(i64::MAX).max(now_ms);
     is_later(before.0, after.0) || is_later(before.1, after.1)
 }
 
-/// Returns the posted grades of a student and their team. A score for missing work belongs to no attempt, and is skipped.
+/// Returns the posted grades of a student and their team. Skips scores for missing work, since they belong to no
+/// attempt.
 fn posted_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<GradeRecord>> {
     let mut grades = Vec::new();
     for member in team::member_ids(store, &assignment.assignment_id, user_id)? {
@@ -172,7 +174,8 @@ fn final_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str)
     Ok(grades)
 }
 
-/// Returns the sorted digests of an attempt's files. Names are ignored, so a renamed file is the same work.
+/// Returns the sorted digests of an attempt's files. File names are ignored, so renaming a file doesn't make it new
+/// work.
 fn file_digests(store: &dyn Store, submission: &SubmissionRecord) -> StoreResult<Vec<Vec<u8>>> {
     let mut digests = Vec::with_capacity(submission.file_ids.len());
     for file_id in &submission.file_ids {

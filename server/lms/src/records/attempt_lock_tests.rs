@@ -151,7 +151,7 @@ fn shortening_an_extension_does_not_end_hold() {
 }
 
 #[test]
-fn extra_attempt_must_be_new_to_end_hold() {
+fn hold_is_ended_only_by_newly_granted_extra_attempt() {
     let mut checked = two_attempts(graded());
     checked.class.set_override("hw1", "ada", OverrideSettings { extra_attempts: 1, ..Default::default() });
     post(&mut checked.class, &[], false);
@@ -178,14 +178,14 @@ fn detects_postponed_dates() {
 }
 
 #[test]
-fn better_result_keeps_posted_grade() {
+fn better_result_does_not_change_posted_grade() {
     let mut checked = two_attempts(CheckerSettings { best_counts: true, ..graded() });
     post(&mut checked.class, &[], false);
     assert_eq!(resubmit(&mut checked, "010"), Some((10, 1)));
 }
 
-/// New work counts, since a grader decides its score. Resubmitting earlier files under another name is held, since that
-/// would let the student choose the attempt.
+/// New work counts, since a grader decides its score. An attempt that resubmits earlier files under another name is
+/// held, because the student could otherwise choose which attempt counts.
 #[test]
 fn identical_files_are_held() {
     let CheckFixture { mut class, .. } = CheckFixture::without_checker();
@@ -217,7 +217,7 @@ fn posting_grade_of_one_member_locks_whole_team() {
     assert_eq!(["ada", "bob"].map(|who| counted(&class, who).attempt), [1, 1]);
 }
 
-/// Otherwise a student could read the results, and then finish or withdraw the upload.
+/// If the results were visible, a student could read them before deciding whether to finish or withdraw the upload.
 #[test]
 fn results_stay_hidden_while_upload_is_open() {
     let mut checked = CheckFixture::new(graded());

@@ -19,8 +19,8 @@ use crate::store::{Order, Store, StoreResult, decode, limits};
 
 /// Extra time after an outage ends, in milliseconds, so that students can notice that the cluster is back.
 pub const OUTAGE_CREDIT_MS: i64 = 60_000;
-/// How many outages to check when looking for one that contains a date. Only the latest outages before the date are
-/// checked. One would be enough if outages never overlapped.
+/// How many outages to check when looking for an outage that contains a given date. Only the latest outages that
+/// started by that date are checked. Checking one would be enough if outages never overlapped.
 const MAX_OUTAGES_CHECKED: usize = 16;
 /// The maximum number of outages whose duration is added to one timed activity, such as a quiz attempt.
 const MAX_OUTAGES_CREDITED: usize = 1_000;
@@ -146,7 +146,8 @@ pub fn after_outages(store: &dyn Store, mut date_ms: i64) -> StoreResult<i64> {
     }
 }
 
-/// Returns the new end of a timed activity that runs from `start_ms` to `end_ms`, extended by the time lost to outages.
+/// Returns the end of a timed activity after adding the time lost to outages. The activity originally runs from
+/// `start_ms` to `end_ms`.
 pub(crate) fn extend_by_outages(store: &dyn Store, start_ms: i64, end_ms: i64) -> StoreResult<i64> {
     let mut current_end_ms = end_ms;
     loop {
@@ -197,7 +198,8 @@ pub fn rfc3339(time_ms: i64) -> String {
 
 /// Converts days since 1970-01-01 to a year, month and day.
 ///
-/// The calculation starts each year in March, so that every five months have 153 days. A 400-year era has 146,097 days.
+/// The calculation starts each year in March, so that each block of five months has 153 days. A 400-year era has
+/// 146,097 days.
 fn civil_from_days(days: i64) -> (i64, i64, i64) {
     let shifted = days + 719_468;
     let (era, day_of_era) = (shifted.div_euclid(146_097), shifted.rem_euclid(146_097));
@@ -209,7 +211,8 @@ fn civil_from_days(days: i64) -> (i64, i64, i64) {
     (year_of_era + era * 400 + i64::from(month <= 2), month, day)
 }
 
-/// Adds calendar months to a time, in UTC. If the resulting month is too short for the day, uses its last day.
+/// Adds calendar months to a time, in UTC. If the day doesn't exist in the resulting month, uses the last day of that
+/// month.
 pub(crate) fn months_after(time_ms: i64, months: u32) -> i64 {
     let (year, month, day) = civil_from_days(time_ms.div_euclid(DAY_MS));
     let month = year * 12 + month - 1 + i64::from(months);
@@ -241,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn date_in_outage_moves_past_outage() {
+    fn date_in_an_outage_is_moved_past_the_outage() {
         let mut store = MemoryStore::default();
         outage(&mut store, 1_000, 5_000);
         for (date, effective) in [(999, 999), (1_000, 65_000), (5_000, 65_000), (5_001, 5_001)] {
@@ -250,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn date_moves_past_overlapping_outages() {
+    fn date_is_moved_past_overlapping_outages() {
         let mut store = MemoryStore::default();
         outage(&mut store, 1_000, 5_000);
         outage(&mut store, 4_000, 70_000);

@@ -6,10 +6,11 @@
 //! (`attempt_lock.rs`).
 //!
 //! "Latest" refers to the submission time, not the arrival time. A slow upload doesn't replace work that was submitted
-//! after the upload was declared. An older attempt also doesn't replace newer work just because a moved due date makes
-//! it on time.
+//! after the upload began. Likewise, if a moved due date makes an older attempt on time, that alone doesn't make it
+//! replace newer work.
 //!
-//! A record is only stored ([`Table::Counted`]) for exceptions to the rule that the latest attempt counts.
+//! By default, the last attempt to arrive counts. A record ([`Table::Counted`]) is only stored for exceptions to this
+//! default.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, SubmissionRecord, Words};
 use lectern_proto::v1::{Counted, CountsBecause};
@@ -62,8 +63,8 @@ pub fn of(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<
 
 /// Returns the attempt that counts, as far as the caller is allowed to know.
 ///
-/// For a quiz, the attempt that counts reveals which attempt scored better. A student who can't see the scores or the
-/// grade yet gets the latest attempt instead, with an empty `counted`.
+/// For a quiz, knowing which attempt counts would reveal which attempt scored better. So if the student can't see the
+/// scores or the grade yet, this returns the latest attempt instead, with an empty `counted`.
 pub(crate) fn visible(
     view: &View<'_>,
     access: &CourseAccess,
@@ -98,18 +99,18 @@ pub(crate) fn default_reason(submission: &SubmissionRecord) -> CountsBecause {
     if lateness::is_late(submission) { CountsBecause::Latest } else { CountsBecause::OnTime }
 }
 
-/// Returns whether the `Counted` table has a record for these attempts. It does if the student made a choice, or if the
-/// attempt that counts isn't the last to arrive.
+/// Returns whether the `Counted` table has a record for this student's attempts. There is a record if the student made
+/// a choice, or if the attempt that counts wasn't the last to arrive.
 pub(crate) fn is_stored(effective: &EffectiveAttempt) -> bool {
     effective.counted.attempt != effective.attempts || effective.counted.chosen_at_ms.is_some()
 }
 
 /// Selects the attempt that counts if the student hasn't chosen one, and returns the record to store. Returns `None` if
-/// the last attempt to arrive counts, which needs no record.
+/// the selected attempt was the last to arrive, since that case needs no record.
 ///
-/// If the assignment counts the best checker result, that attempt wins. Otherwise the attempt with the highest `rank`
-/// wins. The candidates are the attempt in `current` and a limited number of recent attempts. Attempts submitted before
-/// `since_ms` can't replace `current`.
+/// If the assignment counts the best checker result, the attempt with that result wins. Otherwise the attempt with the
+/// highest `rank` wins. The candidates are the attempt in `current` and a limited number of recent attempts. Attempts
+/// submitted before `since_ms` can't replace `current`.
 pub(crate) fn select_automatically(
     store: &dyn Store,
     assignment_id: &str,

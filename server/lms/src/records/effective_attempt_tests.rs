@@ -214,9 +214,9 @@ fn switching_attempts_cannot_spend_late_days_twice() {
     assert_eq!((again.attempt, again.points_deducted), (2, 2 * POINT));
 }
 
-/// Only recent attempts are scanned. An older on-time attempt only counts if it was already the attempt that counts.
+/// Only recent attempts are scanned. An older on-time attempt can therefore count only if it was already selected.
 #[test]
-fn selection_checks_only_recent_attempts() {
+fn only_recent_attempts_are_considered_for_selection() {
     let mut class = class_past_due_date();
     for _ in 0..=limits::ATTEMPTS_SCANNED {
         submit(&mut class);
@@ -252,7 +252,7 @@ fn reference_attempt(acts: &[Action]) -> u32 {
 enum Action {
     /// Declares an upload, unless one is already pending.
     Pledge,
-    /// Submits the pending upload if `by_pledge` is set and there is one. Otherwise submits a text.
+    /// Submits the pending upload if there is one and `by_pledge` is set. Otherwise submits text.
     Submit {
         late: bool,
         by_pledge: bool,

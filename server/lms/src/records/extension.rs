@@ -13,8 +13,8 @@ use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
 
-/// Returns the extension that applies to a student. It combines the extensions of the student, their sections and their
-/// team members, and the student's course-wide extra time for quizzes.
+/// Returns the extension that applies to a student. The result combines the student's own extension, the extensions of
+/// the student's sections and teammates, and the student's course-wide extra time for quizzes.
 pub(crate) fn in_effect(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -38,7 +38,8 @@ fn combine_extra(store: &dyn Store, first: u32, second: u32) -> StoreResult<u32>
     Ok(first.max(second))
 }
 
-/// Returns the extra seconds that a student gets in this quiz from the extra-time percentage in their enrolment.
+/// Returns the extra seconds that a student gets in this quiz, based on the extra-time percentage in the student's
+/// enrolment.
 fn enrollment_extra_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
     if !quiz::is_quiz(assignment) {
         return Ok(0);
@@ -53,7 +54,8 @@ fn enrollment_extra_seconds(store: &dyn Store, assignment: &AssignmentRecord, us
     Ok(u32::try_from((u64::from(limit) * u64::from(percent)).div_ceil(100)).unwrap_or(u32::MAX))
 }
 
-/// Returns a student's extension merged with the extensions of their sections. Ignores their team.
+/// Returns a student's extension merged with the extensions of the student's sections. Ignores the extensions of
+/// teammates.
 pub(crate) fn of_student(
     store: &dyn Store,
     assignment: &AssignmentRecord,

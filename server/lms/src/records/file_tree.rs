@@ -3,8 +3,8 @@
 //! BLAKE3 hashes a binary tree with 1 KiB leaves. An aligned 256 KiB chunk is a complete subtree, so its chaining value
 //! can be computed when the chunk arrives. Merging these values gives the digest that `b3sum` prints.
 //!
-//! The number of chunks in a node's left subtree is the largest power of two below the node's total. A file with a
-//! single chunk needs no merging: its digest is the hash of that chunk.
+//! The number of chunks in a node's left subtree is the largest power of two below the node's total number of chunks. A
+//! file with a single chunk needs no merging, since the file's digest is the hash of that chunk.
 
 use blake3::hazmat::{ChainingValue, HasherExt, Mode, merge_subtrees_non_root, merge_subtrees_root};
 use lectern_proto::CHUNK_BYTES;
@@ -27,7 +27,8 @@ pub(crate) fn chaining_value(chunk_index: u32, data: &[u8]) -> ChainingValue {
     hasher.finalize_non_root()
 }
 
-/// Merges the chunks' chaining values, in file order, into the file's digest. Panics if there are fewer than two.
+/// Merges the chunks' chaining values, in file order, into the file's digest. Panics if there are fewer than two
+/// values.
 pub(crate) fn merge(values: &[ChainingValue]) -> blake3::Hash {
     assert!(values.len() >= 2, "a file of one chunk has the chunk's own digest");
     let (left, right) = values.split_at(left_chunks(values.len()));

@@ -23,8 +23,8 @@ pub(crate) fn any_set(store: &dyn Store, course_id: &str) -> Result<bool> {
     Ok(found)
 }
 
-/// Returns a final grade as the student sees it. It is hidden until the course is completed, and its revision is always
-/// 0.
+/// Returns a final grade as the student sees it. The grade is hidden until the course is completed. The returned
+/// revision is always 0.
 pub(crate) fn visible(
     store: &dyn Store,
     access: &CourseAccess,

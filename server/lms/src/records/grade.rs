@@ -124,8 +124,8 @@ pub(crate) fn posts_automatically(assignment: &AssignmentRecord) -> bool {
     assignment.settings.as_ref().is_some_and(|settings| !settings.post_manually)
 }
 
-/// Returns whether a grade from a grader or a bulk change is posted immediately. It isn't posted if that would reveal a
-/// quiz's hidden scores.
+/// Returns whether a grade set by a grader or by a bulk change is posted immediately. The grade isn't posted if posting
+/// would reveal a quiz's hidden scores.
 pub(crate) fn posts_manual_grades(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
     Ok(posts_automatically(assignment) && !quiz::hides_scores(store, assignment)?)
 }
@@ -143,8 +143,8 @@ pub(crate) fn posting_state(
     (posted, if posted { posted_before.or(Some(now_ms)) } else { posted_before })
 }
 
-/// Returns the revision for a grade that is being set. Revisions keep counting after a grade is removed, so that a
-/// client that saw the removed grade can't overwrite the new one.
+/// Returns the revision for a grade that is being set. Revision numbers don't restart after a grade is removed, so that
+/// a client that saw the removed grade can't overwrite the new grade.
 pub(crate) fn next_revision(
     store: &dyn Store,
     assignment_id: &str,
@@ -276,7 +276,8 @@ pub(crate) fn posted_marks(store: &dyn Store, ledger: &Ledger, course_id: &str, 
 /// The maximum number of usernames listed in an audit entry.
 const MAX_AUDITED_NAMES: usize = 100;
 
-/// Lists the given users' usernames for an audit entry. Users beyond `MAX_AUDITED_NAMES` are only counted.
+/// Lists the given users' usernames for an audit entry. Lists at most `MAX_AUDITED_NAMES` names, and gives only a count
+/// of the remaining users.
 pub(crate) fn names_for_audit<'u>(
     store: &dyn Store,
     user_ids: impl ExactSizeIterator<Item = &'u String>,

@@ -15,7 +15,8 @@ pub(crate) fn list(store: &dyn Store, course_id: &str) -> StoreResult<Vec<Assign
     Ok(rows.into_iter().filter_map(|(_, record)| record.group).collect())
 }
 
-/// Removes unpublished assignments from each group's `never_drop` list, so that students don't learn about them.
+/// Removes unpublished assignments from each group's `never_drop` list, so that students don't learn that those
+/// assignments exist.
 pub(crate) fn without_unpublished(
     mut groups: Vec<AssignmentGroup>,
     published: &[AssignmentRecord],

@@ -1,8 +1,8 @@
 //! Applies a course's late policy: how many late days a submission spends, and how much is deducted from its grade.
 //!
-//! Late days are spent at submission time, by the attempt that counts. So the remaining days don't depend on the order
-//! of grading. The deduction is calculated when a grade is set, using the policy at that time. Moving the due date
-//! later can reduce both the late days and the deduction (see `rules/lateness_recalc.rs`).
+//! The attempt that counts spends its late days when it is submitted. So the number of remaining days doesn't depend on
+//! the order of grading. The deduction is calculated when a grade is set, using the policy at that time. Postponing the
+//! due date can reduce both the late days spent and the deduction (see `rules/lateness_recalc.rs`).
 
 use lectern_grading::late::{self, HOUR_MS, LateRule};
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, JudgementRecord, SubmissionRecord, Words};
@@ -40,8 +40,8 @@ pub(crate) fn check(policy: &GradingPolicy) -> Result<()> {
     Ok(())
 }
 
-/// Returns the due date that applies to an attempt, and whether the attempt is late. This is the due date at submission
-/// time, unless it has since been moved later.
+/// Returns the due date that applies to an attempt, and whether the attempt is late. The due date at submission time
+/// applies, unless the due date has since been postponed.
 pub(crate) fn status(submission: &SubmissionRecord) -> JudgementRecord {
     submission.eased.unwrap_or(JudgementRecord { due_at_ms: submission.due_at_ms, late: submission.late })
 }
@@ -57,8 +57,8 @@ fn late_ms(submission: &SubmissionRecord) -> i64 {
     due_at_ms.filter(|_| late).map_or(0, |due| submission.submitted_at_ms - due)
 }
 
-/// Returns how many days late an attempt is, rounded up. Each day has an hour of tolerance before the next day is
-/// counted.
+/// Returns how many days late an attempt is, rounded up. After each full day, there is an hour of tolerance before the
+/// next day is counted.
 pub(crate) fn days_late(submission: &SubmissionRecord) -> u32 {
     late::days_late(late_ms(submission))
 }

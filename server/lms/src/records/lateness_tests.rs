@@ -111,7 +111,7 @@ fn excused_work_spends_no_late_days() {
 }
 
 #[test]
-fn waiver_refunds_late_days() {
+fn late_days_are_refunded_when_deduction_is_waived() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     class.assignment("hw2", 10, |_| {});
@@ -135,11 +135,11 @@ fn waiver_applies_only_to_graded_attempt() {
     assert_eq!(submit(&mut class, "hw2"), 0);
 }
 
-/// Daylight saving changes in Berlin: 2026-10-25 has 25 hours, and 2027-03-28 has 23. Each entry is noon on the day
-/// before the change, and the hours until the next noon.
+/// Daylight saving changes in Berlin: 2026-10-25 has 25 hours, and 2027-03-28 has 23. Each entry holds the timestamp of
+/// noon on the day before the change, and the number of hours until the next noon.
 const DST_CHANGES: [(i64, i64); 2] = [(1_792_836_000_000, 25), (1_806_145_200_000, 23)];
 
-/// Submits at noon on the day after a noon due date. Returns the deduction and the late days spent.
+/// Sets the due date to noon and submits at noon on the next day. Returns the deduction and the late days spent.
 fn submit_next_noon((due_at_ms, hours): (i64, i64), late_days: u32) -> (i64, u32) {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.due_at_ms = Some(due_at_ms));

@@ -1,8 +1,8 @@
 //! Reads the links between Lectern accounts and users of identity providers.
 //!
 //! An account has at most one link for each provider. A subject is the provider's permanent id for a user. A link with
-//! a subject is indexed in `UsersByIdentity`. A link whose subject isn't known yet is pending. It is indexed in
-//! `PendingLinks` if the person's username at the provider is known.
+//! a subject is indexed in `UsersByIdentity`. If the subject isn't known yet, the link is *pending*. A pending link is
+//! indexed in `PendingLinks` if the person's username at the provider is known.
 
 use lectern_proto::internal::v1::{Identity, UserRecord};
 use lectern_proto::v1::{AccountLink, LinkState, PersonRef};
@@ -41,7 +41,8 @@ fn by_index(store: &dyn Store, table: Table, key: &[u8]) -> Result<Option<UserRe
     store.get(table, key)?.map(|user_id| account::existing(store, &String::from_utf8_lossy(&user_id))).transpose()
 }
 
-/// Normalises a username at a provider. Returns an empty string if it is too long or has control characters.
+/// Normalises the username that a person has at a provider. Returns an empty string if the username is too long or has
+/// control characters.
 ///
 /// Only ASCII letters are lowercased. Unicode lowercasing would turn the Kelvin sign into `k`, so the result could be
 /// another person's username.
@@ -89,7 +90,7 @@ pub(crate) fn blocks(blocked: &Identity, provider: &str, subject: &str, username
     blocked.provider == provider && is_same
 }
 
-/// Removes the account's blocks against the person that it is now linked to at `provider`.
+/// Removes the account's blocks against the person who is now linked to the account at `provider`.
 pub(crate) fn lift_blocks(record: &mut UserRecord, provider: &str) {
     let Some(link) = find(record, provider).cloned().map(to_block) else { return };
     let same = |a: &str, b: &str| !a.is_empty() && a == b;
@@ -99,8 +100,8 @@ pub(crate) fn lift_blocks(record: &mut UserRecord, provider: &str) {
     });
 }
 
-/// Returns true if the account was linked by release 0.2.0, so that somebody who knew the account's password may still
-/// be signed in.
+/// Returns true if the account was linked by release 0.2.0. In that case, somebody who knew the account's password may
+/// still be signed in.
 pub(crate) fn has_old(record: &UserRecord) -> bool {
     record.identities.iter().any(|link| is_old(record, link))
 }

@@ -19,8 +19,8 @@ pub(crate) fn person(store: &dyn Store, user_id: &str) -> StoreResult<MailPerson
     Ok(store.record(tables::MailPeople, &key1(user_id))?.unwrap_or_default())
 }
 
-/// Returns the user if they should receive this kind of mail. They must be active, have a working address, and not have
-/// turned this kind off.
+/// Returns the user if they should receive this kind of mail. The user must be active and have a working address, and
+/// must not have turned off this kind of mail.
 pub(crate) fn recipient(store: &dyn Store, user_id: &str, kind: MailKind) -> StoreResult<Option<User>> {
     let record: Option<UserRecord> = store.record(tables::Users, &key1(user_id))?;
     let user = record.and_then(|record| record.user).unwrap_or_default();

@@ -136,7 +136,8 @@ mod tests {
         }
     }
 
-    /// Returns the grading queue for `hw1`, and its length as reported by the assignment and by the home page.
+    /// Returns the grading queue for `hw1` and two counts of its entries: one from the assignment and one from the home
+    /// page.
     fn queue_and_counts(class: &Class) -> (String, u32, u32) {
         let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
         let hw1 = class.world.query("ines", |view| assignments::get_assignment(view, &request)).unwrap();
@@ -178,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn queue_keeps_completed_but_not_inactive_students() {
+    fn queue_keeps_work_of_completed_students_but_not_of_inactive_ones() {
         let mut class = class();
         for (who, state) in [("ada", EnrollmentState::Completed), ("bob", EnrollmentState::Inactive)] {
             let (course, user, state) = ("cs101".into(), who.into(), Some(state.into()));

@@ -9,8 +9,8 @@ use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The key of the only record in [`tables::Retention`].
 pub(crate) const RULE: &[u8] = b"rule";
-/// How far in advance instructors are warned that a course's work will be deleted: four weeks. A new rule never deletes
-/// work sooner than this.
+/// The notice period of four weeks. Instructors are warned this long before a course's work is deleted. After a rule
+/// changes, no work is deleted until this period has passed.
 pub(crate) const NOTICE_MS: i64 = 28 * 24 * 60 * 60 * 1000;
 
 /// Returns the cluster-wide retention rule. By default, work is kept forever.
@@ -27,7 +27,8 @@ pub(crate) fn deletes_at_ms(store: &dyn Store, course: &CourseRecord) -> StoreRe
     let rule = rule(store)?;
     let (months, set_at_ms) = match own.months {
         Some(0) => return Ok(None),
-        // Changing the cluster-wide rule can lower the minimum, so it restarts the notice period too.
+        // A change to the cluster-wide rule can lower the minimum retention period. So that change restarts the notice
+        // period even for a course with its own setting.
         Some(months) => (months.max(rule.least_months), rule.set_at_ms.max(own.set_at_ms)),
         None if rule.months == 0 => return Ok(None),
         None => (rule.months, rule.set_at_ms.max(own.set_at_ms)),

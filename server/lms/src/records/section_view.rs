@@ -65,7 +65,8 @@ impl SectionView {
         self.counts.get(&number).copied().unwrap_or_default()
     }
 
-    /// Returns how many of the visible students' submissions to the given assignments need grading.
+    /// Counts the submissions to the given assignments that need grading. Only students whom the caller can see are
+    /// included.
     pub(crate) fn needs_grading(&self, assignments: &[AssignmentRecord]) -> u32 {
         assignments.iter().map(|assignment| self.counts(assignment.number).needs_grading).sum()
     }

@@ -127,8 +127,8 @@ pub(crate) fn pledge_to_proto(store: &dyn Store, pledge: &PledgeRecord) -> Store
     })
 }
 
-/// Resolves `user` to the id of the student whose work on an assignment is requested. While grading is anonymous, staff
-/// must identify the student by their anonymous number.
+/// Resolves `user` to a student's id, for a request about that student's work on an assignment. While grading is
+/// anonymous, staff must identify the student by the student's anonymous number.
 pub(crate) fn resolve_user_for_assignment(
     view: &View<'_>,
     access: &CourseAccess,
@@ -166,8 +166,8 @@ pub(crate) fn resolve_user(view: &View<'_>, access: &CourseAccess, user: &str) -
     Err(because::nobody_called(&user, &access.course.slug).into())
 }
 
-/// Summarises a student's status for an assignment. Returns `None` if the course member isn't graded, or if the caller
-/// can't see them.
+/// Summarises a student's status for an assignment. Returns `None` if the user isn't a student who receives grades, or
+/// if the caller can't see the user.
 pub(crate) fn summary(
     view: &View<'_>,
     access: &CourseAccess,

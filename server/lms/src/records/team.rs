@@ -137,8 +137,8 @@ pub(crate) fn enrollment_matches(
     Ok(enrollment::find(store, course_id, user_id)?.is_some_and(|enrollment| predicate(&enrollment)))
 }
 
-/// Returns how many attempts a student's team has used, which is the highest count of any member. So adding a member
-/// gives the team no extra attempts.
+/// Returns how many attempts a student's team has used. This is the highest number that any one member has used, so
+/// adding a member gives the team no extra attempts.
 pub(crate) fn attempts_used(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<u32> {
     max_attempts_used(store, assignment_id, &member_ids(store, assignment_id, user_id)?)
 }
@@ -219,8 +219,9 @@ pub(crate) fn co_submitters(
 
 /// Returns the other team members who get the same grade when this student's attempt is graded.
 ///
-/// Excludes members who have an individual grade, have left the course, or aren't visible to the grader. Also excludes
-/// members for whom a different submission counts, unless their current grade is for this attempt.
+/// Excludes members who have an individual grade, have left the course, or aren't visible to the grader. A member is
+/// also excluded if their counted submission differs from this student's, unless the member's current grade is for this
+/// attempt.
 pub(crate) fn graded_with(
     store: &dyn Store,
     access: &CourseAccess,
@@ -245,8 +246,8 @@ pub(crate) fn graded_with(
     Ok(members)
 }
 
-/// Returns whether two students who once submitted together still have the same submission as the one that counts. This
-/// stops being true if one student leaves the team and either of them submits again.
+/// Returns true if the same submission counts for both students, who once submitted together. This stops being true if
+/// one student leaves the team and either of them submits again.
 fn same_submission_counts(store: &dyn Store, assignment_id: &str, user_id: &str, other_id: &str) -> StoreResult<bool> {
     let counts = |user_id: &str| -> StoreResult<Option<String>> {
         Ok(effective_attempt::of(store, assignment_id, user_id)?.submission.map(|submission| submission.submission_id))

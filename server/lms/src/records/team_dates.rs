@@ -1,4 +1,4 @@
-//! Dates for team assignments. One member's later dates and extra attempts apply to the whole team.
+//! Dates for team assignments. If one member gets later dates or extra attempts, the whole team gets them.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{OverriddenDate, OverrideSettings};

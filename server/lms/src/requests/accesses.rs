@@ -1,9 +1,9 @@
 //! The access log, which records which staff member read which student's work.
 //!
-//! Queries report each read through `View::record_read` when they return a student's work, so new screens are covered
-//! automatically. The node that serves the queries buffers the reads briefly and writes them in batches. It writes each
-//! distinct read once a day. Reads therefore don't wait for the Raft log, and grading a hundred submissions only adds a
-//! few log entries.
+//! Whenever a query returns a student's work, it reports the read through `View::record_read`. Reads from new screens
+//! are therefore logged automatically. The node that serves the queries buffers the reads briefly and writes them to
+//! the Raft log in batches. A repeated read is logged only once a day. So queries don't wait for the Raft log, and
+//! grading a hundred submissions only adds a few log entries.
 
 use lectern_proto::internal::v1::AccessRecord;
 use lectern_proto::v1::{self, NotedAccess};
@@ -70,8 +70,8 @@ pub fn list_accesses(view: &View<'_>, request: &v1::ListAccessesRequest) -> Resu
         let record: AccessRecord = decode(Table::Accesses, bytes)?;
         let assignment = lookup::assignment(view.store, course_id, &assignment_id)?;
         if assignment.as_ref().is_some_and(anonymous::is_active) {
-            // Skip anonymously graded assignments. A grader who read only one submission that day would learn its
-            // author.
+            // Skip anonymously graded assignments. Otherwise, a grader who read only one submission that day could
+            // learn its author from the access log.
             return Ok(None);
         }
         Ok(Some(v1::Access {

@@ -28,7 +28,7 @@ fn record_access(class: &mut Class, reader: &str, student: &str, assignment: &st
 }
 
 #[test]
-fn queries_record_staff_reads_of_work() {
+fn reading_of_student_work_by_staff_is_recorded() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.submission_types.push(v1::SubmissionType::Files.into()));
     let submission = class.submit_files("ada", "hw1", &[("essay.txt", b"my work")]).unwrap().submission.unwrap();
@@ -63,7 +63,7 @@ fn queries_record_staff_reads_of_work() {
 
 /// Only the course's instructors can read the access log.
 #[test]
-fn access_log_groups_reads_by_day() {
+fn reads_in_access_log_are_grouped_by_day() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let (ada, bob) = (class.ada.clone(), class.bob.clone());

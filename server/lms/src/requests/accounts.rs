@@ -25,7 +25,8 @@ use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::words::{self, Value, because, names, trail};
 use crate::store::{Order, Store, StoreExt, levels, tables, validate};
 
-/// The minimum feature level of a new cluster. The first release created clusters at this level and raised it later.
+/// The minimum feature level of a new cluster. The first release created each cluster at this level, and raised the
+/// cluster's level afterwards.
 const FIRST_FEATURE_LEVEL: u32 = 1;
 /// The lifetime of the first administrator's code, in milliseconds: 30 days.
 const BOOTSTRAP_CODE_LIFETIME_MS: i64 = 30 * 24 * 60 * 60 * 1000;
@@ -200,7 +201,7 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
 }
 
 /// Returns true if the request only changes the caller's own time zone. Users can't change their own name, email
-/// address or SIS id, because other people identify them by those.
+/// address or SIS id, because other people rely on these details to identify a user.
 fn only_changes_own_time_zone(tx: &Tx<'_, '_>, request: &UpdateUserRequest) -> Result<bool> {
     let (user, time_zone) = (request.user.clone(), request.time_zone.clone());
     let time_zone_only = UpdateUserRequest { user, time_zone, ..UpdateUserRequest::default() };
@@ -232,8 +233,8 @@ fn check_service_account_rights(rights: AccountRights) -> Result<()> {
     Ok(())
 }
 
-/// Returns the state that an account gets when a request sets it to `requested`. A suspended account that was never
-/// used becomes invited when reactivated, since it has no password.
+/// Returns an account's new state when a request asks for the state `requested`. Reactivating a suspended account that
+/// was never used makes the account invited, since it has no password.
 fn next_state(record: &UserRecord, requested: UserState) -> Result<UserState> {
     let is_suspended = record.user.as_ref().is_some_and(|user| user.state() == UserState::Suspended);
     match requested {

@@ -225,7 +225,7 @@ fn changes_to_rights_and_state_are_audited() {
 }
 
 #[test]
-fn account_visible_to_owner_admins_and_staff() {
+fn account_is_visible_to_its_owner_and_to_admins_and_staff() {
     let mut world = world();
     let course_id = world.course("cs101");
     for (username, kind) in

@@ -1,7 +1,7 @@
 //! Course announcements posted by the staff, and tracking of who has read them.
 //!
 //! An edited announcement keeps its creation time, list position and read status, so fixing a typo doesn't make it
-//! unread again. It shows who edited it and when, and the staff can still read the original text.
+//! unread again. The announcement shows who edited it and when. The staff can still read the original text.
 
 use lectern_proto::internal::v1::{AnnouncementRecord, CourseRecord};
 use lectern_proto::v1::{self, EventKind};

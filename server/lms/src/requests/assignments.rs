@@ -1,11 +1,13 @@
 //! Assignments, with their description, dates, points and accepted submission types.
 //!
-//! The course staff create and edit assignments, and students only see published ones. Until an assignment opens for a
-//! student, they see its title, points and dates, but not its description or attachments (see docs/decisions/0005).
+//! The course staff create and edit assignments, and students only see published ones. Before an assignment opens for a
+//! student, the student sees its title, points and dates, but not its description or attachments (see
+//! docs/decisions/0005).
 //!
-//! Changes to dates or points are audited. Each submission records the due date that applied when it was made.
-//! Postponing the due date makes existing submissions less late (see `rules/lateness_recalc.rs`), but an earlier due
-//! date doesn't affect them. An assignment with submissions or grades can't be deleted or unpublished.
+//! Changes to dates or points are audited. Each submission records the due date that applied at the time of submission.
+//! Postponing the due date makes existing submissions less late (see `rules/lateness_recalc.rs`). Moving the due date
+//! earlier doesn't affect existing submissions. An assignment with submissions or grades can't be deleted or
+//! unpublished.
 
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FileUse, Words};
@@ -242,8 +244,8 @@ fn my_submission_state(
 
 /// Returns true if the assignment is over for the calling student, so the tutor can explain the solution.
 ///
-/// The due date must have passed. In addition, the student or their team must have submitted, unless late work isn't
-/// accepted. An assignment without a due date is over when it closes.
+/// The due date must have passed. If late work is accepted, the student or their team must also have submitted. An
+/// assignment without a due date is over when it closes.
 fn is_over(view: &View<'_>, assignment: &AssignmentRecord, dates: &EffectiveDates) -> StoreResult<bool> {
     let is_locked = dates.is_past_lock(view.now_ms);
     if dates.due_at_ms.is_none() {

@@ -155,7 +155,7 @@ fn assignment_with_work_cannot_be_deleted_or_unpublished() {
 }
 
 #[test]
-fn attachments_follow_assignment_visibility() {
+fn attachments_are_visible_only_if_assignment_is_visible() {
     let mut class = Class::new();
     create(&mut class, "ines", "hw1", AssignmentSettings { published: false, ..settings() }).unwrap();
     let upload_id = class.upload("ines", &[("data.csv", b"1,2"), ("task.pdf", b"pdf")]);

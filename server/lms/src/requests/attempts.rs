@@ -73,7 +73,7 @@ pub fn list_attempts(view: &View<'_>, request: &v1::ListAttemptsRequest) -> Resu
 /// Lists an assignment's students, each with the attempt that counts. Includes students who have never signed in.
 /// Requires staff.
 ///
-/// With `needs_grading`, only lists submissions that await a grade. An empty assignment name then selects all
+/// With `needs_grading`, only lists submissions that await a grade. In that mode, an empty assignment name selects all
 /// assignments.
 pub fn list_submissions(view: &View<'_>, request: &v1::ListSubmissionsRequest) -> Result<v1::ListSubmissionsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
@@ -193,8 +193,8 @@ fn choose(
 
 /// Recalculates the late deduction when a previously graded attempt counts again.
 ///
-/// `as_graded` has the late days that the attempt used when it was graded. The student may have more or fewer late days
-/// available now, so the grade is updated to match the days that the attempt uses now.
+/// `as_graded` holds the number of late days that the attempt used when it was graded. The student's available late
+/// days may have changed since then, so the grade is updated to match the late days that the attempt uses now.
 fn recalculate_late_deduction(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,

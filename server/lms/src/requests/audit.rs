@@ -13,8 +13,8 @@ use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, decode, ids, lookup};
 
-/// The assumed maximum difference between the time in an entry's id and its timestamp. The id is generated when a
-/// change is requested, but the timestamp is set when the change is applied.
+/// The largest assumed gap between an entry's timestamp and the time encoded in the entry's id. The id is generated
+/// when a change is requested, but the timestamp is set when the change is applied.
 const SLACK_MS: i64 = 60 * 60 * 1000;
 
 /// The search criteria for the audit trail.

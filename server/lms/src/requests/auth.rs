@@ -1,12 +1,14 @@
 //! Sign-in, tokens, passwords and redeeming one-time codes. The codes are issued in `codes.rs`.
 //!
-//! This module never sees plaintext secrets. The API layer hashes passwords with argon2id, and tokens and codes with
-//! BLAKE3. It also verifies passwords, so this module only checks that the verified password version is still current.
+//! This module never sees plaintext secrets. The API layer hashes passwords with argon2id, and hashes tokens and codes
+//! with BLAKE3. The API layer also verifies passwords, so this module only checks that the verified password version is
+//! still current.
 //!
 //! A user can have at most [`limits::TOKENS_PER_USER`] tokens: half for sign-ins and half for named tokens. Expired
-//! tokens are removed first. At the limit, a new sign-in evicts the least recently used sign-in token, so forgotten
-//! devices can't lock a user out. A new named token is refused instead, because scripts depend on the existing ones.
-//! Sign-ins through ssh gates are counted separately, so a gate can't evict other sign-ins.
+//! tokens are removed before the limit is checked. At the limit, a new sign-in evicts the least recently used sign-in
+//! token, so forgotten devices can't lock a user out. Named tokens are never evicted, because scripts depend on them. A
+//! new named token is refused at the limit. Sign-ins through ssh gates are counted separately, so a gate can't evict
+//! other sign-ins.
 
 use lectern_proto::internal::v1::{
     ActivateAccount, IssueToken, ScheduleRecord, SetPassword, TokenRecord, TouchToken, UserRecord, schedule_record,
@@ -122,8 +124,8 @@ pub(crate) fn require_lifetime(lifetime_ms: i64) -> Result<()> {
     refuse(because::bad_token_lifetime())
 }
 
-/// Makes space for a new token by removing expired ones. At the limit, a sign-in evicts the least recently used sign-in
-/// token, and a named token is refused.
+/// Makes space for a new token by removing expired ones. If the user is still at the limit, a new sign-in evicts the
+/// least recently used sign-in token, but a new named token is refused.
 fn enforce_token_limit(tx: &mut Tx<'_, '_>, user_id: &str, sign_in: bool) -> Result<()> {
     let now_ms = tx.now_ms();
     let (expired, valid): (Vec<_>, Vec<_>) =
@@ -244,8 +246,8 @@ fn own_token(store: &dyn Store, actor: &Actor) -> Result<TokenRecord> {
     Ok(store.record(tables::Tokens, token_id)?.ok_or_else(missing)?)
 }
 
-/// Changes the caller's password, provided that the old password verified by the API layer is still current. Revokes
-/// all other tokens and any pending one-time code.
+/// Changes the caller's password. The API layer has verified the old password, and that password must still be current.
+/// Revokes the caller's other tokens and any pending one-time code.
 pub(crate) fn set_password(tx: &mut Tx<'_, '_>, request: &SetPassword) -> Result<ChangePasswordResponse> {
     let current = own_token(tx.store, &tx.actor)?;
     let mut record = account::existing(tx.store, &current.user_id)?;

@@ -80,8 +80,8 @@ fn course_dates(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesR
     Ok(found)
 }
 
-/// Returns the assignment dates to show in the calendar. Unless `all_kinds` is set, this is only the due date, or the
-/// closing date if there is no due date.
+/// Returns the assignment dates to show in the calendar. Unless `all_kinds` is set, returns only one date: the due
+/// date, or the closing date if there is no due date.
 fn dates_to_show(dates: &EffectiveDates, all_kinds: bool) -> Vec<(DateKind, i64)> {
     let due = dates.due_at_ms.map(|at_ms| (DateKind::Due, at_ms));
     let closes = dates.lock_at_ms.map(|at_ms| (DateKind::Closes, at_ms));

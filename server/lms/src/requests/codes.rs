@@ -1,8 +1,8 @@
 //! One-time codes, which activate an invited account or reset the password of an active one.
 //!
 //! Anyone who has a code can take over the account, so issuing codes is restricted. An instructor can issue codes for
-//! people invited by their course's roster. An administrator can issue codes for anyone. If no other administrator can
-//! help, an administrator gets their code from a cluster operator.
+//! people who were invited through the roster of the instructor's course. An administrator can issue codes for anyone.
+//! An administrator who needs a code gets it from another administrator, or else from a cluster operator.
 
 use lectern_proto::internal::v1::{SetAdminCode, SetCodes, UserRecord};
 use lectern_proto::v1::{
@@ -28,8 +28,8 @@ use crate::store::{Store, StoreExt, lookup, tables};
 /// With `only_missing`, accounts that already have a valid code are skipped. Two instructors can then issue codes at
 /// the same time without invalidating each other's codes.
 ///
-/// The response lists the people in request order. Each `code` field is empty, because only the API layer knows the
-/// codes.
+/// The response lists the people in the same order as the request. Each `code` field is empty, because only the API
+/// layer knows the codes.
 pub(crate) fn set_codes(tx: &mut Tx<'_, '_>, request: &SetCodes) -> Result<IssueCodesResponse> {
     let issuer = Issuer::new(tx.store, &tx.actor, &request.course)?;
     let mut response = IssueCodesResponse::default();
@@ -95,8 +95,8 @@ fn set_code(
     })
 }
 
-/// Returns the ids of the users for whom the API layer should generate codes, and a response with counts of the users
-/// who were skipped. Refuses the request if `set_codes` would refuse it.
+/// Returns the ids of the users for whom the API layer should generate codes. Also returns a response that counts the
+/// skipped users. Refuses the request if `set_codes` would refuse it.
 ///
 /// If the request names no users, this selects the course's invited members who have never activated their account.
 /// Members who have a valid code are skipped unless `renew` is set.
@@ -178,10 +178,10 @@ impl Issuer {
 
     /// Returns true if the account is an invited member of the course that has never been activated.
     ///
-    /// If the issuer is an instructor, the account must also have been created by the roster of a course that the
-    /// instructor teaches. The account must have no account rights, and no role in a course that the instructor doesn't
-    /// teach. Otherwise an instructor could take over an administrator's invitee or another course's student, by
-    /// enrolling them and issuing a code.
+    /// If the issuer is an instructor, three more conditions apply. The account must have been created by the roster of
+    /// a course that the instructor teaches. It must have no account rights. It must have no role in a course that the
+    /// instructor doesn't teach. Without these conditions, an instructor could enrol another course's student, or a
+    /// user whom an administrator invited, and then take over the account with a code.
     fn may_issue_in_course(&self, store: &dyn Store, record: &UserRecord) -> Result<bool> {
         let user = record.user.clone().unwrap_or_default();
         let member = store.record(tables::Enrollments, &key2(&self.course_id, &user.user_id))?;

@@ -105,7 +105,7 @@ fn instructor_cannot_reset_privileged_account() {
     }
 }
 
-/// A code would let the instructor read the student's grades in the completed course.
+/// If the instructor could issue a code, they could use it to read the student's grades in the completed course.
 #[test]
 fn instructor_cannot_reset_student_of_other_completed_course() {
     let mut world = world();

@@ -1,7 +1,7 @@
 //! Creating, updating and listing courses. Course creators create courses, and instructors update them.
 //!
 //! A course starts as `unpublished` (visible only to its staff), then becomes `available`, and finally `completed`
-//! (read-only). Instructors can move it one state forward or back.
+//! (read-only). Instructors can move a course to the next or the previous state.
 //!
 //! Deleting a course can't be undone. Instructors can only delete a course that was never published, while admins can
 //! delete any course. A course that contains student work must be completed first, and only an admin can then delete
@@ -96,7 +96,7 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
 }
 
 /// Checks, without changing anything, that the caller could create the course and add content to it. If `add` is set,
-/// checks that the caller could add content to the existing course with that slug.
+/// instead checks that the caller could add content to the existing course that has the requested slug.
 pub fn check_course(view: &View<'_>, request: &CheckCourseRequest) -> Result<CheckCourseResponse> {
     let wanted = request.course.clone().unwrap_or_default();
     if request.add {
@@ -245,8 +245,8 @@ fn require_transition(before: &CourseRecord, to: CourseState, admin: bool) -> Re
     }
 }
 
-/// Refuses to delete a course that has submissions or grades, unless `with_work` is set. That option requires an
-/// administrator and a completed course.
+/// Refuses to delete a course that has submissions or grades, unless `with_work` is set. Only an administrator may set
+/// `with_work`, and only for a completed course.
 fn require_deletable(tx: &Tx<'_, '_>, course: &CourseRecord, with_work: bool) -> Result<()> {
     if with_work {
         tx.actor.require_admin()?;

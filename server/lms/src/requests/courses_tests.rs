@@ -152,7 +152,8 @@ fn update_rejects_stale_revision() {
     assert_eq!(write(&mut world, "Proofs.", None), Ok(3), "a user who names no revision means any");
 }
 
-/// A course counts as published even if it was later unpublished. Deleting a course frees its slug.
+/// A course that was ever published counts as published, even if it is unpublished now. Deleting a course frees its
+/// slug.
 #[test]
 fn only_admins_delete_published_course() {
     let mut world = world();

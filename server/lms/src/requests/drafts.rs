@@ -3,8 +3,9 @@
 //! Every save creates a new revision. If a save isn't based on the latest revision, both revisions are kept and the
 //! response reports the conflict, so two devices never overwrite each other.
 //!
-//! The last [`limits::DRAFT_REVISIONS`] revisions are kept. Autosave can create that many in two minutes, so a
-//! conflicting revision is kept longer, until a later save is based on it.
+//! The last [`limits::DRAFT_REVISIONS`] revisions are kept. Autosave can create that many revisions in two minutes, so
+//! a conflicting revision is exempt from this limit. The conflicting revision is kept until a later save is based on
+//! it.
 
 use lectern_proto::internal::v1::{DraftHeadRecord, DraftRevisionRecord};
 use lectern_proto::v1::{self, EventKind};
@@ -68,7 +69,7 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
     for member in team.map_or_else(|| vec![user_id], |team| team.member_user_ids) {
         tx.event(EventKind::Draft, &access.course.course_id, &assignment_id, Audience::User(member));
     }
-    // Leave the text out of the response. The client already has it, and the response is stored for retries.
+    // Leave the text out of the response. The client already has the text, and the response is stored for retries.
     let saved = Some(to_proto(&*tx.store, revision, false)?);
     Ok(v1::SaveDraftResponse {
         saved,
@@ -78,8 +79,8 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
 
 /// Advances `head` to a new revision based on `base`, and returns the numbers of the revisions to delete.
 ///
-/// If `base` isn't the latest revision, the latest revision is added to `apart_revisions`. That revision is then kept
-/// until a later save is based on it.
+/// If `base` isn't the latest revision, the save conflicts with the latest revision. That revision is added to
+/// `apart_revisions`, and is kept until a later save is based on it.
 fn advance_head(head: &mut DraftHeadRecord, base: u64) -> Vec<u64> {
     let previous_latest = head.latest_revision;
     head.latest_revision += 1;

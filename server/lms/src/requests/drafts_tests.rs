@@ -43,7 +43,7 @@ fn conflicting_saves_keep_both_revisions() {
     assert_eq!(save(&mut class, "ada", "from nowhere", 9).unwrap_err(), "INVALID_ARGUMENT");
 }
 
-/// The revision survives any number of other saves, until a save is based on it.
+/// A conflicting revision survives any number of other saves, until a save is based on that revision.
 #[test]
 fn conflicting_revision_is_kept_until_resolved() {
     let mut class = class();

@@ -1,8 +1,8 @@
 //! Enrolments: the role, state and sections of each person in a course.
 //!
-//! An enrolment is `invited` until the user's account is activated, and then becomes `active`. Whichever of these two
-//! states a request asks for, the enrolment gets the state that matches the account. A person who was asked to accept
-//! an invitation stays `invited` until they answer (see `invitations.rs`). A course's `student_count` includes invited
+//! An enrolment is `invited` until the user's account is activated, and then becomes `active`. A request may ask for
+//! either of these states, but the account decides which one the enrolment gets. A person who was asked to accept an
+//! invitation stays `invited` until they answer (see `invitations.rs`). A course's `student_count` includes invited
 //! students, so the count is correct as soon as a roster is imported.
 //!
 //! Every write goes through `write_record`, which updates the count, the index and the audit log, and notifies
@@ -49,7 +49,7 @@ pub(crate) fn enroll(tx: &mut Tx<'_, '_>, request: &EnrollRequest) -> Result<Enr
         course_id: course_id.clone(),
         user_id: user.user_id,
         r#type: kind.into(),
-        // For a user who has never signed in, `state` is already `Invited`, even without `invite`.
+        // If the user has never signed in, `state` is already `Invited`, even when the request doesn't set `invite`.
         state: if request.invite { EnrollmentState::Invited } else { state }.into(),
         more_section_ids: extra_section_ids(tx, &access.course, &section_id, &request.more_sections)?,
         section_id,
@@ -134,8 +134,8 @@ fn require_another_instructor(store: &dyn Store, course: &CourseRecord, user_id:
     refuse(because::last_instructor(&course.slug))
 }
 
-/// Stores a single enrolment. Also updates the rest of the course if the user left or returned, or if their sections or
-/// extra quiz time changed.
+/// Stores a single enrolment. If the user left or returned, or their sections or extra quiz time changed, also updates
+/// the course data that depends on the enrolment.
 pub(crate) fn write(
     tx: &mut Tx<'_, '_>,
     before: Option<&EnrollmentRecord>,
@@ -171,8 +171,8 @@ fn on_extra_time_changed(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeS
     Ok(())
 }
 
-/// Updates the course after students returned or left. The deadlines of returning students are rechecked, because date
-/// changes skipped them while they were away.
+/// Updates the course after students returned or left. The deadlines of returning students are rechecked, because any
+/// date changes made in their absence weren't applied to these students.
 pub(crate) fn on_membership_changed(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
     counts::sync_grading_queue(tx, course_id, students)?;
     let mut returning = BTreeSet::new();
@@ -240,7 +240,7 @@ pub(crate) fn write_record(
     write_audit(tx, &course, before, after, reason)
 }
 
-/// Returns the last time that the user became a student again after leaving the course or holding another role.
+/// Returns when the user last returned to being a student, after having left the course or held another role.
 fn returned_at_ms(tx: &Tx<'_, '_>, before: Option<&EnrollmentRecord>, after: &EnrollmentRecord) -> Option<i64> {
     let was_not_student = before.is_some_and(|before| !enrollment::is_current_student(before));
     let is_returning = was_not_student && enrollment::is_current_student(after);

@@ -136,7 +136,7 @@ fn deleted_enrollment_is_hidden_until_reenrolled() {
 }
 
 #[test]
-fn changes_are_audited_and_require_open_course() {
+fn changes_are_audited_and_require_an_open_course() {
     let mut world = world();
     change(&mut world, "ines", "ada", Some(EnrollmentType::Ta), Some(EnrollmentState::Inactive)).unwrap();
     change(&mut world, "ines", "ada", Some(EnrollmentType::Ta), None).unwrap();
@@ -278,7 +278,7 @@ fn former_student_reads_only_own_work() {
 }
 
 #[test]
-fn limited_lookup_returns_newest_courses() {
+fn lookup_with_a_limit_returns_newest_courses() {
     let mut world = World::new();
     let ada = world.person("ada", AccountRights::default());
     let enrolled = |slug: &str, world: &mut World| {

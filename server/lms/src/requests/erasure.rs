@@ -4,9 +4,9 @@
 //! cleared. Grades, work and audit entries refer to the account by id, so they stay. Drafts are deleted, since only the
 //! user ever saw them.
 //!
-//! A background job goes through the audit log in batches, and replaces the user's names with the pseudonym. A name
-//! that is a short number is not replaced. Such a name reveals little, and replacing it would also destroy other
-//! people's scores in the log.
+//! A background job goes through the audit log in batches, and replaces the user's names with the pseudonym. If one of
+//! the names is a short number, that name is not replaced. Such a name reveals little, and replacing the number would
+//! also destroy other people's scores in the log.
 //!
 //! The job covers the global audit log and the logs of the user's own courses. For a former administrator, it covers
 //! the logs of all courses.
@@ -29,12 +29,12 @@ use crate::store::{Order, StoreExt, levels, limits, tables, validate};
 const BATCH_SIZE: usize = 200;
 /// The display name given to an erased user.
 const ERASED_NAME: &str = "Deleted person";
-/// The number of characters from the end of the account id that are used in the pseudonym.
+/// The pseudonym includes this many characters from the end of the account id.
 const ID_CHARS: usize = 10;
 /// A numeric name with at most this many digits could also be a score, a count or a year, so it is not replaced.
 const SMALL_NUMBER_DIGITS: usize = 5;
-/// Audit actions that record a user's earlier names. The job searches only for current names, so it clears the values
-/// of these entries entirely.
+/// Audit actions that record a user's earlier names. The erasure job can only search for current names, so it clears
+/// the values of entries with these actions entirely.
 const RENAME_ACTIONS: [&str; 4] = ["account.name", "account.email", "account.sis-id", "account.sortable-name"];
 /// Audit actions whose entries hold the user's username or permanent id (subject) at an identity provider.
 const LINKS: [&str; 2] = ["account.link", "account.unlink"];
@@ -80,7 +80,7 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     record.user = Some(user.clone());
     identities::unlink_all(tx, &mut record)?;
     accounts::save(tx, &record);
-    // The mail record can contain an address that the mail server rejected, so delete it too.
+    // The mail record can contain an address that the mail server rejected, so delete that record too.
     if tx.store.contains(tables::MailPeople, &key1(&user.user_id))? {
         tx.delete(tables::MailPeople, key1(&user.user_id));
     }
@@ -129,7 +129,8 @@ fn schedule_batch(tx: &mut Tx<'_, '_>, erasure: ScheduledErasure) {
     let now_ms = tx.now_ms();
     let mut id = key2(&erasure.scope, &erasure.user_id);
     if erasure.everywhere {
-        // Use a distinct job id, since a separate job may be running for this course if the user was enrolled in it.
+        // Give this job a distinct id. If the user was enrolled in this course, another erasure job may already be
+        // running for the course.
         id.push(1);
     }
     let id = blake3::hash(&id);
@@ -190,7 +191,8 @@ fn records_admin_rights(entry: &AuditRecord) -> bool {
 }
 
 fn schedule_next_course(tx: &mut Tx<'_, '_>, erasure: &ScheduledErasure) -> Result<()> {
-    // The global audit log's scope id sorts before every course id, so the job moves from there to the first course.
+    // The scope id of the global audit log sorts before every course id. So after the global log, the job continues
+    // with the first course.
     let next = tx.store.prefix(tables::Courses, &[], Some(erasure.scope.as_bytes()), Order::Ascending, 1)?;
     if let Some((course_id, _)) = next.first() {
         let scope = String::from_utf8_lossy(course_id).into_owned();

@@ -205,7 +205,7 @@ fn accept(
     let dates = team_dates::Dates::of(&*tx.store, &access.course, assignment, user_id)?;
     let dates = dates.for_submission(&team_id);
     stored_files::reassign(tx, &record.file_ids, FileUse::Submission, &assignment.assignment_id)?;
-    // The request keeps its own copy of the text, so the submission's copy adds to the storage used.
+    // The request keeps its own copy of the text, so the submission's copy counts as additional storage.
     let text_bytes = record.text.len() + record.comment.len();
     usage::add_text(tx, &record.course_id, Some(user_id), text_bytes)?;
     let mut submission = SubmissionRecord {
@@ -236,7 +236,7 @@ fn accept(
     Ok((submission, counted))
 }
 
-/// Refuses work that wouldn't count because a newer submission of the student counts instead.
+/// Refuses the late work if the student has a newer submission that would count instead.
 fn require_newest(store: &dyn Store, work: &SubmissionRecord) -> Result<()> {
     match superseding_submission(store, work, submission::user_of(work.submitter.as_ref()))? {
         Some(newer) => refuse(because::newer_work_counts(&newer.attempt)),
@@ -256,8 +256,8 @@ fn members_without_newer(store: &dyn Store, work: &SubmissionRecord) -> StoreRes
     Ok(members)
 }
 
-/// Returns the student's counted submission if it takes precedence over `work`. If both are late, or both are on time,
-/// the newer one takes precedence.
+/// Returns the student's counted submission if it takes precedence over `work`. If that submission and `work` are both
+/// late or both on time, the newer of the two takes precedence.
 fn superseding_submission(
     store: &dyn Store,
     work: &SubmissionRecord,

@@ -158,7 +158,7 @@ fn students_see_only_own_requests() {
 }
 
 #[test]
-fn limits_requests_per_student() {
+fn number_of_requests_per_student_is_limited() {
     let (mut class, _) = class();
     for number in 1..limits::EXTENSION_REQUESTS {
         class.submit("ada", "hw1", &format!("text {number}"), "").unwrap();

@@ -117,7 +117,7 @@ fn apply_row(
         base_revision: row.base_revision,
         reason: request.reason.clone(),
         waive_late,
-        // The folder has a row for each team member, so don't apply this grade to the whole team.
+        // The feedback folder has a row for each team member, so don't apply this grade to the whole team.
         only_this_student: tx.store.contains(tables::TeamAssignments, &key1(&assignment.assignment_id))?,
     };
     let mut after = grades::set_grade(tx, &grade)?.grade;
@@ -183,7 +183,7 @@ pub(crate) fn is_visible_to_staff(view: &View<'_>, access: &CourseAccess, file: 
     Ok(false)
 }
 
-/// Returns true if the feedback file is attached to the caller's own grade, and that grade is visible to them.
+/// Returns true if the feedback file is attached to the caller's own grade, and the caller may see that grade.
 pub(crate) fn is_visible_to_student(view: &View<'_>, access: &CourseAccess, file: &FileRecord) -> Result<bool> {
     let Some(assignment) = lookup::assignment(view.store, &file.course_id, &file.used_by_id)? else {
         return Ok(false);

@@ -75,7 +75,7 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
 }
 
 /// Returns true if the caller submitted the file or received it as feedback. The caller can export such a file even if
-/// the course is now hidden from them.
+/// they can no longer see the course.
 fn is_own_work(view: &View<'_>, file: &FileRecord) -> StoreResult<bool> {
     let course = view.store.record(tables::Courses, &key1(&file.course_id))?;
     let is_submitter = matches!(file.r#use(), FileUse::Submission | FileUse::ExtensionRequest)

@@ -1,7 +1,7 @@
 //! Final-grade overrides: a percentage that an instructor sets in place of the calculated one.
 //!
-//! Staff see an override immediately. The student only sees it once the course is completed, because the grade can
-//! still change until then.
+//! Staff see an override immediately. The student only sees the override once the course is completed, because the
+//! grade can still change until then.
 
 use lectern_proto::internal::v1::{FinalGradeRecord, Words};
 use lectern_proto::v1::{self, EventKind};

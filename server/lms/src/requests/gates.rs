@@ -51,8 +51,8 @@ fn all_gates(store: &dyn Store) -> StoreResult<Vec<Gate>> {
     Ok(records.into_iter().filter_map(|(_, record)| record.gate).collect())
 }
 
-/// Returns the gate if `is_valid` accepts the stored hash of its secret. An unknown gate and a failed check get the
-/// same refusal.
+/// Returns the gate if `is_valid` accepts the stored hash of the gate's secret. The refusal is the same for an unknown
+/// gate and for a rejected hash.
 pub fn authenticate(store: &dyn Store, gate_id: &str, is_valid: impl FnOnce(&[u8]) -> bool) -> Result<Gate> {
     let record = store.record(tables::Gates, &key1(gate_id))?;
     record.filter(|record| is_valid(&record.secret_hash)).and_then(|record| record.gate).ok_or_else(unknown_gate)

@@ -111,7 +111,7 @@ fn gate_sign_in_has_only_student_rights() {
 }
 
 #[test]
-fn adding_key_requires_password_sign_in() {
+fn adding_key_requires_signing_in_with_password() {
     let mut fixture = Fixture::new();
     fixture.sign_in_with_key("key").unwrap();
     fixture.sign_in_with_password("password");
@@ -126,7 +126,7 @@ fn adding_key_requires_password_sign_in() {
     assert_eq!(fixture.world.run::<()>("bob", add_key("ssh-ed25519 AAAA")), Err("INVALID_ARGUMENT".into()));
 }
 
-/// A sign-in ends when its connection closes, its key is removed, it expires, or its gate is removed.
+/// A sign-in ends when it expires, when its connection closes, or when its key or its gate is removed.
 #[test]
 fn sign_in_ends_on_disconnect_removal_or_expiry() {
     let mut fixture = Fixture::new();
@@ -186,8 +186,8 @@ fn ssh_keys_require_gate_and_feature_level() {
     }
 }
 
-/// If an account is linked to an identity provider, its ssh keys only work until its latest sign-in with that provider
-/// expires.
+/// If an account is linked to an identity provider, the account's ssh keys stop working when its latest sign-in with
+/// that provider expires.
 #[test]
 fn key_expires_with_provider_sign_in() {
     const LIFETIME_MS: i64 = 90 * 24 * 3_600_000;

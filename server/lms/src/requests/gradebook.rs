@@ -7,8 +7,8 @@
 //! Totals include both posted and unposted grades, and are calculated by `lectern-grading`. The *current* grade only
 //! counts graded work. The *final* grade counts ungraded work as 0.
 //!
-//! For each student, a page reads the account and the stored gradebook row (`records/gradebook_rows.rs`). Values that
-//! depend on dates are calculated from the assignment's extensions, which are usually few.
+//! Building a page reads each student's account and stored gradebook row (`records/gradebook_rows.rs`). Values that
+//! depend on dates are calculated from the assignment's extensions. There are usually few extensions.
 //!
 //! # CSV format
 //!
@@ -55,7 +55,7 @@ const CSV_ROWS: usize = 100;
 ///
 /// 1. The current percentage, from posted grades only.
 /// 2. The final percentage, as reported to the registrar (see `registrar.rs`).
-/// 3. The name of the final percentage in the grading scheme.
+/// 3. The grade (e.g. a letter) that the grading scheme gives for the final percentage.
 /// 4. The final-grade override, or empty if there is none.
 /// 5. The current percentage, including unposted grades.
 const TOTAL_COLUMNS: [&str; 5] =
@@ -82,8 +82,8 @@ pub fn csv_header(view: &View<'_>, course: &str) -> Result<Vec<u8>> {
 /// Returns the next chunk of CSV rows after the cursor `after`, and the cursor for the following chunk (`None` at the
 /// end).
 ///
-/// Each chunk is read at a different time, so the columns can change during an export. The call is refused if the
-/// current header rows differ from `header`.
+/// Each chunk is read at a different time, so the columns can change during an export. To detect such a change, the
+/// call is refused if the current header rows differ from `header`.
 pub fn csv_page(
     view: &View<'_>,
     course: &str,
@@ -108,8 +108,8 @@ pub(crate) fn student_total(view: &View<'_>, access: &CourseAccess, user_id: &st
     Ok(ledger.total(&totals, final_grade::read(view.store, course_id, user_id)?))
 }
 
-/// Returns a student's scores for calculating totals, whether posted or not. Anonymously graded work counts as
-/// ungraded, because the total would otherwise reveal whose score it is.
+/// Returns a student's posted and unposted scores, for calculating totals. Anonymously graded work counts as ungraded,
+/// because the total would otherwise reveal the student's score for that work.
 fn marks(ledger: &Ledger, row: &Row) -> Vec<Mark> {
     let mark = |assignment: &AssignmentRecord| {
         let cell = row.cell(assignment.number);
@@ -188,7 +188,7 @@ impl<'a> Gradebook<'a> {
     pub(crate) fn csv_header(&self) -> Vec<u8> {
         let mut header: Vec<String> =
             ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"].map(String::from).into();
-        // Canvas's importer identifies this row by its label, indented as in Canvas's own export.
+        // Canvas's importer identifies this row by its label. The label is indented as in Canvas's own export.
         let mut possible: Vec<String> = ["    Points Possible", "", "", "", ""].map(String::from).into();
         for assignment in &self.ledger.assignments {
             header.push(text_cell(&format!("{} ({})", assignment::title(assignment), assignment.slug)));
@@ -231,8 +231,8 @@ impl<'a> Gradebook<'a> {
         })
     }
 
-    /// Returns true if the enrolled user has a gradebook row. That requires a student who is graded in the course and
-    /// whom the caller can see.
+    /// Returns true if the enrolled user has a gradebook row. The user must be a student who receives grades in the
+    /// course, and must be visible to the caller.
     pub(crate) fn has_row(&self, enrollment: &EnrollmentRecord) -> bool {
         enrollment::is_graded_student(enrollment) && self.access.sees(enrollment)
     }
@@ -350,8 +350,8 @@ pub(crate) fn section_names(row: &GradebookRow) -> String {
     [&row.section].into_iter().chain(&row.more_sections).map(String::as_str).collect::<Vec<_>>().join(", ")
 }
 
-/// Returns two cells: the final percentage and its name in the grading scheme. An override takes precedence over the
-/// calculated percentage.
+/// Returns two cells: the final percentage, and the matching grade in the grading scheme (e.g. a letter). An override
+/// takes precedence over the calculated percentage.
 pub(crate) fn final_cells(total: &CourseTotal) -> [String; 2] {
     [percent_cell(total.r#override.or(total.r#final)), text_cell(&total.final_level)]
 }

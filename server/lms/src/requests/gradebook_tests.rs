@@ -139,7 +139,7 @@ Student,ID,SIS User ID,SIS Login ID,Section,\"Essay, part \"\"one\"\" (hw1)\",'=
 
 /// Also checks that the `Current Score` column only counts posted grades.
 #[test]
-fn csv_marks_excused_work_as_ex() {
+fn excused_work_is_written_as_ex_in_csv() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.post_manually = false);
     class.assignment("hw2", 10, |_| {});
@@ -161,7 +161,7 @@ fn csv_marks_excused_work_as_ex() {
 }
 
 #[test]
-fn csv_chunks_list_each_student_once() {
+fn each_student_appears_once_across_csv_chunks() {
     let mut class = Class::new();
     let course_id = class.course_id.clone();
     for number in 0..2 * CSV_ROWS {

@@ -37,7 +37,7 @@ pub(crate) fn set_grade(tx: &mut Tx<'_, '_>, request: &v1::SetGradeRequest) -> R
     set_grade_with_reason(tx, request, None)
 }
 
-/// Sets a grade. If the server passes its own `reason`, that text replaces the reason in the request.
+/// Sets a grade. If the server supplies the `reason` argument, it replaces the reason in the request.
 pub(crate) fn set_grade_with_reason(
     tx: &mut Tx<'_, '_>,
     request: &v1::SetGradeRequest,

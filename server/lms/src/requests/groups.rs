@@ -118,7 +118,8 @@ fn validate_settings(
     let mut ids = Vec::new();
     for name in &settings.never_drop {
         let Some(assignment) = lookup::assignment(store, course_id, name)? else {
-            // Clients send back the whole list when they update a group. Skip assignments that have since been deleted.
+            // Clients send back the whole `never_drop` list when they update a group. Skip assignments that were
+            // deleted after they were added to the list.
             if store.contains(tables::Assignments, &key2(course_id, name))? {
                 continue;
             }

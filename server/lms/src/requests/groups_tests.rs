@@ -132,8 +132,8 @@ fn assignment_cannot_use_unknown_group() {
     run(&mut class, "ines").unwrap();
 }
 
-/// Creates a class where homework weighs 60 % and exams weigh 40 %. The lowest homework score is dropped, but never
-/// `hw1`.
+/// Creates a class where homework weighs 60 % and exams weigh 40 %. The lowest homework score is dropped, but `hw1` is
+/// never dropped.
 fn weighted_class() -> Class {
     let mut class = Class::new();
     let homework = create(&mut class, "ines", "homework", named("Homework")).unwrap();

@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn counts_pending_work_and_unread_items() {
+    fn pending_work_and_unread_items_are_counted() {
         let mut class = Class::new();
         let hw1 = class.assignment("hw1", 10, |_| {});
         let (ada, bob) = (class.ada.clone(), class.bob.clone());

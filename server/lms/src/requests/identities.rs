@@ -4,9 +4,9 @@
 //! sign-in links an account to the person's *subject*, which is their permanent id at the provider. `matching.rs` finds
 //! that account, and `links.rs` has the administrators' commands.
 //!
-//! Somebody else may have had access to the account before, such as an instructor who used its one-time code. The first
-//! sign-in therefore removes the password and revokes all earlier sign-ins, tokens, keys and codes. The last
-//! administrator with a password keeps that password, in case the provider is down.
+//! Somebody else may have had access to the account before it was linked, such as an instructor who used its one-time
+//! code. The first sign-in therefore removes the password and revokes all earlier sign-ins, tokens, keys and codes. As
+//! an exception, if only one administrator still has a password, that password is kept in case the provider is down.
 
 mod matching;
 
@@ -93,8 +93,8 @@ fn has_link_rules(tx: &Tx<'_, '_>) -> bool {
     tx.context.feature_level >= levels::ACCOUNT_LINKS
 }
 
-/// Finds and links the account of a person whose subject isn't linked yet. If the person has no account, creates one if
-/// the claims allow it.
+/// Finds and links the account of a person whose subject (their id at the provider) isn't linked yet. If the person has
+/// no account and the claims allow creating one, creates an account.
 fn link_first_match(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> {
     let find = if has_link_rules(tx) { matching::find } else { matching::find_at_level_9 };
     let mut record = match find(tx.store, claims)? {
@@ -127,8 +127,8 @@ fn create(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> 
     Ok(accounts::create(tx, User { username, name, ..User::default() }, &"first sign-in"))
 }
 
-/// Locks out anyone who had access to the account before it was linked, or who used a password that this sign-in
-/// removes.
+/// Locks out anyone who had access to the account before it was linked. If this sign-in removes the password, also
+/// locks out anyone who signed in with that password.
 fn end_earlier_access(
     tx: &mut Tx<'_, '_>,
     record: &mut UserRecord,
@@ -140,8 +140,8 @@ fn end_earlier_access(
     if is_new && has_password {
         reset_mail_settings(tx, &user.user_id)?;
     }
-    // The email address may belong to someone else: an instructor who put it in the roster, or a person who was linked
-    // by mistake.
+    // The account's email address may belong to someone else. An instructor may have put their own address in the
+    // roster, or the address may come from a person who was linked by mistake.
     let is_doubtful = (has_password && !record.made_by_course_id.is_empty()) || !record.blocked_identities.is_empty();
     let email = account::validate_email(&claims.email).unwrap_or_default();
     if is_new && is_doubtful && !email.is_empty() {
@@ -163,8 +163,8 @@ fn end_earlier_access(
 
 /// Signs out a linked account, so that credentials from before it was linked stop working. The caller saves the record.
 ///
-/// An administrator's password is removed too if it may have been set before they became an administrator, because an
-/// instructor could know that password.
+/// An administrator's password is removed too, if it may date from before the account had admin rights. An instructor
+/// could know such a password.
 pub(crate) fn secure(tx: &mut Tx<'_, '_>, record: &mut UserRecord, reason: &dyn Value) -> Result<()> {
     if is_admin(record) && (record.was_promoted || !record.made_by_course_id.is_empty()) {
         clear_password(record);
@@ -185,8 +185,8 @@ pub(crate) fn revoke_credentials(tx: &mut Tx<'_, '_>, record: &mut UserRecord, r
     Ok(())
 }
 
-/// Revokes an account's tokens and keys. The token that sent the current command is kept, so that administrators don't
-/// lock themselves out.
+/// Revokes an account's tokens and keys. The token that authenticated the current command is kept, so that
+/// administrators don't lock themselves out.
 pub(crate) fn revoke_others(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
     let own = if let Actor::Person { token_id, .. } = &tx.actor { Some(token_id.clone()) } else { None };
     auth::revoke_all(tx, user_id, own.as_deref())
@@ -206,8 +206,8 @@ pub(crate) fn clear_code(record: &mut UserRecord) {
     record.code_expires_at_ms = 0;
 }
 
-/// Removes the password and increments its version. This also rejects sign-ins in progress that have already verified
-/// the old password.
+/// Removes the password and increments the password version. The new version makes any sign-in in progress fail, even
+/// if the old password was already verified.
 fn clear_password(record: &mut UserRecord) {
     if !record.password_hash.is_empty() {
         record.password_hash.clear();
@@ -252,7 +252,7 @@ fn fill_missing_fields(tx: &mut Tx<'_, '_>, user: &mut User, claims: &SignInWith
     Ok(())
 }
 
-/// Returns true if the account has a password, and is not the last administrator with one.
+/// Returns true if the account has a password, unless the account is the only administrator who still has a password.
 fn can_remove_password(store: &dyn Store, record: &UserRecord) -> Result<bool> {
     if record.password_hash.is_empty() {
         return Ok(false);

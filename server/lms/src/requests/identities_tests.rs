@@ -101,7 +101,7 @@ fn account_link_survives_username_change() {
     assert_eq!(sign_in(&mut world, other_provider), Err("NOT_FOUND".into()));
 }
 
-/// Accounts are never matched by email address, and administrators are not matched by username either.
+/// No account is ever matched by email address. An administrator's account also can't be matched by username.
 #[test]
 fn admin_is_matched_only_by_sis_id() {
     let mut world = world();
@@ -128,7 +128,7 @@ fn creates_unknown_users_only_if_enabled() {
 }
 
 #[test]
-fn course_creator_right_follows_group_membership() {
+fn right_to_create_courses_depends_on_group_membership() {
     let mut world = world();
     let staff = SignInWithClaims { groups: vec!["staff".into()], ..claims("uuid-2", "bob", "") };
     let may_create = |user: User| user.rights.unwrap().course_creator;

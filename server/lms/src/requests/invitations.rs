@@ -46,8 +46,8 @@ pub(crate) fn closed_course(view: &View<'_>, course_id: &str) -> Result<Option<v
     }))
 }
 
-/// Returns true if the enrolment is invited or inactive, and its user may know about the course. Unpublished courses
-/// are hidden from students, and deleted courses from everyone.
+/// Returns true if the enrolment is in the invited or inactive state, and the enrolled user is allowed to know about
+/// the course. Unpublished courses are hidden from students, and deleted courses are hidden from everyone.
 fn is_shown(course: &CourseRecord, enrollment: &EnrollmentRecord) -> bool {
     let is_student = enrollment.r#type() == EnrollmentType::Student;
     let is_invited_or_inactive = matches!(enrollment.state(), EnrollmentState::Invited | EnrollmentState::Inactive);

@@ -22,8 +22,8 @@ fn answer(class: &mut Class, who: &str, accept: bool) -> std::result::Result<Enr
     Ok(answered.state())
 }
 
-/// Returns two lists: the courses that a user can open, and the courses that they can't open, each with its enrolment
-/// state.
+/// Returns two lists: the courses that a user can open, and the courses that the user can't open. The second list
+/// includes the enrolment state for each course.
 fn courses(class: &Class, who: &str) -> (Vec<String>, Vec<(String, EnrollmentState)>) {
     let home = class.world.query(who, |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     let open = home.courses.into_iter().map(|course| course.slug).collect();

@@ -1,7 +1,7 @@
 //! Administrators' commands for the links between accounts and identity providers.
 //!
-//! A command for a whole provider handles one batch of accounts and returns a page token, so that no single entry
-//! stalls the Raft log.
+//! A command that affects all links to a provider handles only one batch of accounts, and returns a page token for the
+//! next batch. This way, no single log entry stalls the Raft log.
 
 use lectern_proto::internal::v1::{Identity, UserRecord};
 use lectern_proto::v1::{self, UserState};
@@ -76,7 +76,7 @@ pub(crate) fn link_account(tx: &mut Tx<'_, '_>, request: &v1::LinkAccountRequest
 
 /// Validates a request and returns the link that it asks for.
 fn requested_link(request: &v1::LinkAccountRequest, now_ms: i64) -> Result<Identity> {
-    // Providers' names are compared byte by byte, so the normalised results are not used.
+    // Only validate these values, and discard the normalised results. Names from providers are compared byte by byte.
     validate::line("provider", &request.provider)?;
     validate::optional_line("subject", &request.subject)?;
     validate::optional_line("username", &request.username)?;
@@ -119,11 +119,11 @@ fn unlink_and_block(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str
     Ok(())
 }
 
-/// Removes a link, along with the rights and details that it gave the account. Returns the removed link. The caller
-/// saves the record.
+/// Removes a link, along with the rights and details that the account got through the link. Returns the removed link.
+/// The caller saves the record.
 ///
-/// The linked person could have created tokens and keys, so all tokens and keys are revoked. A password or a one-time
-/// code is kept, because a link can't create those.
+/// The linked person could have created tokens and keys, so all tokens and keys are revoked. The account's password and
+/// one-time code are kept, because a link can't be used to create them.
 fn unlink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str, reason: &str) -> Result<Option<Identity>> {
     let Some(identity) = identities::take_link(tx, record, provider)? else { return Ok(None) };
     let before = record.user.clone().unwrap_or_default();
@@ -148,8 +148,8 @@ fn unlink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str, reason: 
     Ok(Some(identity))
 }
 
-/// Makes all links to a provider pending, so that each link gets a new subject when its person next signs in. Existing
-/// sign-ins stay valid.
+/// Makes all links to a provider pending. Each link then gets a new subject (the person's id at the provider) when the
+/// linked person next signs in. Existing sign-ins stay valid.
 pub(crate) fn link_provider(
     tx: &mut Tx<'_, '_>,
     request: &v1::LinkProviderRequest,
@@ -182,7 +182,8 @@ fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, re
         link::describe(current)
     } else {
         let pending = Identity { provider: to.into(), subject: String::new(), ..old };
-        // If the provider has reused a username, the account that used it most recently gets the index row.
+        // If the provider has reused a username, the index row points to the account that used the username most
+        // recently.
         let rival = link::by_pending_username(tx.store, to, &pending.username)?;
         let rival = rival.as_ref().and_then(|rival| link::find(rival, to));
         let after = link::describe(&pending);
@@ -201,8 +202,8 @@ fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, re
     Ok(true)
 }
 
-/// Removes all links to a provider. Nobody is blocked, so each person's next sign-in is matched to an account as if it
-/// were their first.
+/// Removes all links to a provider. Nobody is blocked. When a person next signs in, they are matched to an account in
+/// the same way as on a first sign-in.
 pub(crate) fn unlink_provider(
     tx: &mut Tx<'_, '_>,
     request: &v1::UnlinkProviderRequest,

@@ -16,8 +16,8 @@ const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPmS5+fRlSpabjp17G0poCFQo
 const ADMIN: AccountRights =
     AccountRights { admin: true, course_creator: false, operator: false, tutor: false, runner: false };
 
-/// A fixture with the administrator root, the instructor ines, and alma (SIS id 4711), who was invited by ines's
-/// roster.
+/// A fixture with three users: the administrator root, the instructor ines, and alma (SIS id 4711). Alma was invited by
+/// the roster of ines's course.
 struct Campus {
     world: World,
 }
@@ -79,8 +79,8 @@ impl Campus {
         self.world.run("", Body::ActivateAccount(request))
     }
 
-    /// Activates an account with a sign-in called `holder`. That sign-in then creates the token `script` and adds an
-    /// ssh key.
+    /// Activates an account and names the resulting sign-in `holder`. Then uses that sign-in to create the token
+    /// `script` and add an ssh key.
     fn take_over(&mut self, username: &str) {
         self.issue_code("root", username).unwrap();
         self.use_code(username, "holder").unwrap();
@@ -223,7 +223,8 @@ fn provider_sign_in_revokes_sign_ins_made_with_password() {
     assert_eq!(campus.access("holder"), [false; 3]);
 }
 
-/// The last administrator with a password normally keeps it. Here, the account's previous holder knows the password.
+/// If only one administrator has a password, that password is normally kept. Here it must be removed, because the
+/// account's previous holder knows it.
 #[test]
 fn promoted_admin_loses_password() {
     let mut campus = Campus::new();
@@ -247,7 +248,7 @@ fn sis_id_alone_cannot_link_an_account_in_use() {
 }
 
 #[test]
-fn rejects_id_and_username_that_match_different_accounts() {
+fn rejects_sign_in_when_id_and_username_match_different_accounts() {
     let mut campus = Campus::new();
     campus.create("otto", "");
     campus.assert_refused(person("otto", "4711"));
@@ -289,7 +290,7 @@ fn unlinking_locks_out_wrongly_linked_person() {
 }
 
 #[test]
-fn export_has_link_details() {
+fn exported_data_includes_details_of_link() {
     let mut campus = Campus::new();
     campus.sign_in_as("owner", person("alma", "4711")).unwrap();
     let request = v1::ListOwnRecordsRequest::default();
@@ -392,7 +393,7 @@ fn bad_links_are_refused() {
 }
 
 #[test]
-fn commands_need_an_admin_and_level_10() {
+fn commands_require_an_admin_and_feature_level_10() {
     let mut campus = Campus::new();
     for body in [
         Body::LinkAccount(v1::LinkAccountRequest::default()),
@@ -434,7 +435,7 @@ fn relink_moves_old_links_to_a_new_issuer() {
 }
 
 #[test]
-fn id_alone_cannot_relink_an_admin_or_when_username_is_taken() {
+fn relinking_by_id_alone_is_refused_for_admin_or_taken_username() {
     let events: [fn(&mut Campus); 2] =
         [|campus| campus.update("alma", promote()), |campus| campus.create("a.smith", "")];
     for event in events {
@@ -470,7 +471,8 @@ fn unlink_provider_works_in_batches() {
     assert_eq!(campus.sign_in(person("u0", "")).unwrap(), "u0");
 }
 
-/// Release 0.2.0 left an account's previous holder signed in after linking. Each of these events signs that holder out.
+/// After linking an account, release 0.2.0 left the account's previous holder signed in. Each event in this test must
+/// sign that holder out.
 #[test]
 fn previous_holder_of_account_with_old_link_is_signed_out() {
     let events: [fn(&mut Campus); 3] = [
@@ -515,7 +517,7 @@ fn old_link_fails_after_id_is_corrected() {
 
 /// LDAP reports no SIS id by default, so there is no way to distinguish employee 4711 from student 4711.
 #[test]
-fn old_link_without_id_needs_username() {
+fn old_link_requires_matching_username_when_sis_id_is_missing() {
     let mut campus = Campus::new();
     campus.create("bob", "4712");
     campus.sign_in_at_level_9("bob", person("bob", "4712"));
@@ -539,7 +541,7 @@ fn email_from_wrong_old_link_is_replaced_when_owner_signs_in() {
 }
 
 #[test]
-fn level_9_stores_no_new_fields() {
+fn new_fields_are_not_stored_at_feature_level_9() {
     let mut campus = Campus::new();
     campus.take_over("alma");
     campus.world.set_feature_level(9);

@@ -49,7 +49,7 @@ pub fn get_mail_settings(view: &View<'_>, _: &v1::GetMailSettingsRequest) -> Res
 
 fn settings(view: &View<'_>) -> Result<v1::MailSettings> {
     let user_id = &view.actor.user()?.user_id;
-    // Read the address from the store. The actor was loaded before the command ran, so it may be stale.
+    // Read the address from the store. The actor was loaded before the command ran, so the actor's copy may be stale.
     let address = lookup::user(view.store, user_id)?.and_then(|record| record.user).unwrap_or_default().email;
     let person = mail::person(view.store, user_id)?;
     let is_refused = !address.is_empty() && person.refused_address == address;
@@ -61,8 +61,8 @@ fn settings(view: &View<'_>) -> Result<v1::MailSettings> {
     })
 }
 
-/// Returns the addresses that the mail server refused, unless the account's address has since changed. Only
-/// administrators can list them.
+/// Returns the addresses that the mail server refused. An address is omitted if its account now has a different
+/// address. Only administrators can make this request.
 pub fn list_refused_addresses(
     view: &View<'_>,
     request: &v1::ListRefusedAddressesRequest,
@@ -104,8 +104,8 @@ pub fn count_refused_addresses(store: &dyn Store) -> StoreResult<usize> {
     Ok(refused)
 }
 
-/// Records the emails that the leader has sent, and removes the marks (pending mail tasks) that the leader has
-/// finished. A mark is kept if it changed after the leader read it.
+/// Records the emails that the leader has sent, and removes the marks for the mail tasks that the leader has finished.
+/// A mark is the stored record of a pending task. If a mark changed after the leader read it, the mark is kept.
 pub(crate) fn note_mail(tx: &mut Tx<'_, '_>, request: &NoteMail) -> Result<()> {
     if request.begins && mail::since_ms(&*tx.store)?.is_none() {
         let since_ms = tx.now_ms();

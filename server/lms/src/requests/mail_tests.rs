@@ -139,7 +139,7 @@ fn unread_staff_answer_causes_email() {
 
 /// The email's subject line would name both students in the similarity case.
 #[test]
-fn email_about_similarity_case_requires_access_to_case() {
+fn email_about_similarity_case_is_sent_only_to_users_with_access() {
     let mut class = class();
     let case = v1::CreateThreadRequest {
         course: "cs101".into(),
@@ -184,7 +184,7 @@ fn reminder_is_sent_one_day_before_due() {
 
 /// A refused address gets no email until the user's address changes.
 #[test]
-fn no_email_after_opt_out_or_refused_address() {
+fn email_is_not_sent_after_opt_out_or_to_refused_address() {
     let mut class = class();
     class.assignment("hw1", 10, |it| (it.post_manually, it.due_at_ms) = (false, None));
     let set = |class: &mut Class, kinds: &[MailKind], off| -> RunResult<Vec<MailKind>> {

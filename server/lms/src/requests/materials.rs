@@ -197,7 +197,8 @@ pub fn get_material(view: &View<'_>, request: &v1::GetMaterialRequest) -> Result
     Ok(v1::GetMaterialResponse { material: Some(to_proto(view, &access, material)?) })
 }
 
-/// Returns the materials of a course, or of one module, that the caller may see, in order.
+/// Returns a sorted list of the materials in a course or in one module. Only includes materials that the caller may
+/// see.
 pub fn list_materials(view: &View<'_>, request: &v1::ListMaterialsRequest) -> Result<v1::ListMaterialsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;

@@ -85,7 +85,7 @@ fn watchers_are_notified_at_release_time() {
     let material = create(&mut class, "a.pdf", |request| request.release_at_ms = Some(soon)).unwrap();
     let creation_event = class.world.events.iter().find(|event| event.kind == EventKind::Material).unwrap();
     assert_eq!(creation_event.audience, Audience::Staff);
-    // Postponing the release leaves a stale schedule entry, which must not send an event when it comes due.
+    // Postponing the release leaves a stale entry in the schedule. No event may be sent when that entry comes due.
     let moved = Some(soon + HOUR_MS);
     update(
         &mut class,

@@ -1,9 +1,9 @@
 //! Notifications: recent events that concern a user, and whether the user has read them.
 //!
 //! Notifications are not stored, so posting grades for ten thousand students doesn't write ten thousand notifications.
-//! They are derived from the existing records, which already have timestamps. Only the time when a user read a
-//! notification is stored, and the notification is unread if its event is newer than that time. Notifications expire
-//! after [`MAX_AGE_MS`].
+//! Instead, notifications are derived from the existing records, which already have timestamps. The only stored value
+//! is the time when a user read a notification. The notification is unread if its event is newer than that time.
+//! Notifications expire after [`MAX_AGE_MS`].
 
 mod checkers;
 pub(crate) mod fresh;
@@ -57,8 +57,8 @@ pub fn list_notifications(
     Ok(v1::ListNotificationsResponse { notifications, next_page_token: last.unwrap_or_default() })
 }
 
-/// Returns a course's unread notifications for the home screen. Students get notifications about their coursework, and
-/// staff about the grading assigned to them.
+/// Returns a course's unread notifications for the home screen. Students get notifications about their coursework.
+/// Staff get notifications about the grading assigned to them.
 pub(crate) fn unread(
     view: &View<'_>,
     access: &CourseAccess,

@@ -83,7 +83,7 @@ fn notifies_when_grade_is_posted_or_changed() {
 }
 
 #[test]
-fn date_change_notifies_only_affected_students() {
+fn only_affected_students_are_notified_of_date_change() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     update(&mut class, |settings| settings.description = "Sort a list.".into());

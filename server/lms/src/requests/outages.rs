@@ -2,8 +2,8 @@
 //!
 //! The cluster records the periods when it had no leader (`rules/outage.rs`). A deadline within such a period
 //! automatically moves to the end of the period (`records/dates.rs`). An instructor can grant more time with an outage
-//! extension. The extension moves the dates that fell during the outage or soon after it, in both assignments and their
-//! overrides.
+//! extension. The extension moves the dates that fell during the outage or soon after the outage. It moves such dates
+//! in assignments and in their overrides.
 //!
 //! The old and new value of each moved date are stored. As a result, repeating an extension changes nothing, a longer
 //! extension counts from the original date, and a date that was edited in the meantime is left alone.
@@ -30,8 +30,8 @@ use prost::Message as _;
 
 /// The maximum extra time for one outage (four weeks).
 const MAX_EXTRA_SECONDS: u32 = 28 * 24 * 60 * 60;
-/// The maximum number of assignments and overrides that one extension may change. Applying this many takes well under a
-/// second.
+/// The maximum number of assignments and overrides that one extension may change. Applying this many changes takes well
+/// under a second.
 const MAX_MOVED: usize = 1_000;
 /// The maximum number of overrides to scan for one extension.
 const MAX_OVERRIDES: usize = 20_000;
@@ -187,8 +187,8 @@ impl Plan {
     }
 
     fn add_overrides(&mut self, store: &dyn Store, window: &Window, assignment: &AssignmentRecord) -> Result<()> {
-        // If an override doesn't set a date, it inherits the assignment's date, including the move planned for that
-        // date.
+        // If an override doesn't set a date, the override inherits the assignment's date. If the plan moves the
+        // assignment's date, use the new value.
         let moved = self.moves.last().filter(|last| last.summary.assignment_id == assignment.assignment_id);
         let moved = moved.map(|moved| moved.summary.clone()).unwrap_or_default();
         let own = Dates::of_assignment(assignment);
@@ -248,7 +248,7 @@ impl Window {
     /// moves.
     ///
     /// `in_effect` holds the `own` dates, with each unset date filled in from the assignment. `inherited_due_moves` is
-    /// true if the due date is inherited and the assignment's due date moves.
+    /// true if the due date is inherited from the assignment, and this extension moves that due date.
     fn move_dates(
         &self,
         store: &dyn Store,
@@ -260,7 +260,7 @@ impl Window {
         let due = self.move_date(store, own.due, before.due_from_ms, before.due_to_ms)?;
         let mut lock = self.move_date(store, own.lock, before.lock_from_ms, before.lock_to_ms)?;
         let (final_due, final_lock) = (due.or(in_effect.due), lock.or(in_effect.lock));
-        // If the due date moves past the closing date, move the closing date with it.
+        // If the due date moves past the closing date, move the closing date to the new due date.
         if (due.is_some() || inherited_due_moves) && final_lock.is_some() && final_lock < final_due {
             lock = final_due;
         }
@@ -287,7 +287,7 @@ impl Window {
     }
 
     /// Returns the new value of a date, or `None` if it doesn't move. If an earlier extension for the same outage moved
-    /// the date, `from` and `to` are its values before and after that move.
+    /// the date, `from` is the date before that move and `to` is the date after it.
     fn move_date(
         &self,
         store: &dyn Store,

@@ -8,8 +8,8 @@ use super::*;
 
 const HOUR: u32 = 3_600;
 
-/// Returns a class whose cluster had no leader from 12:00 to 14:00, and the timestamp of 12:00. `hw1` was due at 13:00,
-/// `hw2` at 15:00, and `hw3` is due two days later.
+/// Returns a class and the timestamp of 12:00. The class's cluster had no leader from 12:00 to 14:00. `hw1` was due at
+/// 13:00, `hw2` at 15:00, and `hw3` is due two days later.
 fn class() -> (Class, i64) {
     let mut class = Class::new();
     let noon = class.world.now_ms;
@@ -85,7 +85,8 @@ fn extension_matches_plan_and_is_idempotent() {
     let (mut class, noon) = class();
     let asked = extension(noon, 24, 2);
     let planned = plan(&class, "ines", asked.clone()).unwrap();
-    // A date during the outage first moves to one minute after the outage ends. The two extra hours count from there.
+    // A date that fell during the outage first moves to one minute after the outage ends. The two extra hours are added
+    // to that time.
     let expected = [assignment_change("hw1", 241, 300), assignment_change("hw2", 300, 300)];
     assert_eq!(moved(&planned.moved, noon), expected);
     let done = extend(&mut class, "ines", asked.clone(), &planned.digest).unwrap();
@@ -118,7 +119,7 @@ fn extension_skips_manually_edited_date() {
 }
 
 #[test]
-fn extension_moves_override_dates() {
+fn dates_of_overrides_are_moved_by_extension() {
     let (mut class, noon) = class();
     let at = |minutes: i64| Some(OverriddenDate { at_ms: Some(noon + minutes * 60_000) });
     // Ada has her own due date and inherits the assignment's closing date. Bob is excused.

@@ -5,9 +5,9 @@
 //! override takes precedence over their section's override. A team member's override applies to the whole team, but
 //! excusing a member excuses only that member (`records/team_dates.rs`).
 //!
-//! Only students can be excused, and being excused takes precedence over all other settings: the assignment doesn't
-//! count towards their grade, is not marked missing, and no submission is expected. Only `dates.rs` computes the
-//! effective dates.
+//! Only students can be excused, not sections. Being excused takes precedence over all other settings: the assignment
+//! doesn't count towards the student's grade, it is not marked missing, and no submission is expected. The effective
+//! dates are computed only in `dates.rs`.
 
 use std::collections::BTreeSet;
 
@@ -114,8 +114,8 @@ pub fn list_overrides(view: &View<'_>, request: &v1::ListOverridesRequest) -> Re
     access.require_staff()?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     if anonymous::is_active(&assignment) {
-        // Overrides could identify students during anonymous grading: a submission that arrived a day after the others
-        // belongs to the student with an extra day.
+        // Overrides could identify students during anonymous grading. For example, a submission that arrived a day
+        // after the others would belong to the student who has an extra day.
         access.require_instructor()?;
     }
     let page = PageRequest::new(request.page_size, &request.page_token)?;
@@ -162,7 +162,7 @@ impl Target {
         if let Self::Student(student) = self { &student.user_id } else { "" }
     }
 
-    /// Returns the affected student's id, or `None` for a section, where any student may be affected.
+    /// Returns the id of the affected student. Returns `None` for a section's override, which may affect any student.
     fn students(&self) -> Option<BTreeSet<String>> {
         match self {
             Self::Student(student) => Some(BTreeSet::from([student.user_id.clone()])),
@@ -269,8 +269,8 @@ fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: OverrideRe
 
 /// Returns a student's quiz time limit, including all extra time. Returns 0 if `user_id` is empty or there is no limit.
 fn time_limit_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
-    // Responses are stored with their idempotency key, so they must stay the same below feature level
-    // `EXTRA_TIME_ADDS_UP`.
+    // Responses are stored with their idempotency key, so they are part of the state. Below feature level
+    // `EXTRA_TIME_ADDS_UP`, the response must therefore match the response of older releases.
     if user_id.is_empty() || !quiz::is_quiz(assignment) || store.feature_level()? < levels::EXTRA_TIME_ADDS_UP {
         return Ok(0);
     }

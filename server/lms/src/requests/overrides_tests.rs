@@ -68,7 +68,7 @@ fn cell(class: &Class, row: usize) -> v1::GradebookCell {
 }
 
 #[test]
-fn each_date_of_student_override_wins_over_section_override() {
+fn override_for_student_wins_over_override_for_section_per_date() {
     let mut class = class();
     let now_ms = class.world.now_ms;
     let later = OverrideSettings { due: Some(at(now_ms + 5 * HOUR_MS)), ..OverrideSettings::default() };
@@ -125,7 +125,7 @@ fn excused_work_is_not_missing_or_counted() {
 }
 
 #[test]
-fn recreated_override_rejects_old_revision() {
+fn old_revision_is_rejected_after_override_is_recreated() {
     let mut class = class();
     let old_revision = excuse(&mut class, 0, true).revision;
     excuse(&mut class, old_revision, false);
@@ -134,7 +134,7 @@ fn recreated_override_rejects_old_revision() {
     assert_eq!(set(&mut class, "ines", stale).unwrap_err(), "STALE_REVISION");
 }
 
-/// Only instructors may set overrides, and a stale revision can't overwrite an existing override.
+/// Only instructors may set overrides. A request with a stale revision can't overwrite an existing override.
 #[test]
 fn set_override_is_validated_and_audited() {
     let mut class = class();

@@ -1,11 +1,11 @@
 //! Receipts: their content, and the keys that sign them.
 //!
-//! The state stores each key's public key and a salt. Nodes derive the private key from the salt and the cluster
-//! secret, so stored, logged or backed-up data is not enough to sign a receipt.
+//! For each signing key, the state stores the public key and a salt. Nodes derive the private key from the salt and the
+//! cluster secret. Data from the store, the log or a backup is therefore not enough to sign a receipt.
 //!
 //! Receipts are signed with the newest key. The leader creates the first key. The leader also creates a new key if the
-//! state was restored from another cluster's backup, or if a node has left the cluster with the secret and the salt on
-//! its disk. Administrators can rotate the key.
+//! state was restored from another cluster's backup, or if a node has left the cluster. That node's disk still holds
+//! the cluster secret and the salt. Administrators can rotate the key.
 //!
 //! The salt must never leave the nodes, because other secrets are derived from it too.
 
@@ -38,7 +38,7 @@ pub struct ReceiptData {
     pub key: ReceiptKeyRecord,
 }
 
-/// Returns the current key's salt, followed by the previous key's salt if that key was retired after `since_ms`.
+/// Returns the current key's salt. If the previous key was retired after `since_ms`, its salt is returned second.
 pub fn salts(store: &dyn Store, since_ms: i64) -> StoreResult<Vec<Vec<u8>>> {
     let latest = store.records(tables::ReceiptKeys, &[], None, Order::Descending, 2)?;
     let is_valid = |key: &ReceiptKeyRecord| key.retired_at_ms.is_none_or(|retired_at_ms| retired_at_ms > since_ms);

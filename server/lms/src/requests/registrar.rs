@@ -19,7 +19,7 @@ const HEADER: [&str; 6] = ["sis_user_id", "login_id", "full_name", "section", "f
 /// Returns the final grades as CSV.
 ///
 /// Fails if anonymous grading hides any scores from the caller. Also fails if a student has no SIS id, unless
-/// `without_others` is set to leave such students out.
+/// `without_others` is set. With that option, such students are left out.
 pub fn get_final_grades(view: &View<'_>, request: &v1::GetFinalGradesRequest) -> Result<v1::GetFinalGradesResponse> {
     CourseAccess::open(view.store, view.actor, &request.course)?.require_instructor()?;
     let mut sheet = Gradebook::open(view, &request.course)?;

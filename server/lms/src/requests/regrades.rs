@@ -1,16 +1,16 @@
 //! Regrade requests: a student asks the staff to review a posted grade, or one of its rubric criteria.
 //!
-//! A request is a private thread plus a decision (docs/decisions/0027). The request uses the thread's messages and read
-//! markers, so notifications about the request can't get lost. The request is assigned to the person who graded the
-//! work or the criterion. It goes to the course's instructors instead if there is no grader, if the grader leaves the
-//! staff, or if the grader can't see all affected students.
+//! A request is a private thread plus a decision (docs/decisions/0027). The request uses the thread's messages and
+//! unread tracking, so notifications about the request can't get lost. The request is assigned to the person who graded
+//! the work or the criterion. The request is assigned to the course's instructors instead if there is no grader, if the
+//! grader leaves the staff, or if the grader can't see all affected students.
 //!
 //! A request is active until it is granted, denied or withdrawn. That outcome is final. A granted request shows the old
 //! and the new score.
 //!
 //! If a team shares a grade, any member can request a regrade for the whole team. All members can read and reply to the
-//! request, and all of them get the new score. Only the requester can withdraw it. A request about an individual grade
-//! affects only that student.
+//! request, and all of them get the new score. Only the requester can withdraw the request. A request about an
+//! individual grade affects only the student who has that grade.
 //!
 //! This file has the commands. The queries are in `regrades/queries.rs`.
 
@@ -173,7 +173,7 @@ fn require_can_request(
 
 /// Grants or denies a regrade request. Only the assignee or an instructor can decide.
 ///
-/// To grant it, the caller must pass a new score or have changed the grade already.
+/// To grant the request, the caller must either pass a new score or have changed the grade already.
 pub(crate) fn decide_regrade(
     tx: &mut Tx<'_, '_>,
     request: &v1::DecideRegradeRequest,
@@ -213,7 +213,7 @@ pub(crate) fn decide_regrade(
 
 /// Sets the regraded score through the normal grading path, keeping the feedback and the attempt.
 ///
-/// Like the disputed score, `score` is the score after the late deduction, so it isn't reduced again.
+/// `score` already includes the late deduction, as the disputed score did. So the deduction isn't applied again.
 fn set_score(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -242,10 +242,10 @@ fn set_score(
     grades::set_grade_with_reason(tx, &request, Some(&reason)).map(drop)
 }
 
-/// Returns the score that must be entered to leave `score` after the late deduction. Also returns whether to waive the
-/// deduction.
+/// Returns the raw score to enter so that the result after the late deduction equals `score`. Also returns whether to
+/// waive the deduction.
 ///
-/// An existing waiver is kept. Otherwise the deduction is only waived if the score to enter would exceed the maximum.
+/// An existing waiver is kept. A new waiver is only added if the raw score would otherwise exceed the maximum.
 fn score_before_deduction(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -313,8 +313,8 @@ fn is_assignee<'u>(
     Ok(if is_routed { routed_to == view.actor.user_id() } else { access.is_instructor() })
 }
 
-/// Returns true if the user is an active staff member who can see all of the given students. This is required because a
-/// new score applies to all of those students.
+/// Returns true if the user is an active staff member who can see all of the given students. The user must see them
+/// all, because a new score applies to every one of those students.
 fn may_decide<'u>(
     store: &dyn Store,
     access: &CourseAccess,

@@ -77,8 +77,8 @@ fn route(class: &mut Class, who: &str, to: &str) -> std::result::Result<v1::Regr
     Ok(response.thread.unwrap().regrade.unwrap())
 }
 
-/// Returns how many open requests the user sees, and how many are assigned to them. Asserts that the home screen and
-/// the list agree.
+/// Returns how many open requests the user sees, and how many of those are assigned to the user. Asserts that the home
+/// screen and the list of requests show the same counts.
 fn open_counts(class: &Class, who: &str) -> (u32, u32) {
     let home = class.world.query(who, |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     let list = v1::ListRegradesRequest { course: "cs101".into(), mine: true, ..Default::default() };
@@ -101,7 +101,7 @@ fn regrade_seen_by(class: &Class, who: &str) -> v1::Regrade {
 }
 
 #[test]
-fn grader_receives_and_grants_request() {
+fn grader_receives_a_request_and_grants_it() {
     let mut class = class();
     let asked = ask_for_regrade(&mut class, "ada", "").unwrap();
     assert_eq!((&*asked.title, asked.regrade.as_ref().unwrap().routed_to.as_ref()), ("Regrade of hw1", None));
@@ -158,7 +158,7 @@ fn instructors_get_request_when_grader_leaves() {
 }
 
 #[test]
-fn curve_keeps_original_grader_as_assignee() {
+fn request_is_assigned_to_original_grader_after_curve() {
     let mut class = class();
     class.curve("hw1", 1);
     ask_for_regrade(&mut class, "ada", "").unwrap();
@@ -189,7 +189,7 @@ fn only_assignee_or_instructor_can_reassign() {
 
 /// A request needs a posted grade, must not duplicate an active request, and must arrive before the regrade deadline.
 #[test]
-fn rejects_duplicate_unposted_or_late_requests() {
+fn rejects_request_if_duplicate_or_late_or_grade_is_unposted() {
     let mut class = class();
     ask_for_regrade(&mut class, "ada", "").unwrap();
     assert_eq!(ask_for_regrade(&mut class, "ada", "").unwrap_err(), "WRONG_STATE", "one at a time");

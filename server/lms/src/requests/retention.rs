@@ -135,7 +135,8 @@ fn to_proto(store: &dyn Store, course: &CourseRecord) -> StoreResult<v1::Retenti
     })
 }
 
-/// Counts the submissions, threads, people and bytes that deleting a course's or a user's work would affect now.
+/// Previews the deletion of a course's or a user's work. Counts the submissions, threads, people and bytes that the
+/// deletion would affect now.
 pub fn preview_deletion(view: &View<'_>, request: &v1::PreviewDeletionRequest) -> Result<v1::PreviewDeletionResponse> {
     if !request.user.is_empty() {
         view.actor.require_admin()?;

@@ -6,7 +6,8 @@
 //! once, and nothing is imported. A partial import instead refuses only the bad rows. A partial import also merges a
 //! person's rows for several sections into one enrolment.
 //!
-//! People are matched by SIS id or login. A roster import invites new people only if `enrollments.csv` enrols them.
+//! People are matched by SIS id or login. A roster import invites a new person from `users.csv` only if
+//! `enrollments.csv` enrols that person.
 
 pub(crate) mod planner;
 
@@ -145,11 +146,11 @@ pub(crate) struct Member {
     pub(crate) account: Account,
     pub(crate) kind: EnrollmentType,
     pub(crate) state: EnrollmentState,
-    /// The sections that the person will be in. If this is empty, the person keeps their current sections or joins the
-    /// default section.
+    /// The sections that the person will be in. If this list is empty, an existing member keeps their current sections,
+    /// and a new member joins the default section.
     pub(crate) sections: Vec<PlannedSection>,
-    /// The id of the section that the row names, if that section exists. If the row says that the person left, they may
-    /// be leaving only this section.
+    /// The id of the section that the row names, if that section exists. A row that says that the person left may mean
+    /// that they left only this section, not the course.
     pub(crate) left_section: Option<String>,
     /// Whether a TA is limited to their own sections. `None` if the row doesn't say, or isn't for a TA.
     pub(crate) limited: Option<bool>,
@@ -188,7 +189,7 @@ pub(crate) enum Account {
     /// An account to create, given by its index among the rows of `users.csv`.
     New(usize),
     /// A person without an account, identified by the name in the row. Only allowed if the row says that the person
-    /// left.
+    /// left the course.
     Missing(String),
 }
 
@@ -213,8 +214,8 @@ impl Account {
 }
 
 impl Plan {
-    /// Returns the indexes of the `users.csv` rows that describe new people whom the import enrols. Their accounts must
-    /// be created.
+    /// Returns the indexes of the `users.csv` rows for people who have no account yet and whom the import enrols. The
+    /// import must create accounts for these people.
     fn invited(&self) -> BTreeSet<usize> {
         let created = self.members.iter().filter(|member| member.action == ImportAction::Create);
         created.filter_map(|member| if let Account::New(index) = member.account { Some(index) } else { None }).collect()
@@ -267,7 +268,7 @@ fn plan_roster(store: &dyn Store, actor: &Actor, request: &ImportRosterRequest) 
     let sheet = sis::import(&FILE, &request.enrollments_csv, columns)?;
     let id_column = if sheet.missing.contains(&"user_login_id") { "user_id" } else { "user_login_id" };
     sheet.require(&FILE, &[id_column, "role"])?;
-    // A partial import reports bad `users.csv` rows with that file's other rows, so don't repeat them here.
+    // A partial import reports bad `users.csv` rows in its results for that file, so don't repeat those problems here.
     let user_problems = people.problems.iter().filter(|_| !partial).cloned();
     let mut problems: Vec<RowProblem> = user_problems.map(|it| with_file_name(sis_users::FILE, it)).collect();
     let mut planner = Planner::new(store, &access.course, &people, partial)?;
@@ -298,8 +299,8 @@ fn plan_roster(store: &dyn Store, actor: &Actor, request: &ImportRosterRequest) 
     Ok(Plan { course: access.course, people, members, refused: problems })
 }
 
-/// Skips outdated rows. A person who changed sections, or left and came back, has several rows. The first row with the
-/// most active state wins.
+/// Skips outdated rows. A person who changed sections, or left and came back, has several rows. The row with the most
+/// active enrolment state is used. If there is a tie, the first of those rows is used.
 fn skip_outdated_rows(members: &mut [Member]) {
     let mut winning_rows: BTreeMap<PersonKey, (i32, u64)> = BTreeMap::new();
     for member in &*members {
@@ -321,7 +322,8 @@ fn with_file_name(file: &str, problem: RowProblem) -> RowProblem {
     bad_row(problem.line, problem.subject, words::joined(": ", vec![file.to_words(), message]))
 }
 
-/// If the import would leave the course without an instructor, returns a problem for each row that removes one.
+/// If the import would leave the course without an instructor, returns a problem for each row that removes an
+/// instructor.
 fn last_instructor_problems(store: &dyn Store, course: &CourseRecord, members: &[Member]) -> Result<Vec<RowProblem>> {
     let teaches_after =
         |member: &Member| member.kind == EnrollmentType::Instructor && member.state == EnrollmentState::Active;
@@ -357,7 +359,8 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan) -> Result<()> {
             Account::Missing(_) => continue,
         };
         let section_ids = resolve_sections(tx, &plan.course, &member, &mut sections)?;
-        // A person whose enrolment was deleted doesn't get their old section limits back. This matches the preview.
+        // If a person's earlier enrolment was deleted, its section limits are not restored. The preview makes the same
+        // assumption.
         let is_not_deleted = |before: &&EnrollmentRecord| before.state() != EnrollmentState::Deleted;
         let only_section_ids = match (member.limited, member.before.as_ref().filter(is_not_deleted)) {
             (Some(true), _) => section_ids.clone(),
@@ -429,8 +432,8 @@ fn resolve_sections(
     Ok(ids)
 }
 
-/// Adds the member's other existing sections to `ids`, if the importing client is too old to support more than one
-/// section per person.
+/// Adds the member's other current sections to `ids` if the import comes from an old client. Such clients support only
+/// one section per person.
 fn with_unknown_sections(tx: &Tx<'_, '_>, mut ids: Vec<String>, before: Option<&EnrollmentRecord>) -> Vec<String> {
     if let (Some(before), [only]) = (before, ids.as_slice())
         && unknown_fields::is_unknown(tx, "ImportRosterRequest.partial")
@@ -453,7 +456,7 @@ fn ensure_section(tx: &mut Tx<'_, '_>, course: &CourseRecord, section: &PlannedS
     let others = sections::all(&*tx.store, &course.course_id)?;
     let is_taken = others.iter().any(|other| other.name == section.name && other.section_id != id);
     let Some(mut record) = others.into_iter().find(|other| other.section_id == id) else { return Ok(id) };
-    // Only replace a section name that is just the SIS id, so that a name chosen in Lectern is kept.
+    // Replace the section's name only if the current name is just the SIS id. A name chosen in Lectern is kept.
     if record.name == section.sis_id && !is_taken {
         record.name.clone_from(&section.name);
     }

@@ -205,7 +205,7 @@ fn reports_all_bad_rows_and_imports_nothing() {
 }
 
 #[test]
-fn updates_roles_states_and_sections() {
+fn import_updates_the_roles_states_and_sections_of_members() {
     let mut world = world();
     let text = "user_login_id,role,section,status\nada,ta,Lab,\ntom,ta,,inactive\nroot,student,,deleted\n";
     let response = import(&mut world, &roster(text, "")).unwrap();
@@ -373,7 +373,7 @@ fn merges_section_rows_into_one_enrolment() {
 
 /// Also checks that a non-partial import, which older clients send, moves the student back to a single section.
 #[test]
-fn limited_ta_sees_student_in_several_sections() {
+fn limited_ta_sees_student_who_is_in_several_sections() {
     let mut world = world();
     let rows =
         "user_id,role,section_id,limit_section_privileges\nada,student,Lecture,\nada,student,Lab,\ntom,ta,Lab,true\n";

@@ -1,13 +1,14 @@
 //! Search: provides the documents for the search index, and checks the index's results.
 //!
-//! The index is stored outside the replicated state and lags behind it, so its results aren't trusted. Each result
-//! names a document and carries the stamps (version fingerprints) that were indexed, see [`DocumentMeta`].
-//! [`check_candidates`] keeps only the results that the caller may see now and that haven't changed since they were
-//! indexed.
+//! The index is stored outside the replicated state and can be out of date, so its results aren't trusted. Each result
+//! names a document and carries that document's stamps (version fingerprints) from the time of indexing. See
+//! [`DocumentMeta`]. [`check_candidates`] keeps a result only if the caller may see the document now and the document
+//! hasn't changed since it was indexed.
 //!
 //! An assignment's title is visible before the assignment opens, but its text isn't. People's names aren't indexed, so
 //! search can't reveal who asked anonymously. Hidden messages and messages awaiting approval aren't indexed either.
-//! Only the kinds in [`DocumentId`] are read, which excludes quiz questions, solutions, grades and submissions.
+//! Only the kinds of document in [`DocumentId`] are indexed, so quiz questions, solutions, grades and submissions are
+//! not.
 
 use std::collections::BTreeMap;
 
@@ -201,8 +202,8 @@ impl Hits {
             Some(title) if title.page == 0 => **title = hit,
             Some(_) => {
                 let is_known = same_document.iter().any(|it| it.page == hit.page);
-                // Return one hit per thread. Users read a thread as a whole, and a long one would crowd out other
-                // results.
+                // Return one hit per thread. Users read a thread as a whole, and many hits from a long thread would
+                // crowd out other results.
                 let max_hits = if hit.kind() == SearchKind::Thread { 1 } else { MAX_PAGES_PER_DOCUMENT };
                 if hit.page > 0 && !is_known && same_document.len() < max_hits {
                     self.0.push(hit);
@@ -319,8 +320,8 @@ fn is_deleted(store: &dyn Store, course_id: &str) -> StoreResult<bool> {
     Ok(lookup::course(store, course_id)?.is_none_or(|course| course.state() == CourseState::Deleted))
 }
 
-/// Finds a thread by the id that events use. Threads are keyed by number, so this scans the course's threads. The scan
-/// starts with the newest threads, which change most often.
+/// Finds a thread by its id, which is how events refer to threads. Threads are keyed by number, so this scans the
+/// course's threads. The scan starts with the newest threads, which change most often.
 pub(crate) fn find_thread(store: &dyn Store, course_id: &str, thread_id: &str) -> StoreResult<Option<DocumentId>> {
     let (prefix, mut after) = (key1(course_id), None);
     for _ in 0..MAX_THREADS / BATCH_SIZE {
@@ -429,8 +430,8 @@ fn assignment_meta(store: &dyn Store, course_id: &str, id: &str) -> Result<Optio
     let settings = it.settings.clone().unwrap_or_default();
     let visible_to =
         if assignment::is_published(&it) { VisibleTo::ByCourse { from_ms: 0 } } else { VisibleTo::ByStaff };
-    // Use the earliest opening time of any student, including extensions. `check_candidate` checks the caller's own
-    // opening time.
+    // Use the earliest time at which the assignment opens for any student, taking extensions into account.
+    // `check_candidate` later checks whether the assignment has opened for the caller.
     let extensions = extension::of_assignment(store, &it)?;
     let extension_opens = extensions.values().filter_map(|it| it.unlock).map(|unlock| unlock.at_ms.unwrap_or(0));
     let opens = extension_opens.chain([settings.unlock_at_ms.unwrap_or(0)]).min().unwrap_or(0);

@@ -44,7 +44,7 @@ fn create_thread(class: &mut Class, who: &str, title: &str, visibility: ThreadVi
 }
 
 #[test]
-fn hits_respect_current_visibility() {
+fn hits_are_filtered_by_current_visibility() {
     let mut class = Class::new();
     let later = class.world.now_ms + HOUR_MS;
     class.assignment("locked", 1, |it| (it.unlock_at_ms, it.due_at_ms) = (Some(later), Some(later)));

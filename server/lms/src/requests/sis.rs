@@ -38,7 +38,8 @@ pub(crate) struct Sheet {
 }
 
 impl Sheet {
-    /// Refuses the file if any required column is missing. Each one is reported as a problem on the header line.
+    /// Refuses the file if any required column is missing. Each missing column is reported as a problem on the header
+    /// line.
     pub(crate) fn require(&self, file: &dyn Value, required: &[&'static str]) -> Result<()> {
         let rows: Vec<RowProblem> = required
             .iter()
@@ -73,7 +74,7 @@ pub(crate) fn preview_rows(rows: &[ImportedRow]) -> Vec<ImportRow> {
     rows.iter().map(|row| words::import_row(row, words::render)).collect()
 }
 
-/// Renders the rows for a command's response. Since feature level [`levels::PHRASES`], this stores the rows in the
+/// Renders the rows for a command's response. At feature level [`levels::PHRASES`] and above, stores the rows in the
 /// command's outcome instead, and returns an empty list.
 pub(crate) fn response_rows(tx: &mut Tx<'_, '_>, rows: Vec<ImportedRow>) -> Vec<ImportRow> {
     if tx.context.feature_level >= levels::PHRASES {
@@ -85,8 +86,8 @@ pub(crate) fn response_rows(tx: &mut Tx<'_, '_>, rows: Vec<ImportedRow>) -> Vec<
 
 /// Splits a file into its non-blank lines, starting with the header. `file` is the name to show in messages.
 ///
-/// Also accepts semicolons as the delimiter, which spreadsheets use in locales with a decimal comma. The number of
-/// columns is limited, so that callers can report on each column.
+/// Also accepts semicolons as the delimiter, because spreadsheets use them in locales with a decimal comma. The number
+/// of columns is limited, so that callers can report on each column.
 pub(crate) fn lines(file: &dyn Value, bytes: &[u8]) -> Result<Vec<Line>> {
     check_cell_limit(file, bytes)?;
     let lines = parse_lines(file, bytes, true)?;
@@ -108,8 +109,8 @@ fn check_row_limit(file: &dyn Value, lines: &[Line]) -> Result<()> {
     if lines.len() > max + 1 { Err(too_large(file, "rows", max + 1, max).into()) } else { Ok(()) }
 }
 
-/// Parses a file's non-blank lines. Stops one row past the row limit, which is enough to detect that there are too
-/// many.
+/// Parses a file's non-blank lines. Stops one row past the row limit, which is enough to detect that the file has too
+/// many rows.
 fn parse_lines(file: &dyn Value, bytes: &[u8], allow_semicolons: bool) -> Result<Vec<Line>> {
     if bytes.len() > limits::IMPORT_BYTES {
         return Err(too_large(file, "bytes", bytes.len(), limits::IMPORT_BYTES).into());
@@ -197,8 +198,8 @@ fn utf8<'a>(file: &dyn Value, bytes: &'a [u8]) -> Result<&'a str> {
     }
 }
 
-/// Returns each column's position in the header, and adds missing columns to `sheet.missing`. Refuses a column that
-/// appears twice.
+/// Returns each column's position in the header, and adds missing columns to `sheet.missing`. Refuses the file if a
+/// column appears twice.
 fn find_columns(
     file: &dyn Value,
     header: &[String],

@@ -173,8 +173,8 @@ pub(crate) fn ok_or_record<T>(result: Result<T>, problems: &mut Vec<Words>) -> R
 }
 
 impl PlannedUsers {
-    /// Indexes the next row by SIS id and login. Appends an error to `problems` if an earlier row already uses either
-    /// one.
+    /// Indexes the next row by SIS id and login. Appends an error to `problems` if an earlier row has the same SIS id
+    /// or login.
     pub(crate) fn index_next_row(&mut self, user: &User, problems: &mut Vec<Words>) {
         let row_index = self.users.len();
         let indexes =

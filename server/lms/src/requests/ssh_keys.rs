@@ -1,4 +1,4 @@
-//! Users' SSH public keys, which SSH gates use to identify them. Each key belongs to one account.
+//! Users' SSH public keys. SSH gates identify a user by one of these keys. Each key belongs to one account.
 
 use lectern_proto::internal::v1::{SignInWithSshKey, SshKeyRecord};
 use lectern_proto::v1::{self, SshKey, User, UserState};
@@ -50,7 +50,8 @@ pub(crate) fn add_ssh_key(tx: &mut Tx<'_, '_>, request: &v1::AddSshKeyRequest) -
 
 /// Removes a key and ends the sessions that were signed in with it.
 ///
-/// Administrators can remove any user's key, because a user could have added somebody else's public key.
+/// Administrators can remove any user's key. This is needed if a user has added a public key that belongs to somebody
+/// else.
 pub(crate) fn remove_ssh_key(
     tx: &mut Tx<'_, '_>,
     request: &v1::RemoveSshKeyRequest,

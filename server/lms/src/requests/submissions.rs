@@ -1,8 +1,8 @@
 //! Handles pledges and submissions.
 //!
-//! * A *pledge* records the files' digests and the current time before the upload starts, and opens the upload session.
-//!   If the files arrive within the upload window, the pledge's time becomes the submission time, so a slow connection
-//!   doesn't make a student late. The window is extended while chunks keep arriving (`uploads.rs`).
+//! * A *pledge* records the files' digests and the current time before the upload starts. The pledge also opens the
+//!   upload session. If the files arrive within the upload window, the pledge's time becomes the submission time, so a
+//!   slow connection doesn't make a student late. The window is extended while chunks keep arriving (`uploads.rs`).
 //! * A *submission* exists only once all of its data is stored. The same command creates the submission and its files.
 //! * Work sent after the assignment closes is never discarded. It is saved as a late-work request (`extensions.rs`).
 //! * Each submission is a new attempt and never replaces an earlier one. `rules/what_counts.rs` decides which attempt

@@ -12,7 +12,7 @@ use crate::requests::files::open_file;
 
 use super::*;
 
-/// Returns a class whose `hw1` accepts text and files. It opens now, is due in one hour and closes in two.
+/// Returns a class whose `hw1` accepts text and files. `hw1` opens now, is due in one hour and closes in two hours.
 fn class() -> Class {
     class_with(|_| {})
 }
@@ -80,7 +80,7 @@ fn only_owner_and_staff_read_submitted_files() {
 }
 
 #[test]
-fn upload_finished_after_closing_uses_pledge_time() {
+fn pledge_time_is_used_if_upload_ends_after_closing() {
     let mut class = class_with(|settings| settings.lock_at_ms = settings.due_at_ms);
     let files: &[(&str, &[u8])] = &[("a", b"bytes")];
     let pledged_at = class.world.now_ms + HOUR_MS - 60_000;
@@ -210,7 +210,7 @@ fn enforces_submission_type_and_file_limits() {
 }
 
 #[test]
-fn directory_submission_keeps_file_paths() {
+fn file_paths_are_kept_when_directory_is_submitted() {
     let mut class = class_with(|settings| settings.submission_types = vec![SubmissionType::Directory.into()]);
     let files: &[(&str, &[u8])] = &[("src/a.c", b"x"), ("src/b.c", b"y")];
     let request = v1::PledgeRequest {

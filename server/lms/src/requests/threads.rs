@@ -45,7 +45,7 @@ pub(crate) use tutor::{answer_as_tutor, ask_instructor, endorse_answer};
 
 /// The maximum number of messages in a thread.
 const MAX_MESSAGES: u32 = 5_000;
-/// The unread and open counts only include this many of a course's newest threads.
+/// Only this many of a course's newest threads are examined when counting unread messages and open threads.
 const MAX_COUNTED_THREADS: usize = 1_000;
 
 pub(crate) fn create_thread(
@@ -222,7 +222,8 @@ pub(crate) fn mark_read(tx: &mut Tx<'_, '_>, access: &CourseAccess, number: u64,
     Ok(())
 }
 
-/// The caller's unread and open counts for a course's newest threads, shown on the home page.
+/// The caller's counts of unread messages and open threads, shown on the home page. Only a course's newest threads are
+/// counted.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Counts {
     /// The number of visible messages that the caller hasn't read.
@@ -397,7 +398,8 @@ fn visible_author(
 pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> Result<v1::Thread> {
     let assignment_slug = match &*thread.assignment_id {
         "" => String::new(),
-        // Omit the slug if the assignment has been deleted, or is unpublished and the caller isn't staff.
+        // Omit the slug if the assignment has been deleted. Also omit it if the assignment is unpublished and the
+        // caller isn't staff.
         id => lookup::assignment(view.store, &thread.course_id, id)?
             .filter(|assignment| access.is_staff() || assignment::is_published(assignment))
             .map(|assignment| assignment.slug)

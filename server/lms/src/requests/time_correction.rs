@@ -1,9 +1,9 @@
 //! Corrects the cluster time after the nodes' clocks were wrong, and marks the submissions that got a wrong timestamp.
 //!
 //! A submission with a timestamp in the future was really made before the correction, so its timestamp is set to the
-//! time of the correction. Dates that passed too early become upcoming again. Scores for work that was wrongly
-//! considered missing are removed. Other effects are not undone. For example, a quiz attempt that ended too early stays
-//! ended.
+//! time of the correction. Dates that the wrong clocks had already passed are in the future again. If work was wrongly
+//! scored as missing, that score is removed. Other effects are not undone. For example, a quiz attempt that ended too
+//! early stays ended.
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, CorrectTime, CourseRecord, MaterialRecord, ModuleRecord, ScheduleRecord, ScheduledTimeMark,

@@ -10,7 +10,7 @@ use crate::store::keys::key3;
 use crate::store::levels;
 use crate::store::tables::Table;
 
-/// Returns Ada's attempt at `hw1` with this number. 0 selects the attempt that counts.
+/// Returns Ada's attempt at `hw1` with the given number. If the number is 0, returns the attempt that counts.
 fn attempt(class: &Class, attempt: u32) -> Submission {
     let request =
         GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), attempt, ..Default::default() };
@@ -52,7 +52,7 @@ fn submission_records_unconfirmed_clock_time() {
 }
 
 #[test]
-fn unconfirmed_time_is_ignored_below_feature_level() {
+fn unconfirmed_time_is_ignored_below_required_feature_level() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     class.world.set_feature_level(levels::CONFIRMED_TIME - 1);
@@ -121,7 +121,7 @@ fn correction_clears_wrong_late_and_missing_status() {
 
 /// The correction also marks the submissions made since `false_since_ms`.
 #[test]
-fn forward_correction_counts_as_outage() {
+fn moving_time_forward_is_recorded_as_outage() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     let began_ms = class.world.now_ms;

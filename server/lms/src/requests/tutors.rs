@@ -74,8 +74,8 @@ pub fn list_tutors(view: &View<'_>, _request: &ListTutorsRequest) -> Result<List
     Ok(ListTutorsResponse { tutors, ..ListTutorsResponse::default() })
 }
 
-/// Returns the access that the caller delegates to a tutor, which covers one thread or one material. Returns `None` if
-/// the request names no course.
+/// Returns the access that the caller delegates to a tutor. The access covers one thread or one material. Returns
+/// `None` if the request names no course.
 pub fn delegation(view: &View<'_>, request: &ListTutorsRequest) -> Result<Option<Delegation>> {
     let ListTutorsRequest { course, number, material } = request;
     if course.is_empty() {
@@ -132,8 +132,8 @@ pub fn prepare_answer(view: &View<'_>, request: &PrepareAnswerRequest) -> Result
     })
 }
 
-/// Refuses a question if its assignment was unpublished after it was asked. Otherwise the tutor would treat it as a
-/// question about the course material, and give a full explanation.
+/// Refuses a question if staff have unpublished its assignment since the question was asked. Otherwise the tutor would
+/// assume that the question is about the course material, and give a full explanation.
 fn require_not_unpublished(view: &View<'_>, access: &CourseAccess, number: u64) -> Result<()> {
     let thread = threads::visible_thread(view, access, number)?;
     match lookup::assignment(view.store, &access.course.course_id, &thread.assignment_id)? {

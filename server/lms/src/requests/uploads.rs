@@ -3,9 +3,9 @@
 //!
 //! * A session belongs to the user who opened it. The session expires after [`limits::UPLOAD_WINDOW_MS`], but is
 //!   extended while chunks keep arriving.
-//! * Every chunk must be uploaded in full *to this session*. Knowing a digest is not enough, so a student can't claim
-//!   someone else's work with the digest from a receipt. Identical chunks are stored once, but clients can't observe
-//!   this.
+//! * Every chunk must be uploaded in full *to this session*. Knowing a digest is not enough, so a student can't use the
+//!   digest on someone else's receipt to claim that person's work. Identical chunks are stored once, but clients can't
+//!   observe this.
 //! * The declared file sizes count against the quotas as soon as the session opens (`usage.rs`).
 //!
 //! `rules/stored_files.rs` turns a complete session into files.

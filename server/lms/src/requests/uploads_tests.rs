@@ -30,7 +30,7 @@ fn usage_record(class: &Class, user: &str) -> UsageRecord {
 }
 
 #[test]
-fn upload_tracks_missing_chunks() {
+fn missing_chunks_of_upload_are_tracked() {
     let mut class = class();
     let data = bytes(1, 3 * CHUNK_BYTES + 5);
     let upload = class.begin_upload("tom", &[("book.pdf", &data)]).unwrap();
@@ -121,7 +121,7 @@ fn rejects_invalid_file_declarations() {
 }
 
 #[test]
-fn quotas_include_open_uploads() {
+fn unfinished_uploads_are_counted_against_quotas() {
     let mut class = class();
     class.change_course(|course| course.student_quota_bytes = 100);
     class.submit_files("ada", "hw1", &[("a", &[1; 40])]).unwrap();
@@ -137,7 +137,7 @@ fn quotas_include_open_uploads() {
 }
 
 #[test]
-fn open_uploads_are_limited() {
+fn number_of_open_uploads_is_limited() {
     let mut class = class();
     for number in 0..limits::OPEN_UPLOADS {
         class.begin_upload("tom", &[(&format!("{number}"), b"x")]).unwrap();

@@ -11,7 +11,8 @@ use crate::store::keys::{key1, key2};
 use crate::store::words;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
-/// Assigns an anonymous number to a submitter, if the assignment is graded anonymously and they don't have one yet.
+/// Assigns an anonymous number to a submitter who doesn't have one yet. Does nothing unless the assignment is graded
+/// anonymously.
 pub(crate) fn assign_number(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<()> {
     let assignment_id = &*assignment.assignment_id;
     if !anonymous::is_active(assignment) || anonymous::number(&*tx.store, assignment_id, user_id)?.is_some() {

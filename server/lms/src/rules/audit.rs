@@ -37,7 +37,7 @@ pub fn write(tx: &mut Tx<'_, '_>, entry: Entry<'_>) {
 }
 
 /// Writes an audit entry whose subject hides the student's name. The assignment and user ids are stored in hidden
-/// fields, and are empty for an ordinary entry. Other modules should use `anonymity::write_audit`.
+/// fields. For an ordinary entry, both ids are empty. Other modules should use `anonymity::write_audit`.
 pub(crate) fn write_with_hidden_student(tx: &mut Tx<'_, '_>, entry: Entry<'_>, assignment_id: &str, user_id: &str) {
     let audit_id = tx.ids.next_id();
     let [(subject, subject_words), (before, before_words), (after, after_words), (reason, reason_words)] =

@@ -12,7 +12,7 @@ use crate::testing::World;
 use super::*;
 
 #[test]
-fn lists_newest_first_for_authorized_users() {
+fn entries_are_listed_newest_first_for_authorized_users() {
     let mut world = World::new();
     world.person("root", AccountRights { admin: true, ..AccountRights::default() });
     let course_id = world.course("cs101");
@@ -48,7 +48,7 @@ fn lists_newest_first_for_authorized_users() {
 }
 
 #[test]
-fn filters_by_actor_action_text_and_time() {
+fn entries_are_filtered_by_actor_or_action_or_text_or_time() {
     let mut world = World::new();
     for admin in ["root", "rita"] {
         world.person(admin, AccountRights { admin: true, ..AccountRights::default() });
@@ -82,8 +82,8 @@ fn time_filter_finds_out_of_order_entries() {
     let mut world = World::new();
     world.person("root", AccountRights { admin: true, ..AccountRights::default() });
     let begin = world.now_ms;
-    // Entries are listed by descending id. Ids are assigned when requests are made, and times when requests are
-    // applied, so the two orders can differ.
+    // Entries are listed by descending id. An id is assigned when a request is made, but the timestamp is assigned when
+    // the request is applied. So the id order can differ from the time order.
     for (at_ms, subject) in [(begin + 1, "slow"), (begin + 3, "second"), (begin - 1, "before"), (begin + 4, "first")] {
         let audit_id = world.id();
         let record = AuditRecord { audit_id: audit_id.clone(), at_ms, subject: subject.into(), ..Default::default() };

@@ -70,8 +70,8 @@ fn set_queued(tx: &mut Tx<'_, '_>, assignment_id: &str, user_id: &str, is_queued
 
 /// Updates the grading queue after these students left or rejoined a course.
 ///
-/// A student's work is only queued while they are in the course. Their gradebook row remembers which work needs grading
-/// in the meantime.
+/// A student's work is only queued while the student is in the course. While the student is away, their gradebook row
+/// records which work needs grading.
 pub(crate) fn sync_grading_queue(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
     // Keyed by assignment number.
     let mut waiting: BTreeMap<u32, Vec<(&String, bool)>> = BTreeMap::new();

@@ -1,5 +1,5 @@
-//! Rechecks an assignment's students against the current dates. Their work may now be missing, no longer missing, or
-//! less late.
+//! Rechecks each student's work on an assignment against the current dates. The work may now be missing, no longer
+//! missing, or less late.
 //!
 //! Every operation that changes dates calls this module with the affected students. Examples are an extension, a new
 //! due date, a longer grace period, and a move to another section or team. A scheduled job (a sweep) then visits these
@@ -27,7 +27,8 @@ pub(crate) const BATCH: usize = 250;
 /// The maximum number of students plus attempts visited per batch. A batch may exceed this limit to finish its last
 /// student.
 const MAX_WORK: usize = 1_000;
-/// If a date change affects more students than this, the whole course is swept. Two teams fit within the limit.
+/// If a date change affects more students than this, the whole course is swept. The limit is high enough for two full
+/// teams.
 const MAX_LISTED_STUDENTS: usize = 100;
 
 /// Schedules an immediate sweep of students whose dates may have changed, and of their teammates. If `affected` is
@@ -85,8 +86,9 @@ fn schedule_batch(
         after_user_id,
         user_ids,
     };
-    // The plain assignment id may already identify the job that opens the assignment at this time, so add a prefix.
-    // Also include the resume position and the students, so that two sweeps never overwrite each other's job.
+    // The job that opens the assignment may be scheduled for the same time under the plain assignment id, so add a
+    // prefix to this job's id. Also include the resume position and the students, so that two sweeps never overwrite
+    // each other's job.
     let mut id = [b"missing ", assignment.assignment_id.as_bytes(), entry.after_user_id.as_bytes()].concat();
     if !entry.user_ids.is_empty() {
         id.extend_from_slice(blake3::hash(entry.user_ids.concat().as_bytes()).as_bytes());
@@ -103,7 +105,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, entry: &ScheduledRecheck)
     let missing_percent = policy::read(&*tx.store, &entry.course_id)?.policy.and_then(|policy| policy.missing_percent);
     let open = match course.state() {
         CourseState::Available | CourseState::Unpublished => true,
-        // Finish the sweeps that had already started, or were due, when the course was completed.
+        // Finish a sweep if it had already started or become due by the time the course was completed.
         CourseState::Completed => {
             course.completed_at_ms.is_some_and(|at| due_at_ms <= at || !entry.after_user_id.is_empty())
         }

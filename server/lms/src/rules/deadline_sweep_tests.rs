@@ -47,8 +47,8 @@ fn sweeps_many_attempts_in_batches() {
     assert_eq!(count_late(&class, &students), 0);
 }
 
-/// An extension granted just before the course is completed still takes effect. Work that is due after the course is
-/// completed isn't scored as missing.
+/// An extension granted just before the course is completed still takes effect. If the course is completed before the
+/// work is due, the work isn't scored as missing.
 #[test]
 fn completed_course_runs_only_pending_sweeps() {
     let mut class = Class::new();

@@ -63,8 +63,8 @@ pub(crate) struct NewGrade<'a> {
     pub(crate) by_rubric: bool,
     /// Whether the grade is for this team member only.
     pub(crate) is_individual: bool,
-    /// Whether to post the grade if the assignment posts grades automatically. False for recalculations, which keep the
-    /// previous posted state.
+    /// If true, the grade is posted when the assignment uses automatic posting. False for recalculations, which leave
+    /// the grade posted or unposted as it was.
     pub(crate) may_post: bool,
     /// The action to record in the audit trail, such as `grade.set`.
     pub(crate) action: &'a str,
@@ -178,7 +178,8 @@ fn build_record(
     })
 }
 
-/// Removes a grade. Its revision is kept, so that a grader who loaded the removed grade can't overwrite a later one.
+/// Removes a grade but keeps its revision number. A grader who loaded the removed grade therefore can't overwrite a
+/// later grade.
 pub(crate) fn remove(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,

@@ -19,7 +19,7 @@ use crate::store::{Order, Store, StoreError, StoreExt, decode, encode, levels};
 
 /// The number of log entries between two sweeps for expired records.
 const SWEEP_EVERY: u64 = 64;
-/// The number of records that one sweep scans. This is a few times the number created between two sweeps.
+/// The number of records that one sweep scans. This is several times as many records as are created between two sweeps.
 const SWEEP_BATCH: usize = 256;
 /// The key of the only record in [`Table::OutcomeRounds`].
 const ROUND_KEY: &[u8] = b"round";
@@ -83,7 +83,7 @@ pub fn record(
     };
     store.put(tables::Idempotency, key2(actor.user_id(), key), encode(&record));
     if levels::is_below_floor(context.feature_level) {
-        // Until it had raised a new cluster's feature level, the first release also indexed records by time.
+        // The first release also indexed records by time, but only until a new cluster's feature level had been raised.
         store.put(tables::IdempotencyByTime, key3(context.now_ms, actor.user_id(), key), Vec::new());
     }
     // Scanning costs more than deleting, so only sweep occasionally.

@@ -93,7 +93,7 @@ fn sweep(world: &mut World, name: &str) {
 
 /// The first release also indexed records by time.
 #[test]
-fn expiry_deletes_legacy_time_index_rows() {
+fn expired_rows_are_deleted_from_legacy_time_index() {
     let mut world = world();
     world.run_with_key("root", "k", create("listed"));
     let root = crate::store::lookup::user(&world.store, "root").unwrap().unwrap().user.unwrap().user_id;
@@ -108,7 +108,7 @@ fn expiry_deletes_legacy_time_index_rows() {
 
 /// Rounds are separated by a pause of half of `IDEMPOTENCY_MS`.
 #[test]
-fn sweep_round_scans_all_records_in_batches() {
+fn all_records_are_scanned_in_batches_during_a_round() {
     let mut world = world();
     let advance = |world: &mut World, by_ms: i64| {
         world.now_ms += by_ms;

@@ -5,7 +5,7 @@
 //!
 //! The consequences are applied immediately and recorded in the audit trail: a different attempt may count, late days
 //! are refunded, and the late deduction shrinks. The submission's record keeps its original due date and lateness,
-//! because receipts state them.
+//! because both appear on the receipt.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, JudgementRecord, SubmissionRecord, Words};
 use lectern_proto::v1::EventKind;

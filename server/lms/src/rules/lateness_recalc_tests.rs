@@ -10,7 +10,7 @@ use super::*;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 
-/// Sets a late policy with `late_days` free days and a daily deduction of `deduct` hundredths of a percent.
+/// Sets a late policy with `late_days` free days. `deduct` is the daily deduction, in hundredths of a percent.
 fn set_policy(class: &mut Class, deduct: u32, late_days: u32) {
     let late = LatePolicy { deduct, interval: LateInterval::Day.into(), floor: 0 };
     class.set_policy(v1::GradingPolicy { late: Some(late), late_days, ..v1::GradingPolicy::default() }).unwrap();
@@ -137,7 +137,7 @@ fn stricter_policy_never_increases_deduction() {
     assert_eq!(grade_of_ada(&class).points_deducted, 3 * POINT);
 }
 
-/// An attempt that becomes on time starts to count, unless the student has chosen another attempt.
+/// A late attempt starts to count once an extension makes it on time, unless the student has chosen another attempt.
 #[test]
 fn attempt_counts_once_it_is_no_longer_late() {
     for chosen in [false, true] {
@@ -195,7 +195,7 @@ fn reactivated_student_gets_new_due_date() {
 }
 
 #[test]
-fn undo_does_not_restore_refunded_deduction() {
+fn undoing_import_does_not_reapply_refunded_deduction() {
     let mut class = class(0);
     submit_late_and_grade(&mut class, 30);
     let imported = class.change_grades("hw1", What::Csv(b"student,hw1\nada,5\n".to_vec())).change_id;
@@ -255,8 +255,8 @@ fn recalculation_does_not_cause_revision_conflict() {
     assert_eq!(save_grade(&mut class, 1, seen).unwrap_err(), "STALE_REVISION");
 }
 
-/// A simple reference model of an attempt: its submission time, and the latest due date in effect at any time since
-/// then.
+/// A simple reference model of an attempt. It holds the submission time, and the most generous due date that has
+/// applied since that time.
 struct ModelAttempt {
     at_ms: i64,
     due_ms: i64,
@@ -267,7 +267,8 @@ impl ModelAttempt {
         self.at_ms > self.due_ms + 60_000
     }
 
-    /// Returns the late deduction: one point for each started day, up to the 9 points given.
+    /// Returns the late deduction: one point for each day or part of a day. It is capped at the 9 points that the work
+    /// earned.
     fn deduction(&self) -> i64 {
         let (mut days, mut begins_ms) = (0, self.due_ms);
         while self.is_late() && begins_ms < self.at_ms {
@@ -279,7 +280,7 @@ impl ModelAttempt {
 }
 
 /// Returns the number of the attempt that counts if the student hasn't chosen one: the latest on-time attempt, or else
-/// the latest attempt. Attempts older than `previous`, which counted until now, are ignored.
+/// the latest attempt. `previous` is the attempt that counted until now. Older attempts are ignored.
 fn expected_counted(model: &[ModelAttempt], previous: usize) -> usize {
     (previous.max(1)..=model.len()).rfind(|number| !model[*number - 1].is_late()).unwrap_or(model.len())
 }

@@ -1,5 +1,5 @@
-//! Marks the assignments and threads whose changes may trigger emails. Each mark is one small record, regardless of the
-//! number of recipients.
+//! Marks an assignment or thread when a change to it may trigger emails. Each mark is one small record, regardless of
+//! the number of recipients.
 //!
 //! The leader works out the recipients (`requests/mail/emails.rs`), and removes a mark once all its recipients have
 //! been emailed.

@@ -1,9 +1,9 @@
 //! The missing-work policy, which automatically scores work that wasn't submitted by its due date.
 //!
-//! An assignment's students are checked as soon as its work can be missing (`deadline_sweep.rs`). A student gets the
-//! score if their own due date has passed, they have no grade, and they aren't excused. Students with a later date
-//! (from an extension, an outage or a longer grace period) are checked again at that date. Students who join or rejoin
-//! the course after the due date get no score.
+//! An assignment's students are checked at the earliest time when work can be missing (`deadline_sweep.rs`). A student
+//! gets the policy's score if their own due date has passed, they have no grade, and they aren't excused. Students with
+//! a later date (from an extension, an outage or a longer grace period) are checked again at that date. Students who
+//! join or rejoin the course after the due date get no score.
 //!
 //! The score is removed again if the work turns out not to be missing, because a date changed or the student was
 //! excused or moved to another section. A score that a person has set in the meantime is kept.
@@ -196,7 +196,8 @@ fn joined_after_due(
 ) -> StoreResult<bool> {
     let enrollment = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
     let joined_at_ms = enrollment.back_at_ms.unwrap_or(enrollment.created_at_ms);
-    // A due date that was set in the past still applies to students who were enrolled when it was set.
+    // Staff can set a due date that has already passed. Such a date still applies to the students who were enrolled
+    // when staff set it.
     let set_at_ms = assignment.due_moved_at_ms.max(assignment.published_at_ms).unwrap_or(assignment.created_at_ms);
     Ok(joined_at_ms > set_at_ms && dates.is_late(joined_at_ms))
 }
@@ -235,7 +236,7 @@ fn emit_grade_event(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id:
     tx.event(EventKind::Grade, &assignment.course_id, &assignment.assignment_id, audience);
 }
 
-/// Lists the students for the audit trail. Under anonymous grading, gives only their count.
+/// Lists the students for the audit trail. Under anonymous grading, only says how many students there are.
 fn describe_students(store: &dyn Store, assignment: &AssignmentRecord, students: &[String]) -> Result<Words> {
     if anonymous::is_active(assignment) {
         return Ok(trail::students(&students.len()));

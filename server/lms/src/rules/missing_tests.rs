@@ -54,7 +54,7 @@ fn scores_missing_work_when_grace_period_ends() {
 }
 
 #[test]
-fn skips_excused_or_extended_students() {
+fn skips_students_who_are_excused_or_have_extension() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |settings| settings.post_manually = false);
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
@@ -229,9 +229,9 @@ fn extension_removes_score_set_by_bulk_rule() {
     }
 }
 
-/// Covers both moving to a section with a later due date and re-enrolling in it.
+/// Covers two ways to join a section that has a later due date: being moved there, and re-enrolling there.
 #[test]
-fn joining_extended_section_removes_score() {
+fn score_is_removed_on_joining_section_with_later_due_date() {
     let (mut class, hw1) = class_with_missing_work();
     let later = due_in(&class, HOUR_MS);
     class.add_section("B", "hw1", later);
@@ -286,13 +286,13 @@ fn skips_students_enrolled_after_due_date() {
     let scores = [&ada, &bob, &eve].map(|user_id| grade(&class, &hw1, user_id).map(|grade| grade.entered_score));
     assert_eq!(scores, [Some(0), None, None]);
 
-    // Bob and Eve are still skipped if the new due date is also earlier than the time they joined.
+    // Bob and Eve are still skipped if the due date moves to another time before they joined.
     let (past, future) = (class.world.now_ms - 5 * HOUR_MS / 2, class.world.now_ms + HOUR_MS);
     class.postpone("hw1", past);
     assert_eq!([&bob, &eve].map(|user_id| grade(&class, &hw1, user_id)), [None, None]);
 
-    // Moving the due date into the future makes it apply to Bob and Eve. They then get the score, even if the date
-    // moves back into the past.
+    // Once the due date has moved into the future, it applies to Bob and Eve. So they get the missing-work score when
+    // the date moves back into the past.
     class.postpone("hw1", future);
     class.postpone("hw1", past);
     assert!(grade(&class, &hw1, &bob).is_some() && grade(&class, &hw1, &eve).is_some());
@@ -314,7 +314,8 @@ fn skips_ta_who_became_student_later() {
     assert_eq!((grade(&class, &hw1, &tom), grade(&class, &hw1, &class.ada).is_some()), (None, true));
 }
 
-/// An extension doesn't remove a grade that a person has set, or the score for work that is still late.
+/// An extension doesn't remove a grade that a person has set. It also doesn't remove the missing-work score if the work
+/// is still late.
 #[test]
 fn keeps_manual_grades_and_scores_of_late_work() {
     let (mut class, hw1) = class_with_missing_work();

@@ -27,8 +27,8 @@ pub(crate) struct Work {
 /// Stores a submission as its submitter's next attempt, stamped with the current log index and term. Returns the stored
 /// record and the attempt that now counts.
 ///
-/// `before` describes the submitter's existing attempts. A team's attempts are numbered together, so a team submission
-/// already has its attempt number.
+/// `before` describes the submitter's existing attempts. A team's members share one sequence of attempt numbers, so a
+/// team submission is passed in with its number already set.
 pub(crate) fn add_attempt(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,

@@ -1,8 +1,8 @@
 //! Avoids storing long texts a second time in idempotency records.
 //!
-//! Many responses echo a text from the request, up to a megabyte long. A retry carries an identical request, as the
-//! stored request hash verifies. So the idempotency record omits these texts, and the response to a retry copies them
-//! from the request.
+//! Many responses echo a text from the request, and that text can be a megabyte long. A retry carries an identical
+//! request, and the stored request hash verifies this. So the idempotency record omits these texts, and the response to
+//! a retry copies them from the request.
 //!
 //! Two other responses contain a student's work: the decision on a late-work request, and a runner's leases. That work
 //! is restored from the tables, where it never changes.
@@ -69,7 +69,7 @@ impl Encoded {
     }
 }
 
-/// Puts the omitted texts back into a recorded outcome, so that it matches the original response.
+/// Puts the omitted texts back into a recorded outcome, so that the outcome matches the original response.
 pub(crate) fn restore_outcome(store: &dyn Store, body: &Body, outcome: Outcome) -> StoreResult<Outcome> {
     let Some(outcome::Result::Response(response)) = &outcome.result else { return Ok(outcome) };
     let whole = match body {

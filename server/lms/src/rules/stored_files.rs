@@ -1,4 +1,4 @@
-//! Creates files from finished uploads, and shares and deletes them.
+//! Creates files from finished uploads. Also shares and deletes files.
 //!
 //! A file belongs to an owner, such as a submission. The file has the same readers as its owner, and is deleted with
 //! the owner.
@@ -99,7 +99,7 @@ pub(crate) fn delete_file(tx: &mut Tx<'_, '_>, file_id: &str) -> StoreResult<usi
     Ok(file.chunk_digests.len())
 }
 
-/// Changes what the files belong to, for example when a late-work request becomes a submission.
+/// Gives the files a new owner, for example when a late-work request becomes a submission.
 pub(crate) fn reassign(
     tx: &mut Tx<'_, '_>,
     file_ids: &[String],

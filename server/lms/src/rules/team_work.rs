@@ -84,7 +84,7 @@ pub(crate) fn start_team_of(
     Ok((team.team_id, team.member_user_ids))
 }
 
-/// Marks a team as having started work. After that, students can't join or leave it on their own.
+/// Marks a team as having started work. After that, students can't join or leave the team on their own.
 pub(crate) fn mark_started(tx: &mut Tx<'_, '_>, assignment_id: &str, team: &TeamRecord) -> StoreResult<()> {
     if !team.began
         && let Some(set_id) = set_of(&*tx.store, assignment_id)?

@@ -1,4 +1,4 @@
-//! Keeps the settings that an older client doesn't know.
+//! Stops an older client from erasing settings that it doesn't know about.
 //!
 //! An update replaces a whole settings message, and an older client omits the fields that were added after its release.
 //! The command lists those fields (see `lectern_proto::contract`). Handlers call [`keep`] before they validate the
@@ -19,8 +19,8 @@ use crate::store::words::because;
 static POOL: LazyLock<DescriptorPool> =
     LazyLock::new(|| DescriptorPool::decode(lectern_proto::DESCRIPTORS).expect("the build wrote the descriptors"));
 
-/// Field names that identify a list entry when they are its first field. Entries with different values in that field
-/// are different entries.
+/// The names of fields that act as a list entry's id if they come first in the entry. Entries with different ids never
+/// match each other.
 const ID_FIELDS: [&str; 3] = ["key", "criterion", "item"];
 
 /// Returns true if the command's sender doesn't know a field, given as `Message.field`.
@@ -28,7 +28,7 @@ pub(crate) fn is_unknown(tx: &Tx<'_, '_>, name: &str) -> bool {
     Unknown::of(tx).0.iter().any(|unknown| unknown == name)
 }
 
-/// Returns a copy of `sent` in which the fields that the sender doesn't know are filled in from `stored`.
+/// Returns a copy of `sent`. Any field that the sender doesn't know about is filled in from `stored`.
 ///
 /// A value that was sent always wins. Clearing a known message or list entry also clears the unknown fields in it.
 pub(crate) fn keep<M: Name + Default + Clone>(tx: &Tx<'_, '_>, sent: &M, stored: Option<&M>) -> Result<M> {
@@ -138,7 +138,8 @@ impl<'a> Unknown<'a> {
         })
     }
 
-    /// Returns true if the field's whole value is invisible to the sender, who therefore can't have meant to clear it.
+    /// Returns true if the field's whole value is invisible to the sender. In that case, the sender can't have meant to
+    /// clear the value.
     fn hides(self, field: &FieldDescriptor, value: &Value) -> bool {
         let contains = |owner: &str, name: &str| self.0.iter().any(|it| it.split_once('.') == Some((owner, name)));
         contains(field.parent_message().name(), field.name())

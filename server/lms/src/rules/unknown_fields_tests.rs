@@ -66,7 +66,8 @@ const EXEMPT: &[(&str, &str)] = &[
     ("UpdateEnrollmentRequest.more_sections", "the handler asks `is_unknown`"),
 ];
 
-/// Collects the fields that were added to a message and that an older client could erase by omitting them.
+/// Collects the fields that were added to a message in a later release, if an older client could erase them by omitting
+/// them.
 fn unprotected(message: &MessageDescriptor, added: &[contract::AddedField], found: &mut BTreeSet<String>) {
     for field in message.fields() {
         let name = format!("{}.{}", message.name(), field.name());
@@ -103,7 +104,8 @@ fn added_fields_are_protected() {
     );
 }
 
-/// Makes later commands come from a client that knows none of the fields nested in `kept`, given as `Request.field`.
+/// Makes later commands come from a client that knows none of the fields nested in `kept`. `kept` has the form
+/// `Request.field`.
 fn forget_all(class: &mut Class, kept: &str, tested: &mut Vec<String>) {
     let (request, field) = kept.split_once('.').unwrap();
     let request = POOL.get_message_by_name(&format!("lectern.v1.{request}")).unwrap();

@@ -3,7 +3,7 @@
 //! Usage consists of:
 //!
 //! - Stored files.
-//! - Files declared by open upload sessions, so that an upload never exceeds the quota after it has started.
+//! - Files declared by open upload sessions. These count in advance, so that an upload can't run out of quota halfway.
 //! - Text: submissions, late-work requests, their comments, draft revisions, messages, announcements and feedback.
 //!
 //! Uploads and text from staff count only towards the course's quota. Descriptions and syllabuses don't count, because
@@ -87,7 +87,7 @@ pub(crate) enum Post {
 
 /// Counts a student's post, refusing it if they have reached the hourly limit.
 ///
-/// A new hour starts with the first post after the previous hour has ended.
+/// Each counting period lasts an hour. A new period starts with the first post after the previous period has ended.
 pub(crate) fn count_post(tx: &mut Tx<'_, '_>, course: &CourseRecord, student: &str, post: Post) -> Result<()> {
     const HOUR_MS: i64 = 60 * 60 * 1000;
     let mut user_usage = read(tx.store, &course.course_id, student)?;

@@ -42,7 +42,7 @@ fn ask(class: &mut Class, who: &str, title: &str, body: &str) -> std::result::Re
 }
 
 #[test]
-fn student_text_counts_towards_both_quotas() {
+fn student_text_is_charged_to_student_and_course() {
     let mut class = class();
     let submit = v1::SubmitRequest {
         course: "cs101".into(),

@@ -11,8 +11,8 @@ use crate::rules::{checks, counts, gradebook_cells};
 use crate::store::keys::{key2, key3};
 use crate::store::{StoreExt, StoreResult, tables};
 
-/// If the counted attempt has a posted grade that `new` must not replace, keeps that attempt counting and returns it.
-/// Otherwise returns `None`.
+/// Checks whether the counted attempt has a posted grade that the `new` attempt must not replace. If so, the graded
+/// attempt keeps counting and is returned. Otherwise returns `None`.
 ///
 /// The kept attempt is stored as if it had been chosen, so that a better check result doesn't replace it either.
 pub(crate) fn hold_new(
@@ -69,7 +69,8 @@ pub(crate) fn decide_for_new_attempt(
     Counted { because: effective_attempt::default_reason(counted).into(), ..before.counted }
 }
 
-/// Deletes the stored record of the counted attempt, if `before` has one. Without a record, the latest attempt counts.
+/// Deletes the record of which attempt counts, if `before` has such a record. Without a record, the latest attempt
+/// counts.
 fn clear_counted(tx: &mut Tx<'_, '_>, key: Vec<u8>, before: &EffectiveAttempt) {
     if effective_attempt::is_stored(before) {
         tx.delete(tables::Counted, key);
@@ -123,7 +124,8 @@ pub(crate) fn reevaluate(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, use
 
 /// Updates dependent records after a different attempt starts to count.
 ///
-/// That attempt now spends the late days, and needs grading unless the current grade is already for it.
+/// The newly counted attempt spends the late days. It needs grading, unless the current grade already belongs to that
+/// attempt.
 fn switch_counted_attempt(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -133,7 +135,7 @@ fn switch_counted_attempt(
 ) -> StoreResult<()> {
     let submission_key = |attempt: u32| key3(&assignment.assignment_id, user_id, attempt);
     let grade = tx.store.record(tables::Grades, &key2(&assignment.assignment_id, user_id))?;
-    // The previous attempt keeps its late days if a person graded it, in case it is chosen again.
+    // If a person graded the previous attempt, that attempt keeps its late days, because it may be chosen again.
     let has_manual_grade = |previous: &SubmissionRecord| {
         grade.as_ref().is_some_and(|grade| !grade.automatic && grade.attempt == previous.attempt)
     };

@@ -1,4 +1,4 @@
-//! Deterministic id generation. A command carries a ULID as its seed, and new ids count up from it.
+//! Deterministic id generation. A command carries a ULID as its seed, and new ids count up from the seed.
 
 /// Generates consecutive ids, starting with the seed. All replicas therefore generate the same ids.
 #[derive(Clone, Debug)]

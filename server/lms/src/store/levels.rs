@@ -5,8 +5,8 @@
 //! that level.
 //!
 //! The first release created clusters at level 1, and raised them to [`FLOOR`] as soon as their nodes had contacted
-//! each other. Commands that created accounts and courses before then can be replayed with the same result
-//! (`is_replayable`). Commands that added anything to those courses can't.
+//! each other. Of the commands that ran before that raise, this release can replay those that created accounts and
+//! courses (`is_replayable`). It can't replay commands that added anything to those courses.
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord};
@@ -25,8 +25,8 @@ pub const TYPED_ANSWERS: u32 = 9;
 pub const SECTIONS: u32 = 9;
 /// From this level, comments can refer to notebook cells, and students can get extra time on all quizzes of a course.
 pub const CELLS_AND_EXTRA_TIME: u32 = 9;
-/// From this level, refusals and audit entries are stored as message names with values, which each node renders as
-/// text.
+/// From this level, refusals and audit entries are stored as a template name plus values. Each node renders the text
+/// from these.
 pub const PHRASES: u32 = 9;
 /// From this level, students' programs can be checked automatically, and runner accounts can be created.
 pub const CHECKS: u32 = 9;
@@ -36,16 +36,16 @@ pub const WRITTEN_ANSWERS: u32 = 9;
 pub const SORTABLE_NAMES: u32 = 9;
 /// From this level, an assignment group can be a bonus group, and a curve is recorded with its resulting mean.
 pub const BONUS_GROUPS: u32 = 9;
-/// From this level, students' work is deleted some time after its course is completed. Administrators can delete it
-/// too.
+/// From this level, students' work is deleted some time after the course is completed. Administrators can also delete
+/// the work manually.
 pub const RETENTION: u32 = 9;
-/// From this level, deletions cover all tables and the recorded answers to commands. Nodes also purge deleted data from
-/// their files.
+/// From this level, deletions cover all tables and the recorded responses to commands. Nodes also purge deleted data
+/// from their files.
 pub const COMPLETE_DELETION: u32 = 10;
 /// From this level, users get email about answers, grades and due dates.
 pub const MAIL: u32 = 9;
-/// From this level, administrators can link and unlink accounts. A user's first sign-in through an identity provider
-/// checks that the id and username match, and ends the user's earlier sessions.
+/// From this level, administrators can link and unlink accounts. When a user first signs in through an identity
+/// provider, both the id and the username must match, and the user's earlier sessions end.
 pub const ACCOUNT_LINKS: u32 = 10;
 /// From this level, users can add ssh keys and sign in through ssh gates.
 pub const SSH: u32 = 9;
@@ -77,8 +77,8 @@ pub fn required_level(body: &Body) -> u32 {
     body.rules().level.max(needed_by_fields(body))
 }
 
-/// Returns the feature level that a command's fields require. Only fields that were added after the command itself
-/// matter. The first matching arm wins, so higher levels come first.
+/// Returns the feature level that a command's fields require. A field only matters if it was introduced later than its
+/// command. The first matching arm wins, so higher levels come first.
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
@@ -201,7 +201,8 @@ pub(crate) fn is_below_floor(level: u32) -> bool {
 
 /// Returns true if this release applies the command to this state exactly as the first release did.
 ///
-/// This is always true at [`FLOOR`] and above. Below that level, it is true only for accounts and empty courses.
+/// This is always true at [`FLOOR`] and above. Below that level, it is true only while the state holds just accounts
+/// and empty courses, and the command adds nothing else.
 pub(crate) fn is_replayable(store: &dyn Store, body: &Body) -> StoreResult<bool> {
     if !is_below_floor(store.feature_level()?) || !has_courses(store)? {
         return Ok(true);
@@ -228,8 +229,7 @@ fn has_courses(store: &dyn Store) -> StoreResult<bool> {
 /// Returns true if the state is below [`FLOOR`] and has a course that is in use. This release can't run on such a
 /// state.
 ///
-/// A course is in use if it has left the unpublished state, has assignments, or has members other than active
-/// instructors.
+/// A course is in use if it is no longer unpublished, has assignments, or has members other than active instructors.
 pub fn is_too_old(store: &dyn Store) -> StoreResult<bool> {
     if !is_below_floor(store.feature_level()?) || !has_courses(store)? {
         return Ok(false);

@@ -12,7 +12,7 @@ pub const BODY_BYTES: usize = 64 * 1024;
 pub const TEXT_BYTES: u64 = 1024 * 1024;
 /// Maximum size of a single file.
 pub const FILE_BYTES: u64 = lectern_proto::MAX_FILE_BYTES;
-/// Maximum total size of an upload. This bounds the cost of finishing or discarding it.
+/// Maximum total size of an upload. This limit bounds the cost of finishing or discarding an upload.
 pub const UPLOAD_BYTES: u64 = lectern_proto::MAX_UPLOAD_BYTES;
 /// Maximum number of files in an upload.
 pub const FILES_PER_UPLOAD: usize = lectern_proto::MAX_FILES;
@@ -24,7 +24,8 @@ pub const IMPORT_BYTES: usize = 4 * 1024 * 1024;
 pub const IMPORT_ROWS: usize = 20_000;
 /// Maximum number of cells in an import. An empty cell is a single comma in the file, but takes far more in memory.
 pub const IMPORT_CELLS: usize = 1_000_000;
-/// Maximum number of columns in a grade import. Allows for one per assignment, plus totals added by other systems.
+/// Maximum number of columns in a grade import. Allows for one column per assignment, plus columns of totals added by
+/// other systems.
 pub const IMPORT_COLUMNS: usize = 2_000;
 /// Maximum number of sections in a course.
 pub const SECTIONS_PER_COURSE: usize = 200;
@@ -36,7 +37,7 @@ pub const STUDENT_QUOTA: u64 = 1024 * 1024 * 1024;
 pub const COURSE_QUOTA: u64 = 50 * 1024 * 1024 * 1024;
 /// Default grace period after a due date, in seconds.
 pub const GRACE_SECONDS: u32 = 60;
-/// Lifetime of an upload session and its pledge, in milliseconds. It is extended while chunks keep arriving.
+/// Lifetime of an upload session and its pledge, in milliseconds. The lifetime is extended while chunks keep arriving.
 pub const UPLOAD_WINDOW_MS: i64 = 60 * 60 * 1000;
 /// The slowest supported upload speed, in bytes per millisecond.
 ///
@@ -55,7 +56,7 @@ pub const DIVERGED_REVISIONS: usize = 10;
 pub const OPEN_UPLOADS: usize = 20;
 /// Maximum number of threads that a student can start per course and hour.
 pub const THREADS_PER_HOUR: u32 = 20;
-/// Maximum number of messages that a student can post per course and hour, including each thread's first message.
+/// Maximum number of messages that a student can post per hour in one course. A thread's first message counts too.
 pub const MESSAGES_PER_HOUR: u32 = 100;
 /// Maximum number of tokens per user.
 pub const TOKENS_PER_USER: usize = 50;
@@ -69,7 +70,8 @@ pub const GATE_SIGN_IN_MS: i64 = 12 * 60 * 60 * 1000;
 pub const PAGE_ROWS: usize = 50;
 /// Maximum number of rows in a page.
 pub const MAX_PAGE_ROWS: usize = 500;
-/// Maximum score and maximum points for an assignment: one million points, stored in ten-thousandths.
+/// The upper limit for a score and for an assignment's points: one million points, stored in ten-thousandths of a
+/// point.
 pub const MAX_POINTS: i64 = 1_000_000 * lectern_proto::POINT;
 /// The maximum number of tests that a result keeps.
 pub const TESTS_PER_REPORT: usize = 1_000;

@@ -1,4 +1,5 @@
-//! The `Store` trait, which holds the state as ordered key/value tables, and typed access to its records.
+//! The `Store` trait, which holds the state as ordered key/value tables. Also provides typed access to the records in
+//! those tables.
 
 pub(crate) mod hex;
 pub mod ids;

@@ -73,7 +73,8 @@ impl<'a> Overlay<'a> {
         self.feature_level.set(None);
     }
 
-    /// Merges the running layer into the kept layer, and returns the BLAKE3 digest of its changes in key order.
+    /// Merges the running layer into the kept layer. Returns the BLAKE3 digest of the running layer's changes, hashed
+    /// in key order.
     ///
     /// The digest feeds the replicas' hash chain. `feature_level` determines how chunks are hashed.
     pub fn keep(&mut self, feature_level: u32) -> [u8; 32] {
@@ -238,7 +239,7 @@ impl Store for Overlay<'_> {
 
 /// Reads a range of the base store lazily, page by page.
 ///
-/// Changes can hide any number of base rows, so the number of rows to read is not known in advance.
+/// The overlay's changes can hide any number of base rows, so the number of rows to read is not known in advance.
 struct Pages<'a> {
     store: &'a dyn Store,
     table: Table,

@@ -140,7 +140,7 @@ fn cached_feature_level_follows_cluster_record() {
 }
 
 #[test]
-fn newer_levels_hash_chunks_by_digest() {
+fn chunks_are_hashed_by_digest_at_newer_levels() {
     let store = MemoryStore::default();
     let digest = |level: u32, key: &[u8], chunk: &[u8]| {
         let mut overlay = Overlay::new(&store);

@@ -87,7 +87,7 @@ reasons! {
     UploadExpired = "UPLOAD_EXPIRED", FAILED_PRECONDITION;
     /// The resource's current state doesn't allow this operation.
     WrongState = "WRONG_STATE", FAILED_PRECONDITION;
-    /// The student has submitted work, but the grade doesn't say which attempt it is for.
+    /// The student has submitted work, but the grading request doesn't say which attempt is being graded.
     AttemptRequired = "ATTEMPT_REQUIRED", FAILED_PRECONDITION;
     /// The quiz attempt has already been submitted or has run out of time.
     AttemptOver = "ATTEMPT_OVER", FAILED_PRECONDITION;
@@ -103,8 +103,8 @@ reasons! {
     StaleRevision = "STALE_REVISION", ABORTED;
 }
 
-/// Size limits for metadata values and for values inserted into messages. Both can quote user input, and both are sent
-/// in headers.
+/// Size limits for metadata values and for values inserted into messages. Both kinds of value can quote user input, and
+/// are sent in headers.
 const MAX_METADATA_BYTES: usize = 200;
 const MAX_VALUE_BYTES: usize = 500;
 
@@ -164,8 +164,8 @@ impl Refusal {
 
     /// Converts the refusal to the form that is stored in the idempotency record and returned to the waiting caller.
     ///
-    /// Below feature level `PHRASES`, the record contains the full text as the first release worded it, instead of a
-    /// message name with values.
+    /// Below feature level `PHRASES`, the record contains the full text as the first release worded it. At that level
+    /// and above, the record contains a template name plus values.
     pub(crate) fn to_record(&self, feature_level: u32) -> internal::Refusal {
         if feature_level >= levels::PHRASES {
             return self.to_proto();

@@ -86,8 +86,8 @@ const COURSE: KeyPart = Id("course_id");
 const USER: KeyPart = Id("user_id");
 
 tables! {
-    /// This cluster's record is under the key `cluster`. If it was restored from a backup, the records of the earlier
-    /// clusters are under their cluster ids.
+    /// This cluster's record is under the key `cluster`. If the cluster was restored from a backup, the records of the
+    /// earlier clusters are under their cluster ids.
     Cluster = 1: [Text("key")] => ClusterRecord,
     Users = 2: [USER] => UserRecord,
     /// Usernames are stored in lower case.
@@ -217,7 +217,7 @@ tables! {
     CheckSharers = 185: [Id("check_id"), USER, U32("attempt")] => Raw(Nothing),
     /// Checks waiting for a runner. The class is 1 for reruns and 0 otherwise.
     CheckQueue = 186: [U32("class"), COURSE, U32("lane"), Time("since"), Id("check_id")] => Raw(Nothing),
-    /// The record under `NO_ID` stores which course was served last.
+    /// The record under `NO_ID` stores the course that most recently had a check assigned to a runner.
     CheckRunners = 187: [USER] => CheckRunnerRecord,
     /// A single record, under the key `rule`.
     Retention = 200: [Text("key")] => RetentionRecord,
@@ -235,7 +235,8 @@ tables! {
     Gates = 212: [Id("gate_id")] => GateRecord,
     /// Tokens issued through ssh gates.
     TokensByGate = 213: [Id("gate_id"), Id("connection_id"), Secret("token_id")] => Raw(Nothing),
-    /// Maps a username at an identity provider to the account that will be linked when that person signs in.
+    /// Maps a person's username at an identity provider to the Lectern account that will be linked when the person
+    /// signs in.
     PendingLinks = 220: [Digest("provider_and_username")] => Raw(Text),
     /// Finds a user by their identifier at an identity provider.
     UsersByIdentity = 195: [Digest("provider_and_subject")] => Raw(Text),

@@ -49,8 +49,8 @@ impl Answer {
     }
 }
 
-/// Checks a request without changing anything. The caller writes a granted request to the log. [`super::decide`] then
-/// carries it out as soon as it is safe, even if the leader has changed.
+/// Checks a request without changing anything. If the request is granted, the caller writes it to the log.
+/// [`super::decide`] then carries out the request as soon as that is safe, even if the leader has changed.
 #[must_use]
 pub fn answer(observations: &Observations, settings: &Settings, now: u64, request: Request) -> Answer {
     let view = View { observations, settings, now };
@@ -67,7 +67,7 @@ pub fn answer(observations: &Observations, settings: &Settings, now: u64, reques
         Request::Restore(_) => return restore(&view, node),
         Request::Transfer(_) | Request::Join => transfer(&view, node, role),
     };
-    // The leader can only assess a node's health after it has been in contact with a majority for `lag_ms`.
+    // To assess a node's health, the leader must have been in contact with a majority for `lag_ms`.
     let long_enough = |since: u64| now.saturating_sub(since) > settings.lag_ms;
     Answer { provisional: role == MemberRole::Voter && !observations.contact_since.is_some_and(long_enough), ..answer }
 }

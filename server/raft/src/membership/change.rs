@@ -152,8 +152,8 @@ impl Change {
         (!changes.is_empty()).then(|| ConfChangeV2 { changes, ..ConfChangeV2::default() })
     }
 
-    /// Returns true if `conf_state` reflects this change. For a joint change, entering the joint configuration is
-    /// enough.
+    /// Returns true if `conf_state` reflects this change. A joint change counts as reflected once the joint
+    /// configuration has been entered.
     #[must_use]
     pub fn is_reflected_in(&self, conf_state: &ConfState) -> bool {
         let ConfState { voters, learners, learners_next, .. } = conf_state;

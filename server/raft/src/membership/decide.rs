@@ -13,7 +13,8 @@ use crate::{
 pub(super) enum Obstacle {
     /// No spare can replace the voter, and too few voters would remain without it.
     NoSpare,
-    /// The remaining `healthy` voters would not be a majority of the voter set `of`.
+    /// The remaining `healthy` voters would be too few for a majority. The field `of` holds the set of voters in which
+    /// a majority is needed.
     NoMajority { healthy: BTreeSet<NodeId>, of: BTreeSet<NodeId> },
 }
 
@@ -44,8 +45,8 @@ impl Obstacle {
 /// | promote | two spares are ready, and `target_voters` allows two more | promote both |
 /// | forget | a learner is silent for `forget_ms`, and isn't drained | remove it |
 ///
-/// A change is only returned if the remaining healthy voters are a majority of both the old and the new voters, so that
-/// they can commit it on their own.
+/// A change is only returned if the remaining healthy voters can commit it on their own. They must be a majority of
+/// both the old and the new voters.
 #[must_use]
 pub fn decide(observations: &Observations, settings: &Settings, now: u64) -> Option<Change> {
     let view = View { observations, settings, now };
@@ -97,8 +98,8 @@ pub(super) fn plan_demotion(view: &View, node: NodeId) -> Result<Change, Obstacl
     if let Some(into) = view.spares().first().copied() {
         return check_safe(view, Change::Swap { out, into });
     }
-    // There is no spare, so shrink. To end with an odd number of voters, drop one voter from an even number and two
-    // from an odd number.
+    // There is no spare, so reduce the number of voters. The result must be odd: drop one voter if the current number
+    // is even, or two if it is odd.
     if voters.is_multiple_of(2) && voters > MIN_VOTERS {
         return check_safe(view, Change::Shrink { out: vec![out] });
     }

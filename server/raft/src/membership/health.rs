@@ -1,7 +1,7 @@
 //! Tracks the health of the leader's peers, updated on every tick.
 //!
-//! A new leader starts with no history. A leader also discards its history after its own process or machine was paused.
-//! Otherwise, it would conclude that its peers had been offline during the pause.
+//! A new leader starts with no health history. A leader also discards its history after its own process or machine was
+//! paused. Otherwise, the leader would conclude that its peers had been offline during the pause.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn paused_leader_resets_health_history() {
+    fn health_history_is_reset_after_leader_was_paused() {
         let mut leader = Leader::new();
         leader.ticks(20, &[2, 3]);
         leader.now += 600_000;

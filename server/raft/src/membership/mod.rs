@@ -1,7 +1,8 @@
 //! Automatic cluster membership. The leader adds, promotes, replaces and removes nodes based on which ones are online.
 //!
 //! Membership only changes while a majority is alive. Losing the majority stops writes, but doesn't itself lose
-//! acknowledged data. Recovery is an explicit operator command, and its possible data loss is documented.
+//! acknowledged data. An operator must start a recovery explicitly. A recovery may lose data, and this risk is
+//! documented.
 //!
 //! # Modules
 //!

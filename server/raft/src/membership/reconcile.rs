@@ -32,7 +32,8 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Stores the state machine's latest roster. Disconnects any peer whose incarnation differs from the enrolled one.
+    /// Stores the state machine's latest roster. Disconnects any peer whose incarnation differs from the one in the
+    /// roster.
     pub(crate) fn set_roster(&mut self, roster: Roster) {
         for peer in self.peers.update_roster(&roster) {
             self.notice(format!(
@@ -69,8 +70,8 @@ impl<D: Disk> Replica<D> {
 
     fn start_change(&mut self, change: Change) {
         if let Change::HandOver { to } = change {
-            // raft-rs silently abandons a transfer after an election timeout. If this node still leads, it retries
-            // later.
+            // raft-rs silently abandons a transfer after an election timeout. If this node is still the leader then, it
+            // retries the transfer later.
             self.health.backoff_until = self.now + self.config.membership.retry_ms;
             self.notice(format!("this node is not to lead any more: {}", change.description()));
             return self.raw.transfer_leader(to);
@@ -90,8 +91,8 @@ impl<D: Disk> Replica<D> {
     }
 
     /// Called for each committed entry. If the in-flight change was proposed at this index, checks whether the change
-    /// took effect. raft-rs refuses a change by silently replacing it with an empty entry (trap 4 in
-    /// `tests/README.md`).
+    /// took effect. The check is needed because raft-rs silently replaces a refused change with an empty entry (trap 4
+    /// in `tests/README.md`).
     pub(crate) fn confirm_change(&mut self, index: u64, term: u64, kind: &CommittedKind) {
         let Some(proposed) = self.health.in_flight.take_if(|proposed| proposed.index == index) else { return };
         let done =
@@ -213,8 +214,8 @@ mod tests {
         replica.step([Input::Roster(roster())], 0);
         let (index, term) = (replica.raw.raft.raft_log.last_index() + 1, replica.raw.raft.term);
         replica.health.in_flight = Some(InFlight { index, term, change: Change::Admit { node: 4 } });
-        // An empty change asks to leave a joint configuration. The cluster isn't in one, so raft-rs appends an empty
-        // entry instead.
+        // raft-rs treats an empty change as a request to leave a joint configuration. The configuration isn't joint, so
+        // raft-rs refuses the change and appends an empty entry instead.
         let nothing = Input::Configure { id: 1, change: raft::eraftpb::ConfChangeV2::default() };
         let effects = replica.step([nothing], 0);
         assert!(replica.observations().busy, "one change at a time");

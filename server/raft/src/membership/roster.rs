@@ -1,13 +1,13 @@
 //! The replicated list of cluster members, with their node numbers, incarnations (disk ids) and desired states.
 //!
-//! The Raft configuration only says which nodes are voters and learners. All other member data is replicated state:
-//! commands in the log change it, it is stored in the same batch as `applied`, and it is part of every snapshot. The
-//! state machine stores the roster, using [`Roster::encode`] or its own records. It updates the roster during apply and
-//! passes it to the replica with [`crate::Input::Roster`]. The same commands in the same order always produce the same
-//! roster.
+//! The Raft configuration only says which nodes are voters and learners. All other member data is in the roster, which
+//! is replicated state. Commands in the log change the roster. It is stored in the same batch as `applied`, and is part
+//! of every snapshot. The state machine stores the roster, using [`Roster::encode`] or its own records. The state
+//! machine also updates the roster when applying entries, and passes the result to the replica with
+//! [`crate::Input::Roster`]. The same commands in the same order always produce the same roster.
 //!
 //! - *Node numbers* are assigned in log order by [`Roster::enrol`], and are never reused.
-//! - *Incarnations* of enrolled nodes are known to every node, even before the two nodes have connected.
+//! - *Incarnations* of enrolled nodes are known to every node, even before the enrolled node has connected to it.
 //! - *Desired states* set by operators survive leader changes.
 //! - *Metadata* belongs to the state machine and is opaque here. It includes a node's addresses and the digest of its
 //!   join token.
@@ -134,8 +134,8 @@ impl Roster {
     /// Updates the roster for a new Raft configuration. Nodes new to the configuration become members, and members
     /// missing from it are marked as removed.
     ///
-    /// Call this for the bootstrap configuration. Also call it for each later configuration, in the same batch that
-    /// applies the configuration.
+    /// Call this method for the bootstrap configuration. Call it again for each later configuration, and store the
+    /// updated roster in the batch that applies that configuration.
     pub fn apply_conf_state(&mut self, conf_state: &ConfState) {
         let members = members(conf_state);
         for node in &members {
@@ -155,7 +155,8 @@ impl Roster {
         }
     }
 
-    /// Marks all other nodes as removed, after the cluster was recovered from a single node with [`crate::recover`].
+    /// Marks all nodes except the survivor as removed. Call this after recovering the cluster from that survivor with
+    /// [`crate::recover`].
     pub fn apply_recovery(&mut self, conf_state: &ConfState) {
         let members = members(conf_state);
         for (node, record) in &mut self.records {
@@ -314,7 +315,7 @@ mod tests {
     }
 
     #[test]
-    fn demoted_voter_stays_member_in_joint_config() {
+    fn demoted_voter_is_still_a_member_in_joint_config() {
         let mut roster = initial_roster();
         let joint = ConfState {
             voters: vec![1, 2],

@@ -12,8 +12,8 @@ pub struct Settings {
     pub max_members: usize,
     /// How long a leader must be in continuous contact with a majority before it changes the membership.
     pub settle_ms: u64,
-    /// The threshold for a node's health. A node is silent if it hasn't responded for this long. It is lagging if it
-    /// lacks an entry that was committed this long ago. Otherwise, it is healthy.
+    /// The threshold for a node's health. A node is silent if it hasn't responded for this long. A node is lagging if
+    /// it lacks an entry that was committed this long ago. A node that is neither silent nor lagging is healthy.
     pub lag_ms: u64,
     /// How long a learner must be healthy before it counts as a spare, i.e. is ready to become a voter.
     pub ready_ms: u64,

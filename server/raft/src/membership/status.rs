@@ -50,8 +50,8 @@ pub struct MembershipStatus {
 }
 
 impl<D: Disk> Replica<D> {
-    /// Returns the status of all members and their upcoming changes. Computing the forecast makes this slower than
-    /// [`Replica::status`]. It is meant for display, about once a second.
+    /// Returns the status of all members and their upcoming changes. This method is slower than [`Replica::status`],
+    /// because it computes a forecast. It is meant for a display that refreshes about once a second.
     #[must_use]
     pub fn membership_status(&self) -> MembershipStatus {
         let Forecast { next, nodes } = self.forecast();

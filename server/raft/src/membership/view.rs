@@ -39,8 +39,8 @@ impl View<'_> {
         self.ready_at(node).is_some_and(|at| at <= self.now)
     }
 
-    /// Returns the time when the node is ready to become a voter, assuming that it stays healthy. `None` if it is
-    /// unhealthy.
+    /// Returns the time when the node will be ready to become a voter, assuming that it stays healthy. Returns `None`
+    /// if the node is unhealthy now.
     pub(super) fn ready_at(&self, node: NodeId) -> Option<u64> {
         let since = self.node(node)?.healthy_since?;
         Some(since.saturating_add(self.settings.ready_ms))
@@ -116,8 +116,8 @@ impl View<'_> {
             .max_by_key(|node| (matched(*node), Reverse(*node)))
     }
 
-    /// Returns `node` as an outgoing voter. It leaves the cluster if an operator asked for that, and otherwise becomes
-    /// a learner.
+    /// Returns `node` as an outgoing voter. The node leaves the cluster if an operator asked to remove it, and
+    /// otherwise becomes a learner.
     pub(super) fn outgoing_voter(&self, node: NodeId) -> OutgoingVoter {
         OutgoingVoter { node, leaves: self.observations.desired(node) == DesiredState::Leave }
     }

@@ -221,7 +221,7 @@ impl Checks {
         Ok(first)
     }
 
-    /// Returns the last index up to which a node's log matches the applied entries.
+    /// Returns the last index up to which a node's log (`terms`) matches the entries applied in the cluster.
     pub(crate) fn agrees_through(&self, terms: &BTreeMap<u64, u64>) -> u64 {
         let first = terms.first_key_value().map_or(0, |(first, _)| *first);
         let same = |(index, (term, _)): &(&u64, &(u64, u64))| terms.get(*index) == Some(term);
@@ -232,8 +232,8 @@ impl Checks {
     /// and has committed entries up to `kept`. Returns the number of committed entries after `kept`, which are lost.
     pub(crate) fn recovered(&mut self, node: NodeId, terms: BTreeMap<u64, u64>, applied: u64, kept: u64) -> u64 {
         let lost = self.committed.split_off(&(kept + 1)).len() as u64;
-        // Recovery blanks the node's unapplied configuration changes, so the hash chains after `applied` no longer
-        // hold.
+        // Recovery replaces the node's unapplied configuration changes with empty entries, so the hashes recorded after
+        // `applied` are no longer valid.
         self.chains.split_off(&(applied + 1));
         let lost_requests: Vec<u64> =
             self.effective.iter().filter(|(_, index)| **index > kept).map(|(request, _)| *request).collect();

@@ -2,7 +2,7 @@
 //! and transfer leadership. Nodes lose their disks, or stay offline long enough to lose their votes.
 //!
 //! As in the real server, a request is checked by the leader and written to the log if granted. Occasionally a refused
-//! request is written anyway, because in production the cluster can change between the check and the write.
+//! request is written anyway. This simulates a production cluster that changes between the check and the write.
 
 use raft::eraftpb::EntryType;
 
@@ -136,7 +136,7 @@ impl<M: Machine> World<M> {
         self.feed(leader, Input::Transfer { to: Some(to) })
     }
 
-    /// Pauses or stops a node for long enough to lose its vote, and sometimes long enough to be removed.
+    /// Pauses or stops a node for so long that it loses its vote, and sometimes for so long that it is removed.
     fn take_offline(&mut self, node: NodeId) {
         let Some(Settings { replace_ms, forget_ms, .. }) = self.plan.churn.as_ref().map(|churn| churn.settings.clone())
         else {

@@ -89,8 +89,8 @@ impl Clients {
         }
     }
 
-    /// Forgets the writes and reads that were lost with a majority. `effective` maps each surviving request to its log
-    /// index, and `kept` is the last surviving index.
+    /// Forgets the writes and reads that were lost when the cluster lost its majority. `effective` maps each surviving
+    /// request to its log index, and `kept` is the last surviving index.
     pub(crate) fn apply_recovery(&mut self, effective: &BTreeMap<u64, u64>, kept: u64) {
         self.acknowledged.retain(|request| effective.contains_key(request));
         let surviving = self.acknowledged.iter().filter_map(|request| Some((*effective.get(request)?, *request)));
@@ -212,7 +212,8 @@ impl<M: Machine> World<M> {
         }
     }
 
-    /// Abandons the requests pending on a crashed node. Its proposals may or may not take effect, so they are retried.
+    /// Abandons the requests pending on a crashed node. The node's proposals may or may not take effect, so they are
+    /// retried.
     pub(crate) fn abandon_requests(&mut self, node: NodeId) {
         let at_node = self.clients.proposals.iter().filter(|(_, proposal)| proposal.node == node);
         let lost: Vec<RequestId> = at_node.map(|(id, _)| *id).collect();

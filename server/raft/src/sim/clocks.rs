@@ -13,8 +13,8 @@ use crate::{
 
 /// The start of simulated time, in Unix milliseconds.
 const EPOCH_MS: i64 = 1_788_264_000_000;
-/// The limit on the error of a clock that stamps commands: one second from the median clock, plus a margin for normal
-/// skew.
+/// The maximum error of a clock that stamps commands. A clock may be one second away from the median clock, plus a
+/// margin for normal skew.
 pub(crate) const MAX_CLOCK_ERROR_MS: i64 = 1_500;
 /// The clock errors to inject. They model a barely noticeable error, a small slip, a wrong time zone and a dead
 /// battery.
@@ -39,7 +39,7 @@ impl<M: Machine> World<M> {
     /// Picks the error for a clock fault, in milliseconds.
     ///
     /// Never returns the same error twice. Otherwise, a wrong clock could agree with the last reading of another wrong
-    /// clock, and the cluster would have good reason to accept their time.
+    /// clock, and the cluster would have good reason to accept the wrong time.
     pub(crate) fn draw_clock_fault(&mut self) -> i64 {
         let faults = if self.has_too_few_clocks() { &FAULTS_MS[..SMALL_FAULTS] } else { FAULTS_MS };
         let error_ms = *self.rng.pick(faults).expect("there are faults");
@@ -61,7 +61,8 @@ impl<M: Machine> World<M> {
             .all(|node| node.system_clock == node.skew && (node.stamping_clock - node.skew).abs() < MAX_CLOCK_ERROR_MS)
     }
 
-    /// Picks an error for several clocks to share. The error is too large for the clocks to count as continuous.
+    /// Picks an error for several clocks to share. The error exceeds `CONTINUITY_WINDOW_MS`, so the clocks are seen to
+    /// have jumped.
     pub(crate) fn draw_shared_clock_fault(&mut self) -> i64 {
         let large: Vec<i64> =
             FAULTS_MS.iter().copied().filter(|error_ms| error_ms.unsigned_abs() > CONTINUITY_WINDOW_MS).collect();
@@ -122,8 +123,8 @@ impl<M: Machine> World<M> {
         self.feed(node, Input::SystemClock { ahead_ms, trust: self.trust(node) })
     }
 
-    /// Makes a leader propose a command that advances cluster time. This happens at the start of its term, when a job
-    /// is due, and after `IDLE_MS` without commands.
+    /// Makes a leader propose a command that advances cluster time. The leader does so at the start of its term,
+    /// whenever a job is due, and after `IDLE_MS` without commands.
     pub(crate) fn advance_cluster_time(&mut self, id: NodeId) -> Outcome {
         let (now, _) = self.stamp_time(id);
         let node = self.node(id);

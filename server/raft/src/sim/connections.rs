@@ -91,8 +91,8 @@ impl<M: Machine> World<M> {
         let justified = if rejection.removed {
             gone(&peer) || outside(&peer)
         } else {
-            // A joining node may have been admitted after this rejection. Also, a node's report of its applied index
-            // may arrive before a hello that the node sent earlier. That stale hello is then rejected once.
+            // A joining node may have been admitted only after it was rejected. Also, a node's hello may be overtaken
+            // by a later report of that node's applied index. The hello then looks stale and is rejected once.
             let overtaken = rejection.reason.contains("comes back with a log that ends");
             overtaken || [id, peer].iter().any(|node| self.nodes[node].wiped || gone(node)) || self.nodes[&peer].joined
         };
@@ -101,8 +101,8 @@ impl<M: Machine> World<M> {
 
     /// Records that node `id` has processed messages from the given peers.
     ///
-    /// Also checks that the node ignores a peer once it knows that the peer has lost its disk. Messages that the peer
-    /// sent before losing the disk may still arrive.
+    /// Also checks that node `id` ignores any peer that it knows to have lost its disk. Messages that the peer sent
+    /// before losing the disk may still arrive.
     pub(crate) fn record_messages(&mut self, id: NodeId, from: &[NodeId]) -> Outcome {
         let now = self.now;
         for peer in from {

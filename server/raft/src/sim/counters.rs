@@ -12,8 +12,8 @@ macro_rules! counters {
             $(#[doc = concat!("How many ", $name, ".")] pub $field: u64,)*
             /// The number of crashes at each failpoint.
             pub deaths: BTreeMap<&'static str, u64>,
-            /// The number of commands of each kind that took effect. Each is counted once, by the first node to apply
-            /// it.
+            /// The number of commands that took effect, by kind. Each command is counted once, by the first node to
+            /// apply it.
             pub commands: BTreeMap<&'static str, u64>,
         }
 

@@ -143,8 +143,8 @@ impl SimDisk {
         faults.full || faults.write_fails || faults.sync_fails || faults.read_fails
     }
 
-    /// Damages a random log record, so that reading it either fails or finds nothing. Returns the record's name, if one
-    /// was picked.
+    /// Damages a random log record, so that reading it either fails or finds nothing. Returns the record's name, or
+    /// `None` if no record was damaged.
     pub(crate) fn corrupt_random_record(&self, rng: &mut Rng) -> Option<String> {
         let mut state = self.0.borrow_mut();
         let entries = state.durable.range::<[u8], _>(between(&format::entry_key(0), format::ENTRIES_END));
@@ -305,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn failed_sync_loses_writes_at_next_crash() {
+    fn writes_of_failed_sync_are_lost_at_next_crash() {
         let disk = SimDisk::new();
         put(&disk, "a").unwrap();
         disk.fail_sync();

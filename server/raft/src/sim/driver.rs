@@ -232,8 +232,8 @@ impl<M: Machine> World<M> {
         self.feed_all(id, applied)
     }
 
-    /// Applies up to `count` entries as one batch, and returns the inputs that report this to the replica. If the
-    /// roster changed, the roster input comes first.
+    /// Applies up to `count` entries as one batch, and returns the inputs that report this progress to the replica. If
+    /// the roster changed, the input with the new roster comes first.
     fn apply(&mut self, id: NodeId, count: usize) -> Outcome<Vec<Input>> {
         let node = self.node(id);
         let count = count.min(node.apply_queue.len());

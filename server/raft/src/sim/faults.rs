@@ -36,7 +36,7 @@ impl<M: Machine> World<M> {
     /// Handles a scheduled event that starts or ends a fault.
     pub(crate) fn fault(&mut self, fault: Fault) -> Outcome {
         match fault {
-            // After the final healing, inject no more faults. Any remaining partition is meant to be permanent.
+            // Once all faults have been healed, inject no new ones. Any remaining partition is meant to be permanent.
             Fault::Next | Fault::HealNetwork if self.healed => Ok(()),
             Fault::Next => {
                 let (kind, next) = self.plan.next(&mut self.rng);
@@ -61,8 +61,8 @@ impl<M: Machine> World<M> {
             Fault::RestartWiped(node) => {
                 self.checks.counters.disks_lost += 1;
                 self.log_event(|| format!("node {node} starts again with an empty disk"));
-                // If the cluster's only initial voter restarted as an initial voter, it would bootstrap a second
-                // cluster. It restarts as a joining node instead.
+                // If the cluster had only one initial voter, bootstrapping that node as a voter again would create a
+                // second cluster. It restarts as a joining node instead.
                 let initial_voters: Vec<NodeId> = (1..=self.plan.nodes).filter(|_| self.plan.nodes > 1).collect();
                 self.node(node).wipe(&initial_voters);
                 self.start(node)
@@ -146,7 +146,8 @@ impl<M: Machine> World<M> {
         self.schedule(downtime, Event::Fault(Fault::Restart(node)));
     }
 
-    /// Kills a node and schedules its restart. The node restarts with an empty disk if the cluster can tolerate that.
+    /// Kills a node and schedules its restart. If the cluster can tolerate losing the node's data, the node restarts
+    /// with an empty disk.
     pub(crate) fn lose_disk(&mut self, node: NodeId) {
         let wiped = self.nodes[&node].is_up() && self.may_damage(node) && self.all_have_met();
         self.kill(node, "crashes");
@@ -237,7 +238,8 @@ impl<M: Machine> World<M> {
         Err(Halt::Died)
     }
 
-    /// Tells all nodes whether `node` has enough disk space. Each is told after `after` milliseconds, plus some jitter.
+    /// Tells all nodes whether `node` has enough disk space. The delay for each node is `after` milliseconds, plus some
+    /// jitter.
     fn announce_disk_space(&mut self, node: NodeId, enough: bool, after: u64) {
         for id in self.ids() {
             let delay = after + self.rng.below(20);
@@ -360,7 +362,7 @@ impl<M: Machine> World<M> {
         self.set_clock(node, error_ms)
     }
 
-    /// Gives all clocks except one the same error, as a faulty shared host or time server would.
+    /// Sets all clocks except one wrong by the same amount, as a faulty shared host or time server would.
     fn inject_shared_clock_fault(&mut self, correct_node: NodeId) -> Outcome {
         self.checks.counters.clocks_wrong_alike += 1;
         let (length, error_ms) = (200 + self.rng.below(5_000), self.draw_shared_clock_fault());

@@ -1,7 +1,7 @@
 //! The second phase of a run: all faults are healed, and the cluster must then make progress.
 //!
-//! In some runs, one node stays partitioned. This checks that a node that is permanently unreachable, even in only one
-//! direction, can't block the others.
+//! In some runs, one node stays partitioned, possibly in only one direction. These runs check that a permanently
+//! unreachable node can't block the others.
 
 use crate::{
     NodeId, Replica,
@@ -64,8 +64,9 @@ impl<M: Machine> World<M> {
         self.log_event(|| format!("all but node {node}, which {how} from now on"));
     }
 
-    /// Returns true if all healthy members have applied a write made after the faults were healed, along with all
-    /// earlier writes. Earlier requests must also have been answered, and the membership must be stable.
+    /// Returns true if the cluster has recovered. All healthy members must have applied a write made after the faults
+    /// were healed, along with all earlier writes. Requests from before the healing must have been answered, and the
+    /// membership must be stable.
     pub(crate) fn has_recovered(&self) -> bool {
         let Some(last) = self.clients.write_after_healing else { return false };
         let caught_up = !self.healthy_members().any(|node| node.state.applied.index < last);

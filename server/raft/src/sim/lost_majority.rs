@@ -1,7 +1,7 @@
 //! Simulates losing a majority of the voters, and recovering the cluster from one survivor with [`crate::recover`].
 //!
-//! Entries missing from the survivor's log may be lost (`docs/decisions/0011`). Entries that the survivor knew to be
-//! committed, or that another survivor holds, must be kept.
+//! Entries missing from the recovered survivor's log may be lost (`docs/decisions/0011`). An entry must be kept if that
+//! survivor knew it to be committed, or if another survivor holds it.
 
 use std::collections::BTreeMap;
 

@@ -59,8 +59,8 @@ pub trait Machine: Clone + Default {
     /// Returns true if the request has taken effect.
     fn holds(&self, request: u64) -> bool;
 
-    /// Checks the state against `effective`, which maps each request that took effect, according to the nodes, to its
-    /// log index.
+    /// Checks the state against `effective`. That map holds the log index of each request that the nodes reported as
+    /// having taken effect.
     fn audit(&self, effective: &BTreeMap<u64, u64>) -> Result<(), String>;
 
     /// Returns the names of all kinds of commands.

@@ -27,8 +27,8 @@ pub(crate) struct Members {
     changes: BTreeSet<(u64, u64)>,
     /// Nodes that a configuration change has removed.
     removed: BTreeSet<NodeId>,
-    /// Nodes that were told they were removed. A peer may send this notice as soon as it has passed the removal to its
-    /// state machine, even if no node has applied the removal yet.
+    /// Nodes that were told they were removed. A peer may send this notice as soon as it has passed the removal entry
+    /// to its own state machine, even if no node has applied that entry yet.
     told_removed: BTreeSet<NodeId>,
     /// The disk (incarnation) that each node number was assigned to.
     numbers: BTreeMap<NodeId, String>,
@@ -111,7 +111,8 @@ impl Members {
             .any(|conf| majority(&conf.voters) && majority(&conf.voters_outgoing))
     }
 
-    /// Returns the number of voters. For a joint configuration, returns the size of the smaller half.
+    /// Returns the number of voters. A joint configuration has two sets of voters, and this returns the size of the
+    /// smaller set.
     pub(crate) fn fewest_voters(&self) -> usize {
         let outgoing = &self.current.voters_outgoing;
         if outgoing.is_empty() { self.current.voters.len() } else { self.current.voters.len().min(outgoing.len()) }
@@ -148,8 +149,8 @@ impl Members {
         self.told_removed.iter().copied().find(|node| !self.is_removed(*node))
     }
 
-    /// Checks a configuration change the first time any node writes it. No earlier change may still be pending in that
-    /// node's log.
+    /// Checks a configuration change the first time any node writes it. That node's log must not contain an earlier
+    /// change that is still pending.
     ///
     /// - `may_write_first` is true if the node leads in the entry's term, or if that term's leader crashed between
     ///   sending and writing the entry.

@@ -43,7 +43,8 @@ impl Network {
         arrivals
     }
 
-    /// Returns true if a message arriving at `arrival` overtakes one sent over an earlier connection.
+    /// Returns true if a message that arrives at time `arrival` overtakes a message that was sent over an earlier
+    /// connection.
     pub(crate) fn overtakes(&self, from: NodeId, to: NodeId, arrival: u64) -> bool {
         self.old_arrivals.get(&(from, to)).is_some_and(|earlier| arrival < *earlier)
     }

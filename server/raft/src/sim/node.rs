@@ -28,7 +28,7 @@ pub(crate) struct Install {
 /// An item in a node's inbox.
 pub(crate) enum Delivery {
     Input(Input),
-    /// A command to propose. It is stamped when the node takes it from the inbox.
+    /// A command to propose. It gets its timestamp when the node takes it from the inbox.
     Propose {
         id: u64,
         kind: ProposalKind,
@@ -71,7 +71,8 @@ pub(crate) struct Node<M> {
     pub(crate) role: RoleChange,
     /// The last term in which this node, as leader, proposed the start-of-term command.
     pub(crate) opened_term: u64,
-    /// The failpoint at which the node will crash, and the number of hits until it does.
+    /// The failpoint at which the node will crash, and how many more times the node must reach it for the crash to
+    /// happen.
     pub(crate) armed_failpoint: Option<(Failpoint, u64)>,
     pub(crate) write_queue: VecDeque<Persist>,
     pub(crate) writer_busy: bool,

@@ -5,7 +5,7 @@
 
 use crate::{Config, NodeId, membership, rng::Rng};
 
-/// One node is paused for this long before the faults are healed, so that it needs a snapshot to catch up.
+/// Before the faults are healed, one node is paused for this long, so that it needs a snapshot to catch up.
 const OUTAGE_MS: u64 = 4_000;
 
 /// The share of runs that have membership changes, in thousandths.

@@ -35,11 +35,11 @@ const FIRST_EPOCH: u64 = 1;
 
 /// The minimum number of faults to inject before healing.
 const MIN_FAULTS: u64 = 3;
-/// The fault phase is extended in increments of this length until it has had enough faults and steps.
+/// If the fault phase has had too few faults or steps, it is repeatedly extended by this amount.
 const PHASE_EXTENSION_MS: u64 = 2_000;
 /// The healing timeout is multiplied by this factor in runs with membership changes.
 const CHURN_TIMEOUT_FACTOR: u64 = 2;
-/// The number of times the healing timeout may be renewed, as long as the shortest log keeps growing.
+/// The maximum number of times that the healing timeout is renewed. It is only renewed if the shortest log has grown.
 const MAX_TIMEOUT_RENEWALS: usize = 4;
 
 /// A scheduled simulator event.
@@ -424,7 +424,7 @@ impl<M: Machine> World<M> {
         }
         node.wake_scheduled = true;
         let generation = node.generation;
-        // An indefinite pause has no wake-up time. The node is woken when that pause is healed.
+        // An indefinite pause has no wake-up time. The node is woken when the simulator ends the pause.
         if let Some(at) = now.checked_add(delay) {
             self.schedule(at - now, Event::Wake { node: id, generation });
         }

@@ -72,7 +72,8 @@ pub struct Cluster {
     pub output: String,
 }
 
-/// A test fails if this many messages are delivered without a tick, since the cluster is then stuck in a message loop.
+/// A test fails if this many messages are delivered without a tick. That many messages mean that the cluster is stuck
+/// in a message loop.
 const MAX_DELIVERIES: usize = 50_000;
 
 /// Connection IDs that distinguish an initial hello (`DIALED`) from the reply (`ANSWERED`).
@@ -161,8 +162,8 @@ impl Cluster {
         Greeting { hello: node.config.hello.clone(), configured_at, member, durable, welcomed }
     }
 
-    /// Simulates a clock comparison that finds node `id` to be `ahead_ms` ahead of peer `with`, or of all peers if
-    /// `with` is `None`.
+    /// Simulates a clock comparison in which node `id`'s clock is `ahead_ms` ahead. The clock is compared with the peer
+    /// given in `with`, or with all peers if `with` is `None`.
     pub fn compare_clocks(&mut self, id: NodeId, with: Option<NodeId>, ahead_ms: i64) {
         let is_included = |other: NodeId| other != id && with.is_none_or(|with| with == other);
         let others: Vec<NodeId> = self.nodes.keys().copied().filter(|other| is_included(*other)).collect();
@@ -377,8 +378,8 @@ impl Cluster {
         self.print(format!("n{id} {line}"));
     }
 
-    /// Delivers the queued messages for which `matches` returns true, until none are left. This includes messages that
-    /// are queued during the call.
+    /// Delivers the queued messages for which `matches` returns true, until no matching messages are left. Messages
+    /// that are queued during the call are delivered too if they match.
     pub fn deliver(&mut self, matches: impl Fn(NodeId, NodeId, &str) -> bool) {
         let (mut at, mut delivered) = (0, 0);
         while at < self.queue.len() {

@@ -13,7 +13,7 @@ use lectern_raft::membership::{DesiredState, MemberRole, NodeObservation, Observ
 /// The current time in every test cluster, in milliseconds.
 pub const NOW: u64 = 1_000_000_000;
 
-/// Returns the default settings, so that the durations in the tests are the real ones.
+/// Returns the default settings, so that the tests use the same durations as production.
 pub fn settings() -> Settings {
     Settings::default()
 }

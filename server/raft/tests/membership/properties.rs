@@ -91,8 +91,8 @@ fn check_change(observed: &Observations, settings: &Settings, now: u64, change: 
     Ok(())
 }
 
-/// Checks that an online voter keeps its vote if it is meant to stay. There is one exception: when an operator removes
-/// a voter, one other voter may be demoted to keep the number of voters odd.
+/// Checks that an online voter keeps its vote unless it is drained or leaving. There is one exception: when an operator
+/// removes a voter, one other voter may be demoted to keep the number of voters odd.
 fn check_demotions(
     observed: &Observations,
     settings: &Settings,
@@ -316,7 +316,7 @@ proptest! {
     }
 
     #[test]
-    fn granted_removal_removes_the_voter(observed in clusters(), settings in settings(), node in 1..10_u64) {
+    fn voter_is_removed_if_its_removal_is_granted(observed in clusters(), settings in settings(), node in 1..10_u64) {
         let mut observed = observed;
         (observed.ready, observed.joint, observed.busy, observed.contact_since) = (true, false, false, Some(0));
         let Some(state) = observed.nodes.get(&node).filter(|state| state.role == MemberRole::Voter && state.desired != DesiredState::Leave).cloned() else {

@@ -98,7 +98,7 @@ fn returning_learner_is_promoted_only_in_a_pair() {
 
 /// Five voters shrink to three only if two are offline and the other three are healthy.
 #[test]
-fn offline_voters_are_demoted_without_spares() {
+fn offline_voters_are_demoted_when_there_are_no_spares() {
     let shrink = "node 4 votes no more and stays as a learner and node 5 votes no more and stays as a learner";
     assert_decisions(&[
         ("two offline and three healthy", "v1* v2 v3 v4:off300 v5:off300", shrink),
@@ -133,7 +133,7 @@ fn offline_learner_is_removed_after_a_day() {
 }
 
 #[test]
-fn operators_remove_nodes() {
+fn operator_can_remove_a_node() {
     assert_decisions(&[
         ("a learner leaves at once", "v1* v2 v3 l4:leave", "node 4 leaves the cluster"),
         (
@@ -169,7 +169,7 @@ fn operators_remove_nodes() {
 }
 
 #[test]
-fn operators_drain_nodes() {
+fn operator_can_drain_a_node() {
     assert_decisions(&[
         ("a drained leader hands over", "v1*:drained v2 v3", "leadership is handed to node 2"),
         (
@@ -193,7 +193,7 @@ fn operators_drain_nodes() {
 }
 
 #[test]
-fn changes_require_stable_idle_leader() {
+fn no_change_is_made_unless_leader_is_stable_and_idle() {
     let line = "v1* v2 v3:off300 l4";
     let assert_blocked = |guard: &str, change: &dyn Fn(&mut Observations)| {
         let mut observed = parse_cluster(line);

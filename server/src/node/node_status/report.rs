@@ -116,8 +116,8 @@ fn own_notices(state: &BoardState, client_address: &str, disk: DiskSpace) -> Vec
     [disk.notice()].into_iter().chain(unreachable).collect()
 }
 
-/// Explains why this node, an initial member of the cluster, doesn't vote yet. If a handshake was rejected, reports
-/// that rather than a missing node.
+/// Explains why this node, an initial member of the cluster, doesn't vote yet. If a handshake was rejected, reports the
+/// rejection. Otherwise, names a member that this node hasn't met.
 fn unmet_notice(state: &BoardState) -> String {
     let unmet = &state.replica.unmet;
     let refusal = |node: &NodeId| Some((*node, state.peers.get(node)?.notice.strip_prefix(REFUSED_PREFIX)?));
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn bootstrap_notice_shows_handshake_rejection() {
+    fn rejected_handshake_is_shown_in_bootstrap_notice() {
         let board = StatusBoard::new("c".into(), 3, Member::default());
         board.set_peers([(1, Member::default()), (2, Member::default())].into());
         let view = board.lock().replica.clone();

@@ -68,7 +68,8 @@ struct FilledCluster {
     compactions: usize,
     /// The disk's sync latencies, measured by this program during the compactions.
     syncs: Stats,
-    /// The bytes that all nodes wrote to disk during the compactions, divided by the bytes submitted.
+    /// The number of bytes that all nodes wrote to disk during the compactions, divided by the number of bytes
+    /// submitted.
     write_amplification: f64,
     restart: Duration,
     catch_up: Duration,
@@ -106,8 +107,8 @@ impl Growth {
     }
 }
 
-/// Returns the bytes of state stored per byte of submitted text. Uses the difference between the largest and smallest
-/// cluster, which cancels out the users and courses that both have.
+/// Returns the bytes of state stored per byte of submitted text. Subtracts the smallest cluster's size from the largest
+/// cluster's size, so that the users and courses in both clusters don't count.
 fn storage_overhead(clusters: &[FilledCluster]) -> Option<f64> {
     let [first, .., last] = clusters else { return None };
     let text = f64::from(last.objects.checked_sub(first.objects).filter(|more| *more > 0)?) * float(TEXT_BYTES as u64);
@@ -126,7 +127,8 @@ fn compare(clusters: &[FilledCluster]) -> Vec<Comparison> {
 }
 
 impl FilledCluster {
-    /// Starts a cluster that holds `objects` submissions in past courses, in addition to the benchmark's course.
+    /// Starts a cluster that holds the benchmark's course and some past courses. The past courses contain `objects`
+    /// submissions in total.
     fn fill(runtime: &Runtime, objects: u32) -> BenchResult<Self> {
         let mut lectern = Lectern::start_with(runtime, &format!("[limits]\nlog_keep_entries = {KEPT_ENTRIES}\n"))?;
         let cluster = &mut lectern.class.cluster;
@@ -216,8 +218,8 @@ impl FilledCluster {
         String::from_utf8_lossy(&text).matches("\"event\": \"compaction_finished\"").count()
     }
 
-    /// Measures a follower's recovery time twice: after an immediate restart, and after it has missed more entries than
-    /// the log keeps.
+    /// Measures a follower's recovery time in two cases. First, the follower restarts immediately. Second, it restarts
+    /// after missing more entries than the log keeps.
     fn measure_recovery(&mut self, runtime: &Runtime) -> BenchResult<()> {
         let leader = self.lectern.leader(runtime)?;
         let follower = (1..=NODES).find(|node| *node != leader).ok_or("there is one node alone")?;
@@ -248,7 +250,7 @@ impl FilledCluster {
         Ok(())
     }
 
-    /// Starts a node and returns the time it takes to reach the leader's current commit index.
+    /// Starts a node and returns how long the node takes to reach the leader's current commit index.
     fn start(&mut self, runtime: &Runtime, leader: u32, node: u32) -> BenchResult<Duration> {
         let committed = self.status(runtime, leader)?.commit_index;
         let began = Instant::now();

@@ -9,7 +9,7 @@ use crate::seeder::{Actor, Seeder, actor};
 
 const COURSES: u32 = 20;
 const STUDENTS: u32 = 500;
-/// The number of assignments per course. Once every student has submitted to all of them, further submissions are
+/// The number of assignments per course. Once every student has submitted to every assignment, further submissions are
 /// resubmissions.
 const ASSIGNMENTS: u32 = 10;
 
@@ -63,8 +63,8 @@ fn slug(assignment: u32) -> String {
     format!("hw{assignment}")
 }
 
-/// Returns a pseudorandom text of the same size as the workload's submissions. It barely compresses, which matters
-/// because the benchmark measures disk usage.
+/// Returns a pseudorandom text of the same size as the workload's submissions. The text barely compresses, which
+/// matters because the benchmark measures disk usage.
 fn text(number: u32) -> String {
     const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789 .";
     let mut bytes = [0; TEXT_BYTES];

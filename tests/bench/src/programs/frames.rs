@@ -1,8 +1,9 @@
-//! Measures the time to draw the table and editor widgets, and the cost of keys that change which rows are shown.
+//! Measures the time to draw the table and editor widgets, and the time to handle key presses that change which rows
+//! are shown.
 //!
-//! Drawing only visits the visible rows, so a table with 100 times as many rows should take no longer. Likewise, a text
-//! of 100 KB should draw as fast as a short text, whether the 100 KB are on one line or on 1,100. The goal is 2 ms per
-//! frame. Three operations visit every row once: typing a filter character, sorting and reloading.
+//! Drawing only visits the visible rows, so a table with 100 times as many rows should take no longer to draw.
+//! Likewise, a text of 100 KB should draw as fast as a short text, whether it has one line or 1,100 lines. The goal is
+//! 2 ms per frame. Three operations visit every row once: typing a filter character, sorting and reloading.
 
 use std::hint::black_box;
 use std::time::{Duration, Instant};
@@ -79,8 +80,8 @@ fn table_frame(table: &mut Table<Row>, between: impl Fn(&mut Table<Row>) -> bool
     median(times.collect())
 }
 
-/// Times `step`, after running `before` as setup. Returns the best of five runs, since a run is long enough to be
-/// preempted.
+/// Runs `before` as setup, then measures how long `step` takes. Returns the fastest of five runs, because a run is long
+/// enough that the operating system may interrupt it.
 fn time_change(
     table: &mut Table<Row>,
     before: impl Fn(&mut Table<Row>) -> bool,

@@ -15,7 +15,7 @@ use crate::seeder::{Seeder, actor};
 const GRADED_ONE_IN: u32 = 10;
 /// How many times the gradebook is opened. The median time is reported.
 const RUNS: usize = 5;
-/// The name prefix of the generated students, who are listed first in the gradebook.
+/// The prefix of the generated students' names. These students are listed first in the gradebook.
 const PREFIX: &str = "pupil";
 
 /// Enrols the students, creates the assignments and adds grades.

@@ -1,5 +1,5 @@
-//! Verifies the cluster's state after the storm. Reads every submission through the followers, and compares it with the
-//! data that was sent and acknowledged.
+//! Verifies the cluster's state after the storm. Reads every submission through the followers, and compares each
+//! submission with the data that was sent and acknowledged.
 
 use std::collections::BTreeSet;
 use std::time::Instant;
@@ -21,11 +21,12 @@ use crate::system::NODES;
 
 /// The number of submissions that are read concurrently.
 const CONCURRENT_READS: usize = 64;
-/// How many receipts are verified from around the time when the leader was killed. An evenly spaced sample of all
-/// receipts is verified too.
+/// The number of receipts to verify among those issued around the time when the leader was killed. An evenly spaced
+/// sample of all receipts is verified too.
 const RECEIPTS_NEAR_KILL: usize = 50;
 const RECEIPTS_EVENLY_SPACED: usize = 150;
-/// The allowed difference between cluster time and this machine's clock. Cluster time follows that clock.
+/// The allowed difference between cluster time and this machine's clock. Cluster time is derived from this machine's
+/// clock.
 const MAX_CLOCK_SKEW_MS: i64 = 250;
 
 /// The results of verifying submissions and receipts.
@@ -41,7 +42,8 @@ pub struct Findings {
     pub late: usize,
     /// A message for each violation.
     pub errors: Vec<String>,
-    /// The receipts still to verify, each with the digest of the text that it should cover.
+    /// The receipts that still need to be verified. Each is paired with the digest of the text that the receipt should
+    /// confirm.
     unverified: Vec<(String, String)>,
     keys: Vec<PublicKey>,
 }
@@ -173,8 +175,8 @@ impl Findings {
     }
 }
 
-/// Checks that a receipt has a valid signature, covers the text with `digest`, and fails verification if a digit is
-/// changed.
+/// Checks that a receipt has a valid signature and contains the given text digest. Also checks that the receipt fails
+/// verification if a digit is changed.
 fn verify(text: &str, digest: &str, keys: &[PublicKey]) -> Result<(), String> {
     let receipt = Receipt::read(text.as_bytes()).map_err(|error| error.to_string())?;
     receipt.verify(keys).map_err(|error| format!("{error}:\n{text}"))?;

@@ -1,10 +1,10 @@
 //! Simulates a deadline storm: all students submit within a minute, at a rate that rises until the deadline. Meanwhile,
-//! graders read the submissions and runners check them. The leader is killed once half of the students have started to
-//! submit.
+//! graders read the submissions and runners run automatic checks on them. The leader is killed once half of the
+//! students have started to submit.
 //!
-//! Like `lectern-student submit`, each student uses the client library with separate connections, and retries until the
-//! submission is acknowledged. Afterwards, every submission is read back through the followers and compared with the
-//! text that was sent.
+//! Each student has separate connections and uses the client library, as `lectern-student submit` does. The student
+//! retries until the submission is acknowledged. Afterwards, every submission is read back through the followers and
+//! compared with the text that was sent.
 
 mod check;
 mod graders;
@@ -64,8 +64,8 @@ struct Observations {
     reads: Stats,
     /// The status of the checks after the last student got a response. `None` if there were no runners.
     checks: Option<Checks>,
-    /// The latencies of this program's own syncs to the disk that the nodes use. No write to the cluster can be faster
-    /// than such a sync.
+    /// The latencies of the syncs that this program itself performs on the nodes' disk. No write to the cluster can be
+    /// faster than such a sync.
     syncs: Stats,
 }
 

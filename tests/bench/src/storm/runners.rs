@@ -13,8 +13,8 @@ use crate::caller::{ASSIGNMENT, COURSE};
 
 /// The maximum score of the tests.
 const MAX_SCORE: i64 = 100;
-/// The test script. Each submitted text starts with the student's username, and the username's last two digits become
-/// the score.
+/// The script that grades a submission. Each submitted text starts with the student's username, and the username's last
+/// two digits become the score.
 const PROGRAM: &str = r#"#!/bin/bash
 IFS=- read -r name _ < submission/submission.txt
 echo "{\"tests\": [{\"name\": \"name\", \"score\": $((10#${name: -2})), \"max_score\": 100}]}" > results/results.json

@@ -15,7 +15,8 @@ const LATE_PERCENT: u32 = 5;
 /// The percentage of the submission window that lies before the deadline.
 const DUE_PERCENT: u32 = 80;
 
-/// The students' start times. The rate rises until the deadline, and a few students start after it.
+/// The times at which the students start to submit. The submission rate rises until the deadline, and a few students
+/// start after the deadline.
 #[derive(Clone, Copy, Debug)]
 pub struct Schedule {
     pub students: u32,

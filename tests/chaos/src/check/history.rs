@@ -5,7 +5,7 @@ use std::time::Instant;
 /// Nanoseconds since the run began.
 pub type Nanos = u64;
 
-/// The monotonic clock shared by all histories. Its times are only meaningful within this process.
+/// The monotonic clock shared by all histories. The clock's readings are only meaningful within this process.
 #[derive(Clone, Copy, Debug)]
 pub struct Clock(Instant);
 

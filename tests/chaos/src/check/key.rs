@@ -6,7 +6,7 @@
 use super::finding::{Finding, Row};
 use super::history::Nanos;
 
-/// All calls made with one idempotency key. They may repeat one request or carry different requests.
+/// All calls made with one idempotency key. The calls may repeat one request or carry different requests.
 #[derive(Clone, Debug, Default)]
 pub struct KeyHistory {
     /// The calls, including retries.
@@ -84,8 +84,8 @@ impl KeyHistory {
     }
 }
 
-/// Checks the responses for one key. Returns a finding unless the responses are consistent with one request having
-/// taken effect once.
+/// Checks the responses for one key. They must be consistent with a single request that took effect once. Returns a
+/// finding if they aren't.
 pub fn check_key(key: &str, history: &KeyHistory) -> Option<Finding> {
     let message = find_violation(history)?;
     Some(Finding::new(key, message, history.rows()))

@@ -3,9 +3,9 @@
 //! The search orders the operations one at a time. A remaining operation may come next if it was invoked before the
 //! earliest response among the remaining operations.
 //!
-//! Two paths that reach the same state with the same set of operations can continue in the same ways, so each
-//! (operation set, state) pair is explored only once. A read that matches the current state is ordered next, without
-//! trying alternatives. A read changes nothing, so putting it first can't rule out a valid order.
+//! Two partial orderings that contain the same operations and reach the same state can continue in the same ways. So
+//! each (operation set, state) pair is explored only once. A read that matches the current state is placed next,
+//! without trying alternatives. A read changes nothing, so placing it early can't rule out a valid order.
 
 use std::collections::HashSet;
 use std::fmt;
@@ -44,8 +44,9 @@ pub trait Model: Clone {
         (self.clone(), history)
     }
 
-    /// Shrinks a history by removing the operation at an index, along with all operations that observed its effect. A
-    /// linearizable history must stay linearizable. Returns `None` if the operation can't be removed.
+    /// Shrinks a history by removing the operation at the given index, along with all operations that observed that
+    /// operation's effect. A linearizable history must stay linearizable. Returns `None` if the operation can't be
+    /// removed.
     fn without(_history: &[Entry<Self::Op, Self::Ret>], _index: usize) -> Option<History<Self>> {
         None
     }
@@ -58,7 +59,7 @@ pub enum Verdict {
     Linearizable,
     /// No order of the operations explains all responses.
     Violation,
-    /// The search reached its limit and gave up. This doesn't count as a pass.
+    /// The search reached its limit and gave up. The history doesn't count as linearizable.
     Undecided,
 }
 

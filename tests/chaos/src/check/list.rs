@@ -1,8 +1,8 @@
 //! Checks append-only lists, such as one student's attempts at an assignment.
 //!
-//! No search is needed, because every response reveals a position. An acknowledged append returns its position, and a
-//! read returns the list's length. The history is linearizable if and only if sorting by position respects real time:
-//! an operation that finished before another started must come first.
+//! No search is needed, because every response reveals a position in the list. An acknowledged append returns its
+//! position, and a read returns the list's length. The history is linearizable if and only if the order of the
+//! positions agrees with real time. That is, an operation that finished before another started must come first.
 
 use std::collections::BTreeMap;
 

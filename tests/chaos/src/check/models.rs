@@ -70,7 +70,7 @@ impl Model for Register {
     }
 
     /// If an unanswered write's value was read, the write took effect before that read returned. If nobody read the
-    /// value, the write is dropped, since any valid order stays valid without it.
+    /// value, the write is removed from the history, since any valid order stays valid without that write.
     fn infer_outcomes(&self, history: History<Self>) -> (Self, History<Self>) {
         let mut first_read_at: BTreeMap<u64, Nanos> = BTreeMap::new();
         for entry in &history {
@@ -104,7 +104,8 @@ impl Model for Register {
 pub struct Versioned {
     /// The revision and value before the first write. Revision 0 means that the register is empty.
     pub initial: Version,
-    /// The revisions whose writer is known. A write that is still unanswered can't have created one of them.
+    /// The revisions that are known to have been created by a particular write. A write that is still unanswered can't
+    /// have created one of these revisions.
     claimed: BTreeSet<u64>,
 }
 
@@ -223,9 +224,9 @@ impl Model for Versioned {
         *op == VersionedOp::Read
     }
 
-    /// If an unanswered write's value was read, the read reveals the write's response, and the latest time at which the
-    /// write took effect. Also collects the revisions whose writer is known, since no other write can have created
-    /// them.
+    /// Infers the responses of unanswered writes. If a read returned such a write's value, the read shows which
+    /// revision the write created. The write must also have taken effect before that read returned. This method also
+    /// collects the revisions that a known write created, since no other write can have created them.
     fn infer_outcomes(&self, history: History<Self>) -> (Self, History<Self>) {
         let mut first_reads: BTreeMap<u64, (Nanos, Version)> = BTreeMap::new();
         let mut claimed = BTreeSet::new();

@@ -1,8 +1,8 @@
 //! Verifies the outcomes of automatic checks. Each piece of work must get exactly one outcome per checker version. That
 //! outcome must be correct and must never change.
 //!
-//! The checker's program prints the submitted value, its own version and a random UUID. This exposes a result that came
-//! from other work, from another version or from a second run.
+//! The checker's program prints the submitted value, the checker version and a random UUID. This output shows whether a
+//! result came from a different piece of work, from another version or from a second run.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -32,7 +32,7 @@ printf '{{"tests": [{{"name": "sum", "score": %d, "max_score": {POINTS}, "output
     )
 }
 
-/// Identifies a text submitted to an assignment. Submissions with the same `Work` share their outcomes.
+/// Identifies a text submitted to an assignment. Submissions with the same `Work` get the same check outcomes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Work {
     /// The number of the assignment.
@@ -87,7 +87,7 @@ impl Observation {
     }
 }
 
-/// Tracks the observed outcomes, and the runner faults that may explain a failed check.
+/// Tracks the observed outcomes. Also tracks runner faults, which may explain a failed check.
 #[derive(Debug, Default)]
 pub struct Outcomes {
     first: BTreeMap<(Work, u32), Observation>,
@@ -102,7 +102,7 @@ impl Outcomes {
         self.submitted.entry(work).or_insert(at);
     }
 
-    /// Records the start of a runner fault. The fault can use up one try of each check. Returns the number to pass to
+    /// Records the start of a runner fault. A fault can make one try of each check fail. Returns the number to pass to
     /// `end_fault`.
     pub fn begin_fault(&mut self) -> usize {
         self.fault_ends.push(Nanos::MAX);
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn concurrent_read_may_miss_outcome() {
+    fn concurrent_read_is_allowed_to_miss_an_outcome() {
         let (mut outcomes, work) = (Outcomes::default(), Work { assignment: 1, value: 3 });
         let state = result(5, "value 3, version 2, run a");
         let first = Observation { work, version: 2, state, node: 1, call: 1, end: 5 };
@@ -223,7 +223,7 @@ mod tests {
 
     /// A fault only counts if it ended after the work was submitted.
     #[test]
-    fn failed_check_requires_three_runner_faults() {
+    fn check_of_good_work_may_fail_only_after_three_runner_faults() {
         let after = |ends: &[Nanos], reason: &str| {
             let mut outcomes = Outcomes::default();
             for end in ends {

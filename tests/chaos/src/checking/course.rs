@@ -1,4 +1,4 @@
-//! The requests that students and the instructor send in the course used for testing automatic checks.
+//! The course that is used to test automatic checks, and the requests that its students and instructor send.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -125,7 +125,7 @@ impl Course {
         Ok(())
     }
 
-    /// Uploads the checker program for the version after `base_version`. Returns the request that installs it.
+    /// Uploads the checker program for the version after `base_version`. Returns the request that installs the program.
     async fn upload_next_version(
         &self,
         assignment: u32,
@@ -143,8 +143,8 @@ impl Course {
         Ok(v1::SetCheckerRequest { course, assignment, settings, base_version, ..Default::default() })
     }
 
-    /// Submits `work` as `student`. If the work is for the next assignment, which doesn't exist yet, creates that
-    /// assignment first.
+    /// Submits `work` as `student`. If the work is for the next assignment, that assignment doesn't exist yet and is
+    /// created first.
     pub async fn submit(&self, student: u32, work: Work) -> Result<Submitted, ClientError> {
         if work.assignment == self.assignments() {
             self.add_assignment(work.assignment).await?;
@@ -161,8 +161,8 @@ impl Course {
         self.instructor.call(v1::GetCheckerRequest { course: COURSE.into(), assignment: slug(assignment) }).await
     }
 
-    /// Performs the instructor's next step in this cycle: set a new checker version, start a rerun, apply the rerun,
-    /// and sometimes undo it.
+    /// Performs the instructor's next step. The instructor repeats these steps in order: set a new checker version,
+    /// start a rerun, apply the rerun, and sometimes undo the rerun.
     pub async fn step(&self, assignment: u32, dice: &mut Dice) -> Result<(), ClientError> {
         let found = self.checker(assignment).await?;
         let version = found.checker.unwrap_or_default().version;

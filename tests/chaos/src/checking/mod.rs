@@ -1,8 +1,8 @@
 //! Tests automatic checks under faults, using a second course whose submissions are checked by runners.
 //!
 //! Students submit, an instructor changes and reruns the checker, and a grader reads checks through random nodes.
-//! Runners are killed and paused independently of the node faults, so the two can overlap. [`Outcomes`] verifies every
-//! response.
+//! Runners are killed and paused on their own schedule, so runner faults can overlap with node faults. [`Outcomes`]
+//! verifies every response.
 
 mod course;
 mod end;
@@ -30,8 +30,8 @@ const SUBMIT_INTERVAL: Duration = Duration::from_millis(250);
 const READ_INTERVAL: Duration = Duration::from_millis(40);
 /// The pause between two of the instructor's changes.
 const INSTRUCTOR_INTERVAL: Duration = Duration::from_secs(2);
-/// How many of the latest submissions count as recent. Most reads target these, because their checks are still in
-/// progress.
+/// How many of the latest submissions count as recent. Most reads are for recent submissions, because their checks are
+/// still in progress.
 const RECENT_SUBMISSIONS: u64 = 20;
 /// The number of submissions after which a new assignment is created.
 const SUBMISSIONS_PER_ASSIGNMENT: usize = 400;
@@ -39,7 +39,8 @@ const SUBMISSIONS_PER_ASSIGNMENT: usize = 400;
 const LONG_PAUSE: Duration = Duration::from_secs(150);
 /// Only runs of at least this length use `LONG_PAUSE`.
 const LONG_RUN: Duration = Duration::from_mins(5);
-/// The first random stream id used in this module. The clients use low ids, based on their numbers.
+/// The id of the first random number stream that this module uses. The clients' streams have low ids, derived from the
+/// client numbers.
 const FIRST_STREAM: u64 = 1 << 32;
 /// The number of score units in one point.
 const POINT: i64 = 10_000;
@@ -117,7 +118,7 @@ impl CheckWorkload {
         }
     }
 
-    /// Repeatedly changes the newest assignment's checker, reruns it, and applies or undoes the rerun.
+    /// Repeatedly changes the newest assignment's checker, reruns the checks, and applies or undoes the rerun.
     async fn instructor_loop(self: Arc<Self>, mut dice: Dice) {
         while !self.world.is_stopped() {
             tokio::time::sleep(INSTRUCTOR_INTERVAL).await;
@@ -138,8 +139,8 @@ impl CheckWorkload {
         }
     }
 
-    /// Reads a submission's check through `node` and verifies it. Returns false if the check is pending or the node
-    /// gave no answer.
+    /// Reads a submission's check through `node` and verifies the outcome. Returns false if the check is pending or the
+    /// node gave no answer.
     async fn verify_check(&self, submitted: Submitted, node: u32) -> bool {
         let call = self.world.clock.now();
         let answer = self.nodes.call(node, self.world.service.admin_token(), None, submitted.check_request()).await;

@@ -1,4 +1,5 @@
-//! Sets up one network namespace per node, connected by a bridge, and manages the nftables rules in each.
+//! Sets up one network namespace per node, connects the namespaces with a bridge, and manages the nftables rules in
+//! each namespace.
 //!
 //! A node without TLS only listens on loopback addresses, so the virtual links use 127.X.Y.0/24. `route_localnet` lets
 //! the kernel route these addresses, and only 127.0.0.1 stays on `lo`.
@@ -32,14 +33,14 @@ impl Kernel {
         run("nft", &["list", "ruleset"]).map(drop)
     }
 
-    /// Returns the command prefix that runs a program in a node's namespace. `nsenter` execs the program, so the
-    /// child's process id is the program's.
+    /// Returns the command prefix that runs a program in a node's namespace. `nsenter` replaces itself with the
+    /// program, so the spawned child and the program have the same process id.
     pub fn nsenter_prefix(node: u32) -> Vec<String> {
         let path: PathBuf = [NAMESPACES, &format!("n{node}")].iter().collect();
         vec!["nsenter".into(), format!("--net={}", path.display()), "--".into()]
     }
 
-    /// Replaces the rules in all namespaces, so that exactly these cuts and losses apply.
+    /// Replaces the nftables rules in all namespaces, so that only the given `cuts` and packet `loss` are in effect.
     pub fn apply_rules(&self, cuts: &Cuts, loss: &[(u32, u64)]) -> Result<(), String> {
         for node in 1..=self.addresses.slot_count() {
             let rules = rules(&self.addresses, node, cuts, loss);
@@ -106,7 +107,8 @@ fn rules(addresses: &Addresses, node: u32, cuts: &Cuts, loss: &[(u32, u64)]) -> 
     rules
 }
 
-/// Runs a program to completion and returns its stdout. If it fails, the error includes the first line of its stderr.
+/// Runs a program to completion and returns its stdout. If the program fails, the error includes the first line of its
+/// stderr.
 pub fn run(program: &str, args: &[&str]) -> Result<String, String> {
     let output = Command::new(program).args(args).stdin(Stdio::null()).output();
     stdout_or_error(program, &output.map_err(|error| format!("{program}: {error}"))?)

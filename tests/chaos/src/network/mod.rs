@@ -3,9 +3,9 @@
 //! Node I reaches node J through a proxy that listens on an address reserved for the pair (I, J). J sees the connection
 //! as coming from the address of the pair (J, I).
 //!
-//! With namespaces, partitions are nftables rules (see `kernel.rs`). The rules drop node I's packets to the pair's
-//! address. They also drop its packets to node J's own address, because forwarded client calls go there. Neither side
-//! gets an error, and a partition can be one-way.
+//! With namespaces, partitions are nftables rules (see `kernel.rs`). To cut node I off from node J, the rules drop I's
+//! packets to the address of the pair (I, J). The rules also drop I's packets to J's own address, because forwarded
+//! client calls go there. Neither side gets an error, and a partition can be one-way.
 //!
 //! Without namespaces, the proxies hold back their traffic instead. This partitions the replicas, but doesn't affect
 //! forwarded client calls.
@@ -74,7 +74,7 @@ impl Addresses {
         self.slot_of_member(self.member_id(node))
     }
 
-    /// Records that the oldest member was replaced, which shifts every node number to the next member.
+    /// Records that the oldest member was replaced. Each node number then refers to the member with the next higher id.
     pub fn record_replacement(&self) {
         self.replaced.fetch_add(1, Ordering::Relaxed);
     }
@@ -122,7 +122,7 @@ pub struct Network {
 }
 
 impl Network {
-    /// Starts a network without faults. If `kernel` is given, it implements partitions and packet loss.
+    /// Starts a network without faults. If `kernel` is given, the network uses it for partitions and packet loss.
     pub async fn open(addresses: &Addresses, kernel: Option<Kernel>) -> io::Result<Self> {
         let proxies = Proxies::open(addresses).await?;
         Ok(Self { addresses: addresses.clone(), kernel, proxies, cuts: Cuts::new(), loss: Vec::new() })

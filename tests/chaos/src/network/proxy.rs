@@ -1,5 +1,5 @@
-//! TCP proxies between the nodes, one for each ordered pair. They add delays, and also implement partitions if
-//! namespaces are unavailable.
+//! TCP proxies between the nodes, one for each ordered pair of nodes. The proxies add delays, and also implement
+//! partitions if namespaces are unavailable.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -36,7 +36,7 @@ struct LinkState {
     delay: DelayRange,
 }
 
-/// Controls the proxies of a run. They keep running until the Tokio runtime shuts down.
+/// Controls the proxies of a run. The proxies keep running until the Tokio runtime shuts down.
 #[derive(Debug)]
 pub struct Proxies {
     links: BTreeMap<(u32, u32), watch::Sender<LinkState>>,
@@ -155,8 +155,8 @@ async fn pump(mut from: OwnedReadHalf, to: OwnedWriteHalf, mut link: watch::Rece
         }
     }
     drop(sender);
-    // Wait until the bytes read so far are delivered. A failed delivery is noticed in the other direction of the
-    // connection.
+    // Wait until the bytes read so far are delivered. A failed delivery is noticed by the code that handles the other
+    // direction of the connection.
     let _ = writer.await;
 }
 

@@ -1,7 +1,8 @@
 //! Runs `feedback upload`, which saves the scores, comments and files in a grading folder.
 //!
-//! Unchanged feedback is skipped, and the server previews the changed feedback first. If the server would refuse any
-//! student's feedback, nothing is saved. Running the command again saves only the newer changes.
+//! Unchanged feedback is skipped. Changed feedback is first sent to the server as a preview, and nothing is saved if
+//! the server would refuse any student's feedback. Running the command again saves only the changes made since the last
+//! upload.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +18,7 @@ use crate::cli::{FeedbackCommand, UploadFeedbackArgs};
 
 /// The maximum number of students in one call.
 const MAX_BATCH_STUDENTS: usize = 200;
-/// The maximum number of file uploads in one call. The server limits each account's open uploads.
+/// The maximum number of file uploads in one call. The server limits how many uploads each account can have open.
 const MAX_BATCH_UPLOADS: usize = 10;
 /// The maximum size of the feedback text in one call, in bytes.
 const MAX_BATCH_TEXT_BYTES: usize = 1 << 20;
@@ -112,8 +113,8 @@ async fn preview(
     })
 }
 
-/// Saves the feedback that the preview reported as changed. Returns the outcome for every student, paired with the name
-/// that the folder uses for them.
+/// Saves the feedback that the preview reported as changed. Returns each student's outcome, paired with that student's
+/// name in the grading folder.
 async fn save(
     args: &UploadFeedbackArgs,
     edited: Vec<EditedFeedback>,
@@ -179,7 +180,8 @@ fn show(changes: &[v1::FeedbackChange], preview: bool, session: &Session) -> Res
     })
 }
 
-/// Returns notes on a new score. They mention a change of the graded attempt and any late deduction.
+/// Returns notes on a new score. The notes say if the grade is now for a different attempt, and mention any late
+/// deduction.
 fn remarks(before: Option<&v1::Grade>, after: &v1::Grade) -> String {
     let earlier = before.map(|grade| grade.attempt).filter(|attempt| ![0, after.attempt].contains(attempt));
     let moved = earlier.map(|earlier| format!("for attempt {} instead of {earlier}", after.attempt));
@@ -223,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn batches_respect_call_limits() {
+    fn each_batch_fits_in_one_call() {
         let sizes = |rows: Vec<(usize, bool)>| -> Vec<usize> {
             split_into_batches(rows, |row| *row).iter().map(Vec::len).collect()
         };

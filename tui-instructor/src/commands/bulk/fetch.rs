@@ -137,8 +137,8 @@ fn fill_sheet(path: &Path, rows: &[v1::SubmissionSummary], folder: &mut MirrorDi
     if sheet == before && destination.exists() { Ok(()) } else { destination.write(&sheet.to_csv(), true) }
 }
 
-/// Records a student's current attempt and grade revision, which the next upload is based on. Also prints warnings
-/// about changes since the last fetch.
+/// Records a student's current attempt and grade revision as the base for the next upload. Also prints warnings about
+/// changes since the last fetch.
 fn record_fetched_state(row: &v1::SubmissionSummary, folder: &mut MirrorDir) -> Result<()> {
     let username = row.submitter.clone().unwrap_or_default().username;
     if let Some(before) = FetchedState::load(&username, folder) {
@@ -149,8 +149,8 @@ fn record_fetched_state(row: &v1::SubmissionSummary, folder: &mut MirrorDir) -> 
     FetchedState::current(row).save(&username, folder)
 }
 
-/// Returns warnings about changes since the last fetch. It reports a new attempt, and a new grade that wasn't written
-/// to the sheet because the grader had edited that row.
+/// Returns warnings about changes since the last fetch. One warning reports a new attempt. Another reports a new grade
+/// that wasn't written to the sheet because the grader had edited the student's row.
 fn change_warnings(row: &v1::SubmissionSummary, before: FetchedState, baseline: Option<&Baseline>) -> Vec<String> {
     let now = FetchedState::current(row);
     let resubmitted = (before.attempt != now.attempt && before.attempt > 0).then(|| {
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn warns_about_grade_set_since_last_fetch() {
+    fn warns_if_grade_was_set_since_last_fetch() {
         let grade = v1::Grade { entered_score: 9 * POINT, attempt: 1, revision: 2, ..v1::Grade::default() };
         let counted = v1::Counted { attempt: 1, ..v1::Counted::default() };
         let row =

@@ -83,8 +83,8 @@ fn student_dir_name(username: &str) -> String {
     if username == FEEDBACK || username == GRADES { format!("{username}~") } else { safe_filename::component(username) }
 }
 
-/// Opens the grading folder as a `MirrorDir`, which tracks the files written to it. An nbgrader folder holds several
-/// assignments, and each is tracked separately.
+/// Opens the grading folder as a `MirrorDir`, which tracks the files written to the folder. An nbgrader folder holds
+/// several assignments, and each assignment is tracked separately.
 fn open(root: &Path, layout: &Layout, assignment: &AssignmentRef) -> Result<MirrorDir> {
     MirrorDir::open_part(root, &layout.part_name(), &format!("submissions of {assignment}"))
 }

@@ -1,8 +1,8 @@
 //! Reads and writes `grades.csv`, which holds each student's score and comment. Graders edit this file in a
 //! spreadsheet.
 //!
-//! Columns may be in any order, and extra columns are preserved. Text that a spreadsheet would treat as a formula is
-//! written with a leading apostrophe, which is removed again when reading.
+//! Columns may be in any order, and extra columns are preserved. If a spreadsheet would treat some text as a formula,
+//! the text is written with a leading apostrophe. The apostrophe is removed when the file is read.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -17,13 +17,13 @@ use serde_json::json;
 const USERNAME: &[&str] = &["username", "student_id", "login_id"];
 const SCORE: &[&str] = &["score"];
 const FEEDBACK_TEXT: &[&str] = &["feedback", "comment"];
-/// The column with nbgrader's score before nbgrader's late penalty. This column is preferred to `score`, because the
+/// The column that holds the score without nbgrader's late penalty. Lectern prefers this column to `score`, because the
 /// course's own policy decides late deductions.
 const RAW_SCORE: &str = "raw_score";
 const ASSIGNMENT: &str = "assignment";
 const POSSIBLE: &str = "max_score";
 const TIMESTAMP: &str = "timestamp";
-/// The UTF-8 byte order mark. Without it, spreadsheets read `é` as `Ã©` and save it that way.
+/// The UTF-8 byte order mark. Without this mark, spreadsheets misread `é` as `Ã©`, and then save the wrong characters.
 const UTF8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
 
 /// The contents of `grades.csv`, as unparsed cells.
@@ -222,7 +222,7 @@ impl Sheet {
                 "its scores are out of {sheet_max} points, but the assignment has {assignment_max}; correct one of them"
             ));
         }
-        // nbgrader exports a score of 0 with no timestamp for students who didn't submit.
+        // If a student didn't submit, nbgrader exports a score of 0 and no timestamp.
         let submitted = self.column(&[TIMESTAMP]).filter(|_| self.column(&[RAW_SCORE]).is_some());
         let is_missing = submitted.is_some() && Self::cell(row, submitted).is_empty();
         let score = number(score)?.filter(|score| *score != 0 || !is_missing);
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn nbgrader_zero_without_submission_is_ignored() {
+    fn zero_score_from_nbgrader_is_ignored_if_nothing_was_submitted() {
         let text = "assignment,timestamp,student_id,raw_score,max_score\nps1,,ada,0.0,10\nps1,,bob,3.0,10\nps1,2026-10-12,eve,0.0,10\n";
         let scores: Vec<_> = marks(text.as_bytes()).unwrap().into_iter().map(|(_, score, _)| score).collect();
         assert_eq!(scores, [None, Some(3 * POINT), Some(0)]);
@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn baseline_values_are_not_edits() {
+    fn values_equal_to_baseline_do_not_count_as_edits() {
         let marks = |score, text: &str| Marks { score, feedback: Some(text.into()) };
         let original = baseline("9.5", "Good.\nShort.\n");
         assert!(marks(Some(95_000), "Good.\r\nShort.").changed_from(&original).is_empty());

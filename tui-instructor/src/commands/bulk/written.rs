@@ -1,4 +1,5 @@
-//! Finds the grader's edits in a grading folder, by comparing it with the values that `submission fetch` wrote.
+//! Finds the grader's edits in a grading folder, by comparing the folder's contents with the values that
+//! `submission fetch` wrote.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -71,8 +72,8 @@ pub(super) async fn read_feedback(
     Ok(FolderFeedback { edited, untouched })
 }
 
-/// Maps the names used in the folder to students. Work that was fetched during anonymous grading keeps its pseudonyms
-/// after the names are revealed, so pseudonyms are looked up on the server.
+/// Maps the names used in the folder to students. A folder that was fetched during anonymous grading still uses
+/// pseudonyms after the real names are revealed. Pseudonyms are therefore looked up on the server.
 async fn resolve_names<'a>(
     args: &UploadFeedbackArgs,
     rows: &'a [v1::SubmissionSummary],
@@ -120,8 +121,8 @@ impl EditedFeedback {
 /// Returns the edits that the grader made since the sheet was written. Also returns the attempt and grade revision that
 /// the edits are based on.
 ///
-/// If neither the score nor the comment was edited, the attempt is taken from the existing grade. Feedback files alone
-/// don't move a grade to another attempt.
+/// If the grader edited neither the score nor the comment, the returned attempt is the one that is already graded.
+/// Adding only feedback files doesn't move a grade to another attempt.
 fn edits_since_fetch(
     row: &v1::SubmissionSummary,
     marks: Marks,
@@ -166,7 +167,8 @@ fn read_marks(args: &UploadFeedbackArgs, layout: &Layout, possible: i64) -> Resu
 
 /// Returns a student's feedback files, or `None` if the files on the server should stay unchanged.
 ///
-/// An empty folder removes any existing files, but a missing folder doesn't. The nbgrader layout skips `timestamp.txt`.
+/// An empty folder means that the files on the server are removed. A missing folder leaves them unchanged. In the
+/// nbgrader layout, `timestamp.txt` is skipped.
 fn feedback_files(row: &v1::SubmissionSummary, folder: &Path, layout: &Layout) -> Result<Option<Vec<LocalFile>>> {
     if !folder.is_dir() {
         return Ok(None);
@@ -183,8 +185,9 @@ fn feedback_files(row: &v1::SubmissionSummary, folder: &Path, layout: &Layout) -
     Ok((has_saved_files || !files.is_empty()).then_some(files))
 }
 
-/// Returns an error if the folder has feedback for somebody who isn't a student in the course. Otherwise, feedback
-/// under a mistyped name would be lost. Former students only cause a warning, so they don't block the upload.
+/// Returns an error if the folder has feedback for somebody who isn't a student in the course. Without this check,
+/// feedback under a mistyped name would be lost. Feedback for former students only causes a warning, and doesn't block
+/// the upload.
 fn reject_unknown_students<'a>(
     feedback: &Path,
     known: &[String],

@@ -33,8 +33,8 @@ const LANGUAGES: [(&str, &[&str]); 13] = [
 ];
 /// The JPlag language to use if no file has a known extension.
 const FALLBACK_LANGUAGE: &str = "text";
-/// The minimum number of lines of starter code to pass to JPlag. JPlag rejects shorter starter code, which would be too
-/// short to match anyway.
+/// Starter code is only passed to JPlag if it has at least this many lines. JPlag rejects shorter starter code, and
+/// such code would be too short to produce a match anyway.
 const MIN_STARTER_LINES: usize = 15;
 
 pub async fn run(args: &ExportSimilarArgs, session: &Session) -> Result<()> {
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn line_count_skips_comments() {
+    fn comments_are_not_counted_as_lines_of_code() {
         assert_eq!(lines_of_code("# Days\n\ndef days(minutes):\n    # yours\n    return 0\n"), 2);
     }
 

@@ -27,7 +27,7 @@ pub fn earlier_folder(assignment: &AssignmentRef) -> String {
 
 /// Returns the submissions to compare, each with its folder name. A team gets only one folder.
 ///
-/// Folders are named by username. If `without_names` is set, they are numbered in order of submission instead.
+/// Folders are named by username. If `without_names` is set, the folders are numbered in order of submission instead.
 pub fn folders(rows: &[v1::SubmissionSummary], without_names: bool) -> Vec<(String, &v1::SubmissionSummary)> {
     let mut teams = BTreeSet::new();
     let is_first =
@@ -58,8 +58,8 @@ pub struct ComparedSubmission {
 }
 
 impl ComparedSubmission {
-    /// Parses `ada`, `submissions/ada` or `cs101-f25_hw1/grace`. JPlag includes the parent folder in the name if it
-    /// compared several parent folders.
+    /// Parses a name such as `ada`, `submissions/ada` or `cs101-f25_hw1/grace`. If JPlag compared submissions from
+    /// several parent folders, each name includes its parent folder.
     pub fn parse(name: &str) -> Self {
         let name = name.replace('\\', "/");
         let (outer, folder) = name.rsplit_once('/').unwrap_or(("", &name));

@@ -1,8 +1,8 @@
 //! The `similar` subcommands, which export submissions for the JPlag plagiarism detector and show the similar passages
 //! that it finds.
 //!
-//! The server stores nothing about a comparison until a staff member opens a case. These commands fetch the
-//! submissions, so the server records that they were read, as usual.
+//! The server stores nothing about a comparison until a staff member opens a case. However, these commands fetch the
+//! submissions, and the server records those reads as usual.
 
 mod export;
 mod layout;

@@ -147,8 +147,8 @@ impl<R: Read + Seek> Report<R> {
         Ok(passages)
     }
 
-    /// Reads one side of a match. `name` is the submission followed by the file's path, separated by `\` if JPlag ran
-    /// on Windows.
+    /// Reads one side of a match. `name` consists of the submission's name and the file's path. The separator is `\` if
+    /// JPlag ran on Windows.
     fn read_range(&mut self, name: &str, start: &Position, end: &Position) -> Result<LineRange> {
         let name = name.replace('\\', "/");
         if !self.files.contains_key(&name) {
@@ -165,7 +165,8 @@ impl<R: Read + Seek> Report<R> {
         Ok(LineRange {
             file: name.split_once('/').map_or(&*name, |(_, path)| path).to_owned(),
             first_line: start.line,
-            // Replace tabs: their width depends on the terminal, which would misalign the side-by-side view.
+            // Replace tabs with spaces. A tab's width depends on the terminal, so tabs would misalign the side-by-side
+            // view.
             lines: passage.iter().map(|line| line.replace('\t', "    ")).collect(),
         })
     }

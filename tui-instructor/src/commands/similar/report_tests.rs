@@ -31,7 +31,7 @@ fn files() -> Vec<(&'static str, String)> {
         "firstSubmissionId": "submissions_ada", "secondSubmissionId": "submissions_bob", "similarities": similarities,
         "matches": [matched], "firstSimilarity": 0.9, "secondSimilarity": 0.6,
     });
-    // The two submissions are listed here in the opposite order from the comparison file.
+    // The comparison file lists these two submissions in the opposite order.
     let top = json!([{"firstSubmission": "submissions_bob", "secondSubmission": "submissions_ada", "similarities": similarities}]);
     vec![
         (TOP, top.to_string()),
@@ -73,7 +73,7 @@ fn read_all(bytes: &[u8]) -> Result<(Vec<Pair>, Vec<Passage>)> {
 }
 
 #[test]
-fn passages_follow_order_of_pair_names() {
+fn sides_of_a_passage_are_in_same_order_as_names_in_the_pair() {
     let (pairs, passages) = read_all(&zipped(&files())).unwrap();
     let names = ["submissions/bob", "submissions/ada"].map(str::to_owned);
     assert_eq!(pairs, [Pair { names, average: 0.75, highest: 0.9 }]);

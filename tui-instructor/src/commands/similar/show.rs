@@ -46,7 +46,7 @@ pub async fn list(result: &Path, assignment: &AssignmentRef, limit: usize, sessi
 }
 
 /// Returns a pair, the names of its two authors, and its passages. Fetches both submissions first, so that the server
-/// records who read them.
+/// records that the caller read them.
 async fn read_pair(
     result: &Path,
     assignment: &AssignmentRef,
@@ -119,7 +119,7 @@ fn open(result: &Path) -> Result<Report<BufReader<File>>> {
     Report::read(BufReader::new(file))
 }
 
-/// Returns a label for a submission. It includes the student's full name if `rows` has it.
+/// Returns a label for a submission. The label includes the student's full name if that name is in `rows`.
 fn submission_label(compared: &ComparedSubmission, rows: &[v1::SubmissionSummary]) -> String {
     let folders = if compared.earlier.is_none() { layout::folders(rows, false) } else { Vec::new() };
     let row = folders.into_iter().find(|(folder, _)| *folder == compared.folder);
@@ -135,7 +135,8 @@ async fn fetch_author(compared: &ComparedSubmission, assignment: &AssignmentRef,
     let rows = summaries(source, false, session).await?;
     let folders = [false, true].map(|without_names| layout::folders(&rows, without_names));
     let row = folders.iter().flatten().find(|(folder, _)| *folder == compared.folder);
-    // Fall back to the folder name: an anonymous number still identifies the student after names are revealed.
+    // Fall back to the folder name. Even if that name is an anonymous number, it still identifies the student after the
+    // real names are revealed.
     let user = row.map_or(&*compared.folder, |(_, row)| layout::username(row));
     match submission::get(source, user, 0, session).await {
         Ok(_) => Ok(compared.to_string()),

@@ -67,7 +67,7 @@ pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
     show(args, &due, &zone, &made, session)
 }
 
-/// Works out the new due dates and the parts that a copy would create, without changing anything.
+/// Works out the new due dates, and which parts of the course a copy would create. Changes nothing.
 async fn dry_run(options: &CopyOptions, session: &Session) -> Result<(Vec<DueDateChange>, TimeZone, CreatedSummary)> {
     let found = read::course(&CourseArg::new(&options.from), session).await?;
     let (after, zone) = apply_options(options, found.course.clone())?;
@@ -116,8 +116,8 @@ async fn copy_with_listener(
     Ok((due_dates(&before, &after), zone, made))
 }
 
-/// Returns the string that identifies this copy, so that an interrupted run can be resumed. The string includes the
-/// start date and shift, because parts that were already created have dates based on them.
+/// Returns a string that identifies this copy, so that an interrupted run can be resumed. The string includes the start
+/// date and the shift, because these two options determined the dates of the parts already created.
 fn seed(found: &FetchedCourse, options: &CopyOptions) -> String {
     format!("copy of {}, {:?}, {:?}", found.raw_course.course_id, options.start, options.shift)
 }
@@ -162,12 +162,13 @@ fn apply_options(options: &CopyOptions, mut course: Course) -> Result<(Course, T
     Ok((course, zone))
 }
 
-/// Replaces the exams' access codes, because last term's students know the old ones. Returns true if any were replaced.
+/// Replaces the exams' access codes, because last term's students know the old codes. Returns true if any code was
+/// replaced.
 fn renew_access_codes(course: &mut Course) -> bool {
     let mut renewed = false;
     for code in course.quizzes.iter_mut().filter_map(|quiz| quiz.quiz.get_mut("access_code")) {
         if code.as_str().is_some_and(|code| !code.is_empty()) {
-            // The last 8 characters of a key are random, and short enough to write on a board.
+            // Use the last 8 characters of a new key. They are random, and short enough to write on a classroom board.
             *code = new_key().split_off(18).into();
             renewed = true;
         }

@@ -29,8 +29,8 @@ fn missing<'c, T: Clone, N: PartialEq>(wanted: &'c [T], existing: &'c [T], name:
     wanted.iter().zip(indexes).filter(|(_, index)| index.is_none()).map(|(it, _)| it.clone()).collect()
 }
 
-/// Returns the index in `existing` of each element of `wanted`. Duplicates are matched in order, so each existing
-/// element is used at most once.
+/// For each element of `wanted`, returns the index of the matching element in `existing`. Duplicates are matched in
+/// order, so each existing element is used at most once.
 pub fn match_indexes<'c, T, N: PartialEq>(
     wanted: &'c [T],
     existing: &'c [T],
@@ -44,7 +44,7 @@ pub fn match_indexes<'c, T, N: PartialEq>(
     wanted.iter().map(name).map(take_match).collect()
 }
 
-/// Lists how many parts of each kind a course has, such as `2 modules`. Omits kinds with none.
+/// Lists how many parts of each kind a course has, such as `2 modules`. A kind is omitted if its count is 0.
 pub fn describe_contents(course: &Course) -> Vec<String> {
     let counts = [
         (course.sections.len(), "section", "sections"),

@@ -1,5 +1,5 @@
-//! Records locally which courses this account started to create, and from which input. This lets an interrupted run
-//! resume without writing into an unrelated course that has the same name.
+//! Keeps a local record of the courses that this account started to create, and of the input for each. With this
+//! record, an interrupted run can resume without writing into an unrelated course that has the same name.
 
 use std::path::PathBuf;
 
@@ -20,11 +20,11 @@ pub struct Journal {
 pub enum ExistingCourse {
     /// The caller can't see any course with this slug.
     Nothing,
-    /// According to the journal, an earlier run created the course. The create call has not been retried to confirm
-    /// this.
+    /// According to the journal, an earlier run created the course. This hasn't yet been confirmed by retrying the
+    /// create call.
     Ours,
-    /// The course is unrelated, or was published after an earlier run created it. Content is only added to it if the
-    /// user asks.
+    /// Either the course is unrelated, or an earlier run created it and it has since been published. Content is only
+    /// added to such a course if the user asks.
     Other,
 }
 
@@ -58,8 +58,8 @@ impl Journal {
             if course_id.as_ref() == Some(&existing.course_id) {
                 return Ok(Some(existing));
             }
-            // The response to an earlier create call may have been lost. Retrying with the same idempotency key returns
-            // that response again.
+            // The response to an earlier create call may have been lost. If the call is retried with the same
+            // idempotency key, the server sends that response again.
             let Some(key) = key.filter(|_| course_id.is_none()) else { return Ok(None) };
             let result = session.client().call_with_key(&key, request).await;
             if !was_created_by_us(result, &existing)? {
@@ -118,7 +118,7 @@ async fn find(slug: &str, session: &Session) -> Result<Option<v1::Course>> {
     }
 }
 
-/// Returns the error for a slug that is taken by a course the caller can't see.
+/// Returns the error for a slug that belongs to a course that is hidden from the caller.
 pub fn hidden_course_error(slug: &str) -> Error {
     Error::usage(format!("a course {slug} exists already, and you are not enrolled in it; choose another name"))
 }
@@ -129,7 +129,8 @@ mod tests {
 
     use super::*;
 
-    /// An unavailable cluster must cause an error, and must not make the course look like someone else's.
+    /// If the cluster is unavailable, the check must return an error. It must not conclude that the course belongs to
+    /// someone else.
     #[test]
     fn ownership_check_propagates_transient_errors() {
         let existing = v1::Course { course_id: "c1".into(), ..Default::default() };

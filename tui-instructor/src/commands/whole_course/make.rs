@@ -21,7 +21,8 @@ use super::journal::{self, ExistingCourse, Journal};
 use super::read::{self, FetchedCourse};
 use crate::commands::material;
 
-/// Callbacks for notices and file transfer progress, so that each caller can display them in its own way.
+/// Callbacks that receive notices and the progress of file transfers. Each caller can display this information in its
+/// own way.
 #[derive(Clone, Copy)]
 pub struct Listener<'a> {
     /// Called with a notice for the user.
@@ -103,8 +104,8 @@ fn slug_taken_error(slug: &str) -> Error {
     ))
 }
 
-/// Creates the course, unpublished, and applies its settings. If another course has the slug and `add` is set, that
-/// course is left unchanged. Returns which course, if any, already had the slug.
+/// Creates the course, unpublished, and applies its settings. If another course has the slug and `add` is set, nothing
+/// is created and that course keeps its settings. Returns which course, if any, already had the slug.
 pub async fn create_course(options: &CreateOptions<'_>, session: &Session, wanted: &Course) -> Result<ExistingCourse> {
     let before = check(options, session, wanted).await?;
     let created = match before {
@@ -147,7 +148,7 @@ pub async fn create_course(options: &CreateOptions<'_>, session: &Session, wante
     Ok(before)
 }
 
-/// Creates the contents that the course is missing, and returns a summary of them.
+/// Creates the contents that the course is missing, and returns a summary of the created contents.
 pub async fn create_contents(
     options: &CreateOptions<'_>,
     before: ExistingCourse,

@@ -30,7 +30,7 @@ pub use export::run as export;
 pub use import::run as import;
 pub use load::run as load;
 
-/// Runs `work` with a listener that prints its notes and upload progress to the terminal.
+/// Runs `work` with a listener that prints notes and upload progress to the terminal.
 async fn with_terminal_listener<T>(session: &Session, work: impl AsyncFnOnce(Listener<'_>) -> Result<T>) -> Result<T> {
     let bar = Bar::new("Uploading", session.is_json());
     let result = work(Listener { note: &output::note, progress: &|progress| bar.update(progress) }).await;

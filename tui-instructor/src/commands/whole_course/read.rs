@@ -145,7 +145,8 @@ async fn overrides(course_arg: &CourseArg, assignments: &[v1::Assignment], sessi
     Ok(overrides)
 }
 
-/// Lists the whole question bank, sorted by number. Includes archived questions and a language model's drafts.
+/// Lists the whole question bank, sorted by number. Includes archived questions, and questions that a language model
+/// drafted.
 async fn bank(course_arg: &CourseArg, session: &Session) -> Result<Vec<v1::Item>> {
     let mut items: Vec<v1::Item> = Vec::new();
     for (archived, drafted) in [(false, false), (true, false), (false, true)] {

@@ -1,4 +1,4 @@
-//! Keeps drafts of typed grades on the local disk until the cluster has saved them.
+//! Keeps a draft of each typed grade on the local disk until the cluster has saved that grade.
 
 use super::{DraftFile, GradingSession};
 use crate::effects::Effect;
@@ -22,7 +22,7 @@ impl GradingSession {
     }
 
     /// Restores an assignment's drafts from disk as typed input, unless there is newer input. Does nothing if the
-    /// drafts were already restored. Returns the effects that resend the line comments.
+    /// drafts were already restored. Returns the effects that resend any restored line comments.
     pub fn restore_drafts(&mut self, hw: &AssignmentRef, drafts: Drafts) -> Vec<Effect> {
         let mut comments = Vec::new();
         if self.draft_files.contains_key(hw) {
@@ -48,8 +48,8 @@ impl GradingSession {
         comments
     }
 
-    /// Starts a write of an assignment's draft file, and returns the old and new drafts. Returns `None` if nothing
-    /// changed, a write is in progress, or the file hasn't been read yet.
+    /// Starts writing an assignment's draft file, and returns the old and new drafts. Returns `None` if nothing
+    /// changed, if another write is in progress, or if the file hasn't been read yet.
     pub fn begin_draft_write(&mut self, hw: &AssignmentRef) -> Option<(Drafts, Drafts)> {
         let drafts = self.unsaved_drafts(hw);
         let file = self.draft_files.get_mut(hw).filter(|file| !file.writing && file.drafts != drafts)?;
@@ -76,8 +76,8 @@ impl GradingSession {
         whole.chain(marks).chain(self.pending_comments.unsaved_drafts(hw)).collect()
     }
 
-    /// Merges a student's typed and in-flight input. The result always has a base revision, so that a newer grade is
-    /// detected as a conflict after a restart.
+    /// Merges the typed and in-flight input for a student's grade. The result always has a base revision. If the input
+    /// is restored after a restart, that revision reveals a conflict with any newer grade.
     pub(super) fn unsaved_input(&self, work_ref: &WorkRef) -> GradeInput {
         let mut input = self.inputs.get(work_ref).cloned().unwrap_or_default();
         if let Some(sent) = self.pending_grade(work_ref) {

@@ -1,10 +1,10 @@
 //! The grading session: loaded submissions, typed scores and feedback, and saves in flight to the cluster.
 //!
 //! Invariants:
-//! - Typed input is never lost, however fast the grader moves on. It stays in a [`GradeInput`] until it moves into a
-//!   [`Save`], and moves back if the save is refused.
-//! - At most one save per student is in flight. A later save waits for that save to finish, and then sends the newest
-//!   input.
+//! - Typed input is never lost, however fast the grader moves on. The input stays in a [`GradeInput`] until it moves
+//!   into a [`Save`]. If the save is refused, the input moves back.
+//! - At most one save per student is in flight. A later save waits for the one in flight to finish, and then sends the
+//!   newest input.
 //! - All retries of a save use the same idempotency key, so the save is applied exactly once.
 //! - A save is based on the revision that the grade had when the grader began typing. So a save never silently
 //!   overwrites another grader's change.
@@ -66,7 +66,8 @@ pub struct GradingSession {
     sheets: BTreeMap<WorkRef, Sheet>,
     /// The keys of the criteria that have a score, according to the submission list.
     scored_criteria: BTreeMap<WorkRef, Vec<String>>,
-    /// The students whose grade the cluster refused, if the user has been told about the refusal.
+    /// The students whose grade the cluster refused. A student is only listed once the user has been told about the
+    /// refusal.
     pub refused: BTreeSet<WorkRef>,
     /// Line comments that the cluster hasn't saved yet.
     pub pending_comments: PendingComments,
@@ -112,8 +113,8 @@ impl GradingSession {
         self.rubrics.insert(hw.clone(), rubric);
     }
 
-    /// Moves a student's typed feedback and late waiver into their rubric sheet, and discards the typed overall score.
-    /// Used when the work turns out to be graded by criteria.
+    /// Moves the feedback and late waiver that were typed for a student into that student's rubric sheet. Discards the
+    /// typed overall score. Used when the work turns out to be graded by criteria.
     fn move_input_to_sheet(&mut self, work_ref: &WorkRef) {
         let Some(input) = self.inputs.remove(work_ref) else { return };
         let sheet = self.sheets.entry(work_ref.clone()).or_default();
@@ -130,8 +131,8 @@ impl GradingSession {
         self.rubrics.get(hw).filter(|rubric| !rubric.criteria.is_empty())
     }
 
-    /// Returns the rubric for a student's work. For a quiz, the criteria are the attempt's written answers. Otherwise,
-    /// this is the assignment's rubric.
+    /// Returns the rubric for a student's work. For a quiz, each written answer in the attempt is one criterion. For
+    /// other work, returns the assignment's rubric.
     pub fn rubric_of(&self, work_ref: &WorkRef) -> Option<&v1::Rubric> {
         self.sheets.get(work_ref).and_then(Sheet::answers).or_else(|| self.rubric(&work_ref.hw))
     }
@@ -171,7 +172,8 @@ impl GradingSession {
     }
 
     /// Forgets a student's grade when the cluster reports no grade, since the grade may have been removed. Keeps the
-    /// grade if this session has saved it or is saving it, because the cluster's response may be older than that save.
+    /// grade if this session has saved it or is saving it, because the cluster may have responded before that save was
+    /// applied.
     fn forget_grade(&mut self, work_ref: &WorkRef) {
         if matches!(self.save_state(work_ref), None | Some(SaveState::Failed(_))) {
             self.grades.remove(work_ref);

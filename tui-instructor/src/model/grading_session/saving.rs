@@ -10,7 +10,7 @@ use crate::model::save::{ParsedGrade, Save, SaveState};
 use crate::model::{AssignmentRef, WorkRef};
 
 impl GradingSession {
-    /// Validates a student's typed grade, and returns the effect that saves it.
+    /// Validates the grade that was typed for a student, and returns the effect that saves the grade.
     ///
     /// Returns `None` if nothing was typed, the grade is unchanged, or the grade was queued behind a save in flight. If
     /// the input can't be saved, keeps the input and returns an error message for the user.

@@ -9,7 +9,7 @@ use crate::model::save::{GradeInput, ParsedGrade, Save, SaveState, entered_score
 use crate::model::sheet::Sheet;
 
 impl GradingSession {
-    /// Returns empty input that records the attempt shown and the current revision.
+    /// Returns a `GradeInput` with nothing typed in it. It records only the displayed attempt and the current revision.
     ///
     /// Without a rubric, the recorded revision is the grade's revision. With a rubric, it is the revision of
     /// `criterion`, or the overall revision if `criterion` is `None`. The revision is left unset while a save is in
@@ -24,8 +24,8 @@ impl GradingSession {
         GradeInput { attempt, seen: revision.filter(|_| is_settled), ..GradeInput::default() }
     }
 
-    /// Returns a student's input for editing, creating it if needed. Clears a refused save, since the grader has chosen
-    /// to continue.
+    /// Returns the input for a student's grade, creating it if needed. Also forgets any refused save, since the grader
+    /// has chosen to keep editing.
     pub(super) fn input_mut(&mut self, work_ref: &WorkRef) -> &mut GradeInput {
         if matches!(self.saves.get(work_ref), Some(Save { state: SaveState::Failed(_), .. })) {
             self.saves.remove(work_ref);

@@ -39,13 +39,14 @@ impl GradingSession {
     pub fn load_effect(&self, work_ref: &WorkRef) -> Option<Effect> {
         let needs_load = match self.works.get(work_ref) {
             None => true,
-            // Only one load runs at a time. If the submission expires meanwhile, it is reloaded afterwards.
+            // A submission has only one load in progress at a time. If the submission expires during that load, it is
+            // reloaded afterwards.
             Some(work) => !work.is_loading() && (work.value().is_none() || self.expired.contains(work_ref)),
         };
         needs_load.then(|| Effect::Read(Read::Work(work_ref.clone(), 0)))
     }
 
-    /// Records that a submission was requested, and evicts the oldest ones if the cache is full.
+    /// Records that a submission was requested, and evicts the oldest submissions if the cache is full.
     pub fn start_load(&mut self, work_ref: &WorkRef, request: RequestId) {
         self.expired.remove(work_ref);
         self.works.entry(work_ref.clone()).or_default().start(request);
@@ -63,15 +64,16 @@ impl GradingSession {
         }
     }
 
-    /// Stores a loaded submission. Returns true if it expired while loading, and must be loaded again.
+    /// Stores a loaded submission. Returns true if the submission expired while it was loading and therefore must be
+    /// loaded again.
     pub fn finish_load(&mut self, work_ref: &WorkRef, request: RequestId, result: Result<Work, Failure>) -> bool {
         let marking = result.as_ref().ok().and_then(|work| work.marking.clone());
         let is_ungraded = result.as_ref().is_ok_and(|work| work.submission.grade.is_none());
         if let Some(grade) = result.as_ref().ok().and_then(|work| work.submission.grade.as_ref()) {
             self.update_grade(work_ref, grade);
         }
-        // Each request gets two responses: one when the submission arrives, and one after its files have loaded. Only
-        // use the first response to the latest request, since an earlier request could bring back an older attempt.
+        // Each request gets two responses: one when the submission arrives, and one after its files have loaded. Use
+        // only the first of the two, and only for the latest request. An earlier request could return an older attempt.
         let is_current = self.works.get_mut(work_ref).is_some_and(|work| work.finish(request, result));
         if let Some(marking) = marking.filter(|_| is_current) {
             let is_quiz = marking.of_answers;

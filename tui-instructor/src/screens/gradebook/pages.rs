@@ -47,7 +47,8 @@ impl Default for Pages {
 }
 
 impl Pages {
-    /// Marks all pages as stale. A page that already needs a more urgent reload keeps that urgency.
+    /// Marks all pages as stale. If a page is already marked for a more urgent reload than `reload`, its mark is
+    /// unchanged.
     pub fn expire(&mut self, reload: Reload) {
         for page in &mut self.0 {
             page.reload = page.reload.max(reload);
@@ -87,8 +88,8 @@ impl Pages {
         self.0[index].reload = Reload::Now;
     }
 
-    /// Records a loaded page's row count and the next page's token. Returns the range of existing rows that the page
-    /// replaces.
+    /// Records a loaded page's row count and the next page's token. Returns the range of existing rows that the loaded
+    /// page replaces.
     pub fn mark_loaded(&mut self, index: usize, rows: usize, next_token: &str) -> Range<usize> {
         let begin: usize = self.0[..index].iter().map(Page::len).sum();
         let mut end = begin + self.0[index].len();
@@ -106,8 +107,8 @@ impl Pages {
         begin..end
     }
 
-    /// Drops all pages but the first. Called when the columns have changed. Returns the range of all rows loaded so
-    /// far.
+    /// Drops all pages but the first. Called when the columns have changed. Returns the range of all rows that were
+    /// loaded before this call.
     pub fn reset(&mut self) -> Range<usize> {
         let all: usize = self.0.iter().map(Page::len).sum();
         self.0.truncate(1);
@@ -141,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn grade_change_reloads_only_visible_pages() {
+    fn only_visible_pages_are_reloaded_when_a_grade_changes() {
         let mut pages = three_loaded_pages();
         assert!(requested_pages(&mut pages, &[15]).is_empty());
         pages.expire(Reload::WhenVisible);
@@ -156,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn roster_change_shifts_later_pages() {
+    fn later_pages_are_shifted_when_the_roster_changes() {
         let mut pages = three_loaded_pages();
         assert_eq!(pages.mark_loaded(0, 10, "b2"), 0..10);
         assert_eq!(pages.next_to_load(&[]), Some((1, "b2".into())));
@@ -165,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn reset_reloads_later_pages() {
+    fn later_pages_are_reloaded_after_a_reset() {
         let mut pages = three_loaded_pages();
         assert_eq!(pages.reset(), 0..30);
         assert_eq!(pages.mark_loaded(0, 10, "b"), 0..0);

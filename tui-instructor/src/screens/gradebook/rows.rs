@@ -9,7 +9,7 @@ use super::super::grid::{CellKind, GridCell, GridColumn, GridRow};
 use super::super::words;
 use crate::model::names;
 
-/// The number of columns before the group columns: the current grade and the final grade.
+/// The number of columns before the group columns. These two columns hold the current grade and the final grade.
 pub const TOTAL_COLUMNS: usize = 2;
 
 /// 100 %, in hundredths of a percent.
@@ -84,7 +84,7 @@ enum ColumnKind {
 }
 
 fn column_kind(row: &v1::GradebookRow, column: usize) -> ColumnKind {
-    // The real groups come first. An entry without a group id holds the ungrouped assignments.
+    // The entries for actual assignment groups come first. An entry without a group id holds the ungrouped assignments.
     let groups = row.groups.iter().take_while(|group| !group.group_id.is_empty()).count();
     match column.checked_sub(TOTAL_COLUMNS) {
         None if column == 0 => ColumnKind::Current,
@@ -93,7 +93,8 @@ fn column_kind(row: &v1::GradebookRow, column: usize) -> ColumnKind {
     }
 }
 
-/// Returns true if every assignment is scored, excused or missing. Until then, the final grade counts future work as 0.
+/// Returns true if every assignment in the row is scored, excused or missing. Until then, the final grade is too low,
+/// because it counts future work as 0.
 fn is_final(row: &v1::GradebookRow) -> bool {
     row.cells.iter().all(|cell| cell.score.is_some() || cell.excused || cell.missing)
 }

@@ -1,4 +1,5 @@
-//! Helps grade written quiz answers: shows the selected question's prompt and finds its answer in the submission.
+//! Helps grade written quiz answers. Shows the selected question's prompt, and finds the student's answer to that
+//! question in the submission.
 
 use lectern_proto::v1::CriterionMark;
 use lectern_tui_kit::render_context::RenderContext;
@@ -42,8 +43,8 @@ impl GradingScreen {
     }
 }
 
-/// Returns the 1-based line that starts with the question's number. An answer's later lines are indented, so they never
-/// match.
+/// Returns the 1-based number of the line that starts with the question's number. The remaining lines of each answer
+/// are indented, so they can't be mistaken for the start of an answer.
 fn find_answer_line(body: &str, question: u32) -> Option<usize> {
     let prefix = format!("{question}. ");
     body.lines().position(|line| line.starts_with(&prefix)).map(|at| at + 1)
@@ -54,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn answer_search_ignores_nested_lists() {
+    fn nested_lists_are_ignored_when_searching_for_an_answer() {
         let body = "1. 2\n2. Three things:\n   3. the last\n3. Because.\n";
         assert_eq!((find_answer_line(body, 3), find_answer_line(body, 4)), (Some(4), None));
     }

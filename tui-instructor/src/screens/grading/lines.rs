@@ -1,4 +1,5 @@
-//! Comments on individual lines. The user selects a line with the scroll keys and presses `m` to write a comment.
+//! Lets the grader comment on individual lines. The grader selects a line with the scroll keys and presses `m` to write
+//! a comment.
 
 use lectern_extract::{CellLine, Notebook};
 use lectern_proto::v1;
@@ -116,8 +117,8 @@ impl GradingScreen {
         cx.run(effect);
     }
 
-    /// Returns the line comments on a file, or on the submission's text if `file_id` is empty. The user's unsaved
-    /// comments replace their saved versions.
+    /// Returns the line comments on a file, or on the submission's text if `file_id` is empty. If the user has an
+    /// unsaved edit of a comment, the edit is returned instead of the saved version.
     pub(super) fn line_comments(&self, work_ref: &WorkRef, file_id: &str, model: &Model) -> Vec<Note> {
         let notebook = notebook(file_id, model);
         // In a notebook, a comment may refer to a line of the raw file. If that line isn't part of a cell, show the

@@ -9,11 +9,11 @@ use crate::effects::{Effect, Read};
 use crate::model::{Model, WorkRef};
 use crate::program::Cx;
 
-/// The age after which a key press renews the grading hold. This is half of the hold's lifetime on the server.
+/// Once the grading hold is this old, the next key press renews it. This is half of the hold's lifetime on the server.
 const RENEW_HOLD_AFTER_MS: i64 = 5 * 60 * 1000;
 
-/// The rubric row that receives digit keys. Criteria are identified by their `key` field rather than by position,
-/// because others may edit the rubric during grading.
+/// The selected rubric row, which receives the digits that the user types. A criterion is identified by its `key` field
+/// rather than by position, because other people may edit the rubric during grading.
 #[derive(Debug, Default)]
 pub enum Focus {
     /// The first criterion. The rubric may still be loading.
@@ -34,7 +34,7 @@ pub struct Marking {
     pub across_students: bool,
     /// If true, digits enter points instead of selecting levels.
     pub typing_points: bool,
-    /// If true, digits are appended to the overall score instead of starting a new one.
+    /// If true, typed digits are appended to the overall score. If false, the next digit starts a new score.
     pub typing_score: bool,
     /// The key of the criterion whose comment is being edited. `None` if the editor is used for something else.
     pub comment_on: Option<String>,
@@ -76,7 +76,7 @@ impl GradingScreen {
         self.scroll_to_answer.set(true);
     }
 
-    /// Records the selected criterion by its key, so that it stays selected when a changed rubric is loaded.
+    /// Records the selected criterion by its key, so that the criterion stays selected when a changed rubric is loaded.
     pub(super) fn pin_criterion(&mut self, model: &Model) {
         if let Some(criterion) = self.criterion(model) {
             self.marking.focus = Focus::Criterion(criterion.key.clone());
@@ -93,7 +93,7 @@ impl GradingScreen {
         cx.toast(Tone::Plain, notice);
     }
 
-    /// Resets the input state for a newly displayed submission, and takes a grading hold on it.
+    /// Resets the input state for a newly displayed submission, and takes a grading hold on that submission.
     pub(super) fn begin_marking(&mut self, cx: &mut Cx<'_>) {
         self.marking.end_number();
         self.scroll_to_answer.set(true);
@@ -121,8 +121,8 @@ impl GradingScreen {
             || rows.iter().find(includes_student).is_none_or(|row| row.attempts > 0)
     }
 
-    /// Returns whether the student's submission has an unscored criterion, or `None` if there is no rubric. When
-    /// grading across students, only the selected criterion is checked.
+    /// Returns whether the student's submission has an unscored criterion, or `None` if there is no rubric. If the user
+    /// is grading one criterion across all students, only that criterion is checked.
     pub(super) fn needs_rubric_score(&self, index: usize, model: &Model) -> Option<bool> {
         let criteria = &self.rubric(model)?.criteria;
         let across = self.criterion(model).filter(|_| self.marking.across_students);
@@ -136,7 +136,7 @@ impl GradingScreen {
         Some(row.attempts > 0 && criteria.iter().any(|it| !row.marked.contains(&it.key)))
     }
 
-    /// Takes a hold on the current submission, which tells other graders that the user is grading it.
+    /// Takes a hold on the current submission. The hold tells other graders that the user is grading this submission.
     pub(super) fn hold(&mut self, cx: &mut Cx<'_>) {
         self.marking.held_at_ms = cx.now_ms;
         cx.run(Effect::Hold(self.work_ref()));
@@ -203,7 +203,8 @@ impl GradingScreen {
         let before = if self.marking.typing_points { sheet.adjustment() } else { String::new() };
         let typed = match key.code {
             KeyCode::Char(sign @ ('+' | '-')) => format!("{sign}{}", before.trim_start_matches(['+', '-'])),
-            // Require a sign. Otherwise a user who stepped past the last criterion would add points by accident.
+            // An adjustment must start with a sign. Otherwise a user who stepped past the last criterion would add
+            // points by accident.
             KeyCode::Char(ch) if before.is_empty() && (ch.is_ascii_digit() || matches!(ch, '.' | ',')) => {
                 return cx.toast(Tone::Plain, "An adjustment begins with + or -. Press c to select a criterion.");
             }
@@ -244,7 +245,7 @@ impl GradingScreen {
     }
 }
 
-/// Appends a character to the number being typed. Returns `None` unless it is a digit or a decimal separator.
+/// Appends `ch` to the number being typed. Returns `None` if `ch` is neither a digit nor a decimal separator.
 fn append_to_number(typed: String, ch: char) -> Option<String> {
     match ch {
         '.' | ',' if typed.trim_start_matches(['+', '-']).is_empty() => Some(typed + "0."),

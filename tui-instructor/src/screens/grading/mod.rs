@@ -66,7 +66,7 @@ pub struct GradingScreen {
     points_possible: i64,
     students: Vec<v1::PersonRef>,
     student_index: usize,
-    /// The index of the student to jump to, set by the student list screen.
+    /// The index of the student to jump to. The screen that lists the students sets this value.
     jump: Rc<Cell<Option<usize>>>,
     /// The attempt being viewed, if it isn't the attempt that counts.
     other_attempt: Option<OtherAttempt>,
@@ -77,10 +77,10 @@ pub struct GradingScreen {
     writing: bool,
     /// The attempt and grade revision at the time the user started writing.
     edit_base: GradeInput,
-    /// The revision of the editor's text that was last copied to the grading session.
+    /// The editor's revision at the time its text was last copied to the grading session.
     synced_revision: u64,
     marking: Marking,
-    /// True if the next draw should scroll to the answer to the selected quiz question.
+    /// True if the next draw should scroll to the student's answer for the selected quiz question.
     scroll_to_answer: Cell<bool>,
     /// The line selected for a line comment.
     selected_line: Option<usize>,
@@ -307,8 +307,8 @@ impl GradingScreen {
         }
     }
 
-    /// Marks the cached submissions as stale and reloads the current and nearby ones. The rest are reloaded when the
-    /// user reaches them.
+    /// Marks the cached submissions as stale, and reloads the current submission and its neighbours. The rest are
+    /// reloaded when the user reaches them.
     fn reload_work(&self, cx: &mut Cx<'_>) {
         cx.model.grading.expire(&self.hw);
         self.prefetch(cx);
@@ -356,8 +356,8 @@ impl Screen<Instructor> for GradingScreen {
         self.course_id = cx.model.course_id(&self.hw.course).map(ToOwned::to_owned);
         cx.run(Effect::LoadDrafts { username: cx.model.account.username.clone(), hw: self.hw.clone() });
         cx.run(Effect::Read(Read::Rubric(self.hw.clone())));
-        // If this screen was opened from the submission list, the submissions and the policy are already cached. If it
-        // was opened from the gradebook, they may be missing.
+        // If this screen was opened from the submission list, the submissions and the policy are already cached. If the
+        // screen was opened from the gradebook, that data may be missing.
         if !cx.model.cache.submissions.contains_key(&self.hw) {
             self.load_submissions(cx);
         }
@@ -568,7 +568,7 @@ impl Screen<Instructor> for GradingScreen {
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
-        // Redraw when the next hold expires, since other graders are shown only while their hold lasts.
+        // Redraw when the next hold expires, since another grader is only shown until that grader's hold expires.
         let holds = model.cache.holds.get(&self.hw)?;
         holds.iter().map(|hold| hold.expires_at_ms).filter(|at| *at > now_ms).min()
     }

@@ -39,9 +39,10 @@ pub struct Note {
 /// A screen row after wrapping.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Row {
-    /// A row of the submission: its line number, whether it is the line's first row, and its text split by syntax kind.
+    /// A screen row of the submission. Holds the line number, a flag that is true for the line's first row, and the
+    /// row's text split by syntax kind.
     Text(usize, bool, Vec<(Option<Kind>, String)>),
-    /// A row of a line comment: the number of the line it follows, and its text.
+    /// A screen row of a line comment. Holds the number of the commented line, and the row's text.
     Note(usize, String),
 }
 
@@ -70,9 +71,11 @@ pub struct RowCache {
 }
 
 impl RowCache {
-    /// Returns the wrapped rows of `body`. They are rebuilt only if the name, body length, comments or width changed.
+    /// Returns the wrapped rows of `body`. The rows are rebuilt only if `name`, the length of `body`, the comments or
+    /// `width` changed.
     ///
-    /// `name` identifies the text. The name must end with the file name, which selects the syntax highlighting.
+    /// `name` identifies the text. It must end with the file name, because the file name selects the syntax
+    /// highlighting.
     pub fn rows(&self, name: &str, body: &str, notes: Vec<Note>, width: usize) -> Rc<Vec<Row>> {
         let key = CacheKey { name: name.to_owned(), bytes: body.len(), width, notes };
         let mut cached = self.rows.borrow_mut();
@@ -105,7 +108,8 @@ impl RowCache {
 }
 
 fn build_rows(name: &str, body: &str, notes: &[Note], width: usize) -> Vec<Row> {
-    // `text::wrap` expands tabs. Expanding them beforehand ensures that each row is a substring of its line.
+    // `text::wrap` would expand tabs, and a wrapped row would then not be a substring of its line. So expand the tabs
+    // beforehand.
     let body = text::clean_body(body).replace('\t', "    ");
     let body = body.trim_end();
     let pieces = code::language(name).map(|language| code::tokenize(language, body)).unwrap_or_default();

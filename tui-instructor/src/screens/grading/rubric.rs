@@ -1,4 +1,5 @@
-//! Draws the rubric pane: the score for each criterion, and the selected criterion's levels with their digit keys.
+//! Draws the rubric pane. The pane shows each criterion's score, and the selected criterion's levels with the digit key
+//! for each level.
 
 use lectern_cli::format::points;
 use lectern_cli::rubric::level_points;
@@ -161,7 +162,7 @@ fn level_lines(criterion: &Criterion, mark: &Mark, width: usize, ctx: &RenderCon
     criterion.levels.iter().enumerate().map(line).collect()
 }
 
-/// Renders the first line of a criterion's comment, followed by the saved score and its grader.
+/// Renders the first line of a criterion's comment, followed by the saved score and the grader who gave that score.
 fn detail_lines(
     criterion: &Criterion,
     mark: &Mark,

@@ -32,8 +32,8 @@ impl GradingScreen {
         program::persist_drafts(&self.hw, cx);
     }
 
-    /// Saves the entered grade when the user leaves a submission. A rejected grade is only resent on request, because
-    /// someone else may have graded the submission since.
+    /// Saves the entered grade when the user leaves a submission. A rejected grade is only resent if the user saves it
+    /// explicitly, because someone else may have graded the submission in the meantime.
     pub(super) fn save_on_leave(&mut self, cx: &mut Cx<'_>) {
         self.stop_writing(cx);
         if cx.model.grading.grade_state(&self.work_ref()) != GradeState::Failed {

@@ -145,7 +145,7 @@ fn columns() -> Vec<Column<Row>> {
     ]
 }
 
-/// Formats a student's score. For a partly graded submission, returns the number of criteria left instead.
+/// Formats a student's score. For a partly graded submission, returns the number of unscored criteria instead.
 pub fn score_label(grading: &GradingSession, work_ref: &WorkRef) -> String {
     match grading.unscored_criteria(work_ref) {
         Some(left) if grading.grade_state(work_ref) == GradeState::Partial => format!("{left} left"),

@@ -23,7 +23,7 @@ use crate::model::{Model, WorkRef, names};
 const MIN_SIDE_BY_SIDE_WIDTH: u16 = 70;
 /// The minimum number of rows for the score and its details in the wide layout.
 const MIN_SCORE_ROWS: u16 = 4;
-/// The number of test result rows shown above the submission. The tests tab has the full results.
+/// The number of rows of test results that are shown above the submission. The tests tab has the full results.
 const TEST_ROWS: usize = 2;
 /// The height of the feedback pane when the student list fits below it.
 const FEEDBACK_ROWS: u16 = 9;
@@ -322,7 +322,7 @@ impl GradingScreen {
             let Some(work_ref) = self.work_ref_at(at) else { continue };
             let status = model.grading.grade_state(&work_ref);
             let score = students::score_label(&model.grading, &work_ref);
-            // Subtract the pointer, the status symbol and one column of padding before the border.
+            // Leave room for the pointer, the status symbol and one column of padding before the border.
             let width = usize::from(row.width).saturating_sub(6);
             let mut spans = vec![Span::raw(if at == self.student_index {
                 text::pad(canvas.ctx.glyphs.pointer, 2, "")

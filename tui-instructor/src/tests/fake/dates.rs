@@ -27,8 +27,8 @@ pub fn outages() -> Vec<v1::Outage> {
     ]
 }
 
-/// Returns a plan that makes up for the long outage. It moves the dates of an assignment, a student's extension and a
-/// section's extension by four hours.
+/// Returns a plan that makes up for the four-hour outage. The plan adds four hours to the dates of an assignment, of a
+/// student's extension and of a section's extension.
 pub fn outage_plan() -> v1::PlanOutageExtensionResponse {
     let moved = |slug: &str, hours: i64| v1::MovedDates {
         assignment_id: slug.into(),

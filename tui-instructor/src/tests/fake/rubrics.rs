@@ -49,7 +49,8 @@ pub fn comments() -> Vec<v1::SavedComment> {
     vec![comment("k1", "Say why it is so.", false), comment("k2", "See page 12 of the notes.", true)]
 }
 
-/// Returns a checker that has some checks waiting, one running and the rest finished.
+/// Returns a sample checker (an assignment's automatic tests). Some of its runs are waiting, one is in progress, and
+/// the rest are finished.
 pub fn checker() -> v1::GetCheckerResponse {
     let file = v1::FileRef { name: "hw1.zip".into(), ..Default::default() };
     let settings = v1::CheckerSettings { scores: v1::CheckScores::Grade.into(), ..Default::default() };
@@ -127,7 +128,8 @@ impl Rubrics {
         (!self.rubric.criteria.is_empty()).then(|| self.markings.get(user).cloned().unwrap_or_else(empty_marking))
     }
 
-    /// Records a line comment request and returns the resulting comment. Returns no comment if the text is empty.
+    /// Records a request to comment on a line, and returns the resulting comment. Returns no comment if the text is
+    /// empty.
     pub fn comment_on_line(&mut self, request: &v1::CommentOnLineRequest) -> Vec<v1::LineComment> {
         self.comment_requests.push(request.clone());
         let comment = v1::LineComment {

@@ -104,8 +104,8 @@ impl Draft {
         cx.push(SubmitScreen::new(self.assignment_ref.clone(), self.editor.text(), Vec::new()));
     }
 
-    /// Returns the local save status. A local save takes only milliseconds, so just the icon changes while it runs.
-    /// This keeps the line from flickering during typing.
+    /// Returns the status of the local save. A local save takes only milliseconds, so only the icon changes during the
+    /// save. Keeping the text the same stops the status line from flickering while the student types.
     fn local_status(&self, canvas: &Canvas<'_>) -> Vec<Span<'static>> {
         let (theme, glyphs) = (canvas.ctx.theme, canvas.ctx.glyphs);
         let saved = |mark| vec![mark, Span::styled(" saved here", theme.good)];
@@ -214,7 +214,8 @@ impl Screen<Student> for Draft {
             Some(ScreenResult::Text(text)) => self.editor.replace(&text),
             Some(ScreenResult::Files(_)) | None => {}
         }
-        // Retry after a failure. For example, the session may have expired and the user has now signed in again.
+        // Retry a failed save. The cause may be gone, for example if the session had expired and the user has now
+        // signed in again.
         if self.remote.failure.take().is_some() {
             self.save_remote(cx);
             self.read_server(cx);
@@ -342,8 +343,7 @@ impl Screen<Student> for Draft {
             // The draft hasn't loaded yet, so there are no edits to save.
             return;
         }
-        // A write in flight may not include the last keystrokes. If so, stop waiting for that write and start a new
-        // one.
+        // If the write in flight doesn't include the last keystrokes, stop waiting for that write and start a new one.
         let revision = self.editor.revision();
         self.local.saving.take_if(|write| write.revision != revision);
         self.save_local(cx);

@@ -1,5 +1,5 @@
-//! Saves the draft locally on every edit, and on the server shortly after. Also reconciles it with versions from other
-//! devices.
+//! Saves the draft locally on every edit, and on the server shortly after. Also reconciles the draft with versions from
+//! other devices.
 
 use lectern_client::new_key;
 use lectern_proto::v1;
@@ -48,8 +48,8 @@ pub(super) struct Remote {
     /// Another version that the student can view. It was saved concurrently by another device, or written before the
     /// student joined a team.
     pub(super) other: Option<OtherVersion>,
-    /// The team's draft from a cluster that was restored from a backup. The editor's text is first saved as a separate
-    /// revision, and is then replaced by this draft.
+    /// The team's draft, if the cluster was restored from a backup. The editor's text is first saved as a separate
+    /// revision. The team's draft then replaces the text in the editor.
     pub(super) restored: Option<v1::DraftRevision>,
 }
 
@@ -103,7 +103,8 @@ impl Draft {
             return;
         }
         if self.remote.base == LOST_REVISION {
-            // The user left the screen before the server's draft loaded. With base 0, the server keeps both versions.
+            // The user left the screen before the server's draft loaded. Use base revision 0, which makes the server
+            // keep both versions.
             self.remote.base = 0;
         }
         let request = cx.request(Effect::SaveDraft {
@@ -184,8 +185,8 @@ impl Draft {
         let latest = draft.as_ref().map_or(0, |draft| draft.revision);
         let start_over = latest < self.remote.base;
         if start_over && self.remote.needs_reload {
-            // The server's revision is lower than ours, but this response may just predate our last save. Reload before
-            // concluding that the server has switched to a different draft.
+            // The server's revision is lower than ours. The server may have switched to a different draft, or this
+            // response may just be older than our last save. Reload to find out which.
             return self.reload_if_needed(cx);
         }
         let first = !std::mem::replace(&mut self.remote.loaded, true);

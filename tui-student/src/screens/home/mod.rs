@@ -47,7 +47,7 @@ use crate::screens::quiz::view::timer_changes_at;
 use tables::{courses_table, grades_table, unread_table};
 use task::Task;
 
-/// The number of forward steps that moves the focus back by one section. This works because the focus wraps around.
+/// Moving the focus forward by this many sections is the same as moving it back by one, because the focus wraps around.
 const STEP_BACK: usize = Section::ALL.len() - 1;
 
 /// A section of the home screen.
@@ -90,7 +90,8 @@ pub struct Home {
     areas: Cell<[Rect; 4]>,
     /// Whether the screen is wide enough for a preview beside the sections.
     is_wide: Cell<bool>,
-    /// The slugs of the courses whose assignments have already been requested for the preview.
+    /// The preview needs each course's assignments. This set holds the slugs of the courses for which they have already
+    /// been requested.
     requested_courses: BTreeSet<String>,
     /// The quiz attempts in progress.
     running_attempts: task::RunningAttempts,
@@ -135,8 +136,8 @@ impl Home {
         }
     }
 
-    /// Requests the assignments of the selected task's course, which the preview needs. Each course is requested only
-    /// once.
+    /// Requests the assignments of the selected task's course, because the preview needs them. The request is made only
+    /// once per course.
     fn load_preview_data(&mut self, cx: &mut Cx<'_, Student>) {
         let Some(task) = self.due.selected().filter(|_| self.focus == Section::Due && self.is_wide.get()) else {
             return;
@@ -278,7 +279,8 @@ impl Home {
         home: Result<v1::GetHomeResponse, Failure>,
         cx: &mut Cx<'_, Student>,
     ) {
-        // A failed request leaves the previous response in place. Using that response's time would turn the clock back.
+        // A failed request leaves the previous response in place. Don't set the cluster time from that old response,
+        // because the displayed time would jump back.
         let is_new = home.is_ok();
         if !self.home.finish(request, home) {
             return;
@@ -491,7 +493,8 @@ impl Screen<Student> for Home {
         let at = Position::new(event.column, event.row);
         let hit = self.areas.get().iter().position(|area| area.contains(at));
         let Some(section) = hit.map(|at| Section::ALL[at]) else { return };
-        // The first click on a section only focuses the section. To open a row, the user clicks it once it is selected.
+        // The first click on a section only focuses the section. A row opens only if it is already selected when the
+        // user clicks it.
         let had_focus = section == self.focus;
         if had_focus || matches!(event.kind, MouseEventKind::Down(_)) {
             self.focus = section;

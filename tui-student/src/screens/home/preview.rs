@@ -38,8 +38,8 @@ pub fn for_task(task: &Task, model: &Model, width: u16, ctx: &RenderContext) -> 
     Preview { title: item.title.clone(), lines }
 }
 
-/// Returns a bar that shows how much of the period from the opening date to the due date has passed. Returns `None`
-/// outside that period, or if the work is submitted.
+/// Returns a progress bar for the period between the opening date and the due date. Returns `None` outside that period,
+/// or if the work is submitted.
 fn time_bar(item: &v1::DueItem, ctx: &RenderContext) -> Option<Line<'static>> {
     let (opened, due) = (item.unlock_at_ms?, deadline(item)?);
     let is_running = opened < ctx.now_ms && ctx.now_ms < due && !item.submitted;

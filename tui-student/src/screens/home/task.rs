@@ -80,8 +80,8 @@ impl Task {
         }
     }
 
-    /// Returns a longer explanation of the status for queued work, an undecided late-work request or a quiz in
-    /// progress.
+    /// Returns a longer explanation of the task's status. Only queued work, an undecided late-work request and a quiz
+    /// in progress have such an explanation.
     pub fn explanation(&self) -> Option<String> {
         if self.queued {
             return Some("Queued on this machine, NOT submitted. It is sent as soon as the server answers.".into());

@@ -70,7 +70,8 @@ impl QuizScreen {
         attempts.iter().find(|attempt| attempt.state() == QuizAttemptState::InProgress)
     }
 
-    /// Returns the number of attempts started and the number allowed. An allowed count of 0 means unlimited.
+    /// Returns the number of attempts started and the number of attempts allowed. If the second number is 0, there is
+    /// no limit.
     fn attempt_counts(&self) -> (u32, u32) {
         let begun = self.quiz.value().map_or(0, |found| found.attempts.len());
         (u32::try_from(begun).unwrap_or(u32::MAX), self.quiz().map_or(0, |quiz| quiz.allowed_attempts))
@@ -86,8 +87,8 @@ impl QuizScreen {
         }
     }
 
-    /// Asks for confirmation before starting an attempt. Starting can't be undone, and the key that starts an attempt
-    /// is also the key that opens this screen.
+    /// Asks for confirmation before starting an attempt. Starting can't be undone. It is also easy to do by mistake,
+    /// because the same key opens this screen.
     fn confirm_start(&mut self, cx: &mut Cx<'_, Student>) {
         let limit = self.quiz().map_or(0, |quiz| quiz.time_limit_seconds);
         let warning = match limit {

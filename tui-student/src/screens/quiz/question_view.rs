@@ -125,7 +125,8 @@ impl QuestionView<'_> {
 
 /// Wraps a question's text and highlights the code between backticks. No other markup is interpreted.
 ///
-/// The backticks are removed, except if they are unbalanced or in plain mode, which can't show highlighting.
+/// The backticks are removed, with two exceptions. They stay if they are unbalanced, and they stay in plain mode, which
+/// can't show highlighting.
 pub(super) fn wrap_with_code(source: &str, width: usize, style: Style, ctx: &RenderContext) -> Vec<Line<'static>> {
     let source = text::clean_body(source);
     let (fences, others): (Vec<&str>, Vec<&str>) = source.lines().partition(|line| is_fence(line));
@@ -244,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn only_balanced_backticks_are_markup() {
+    fn backticks_are_treated_as_markup_only_if_balanced() {
         let shown = |source: &str, plain| {
             let ctx = RenderContext::new(ThemeName::Mono, plain);
             let lines = wrap_with_code(source, 40, Style::new(), &ctx);

@@ -1,4 +1,4 @@
-//! Tracks the answers that the student has entered in a quiz attempt, until the cluster has saved them.
+//! Tracks each answer that the student enters in a quiz attempt until the cluster has saved that answer.
 
 use std::collections::BTreeMap;
 
@@ -37,7 +37,8 @@ pub enum SaveOutcome {
     Ignored,
     /// The answer was saved.
     Saved,
-    /// The answer was saved, but the student has changed it since. Holds the number of the question to send again.
+    /// An answer was saved, but the student has changed it since. Holds the number of the question whose newer answer
+    /// must be sent.
     NewerPending(u32),
     /// Another window answered the question first. Holds the question's number and the discarded local answer as text.
     Conflict(u32, String),
@@ -278,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn new_answer_waits_for_in_flight_save() {
+    fn new_answer_is_not_sent_until_earlier_save_finishes() {
         let mut questions = [question(ItemKind::Choice)];
         let mut sheet = Sheet::default();
         let first = sheet.set_answer(&questions[0], chosen(&[1])).unwrap();

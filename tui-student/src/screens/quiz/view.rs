@@ -65,8 +65,8 @@ fn header_lines(
     first.extend(attempt.exam.then(|| Span::styled("exam", theme.warn)));
     let second = if is_open(attempt) {
         let left = match attempt.ends_at_ms {
-            // The cluster extends the attempt by any time lost to an outage. Only the cluster knows whether there was
-            // one.
+            // The attempt may not be over, because the cluster extends it by any time lost to an outage. Only the
+            // cluster knows whether there was an outage.
             Some(end) if end < ctx.now_ms && screen.save_error.is_some() => {
                 "time is over, unless the server was away".into()
             }
@@ -121,7 +121,8 @@ fn save_status(screen: &QuizAttemptScreen, ctx: &RenderContext) -> Span<'static>
     }
 }
 
-/// Returns a question's status mark. It shows the result if there is one, otherwise whether the answer is saved.
+/// Returns a question's status mark. If the question has a result, the mark shows that result. Otherwise the mark shows
+/// whether the answer is saved.
 fn status_mark(screen: &QuizAttemptScreen, question: &v1::Question, ctx: &RenderContext) -> Span<'static> {
     let (glyphs, theme) = (ctx.glyphs, ctx.theme);
     if let Some(result) = &question.result {

@@ -1,9 +1,9 @@
 //! A simple column of single-line text fields for the account screens.
 //!
 //! This is separate from [`crate::widgets::form::Form`] because an account screen is often the program's first screen.
-//! Here, Esc leaves typing mode but keeps the screen open, so that `q`, `?` and `:` work as actions. Enter returns to
-//! typing mode. In a `Form`, Esc leaves the whole form. These fields also have no individual validation: all errors
-//! appear in one place.
+//! In a `Form`, Esc closes the whole form. Here, Esc only stops typing mode, so that `q`, `?` and `:` work as actions.
+//! Enter resumes typing mode. Another difference is that these fields aren't validated individually: all errors appear
+//! in one place.
 
 use std::cell::Cell;
 

@@ -82,7 +82,7 @@ impl InvitationPrompt {
         self.pending_confirmation = Some((cx.confirm(question), (course.slug.clone(), accept)));
     }
 
-    /// Sends the user's answer if `request` is the id of this prompt's confirmation dialog. Ignores other
+    /// Sends the user's answer to the invitation if `request` identifies the dialog that `ask` opened. Ignores other
     /// confirmations.
     pub fn confirmed<P: SharedScreens>(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
         if let Some((_, answer)) = self.pending_confirmation.take_if(|(asked, _)| *asked == request) {

@@ -178,7 +178,7 @@ pub enum Effect {
 pub enum Message {
     /// The result of connecting to a cluster.
     Connected(Result<(), Failure>),
-    /// A browser sign-in has started and is waiting for the user to open its page.
+    /// A browser sign-in has started and is waiting for the user to open the sign-in page.
     BrowserSignInStarted(v1::BeginSingleSignOnResponse),
     /// The result of signing in.
     SignedIn(Result<SignedIn, Failure>),
@@ -357,8 +357,8 @@ async fn connect(session: &Session, address: &str) -> Result<(), ClientError> {
     Ok(())
 }
 
-/// Starts a browser sign-in, shows its page and waits for the result. If this machine has no browser, requests a short
-/// code from the server. A code is easier than a link to type on another device.
+/// Starts a browser sign-in, shows the sign-in page and waits for the result. If this machine has no browser, requests
+/// a short code from the server, because a code is easier to type on another device than a link is.
 async fn sign_in_with_browser<P: SharedScreens>(
     session: &Session,
     reply: &Reply<P>,

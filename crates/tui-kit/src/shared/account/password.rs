@@ -14,7 +14,7 @@ const OLD: usize = 0;
 const NEW: usize = 1;
 const REPEATED: usize = 2;
 
-/// The screen that asks for the old password, and for the new one twice.
+/// The screen that asks for the old password once and for the new password twice.
 pub struct NewPassword {
     form: AccountForm,
 }

@@ -69,7 +69,7 @@ impl AccountFormScreen for Connect {
     }
 
     fn effect(&self) -> Effect {
-        // The field is prefilled with the scheme, and a pasted address may repeat it.
+        // The field is prefilled with the URL scheme, and a pasted address may repeat the scheme.
         let typed = self.form.fields.text(0).trim();
         let host_and_port = typed.rsplit_once(SCHEME).map_or(typed, |(_, host_and_port)| host_and_port);
         Effect::Connect { address: format!("{SCHEME}{host_and_port}") }
@@ -151,7 +151,7 @@ impl<P: SharedScreens> Screen<P> for SignIn {
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_, P>) {
-        // Close this screen if the user has just signed in on another screen, with a code or a browser.
+        // Close this screen if the user has just used another screen to sign in with a code or a browser.
         if self.is_reauth && P::account(cx.model).signed_in {
             cx.pop();
         }

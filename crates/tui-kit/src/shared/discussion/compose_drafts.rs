@@ -2,7 +2,7 @@
 //!
 //! A draft is saved on this machine when its text is sent or the program is terminated. The draft is deleted once the
 //! cluster has accepted the text. If the cluster refuses the text or can't be reached, the draft is restored the next
-//! time its screen opens.
+//! time the screen for writing that text opens.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -31,7 +31,8 @@ pub(super) struct ComposeDraft {
 }
 
 impl ComposeDraft {
-    /// Asks to load the saved draft, if any, for the subject of the change `about` (such as the thread being answered).
+    /// Requests the saved draft, if any, that has the same subject as `about`. A subject is, for example, the thread
+    /// being answered.
     pub(super) fn load<P: SharedScreens>(about: Change, cx: &mut Cx<'_, P>) -> RequestId {
         let username = P::account(cx.model).username.clone();
         cx.request_discussion(Effect::LoadDraft { username, about })
@@ -72,8 +73,8 @@ impl ComposeDraft {
         self.sending.failure()
     }
 
-    /// Returns how the `current` text would be left unsaved if its screen closed now. `description` names the text for
-    /// the user.
+    /// Returns the `Unsaved` warning to show for the `current` text if its screen closed now. `description` names the
+    /// text for the user.
     pub(super) fn unsaved(&self, description: &str, current: &Change) -> Option<Unsaved> {
         let is_saved = self.saved.as_ref().is_some_and(|(_, saved)| saved == current);
         match (is_saved, self.is_under_way()) {
@@ -138,7 +139,7 @@ pub struct Unsent {
 
 impl Unsent {
     /// Returns the subject and the draft for a change, or `None` if the change contains no text. Also returns `None`
-    /// for an edit of an announcement, because an edit only applies to the version that was loaded.
+    /// for an edit of an announcement, because such an edit is valid only for the announcement version that was loaded.
     fn from_change(key: &str, change: &Change) -> Option<(String, Self)> {
         let text = |title: &str, body: &str| Self {
             key: key.into(),
@@ -199,8 +200,8 @@ fn in_flight_keys() -> MutexGuard<'static, BTreeSet<String>> {
     IN_FLIGHT_KEYS.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Saves a draft, replacing earlier drafts in the file unless they are still being sent. Returns false on failure, such
-/// as a full disk.
+/// Saves a draft. It replaces the earlier drafts in the file, except those that are still being sent. Returns false on
+/// failure, such as a full disk.
 pub(super) async fn save(file: &Path, key: &str, change: &Change) -> bool {
     let Some((_, unsent)) = Unsent::from_change(key, change) else { return false };
     let replace = move |drafts: &mut Vec<Unsent>| {
@@ -220,7 +221,7 @@ pub(super) async fn load_latest(file: PathBuf) -> Option<Unsent> {
 /// Deletes a draft once the cluster has accepted it or the user has discarded it.
 pub(super) async fn delete(file: &Path, key: &str) {
     let key = key.to_owned();
-    // A failure is harmless: the draft is offered again, and resending it reuses the idempotency key.
+    // A failure to delete is harmless: the draft is offered again, and resending it reuses the idempotency key.
     local_drafts::change(file.to_owned(), move |drafts: &mut Vec<Unsent>| drafts.retain(|it| it.key != key)).await;
 }
 

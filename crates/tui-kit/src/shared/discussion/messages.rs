@@ -54,7 +54,7 @@ fn visibility_label(thread: &v1::Thread) -> &'static str {
     }
 }
 
-/// Renders a regrade request's state, scores and team. Staff also see who has to answer an active request.
+/// Renders a regrade request's state, scores and team. If the request is active, staff also see who has to answer it.
 fn regrade_line(regrade: &v1::Regrade, role: Role, ctx: &RenderContext) -> Line<'static> {
     let active = regrade.state() == v1::RegradeState::Active;
     let style = if active { ctx.theme.warn } else { ctx.theme.accent };

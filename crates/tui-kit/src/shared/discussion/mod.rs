@@ -1,5 +1,5 @@
 //! Screens for listing, reading and writing threads and announcements. Students and staff use the same screens. A
-//! staff-only action either belongs to a separate action group or tells students that only staff can use it.
+//! staff-only action is either kept in a separate action group, or shows students a message that only staff can use it.
 
 mod announcements;
 mod compose_drafts;
@@ -106,7 +106,7 @@ pub enum Effect {
         id: String,
     },
     /// Mark a thread or announcement as read. This is best effort: if the request is lost, the item is marked the next
-    /// time the user reads it.
+    /// time the user opens it.
     MarkRead(v1::MarkReadRequest),
     /// Load an unsent draft from this machine.
     LoadDraft {
@@ -358,7 +358,8 @@ async fn load_conversation(session: &Session, course: String, number: u64) -> Re
     }
 }
 
-/// Sends a change. If it contains text, a draft stays on this machine until the cluster has accepted it.
+/// Sends a change. If the change contains text, a draft stays on this machine until the cluster has accepted the
+/// change.
 async fn send<P: SharedScreens>(
     session: &Session,
     username: &str,
@@ -374,15 +375,15 @@ async fn send<P: SharedScreens>(
     save_draft(&file, key, change, reply).await;
     let result = reply.retry_if_closed(attempt).await;
     let is_undecided = result.as_ref().is_err_and(|failure| failure.transient);
-    // The cluster remembers the idempotency keys of refused requests, so a refused draft needs a new key before it is
-    // sent again.
+    // The cluster remembers the idempotency keys of refused requests, so a refused draft needs a new key before the
+    // draft is sent again.
     if !is_undecided && (result.is_ok() || save_draft(&file, &new_key(), change, reply).await) {
         compose_drafts::delete(&file, key).await;
     }
     result
 }
 
-/// Saves a draft on this machine and notifies its screen. Returns false if it couldn't be saved.
+/// Saves a draft on this machine and notifies the requesting screen. Returns false if the draft couldn't be saved.
 async fn save_draft<P: SharedScreens>(file: &Path, key: &str, change: &Change, reply: &Reply<P>) -> bool {
     let is_saved = compose_drafts::save(file, key, change).await;
     if is_saved {

@@ -1,5 +1,5 @@
-//! Shows a colleague's conflicting edit of an announcement below the user's own text, so that the user can compare the
-//! two and copy text.
+//! Shows a colleague's conflicting edit of an announcement. The edit appears below the user's own text, so that the
+//! user can compare the two versions and copy text.
 
 use lectern_proto::v1;
 use ratatui::layout::Rect;

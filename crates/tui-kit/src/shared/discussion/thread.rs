@@ -75,7 +75,7 @@ pub struct ThreadScreen<P> {
     correcting: Option<(RequestId, v1::ThreadMessage)>,
     /// A correction that the cluster hasn't accepted yet, as (message number, text). The editor reopens with this text.
     unsent_correction: Option<(u32, String)>,
-    /// The request that loads a locally saved correction, and the number of the message that it corrects.
+    /// The id of the request that loads a locally saved correction, and the number of the message being corrected.
     loading_correction: Option<(RequestId, u32)>,
     /// How many times the user has opened a cited page. Used to cycle through the citations.
     citations_opened: usize,
@@ -298,7 +298,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
         }
     }
 
-    /// Opens the next page cited in the tutor's last answer, wrapping around after the last one.
+    /// Opens the next page cited in the tutor's last answer. After the last cited page, starts again with the first.
     fn open_cited(&mut self, cx: &mut Cx<'_, P>) {
         let answer = self.last_answer().and_then(|answer| answer.tutor.as_ref());
         let mut citations = answer.map(|tutor| merge_citations(&tutor.citations).0).unwrap_or_default();
@@ -335,8 +335,8 @@ impl<P: SharedScreens> ThreadScreen<P> {
         self.conversation.value().is_some_and(|it| it.thread.regrade.is_some())
     }
 
-    /// Returns the last answer that staff can endorse: one by the tutor or by a student other than the asker. In a
-    /// published thread, returns the published answer.
+    /// Returns the last answer that staff can endorse. Such an answer comes from the tutor or from a student other than
+    /// the asker. In a published thread, returns the published answer.
     fn endorsable_answer(&self) -> Option<&v1::ThreadMessage> {
         let conversation = self.conversation.value()?;
         if conversation.thread.published {

@@ -169,8 +169,8 @@ pub(super) fn key_hints(conversation: &Conversation, role: Role, ctx: &RenderCon
     (!hints.is_empty()).then(|| hints.join(&format!(" {} ", ctx.glyphs.separator)))
 }
 
-/// Returns true if the citation has a page to open. Citations of the syllabus or an assignment don't, since those
-/// aren't course materials.
+/// Returns true if the citation has a page to open. Citations of the syllabus or an assignment have no page, since the
+/// syllabus and assignments aren't course materials.
 pub(super) fn has_page(citation: &v1::Citation) -> bool {
     !citation.pages.is_empty()
 }
@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn key_hint_depends_on_number_of_citations() {
+    fn hint_for_keys_depends_on_number_of_citations() {
         let mut answered = conversation(v1::AskedOf::Instructor, 1, true);
         let ctx = RenderContext::new(crate::theme::ThemeName::Mono, false);
         let mut hint_for = |pages: &[u32]| {

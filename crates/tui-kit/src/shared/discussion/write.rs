@@ -270,8 +270,8 @@ impl<P: SharedScreens> WriteScreen<P> {
         }
     }
 
-    /// Shows the colleague's conflicting version. The user's text is kept. If the user sends it again, it overwrites
-    /// the colleague's version.
+    /// Shows the colleague's conflicting version. The user's text is kept, and sending that text again overwrites the
+    /// colleague's version.
     fn show_their_version(&mut self, theirs: Result<v1::Announcement, Failure>, cx: &mut Cx<'_, P>) {
         match (theirs, &mut self.kind) {
             (Ok(theirs), Kind::Edit { revision, .. }) => {
@@ -317,7 +317,7 @@ impl<P: SharedScreens> WriteScreen<P> {
                     (false, false, _) => ", with your name.",
                     (true, ..) => ".",
                 };
-                // Only students can ask the tutor, so the hint appears here instead of in the key bar.
+                // Only students can ask the tutor, so the hint for that key appears here instead of in the key bar.
                 let tutor = if *role == Role::Student { " alt-t asks the tutor." } else { "" };
                 format!("{about}{seen}{name}{tutor}")
             }

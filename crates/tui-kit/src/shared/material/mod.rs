@@ -168,7 +168,7 @@ async fn save<P: SharedScreens>(session: &Session, file: &v1::FileRef, to: Desti
     }
 }
 
-/// Downloads a file to `path`. Returns `None` if a different file exists there and `replace` is false.
+/// Downloads a file to `path`. Returns `None` if a file with different contents exists there and `replace` is false.
 async fn save_at<P: SharedScreens>(
     session: &Session,
     file: &v1::FileRef,
@@ -190,7 +190,7 @@ async fn save_at<P: SharedScreens>(
     lectern_client::save(session.client(), file, &destination, replace, &progress).await.map(Some)
 }
 
-/// Resolves the path that the user typed. If it is a directory, appends the file's name.
+/// Resolves the path that the user typed. If the path is a directory, appends the file's name.
 fn resolve_save_path(path: &Path, name: &str) -> PathBuf {
     let path = files::expand_tilde(path);
     if path.is_dir() { path.join(transfer::local_name(name)) } else { path }

@@ -36,7 +36,7 @@ pub const PREVIOUS_PAGE: Action = Action::new("previous-page", &["h", "left"], "
 pub const TEXT: Group =
     Group { name: "material", title: "A material", actions: &[GO_TO_PAGE, NEXT_PAGE, PREVIOUS_PAGE] };
 
-/// The number of Markdown pages to request at once, which is the maximum that a response can hold.
+/// The number of Markdown pages to request at once. This is the maximum that a response can hold.
 const MAX_PAGES_PER_REQUEST: u32 = 100;
 
 /// The material's text and the widget that displays it.

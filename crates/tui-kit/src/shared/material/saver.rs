@@ -1,5 +1,5 @@
-//! Saves a file to a path that the user types, or opens it in an external viewer. Any screen that shows files can embed
-//! the `Saver`, which draws one line at the bottom.
+//! Saves a file to a path that the user types, or opens the file in an external viewer. Any screen that shows files can
+//! embed the `Saver`, which draws one line at the bottom.
 
 use std::path::PathBuf;
 
@@ -40,7 +40,8 @@ struct Download {
     progress: Option<(u64, u64)>,
 }
 
-/// The "Save as" prompt and the current download. While the user types a path, this is the screen's focused [`Part`].
+/// The "Save as" prompt and the current download. While the user types a path, the saver is the screen's focused
+/// [`Part`].
 #[derive(Debug, Default)]
 pub struct Saver {
     prompt: Option<(LineInput, v1::FileRef)>,
@@ -52,7 +53,8 @@ pub struct Saver {
 impl Saver {
     /// Asks where to save a file.
     pub fn ask<P: SharedScreens>(&mut self, file: &v1::FileRef, cx: &mut Cx<'_, P>) {
-        // Pressing Enter on a file also calls this method, and skips the kit's check that disables `SAVE` for guests.
+        // Pressing Enter on a file also calls this method, but bypasses the framework's check that disables `SAVE` for
+        // guests. The check is therefore repeated here.
         if let Some(refusal) = crate::guest::disabled_reason::<P>(&SAVE) {
             return cx.toast(Tone::Bad, refusal);
         }

@@ -90,7 +90,7 @@ fn open_action_enters_a_directory_or_chooses_a_file() {
 }
 
 #[test]
-fn going_up_selects_previous_directory() {
+fn going_up_selects_the_directory_that_was_left() {
     let mut picker = at_home();
     assert!(picker.act(&PARENT));
     settle(&mut picker);
@@ -132,7 +132,7 @@ fn marked_files_stay_chosen_across_directories() {
 }
 
 #[test]
-fn changing_directory_clears_filter() {
+fn filter_is_cleared_when_directory_changes() {
     let mut picker = at_home();
     picker.act(&FILTER);
     assert!(picker.text_focus());
@@ -158,7 +158,7 @@ fn typed_path_opens_directory_or_selects_file() {
 }
 
 #[test]
-fn missing_path_shows_error_and_keeps_directory() {
+fn shows_error_and_stays_in_directory_if_path_does_not_exist() {
     let mut picker = at_home();
     type_path(&mut picker, "hw9.md", "enter");
     assert!(render_picker(&picker, 60, 10).contains("There is no `hw9.md` here."));

@@ -94,8 +94,8 @@ impl Field {
         Self::line(name, label, LineKind::Secret)
     }
 
-    /// Creates a date field, which accepts the same formats as the subcommands. The parsed date is shown next to the
-    /// input.
+    /// Creates a date field, which accepts the same date formats as the command-line subcommands. The parsed date is
+    /// shown next to the input.
     pub fn date(name: impl Into<String>, label: impl Into<String>) -> Self {
         Self::line(name, label, LineKind::Date).hint("2026-10-01 23:59, 2026-10-01 for its end, or +3d")
     }
@@ -227,8 +227,8 @@ impl Field {
     /// Copies the user's edit from `old`, an earlier version of this field.
     ///
     /// Returns true on a conflict, which means that the edit would replace a value that someone else has changed. A
-    /// changed hint also counts as a conflict, because the hint may describe the value. A single-line field shows the
-    /// other person's value as its error.
+    /// changed hint also counts as a conflict, because the hint may describe the value. On a conflict, a single-line
+    /// field shows the other person's value in its error message.
     pub(super) fn merge_edit(&mut self, old: &Self) -> bool {
         self.set(&old.raw());
         let is_changed_by_others = self.is_dirty() && self.initial != old.initial;
@@ -275,7 +275,8 @@ impl Field {
         }
     }
 
-    /// Selects the next or previous option, wrapping around at the ends. Flips a toggle.
+    /// In a choice field, selects the next or previous option, wrapping around at the ends. In a toggle field, flips
+    /// the value.
     pub(super) fn step(&mut self, step: isize) -> Outcome {
         match &mut self.input {
             Input::Choice(options, chosen) if !options.is_empty() => {

@@ -1,4 +1,4 @@
-//! A form with named, validated fields. The input is kept whether sending it succeeds or fails.
+//! A form with named, validated fields. The form keeps the user's input after sending, whether or not sending succeeds.
 //!
 //! ```
 //! use lectern_tui_kit::render_context::RenderContext;
@@ -98,8 +98,8 @@ impl Form {
         self.field(name).trimmed_value()
     }
 
-    /// Returns a field's date as parsed by the last [`Self::check`], or `None` if the field was empty. Relative dates
-    /// such as `+3d` count from the time of that check.
+    /// Returns a field's date as parsed by the last call to [`Self::check`], or `None` if the field was empty. Relative
+    /// dates such as `+3d` are measured from the time of that call.
     pub fn date(&self, name: &str) -> Option<i64> {
         self.field(name).date
     }
@@ -135,7 +135,7 @@ impl Form {
         }
     }
 
-    /// Sets a field's value: text, an option's value, or `true` or `false` for a toggle. A choice ignores unknown
+    /// Sets a field's value: text, an option's value, or `true` or `false` for a toggle. A choice field ignores unknown
     /// values.
     pub fn set(&mut self, name: &str, value: &str) {
         self.field_mut(name).set(value);
@@ -163,7 +163,7 @@ impl Form {
     }
 
     /// Copies the user's unsaved edits from `old`, an earlier version of this form. Fields that the user didn't edit
-    /// keep their new values.
+    /// keep the values that they have in this form.
     ///
     /// Returns the labels of the fields that both the user and someone else have changed.
     pub fn merge_edits(&mut self, old: &Self) -> Vec<String> {
@@ -212,7 +212,7 @@ impl Form {
         true
     }
 
-    /// Takes the text that the user copied in the focused multi-line field, for use with
+    /// Takes the text that the user copied in the focused multi-line field. Pass this text to
     /// [`crate::screen::KitWork::Copy`].
     pub fn take_copied(&mut self) -> Option<String> {
         match &mut self.fields.get_mut(self.focused)?.input {
@@ -275,8 +275,8 @@ impl Part for Form {
         }
     }
 
-    /// A click focuses a field and selects the clicked option. The wheel scrolls a multi-line field under the pointer,
-    /// and otherwise moves the focus.
+    /// A click focuses a field and selects the clicked option. If the pointer is over a multi-line field, the wheel
+    /// scrolls that field. Elsewhere, the wheel moves the focus.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
         let at = Position::new(event.column, event.row);
         let hovered = self.fields.iter().position(|field| field.input_area.get().contains(at));

@@ -130,7 +130,7 @@ fn conflicts_are_reported_when_edits_are_merged() {
 }
 
 #[test]
-fn enter_moves_to_next_field_and_submits_in_the_last() {
+fn enter_moves_to_next_field_or_submits_from_last_field() {
     let mut form = form();
     assert_eq!((press(&mut form, "enter"), form.focused()), (Outcome::Changed, "statement"));
     press(&mut form, "enter");
@@ -171,7 +171,7 @@ fn default_time_depends_on_field_kind() {
 }
 
 #[test]
-fn click_focuses_field_and_selects_option() {
+fn clicking_focuses_a_field_and_selects_an_option() {
     let mut form = form();
     render_form(&form, 80, 40);
     let click = |form: &mut Form, name: &str, column: u16| {

@@ -20,7 +20,7 @@ const MAX_LABEL_WIDTH: usize = 24;
 const POINTER_WIDTH: u16 = 2;
 /// The maximum width of a single-line input.
 const MAX_INPUT_WIDTH: u16 = 60;
-/// The maximum width of date and points inputs. It leaves space for a date preview beside the input.
+/// The maximum width of an input for a date or for points. The limit leaves space for a date preview beside the input.
 const SHORT_INPUT_WIDTH: u16 = 22;
 /// The gap between a date input and its preview.
 const PREVIEW_GAP: u16 = 2;
@@ -334,8 +334,8 @@ fn option_columns(options: &[(String, String)], width: usize) -> Option<Vec<Rang
     columns.last().is_none_or(|last| last.end <= width).then_some(columns)
 }
 
-/// Returns the option that a click on `column` selects. If only the selected option is shown, a click selects the next
-/// one.
+/// Returns the option that a click on `column` selects. If the options don't fit on one row, only the selected option
+/// is shown, and a click selects the next option.
 pub(super) fn clicked_option(options: &[(String, String)], chosen: usize, area: Rect, column: u16) -> Option<usize> {
     let Some(columns) = option_columns(options, area.width.into()) else { return Some((chosen + 1) % options.len()) };
     let column = usize::from(column.checked_sub(area.x)?);

@@ -1,7 +1,7 @@
 //! Converts hand-written HTML in Markdown to plain text by removing formatting tags.
 
-/// The tags to remove. Anything else is kept, such as the `<T>` in `Vec<T>`. Link tags are kept so that their URL stays
-/// visible.
+/// The tags to remove. Anything else is kept, such as the `<T>` in `Vec<T>`. Link tags are kept too, so that their URLs
+/// stay visible.
 const STRIPPED_TAGS: [&str; 30] = [
     "b",
     "big",

@@ -162,8 +162,8 @@ impl<'a> Indents<'a> {
         self.block.containers.iter().skip(self.skipped).map(piece).collect()
     }
 
-    /// Returns the blank row between two blocks. `shared` is the number of containers that enclose both blocks. The row
-    /// shows only quote markers.
+    /// Returns the row that separates two blocks. The row is blank except for quote markers. `shared` is the number of
+    /// containers that enclose both blocks.
     fn gap_pieces(&self, shared: usize) -> Vec<Piece> {
         let mut pieces = self.pieces(false);
         pieces.truncate(shared.saturating_sub(self.skipped));

@@ -93,8 +93,8 @@ pub enum Align {
 pub enum Breaks {
     /// Turns the break into a space, as in standard Markdown. Used for documents, which are usually hard-wrapped.
     Spaces,
-    /// Keeps the break and the next line's indentation. Used for messages, where breaks are deliberate and may be part
-    /// of pasted code.
+    /// Keeps the line break and the next line's indentation. Used for messages, where line breaks are deliberate and
+    /// may be part of pasted code.
     Lines,
 }
 
@@ -316,7 +316,8 @@ impl Builder {
         self.containers.pop();
     }
 
-    /// Opens a block if none is open. This is needed because the text of a tight list's items has no paragraph tag.
+    /// Opens a block if none is open. This is needed because the parser emits no paragraph tag for the items of a tight
+    /// list.
     fn ensure_open(&mut self) {
         if self.open.is_none() {
             let begins = std::mem::take(&mut self.list_begins);

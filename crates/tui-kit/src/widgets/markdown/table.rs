@@ -12,18 +12,18 @@ use crate::widgets::reading::wrap;
 const GAP: usize = 2;
 /// Columns never shrink below this width.
 const MIN_COLUMN_WIDTH: usize = 6;
-/// When a table column's name is truncated, at most this many bytes are kept per screen column of available width.
+/// Limits the byte length of a table heading. At most this many bytes are kept for each terminal column that the
+/// heading may occupy.
 const MAX_BYTES_PER_COLUMN: usize = 16;
 /// The maximum number of columns.
 const MAX_COLUMNS: usize = 100;
-/// The number of table cells that a document may have, however short it is. A long document may have more: one cell for
-/// every two bytes.
+/// Every document may have at least this many table cells. A long document may have more: one cell for every two bytes.
 const MIN_CELL_BUDGET: usize = 4_096;
 
 /// Returns true if the tables of a document have too many columns or cells to be drawn as tables.
 ///
-/// This check must run before parsing, because the parser fills short rows with empty cells. A 6 KB document can then
-/// produce 250,000 cells. Every line between a delimiter row and the next blank line counts as a row.
+/// This check must run before parsing, because the parser fills short rows with empty cells. That padding can turn a 6
+/// KB document into 250,000 cells. Every line between a delimiter row and the next blank line counts as a row.
 pub fn exceeds_limits(markdown: &str) -> bool {
     let budget = MIN_CELL_BUDGET.max(markdown.len() / 2);
     let (mut columns, mut cells) = (0, 0);

@@ -254,7 +254,7 @@ fn huge_tables_are_drawn_as_text() {
         let lines = message_lines(&table_of(columns, "|b", rows));
         assert!(lines.len() < rows + 30 && lines.last().unwrap() == "|b", "{columns} columns: {}", lines.len());
     }
-    // All tables in a document count towards one limit on cells, so many small tables can exceed it.
+    // The limit on cells applies to all tables of a document together, so many small tables can exceed the limit.
     assert!(table::exceeds_limits(&(table_of(50, "|b", 50) + "\n").repeat(10)));
     assert!(table::exceeds_limits(&table_of(90, "|b", 500).replace('\n', "\r")));
 }
@@ -266,14 +266,15 @@ fn long_table_stays_a_table() {
 }
 
 #[test]
-fn nested_images_are_one_picture() {
+fn nested_images_are_shown_as_one_placeholder() {
     let markdown = format!("{}a{}", "![".repeat(2_000), "](c)".repeat(2_000));
     assert_eq!(message_lines(&markdown), ["[picture: a <c>]"]);
 }
 
-/// Guards against quadratic time: scanning all styles again for each image would take 10 billion steps.
+/// Guards against quadratic running time. If all styles were scanned again for each image, this test would take 10
+/// billion steps.
 #[test]
-fn earlier_styles_are_kept_with_many_images() {
+fn styles_are_kept_in_a_document_with_many_images() {
     let blocks = parse::blocks(&"*a*![*b*](c)".repeat(100_000), Breaks::Lines);
     assert_eq!(blocks[0].runs.len(), 200_000);
 }

@@ -71,7 +71,7 @@ pub struct Run {
 pub enum Piece {
     /// A byte range of the source text.
     Text(Range<usize>),
-    /// Added text, such as an indent, a marker or a note. Searches ignore it.
+    /// Text that isn't in the source, such as an indent, a marker or a note. Searches ignore this text.
     Decoration(String, TextStyle),
 }
 

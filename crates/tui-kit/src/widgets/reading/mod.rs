@@ -68,7 +68,8 @@ struct Match {
 pub enum ScrollLimit {
     /// Scrolling stops when the last row reaches the bottom of the screen.
     LastRow,
-    /// The last section can scroll up to the top of the screen, even if that leaves blank rows below it.
+    /// Scrolling continues until the last section is at the top of the screen, even if that leaves blank rows below the
+    /// section.
     LastSection,
 }
 
@@ -376,8 +377,8 @@ impl ReadingState {
         }
     }
 
-    /// Draws the text and the search bar. `count_suffix` is appended to the match counter, to show that only part of
-    /// the text was searched.
+    /// Draws the text and the search bar. `count_suffix` is appended to the match counter. Callers use the suffix to
+    /// show that only part of the text was searched.
     pub fn view(&self, source: &impl Source, area: Rect, canvas: &mut Canvas<'_>, focused: bool, count_suffix: &str) {
         let area = area.intersection(canvas.buf.area);
         let search_rows = u16::from(self.typing || self.has_query()).min(area.height);
@@ -427,7 +428,7 @@ impl ReadingState {
         canvas.line(Rect { x: line.right(), width, ..area }, Line::styled(count, canvas.ctx.theme.dim));
     }
 
-    /// Updates the viewport. If the text must be rewrapped, keeps the same text at the top of the screen.
+    /// Updates the viewport. If the text must be rewrapped, the passage at the top of the screen stays at the top.
     fn resize(&self, source: &impl Source, body: Rect, plain: bool) {
         let viewport = Viewport { width: body.width.into(), height: body.height.into(), plain };
         let before = self.viewport.replace(viewport);

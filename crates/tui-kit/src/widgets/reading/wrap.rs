@@ -65,8 +65,8 @@ fn pieces(paragraph: &str, width: usize) -> Vec<Word<'_>> {
     pieces
 }
 
-/// Adds a piece of text and the spaces after it. A piece that is wider than a line starts on a new line and is cut into
-/// parts.
+/// Adds a piece of text and the spaces after it. If the piece is wider than a line, it is cut into parts, and the first
+/// part starts on a new line.
 fn push_piece<'a>(pieces: &mut Vec<Word<'a>>, mut word: &'a str, whitespace: &'a str, width: usize) {
     if text::width(word) > width {
         let mut parts = cut_line(word, width);

@@ -8,7 +8,8 @@ use ratatui::text::{Line, Span};
 use crate::render_context::RenderContext;
 use crate::text;
 
-/// The preferred width of a column. If the column's content needs less space, the rest goes to truncated columns.
+/// The preferred width of a column. If the column's content needs less space, the unused width is given to columns
+/// whose content is truncated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Width {
     /// A fixed width. The column only grows beyond it if there is spare space.
@@ -71,8 +72,8 @@ impl<R> Column<R> {
         self
     }
 
-    /// Sets the minimum width of a `Fill` column. The minimum applies only while other columns can be dropped to make
-    /// room.
+    /// Sets the minimum width of a `Fill` column. The minimum is ignored if dropping other columns can't make enough
+    /// room for it.
     #[must_use]
     pub fn min_width(mut self, cells: u16) -> Self {
         self.min_width = cells;
@@ -102,8 +103,8 @@ impl<R> Column<R> {
         line
     }
 
-    /// Returns the width to reserve for this column. A `Fill` column gets its own minimum width if `use_min_width` is
-    /// set, and `MIN_FILL_WIDTH` otherwise.
+    /// Returns the width to reserve for this column. For a `Fill` column, this is `self.min_width` if `use_min_width`
+    /// is set, and `MIN_FILL_WIDTH` otherwise.
     fn planned_width(&self, use_min_width: bool) -> u16 {
         match self.width {
             Width::Fixed(cells) => cells,

@@ -60,15 +60,16 @@ pub struct Table<R> {
     sorting: Option<Sorting>,
     filter: LineInput,
     filtering: bool,
-    /// The [folded](text::folded) text of each row, which the filter searches. Empty until a filter needs it.
+    /// The [folded](text::folded) text of each row, which the filter searches. The list stays empty until a filter is
+    /// used.
     filter_texts: Vec<String>,
     /// The render context of the last frame, so that the filter sees cells as they were displayed.
     ctx: RefCell<RenderContext>,
 }
 
 impl<R> Table<R> {
-    /// Creates an empty table. `key` identifies a row, so that the selection can follow it. `empty` is shown when there
-    /// are no rows.
+    /// Creates an empty table. `key` identifies a row, so that the row stays selected when it moves. The message
+    /// `empty` is shown when there are no rows.
     pub fn new(columns: Vec<Column<R>>, key: impl Fn(&R) -> String + 'static, empty: impl Into<String>) -> Self {
         Self {
             columns,
@@ -194,8 +195,8 @@ impl<R> Table<R> {
             self.rows.iter().map(|row| text::folded(&(cells(row) + &(self.extra_filter_text)(row)))).collect();
     }
 
-    /// Switches to the next sort order. Each sortable column is sorted ascending, then descending. After the last
-    /// column, the rows return to their original order.
+    /// Switches to the next sort order. The rows are sorted by each sortable column in turn, first ascending and then
+    /// descending. After the last column, the rows return to their original order.
     fn sort_next(&mut self) {
         let sortable: Vec<usize> = (0..self.columns.len()).filter(|at| self.columns[*at].order.is_some()).collect();
         self.sorting = match self.sorting {
@@ -235,7 +236,8 @@ impl<R> Part for Table<R> {
         self.filtering
     }
 
-    /// Edits the filter. Enter confirms it and returns the focus to the rows. Up and Down still move the selection.
+    /// Edits the filter. Enter confirms the filter and returns the focus to the rows. Up and Down move the selection
+    /// even during editing.
     fn key(&mut self, key: KeyEvent) -> Outcome {
         if !self.filtering {
             return Outcome::Ignored;

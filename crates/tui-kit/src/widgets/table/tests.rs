@@ -95,7 +95,7 @@ fn selection_survives_sort_and_reload() {
 }
 
 #[test]
-fn sort_cycles_back_to_original_order() {
+fn sorting_repeatedly_returns_to_original_order() {
     let mut table = table(ROWS);
     let mut orders = Vec::new();
     for _ in 0..5 {
@@ -127,7 +127,7 @@ fn wheel_only_works_over_rows() {
 }
 
 #[test]
-fn filter_ignores_accents_and_searches_extra_text() {
+fn filtering_ignores_accents_and_includes_extra_text() {
     let mut table = table(&[(1, "Núñez"), (2, "Ødegaard")]).extra_filter_text(|row| format!("id-{}", row.0));
     table.act(&FILTER);
     for (typed, found) in [("nunez", "Núñez"), ("ODE", "Ødegaard"), ("id-1", "Núñez")] {

@@ -63,7 +63,7 @@ impl<R> Table<R> {
                 Some(sorting) if sorting.column == *index => ctx.glyphs.ascending,
                 _ => "",
             };
-            // If the title fills the column, put the sort arrow in the gap after it.
+            // If the title fills the column, put the sort arrow in the gap after the column.
             let fits = text::width(column.title) + text::width(mark) <= usize::from(*width);
             let (inside, behind) =
                 if fits { (format!("{}{mark}", column.title), "") } else { (column.title.into(), mark) };

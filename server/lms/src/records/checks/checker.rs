@@ -48,14 +48,14 @@ pub(crate) fn all_file_ids(store: &dyn Store, assignment_id: &str) -> StoreResul
     Ok(versions.into_iter().flat_map(|(_, version)| version.file_ids).collect())
 }
 
-/// Returns true if checks with this version must wait even when a runner is free, because the checker is stopped or its
-/// setup isn't approved.
+/// Returns true if checks that use this checker version must wait even when a runner is free. They must wait if the
+/// checker is stopped or its setup isn't approved.
 pub(crate) fn is_held_back(checker: &CheckerRecord, version: &CheckerVersionRecord) -> bool {
     let needs_approval = |settings: &CheckerSettings| settings.has_setup && !settings.setup_approved;
     checker.stopped || version.settings.as_ref().is_none_or(needs_approval)
 }
 
-/// Converts a checker version to the form sent to runners, which omits users and timestamps.
+/// Converts a checker version to the form sent to runners. That form omits users and timestamps.
 pub(crate) fn to_runner(
     store: &dyn Store,
     course_slug: &str,

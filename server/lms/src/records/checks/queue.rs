@@ -1,8 +1,8 @@
 //! The check queue: picks the next check to run, and calculates queue positions.
 //!
 //! Courses are served round-robin. Within a course, each student has one slot for their newest attempt, and keeps that
-//! position when they submit again. Older attempts run after everyone's newest attempt. No student gets a second turn
-//! until all others have had their first. Reruns only run when no other checks are waiting.
+//! slot when submitting again. Older attempts run after everyone's newest attempt. No student gets a second turn until
+//! all other students have had their first. Reruns start only when no other checks are waiting.
 
 use lectern_proto::internal::v1::CheckRecord;
 use lectern_proto::v1::CheckState;
@@ -110,7 +110,7 @@ pub(crate) fn count_ahead(store: &dyn Store, check: &CheckRecord) -> StoreResult
     };
     let in_other_classes = if check.rerun { count(&[], Some(class), MAX_COUNTED)? } else { 0 };
     let in_course = count(&[class, course].concat(), Some(&own), MAX_COUNTED)?;
-    // Sort key for the round-robin order: courses after the one served last come first.
+    // The sort key for the round-robin order. The order starts just after the course that was served last.
     let turn = |course: &[u8]| (course <= last.as_bytes(), course.to_vec());
     let (mut ahead, mut from) = (in_other_classes + in_course, class.to_vec());
     let end = prefix_end(class);

@@ -36,8 +36,8 @@ impl Reader {
     ) -> Result<Self> {
         let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
         let is_grader = access.is_staff();
-        // An upload that started in time can still be finished or withdrawn. Keep results hidden until the student has
-        // done either.
+        // An upload that started in time can still be finished or withdrawn. Keep the results hidden until the student
+        // has finished or withdrawn it.
         let is_uploading = submission::is_uploading(view, &assignment.assignment_id, user_id)?;
         Ok(Self {
             is_grader,
@@ -80,8 +80,8 @@ impl Reader {
     }
 }
 
-/// Returns the time when an attempt's result becomes visible to the student, who may see at most `per_day` new results
-/// in 24 hours.
+/// Returns the time when an attempt's result becomes visible to the student. A student may see at most `per_day` new
+/// results in 24 hours.
 pub(crate) fn visible_at_ms(
     store: &dyn Store,
     (assignment_id, user_id): (&str, &str),

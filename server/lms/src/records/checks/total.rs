@@ -1,7 +1,8 @@
 //! A checker's total: the score that earns all of an assignment's points.
 //!
 //! A result's own maximum score can't serve as the total, because that maximum shrinks when tests fail to load. Each
-//! result stores the total that applied when the result arrived, so only a rerun changes existing grades.
+//! result stores the total that applied when the result arrived. A new total therefore changes existing grades only
+//! after a rerun.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +13,7 @@ use crate::records::checks::{check, checker};
 use crate::store::keys::key1;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// The maximum number of attempts to search for old results, from before totals were recorded.
+/// The maximum number of attempts to scan when looking for results that were stored before totals were recorded.
 const MAX_ATTEMPTS_SEARCHED: usize = 20_000;
 
 /// Returns the total that a result's score is out of.
@@ -43,7 +44,7 @@ pub(crate) fn largest_max_score(
     if let Some(largest) = checker::version(store, assignment_id, version.bundle)?.largest_max_score {
         return Ok(largest);
     }
-    // Below feature level 10, this value wasn't recorded, so search the results for it.
+    // Below feature level 10, the highest maximum score wasn't recorded, so find it by scanning the results.
     let prefix = key1(assignment_id);
     let versions = store.records(tables::CheckerVersions, &prefix, None, Order::Ascending, usize::MAX)?;
     let same_files: BTreeSet<u32> =

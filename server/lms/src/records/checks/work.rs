@@ -9,8 +9,8 @@ use crate::records::{file, team};
 use crate::store::keys::{key1, key3};
 use crate::store::{Store, StoreExt, StoreResult, ids, lookup, tables};
 
-/// Derives the check id for a submission and checker version. It is a digest of the text, the files and their names,
-/// and the version.
+/// Derives the check id for a submission and checker version. The id is a digest of the submitted text, the files and
+/// their names, and the version.
 pub(crate) fn check_id(store: &dyn Store, submission: &SubmissionRecord, version: u32) -> StoreResult<String> {
     let mut files = file::file_refs(store, &submission.file_ids)?;
     files.sort_by(|one, other| one.name.cmp(&other.name));

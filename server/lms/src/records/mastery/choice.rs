@@ -37,7 +37,8 @@ impl SelectionParams {
     }
 }
 
-/// The cost added for a question that was just asked, in units of probability. It halves every [`REPEAT_HALF_LIFE_MS`].
+/// The cost added for a question that was just asked, in units of probability. The cost halves every
+/// [`REPEAT_HALF_LIFE_MS`].
 const REPEAT_PENALTY: f64 = 0.5;
 const REPEAT_HALF_LIFE_MS: f64 = 12.0 * 3_600_000.0;
 /// The cost subtracted per logit of standard deviation in the student's proficiency.
@@ -48,8 +49,8 @@ const OVERDUE_MS: f64 = 14.0 * 24.0 * 3_600_000.0;
 
 /// Returns the id of the best candidate, or `None` if there are no candidates.
 ///
-/// Prefers questions that are close to the target probability and weren't asked recently. Topics with an uncertain
-/// proficiency or no recent practice get a bonus.
+/// Prefers questions that weren't asked recently and whose probability of a right answer is close to the target. A
+/// topic gets a bonus if the student's proficiency in it is uncertain, or if it wasn't practised recently.
 pub fn next_item<'a>(params: &SelectionParams, candidates: impl IntoIterator<Item = Candidate<'a>>) -> Option<&'a str> {
     let ranked = candidates.into_iter().map(|candidate| (cost(params, &candidate), candidate.id));
     ranked.min().map(|(_, id)| id)

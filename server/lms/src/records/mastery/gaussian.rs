@@ -17,7 +17,7 @@ impl Belief {
         Belief { mean: Fixed::ZERO, variance: Fixed::from_f64(variance) }
     }
 
-    /// Updates the belief from one answer. `weight` is this value's coefficient in the logit.
+    /// Updates the belief from one answer. `weight` is the coefficient that the estimated value has in the logit.
     pub(crate) fn learn(&mut self, weight: f64, evidence: &Evidence) {
         let variance = self.variance.to_f64();
         let share = weight * variance;

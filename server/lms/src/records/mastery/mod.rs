@@ -13,7 +13,7 @@
 //! Each unknown in the first three lines is a [`Belief`], which has a mean and a variance. An answer updates the
 //! beliefs with a linearised form of Bayes' rule (an extended Kalman filter with diagonal covariance). The more
 //! uncertain a belief is, the more it moves. So the estimate for a new item converges quickly if the students are well
-//! known, and vice versa.
+//! known. Likewise, the estimate for a new student converges quickly if the items are well known.
 //!
 //! There is no training run, and the constants in `parameters.rs` are fixed. An answer costs O(number of the item's
 //! topics). The state is a few integers ([`Fixed`]) per student, topic and item. The same answers in the same order

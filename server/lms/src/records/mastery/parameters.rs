@@ -1,8 +1,8 @@
 //! The model's constants.
 //!
-//! The constants were tuned on folds 2 to 5 of the `ASSISTments` 2009 data set. Each fold was predicted twice: once
-//! after training on the other three, and once without training. Fold 1 was used only once, for the final evaluation
-//! (see `tutor/README.md`).
+//! The constants were tuned on folds 2 to 5 of the `ASSISTments` 2009 data set. Each of these folds was predicted
+//! twice: once after training on the other three folds, and once without training. Fold 1 was used only for the final
+//! evaluation (see `tutor/README.md`).
 //!
 //! The state machine uses these constants, so changing one changes the result of applying existing answers.
 
@@ -37,13 +37,13 @@ pub(super) const TOPIC_RECENT_WEIGHT: f64 = 0.240_63;
 pub(super) const PRACTICE_WEIGHT: f64 = 0.541_76;
 /// Added to the logit if the student's previous answer was on the same topic.
 pub(super) const SAME_TOPIC: f64 = 0.088_24;
-/// How strongly uncertainty pulls a probability towards 50%. The theoretical value for a Gaussian is π/8, but these
-/// estimates are more reliable than their variances suggest.
+/// How strongly uncertainty pulls a probability towards 50%. The theoretical value for a Gaussian is π/8. This value is
+/// lower, because the model's estimates are more reliable than their variances suggest.
 pub(super) const MODERATION: f64 = 0.038_86;
 /// Scales the logit before a probability is reported.
 pub(super) const SHARPNESS: f64 = 0.948_09;
-/// The minimum slope of the logistic function in an update. Predicted probabilities are also kept at least this far
-/// from 0 and 1.
+/// The minimum slope of the logistic function in an update. This is also the minimum distance of a predicted
+/// probability from 0 and from 1.
 pub(super) const MIN_SLOPE: f64 = 0.01;
 
 /// The difference in logits between adjacent levels of an author's difficulty tag.

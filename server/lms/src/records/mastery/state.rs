@@ -21,7 +21,7 @@ pub struct Learner {
 pub struct Skill {
     /// The student's proficiency in this topic, relative to their overall ability.
     pub proficiency: Belief,
-    /// A moving average of how much better the student's answers in this topic were than predicted.
+    /// A moving average of how far the student's answers in this topic exceeded the model's predictions.
     pub recent: Fixed,
     /// The number of right answers in this topic.
     pub right: u32,
@@ -81,8 +81,8 @@ impl Default for Item {
 }
 
 impl Item {
-    /// Creates the state for a question that its author tagged from 1 (easy) to 5 (hard). The tag weighs as much as a
-    /// few answers. Tags outside that range are clamped.
+    /// Creates the state for a question from its author's difficulty tag, which ranges from 1 (easy) to 5 (hard). Tags
+    /// outside that range are clamped. The tag influences the estimate as much as a few answers would.
     pub fn tagged(tag: u8) -> Item {
         let tag = f64::from(tag.clamp(1, 5));
         let variance = 1.0 / (1.0 / p::ITEM_VARIANCE + p::TAG_ANSWERS * p::ANSWER_INFORMATION);

@@ -3,7 +3,8 @@
 use super::fixed::Fixed;
 use super::state::Mastery;
 
-/// Below this mastery, in millionths, guiding questions don't help yet, so the student gets a worked example.
+/// A student whose mastery is below this value (in millionths) gets a worked example, because guiding questions
+/// wouldn't help yet.
 const WORKED_BELOW: i64 = 400_000;
 /// Above this mastery, in millionths, guiding questions are enough.
 const QUESTIONS_ABOVE: i64 = 750_000;

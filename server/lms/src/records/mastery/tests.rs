@@ -89,7 +89,7 @@ proptest! {
     }
 
     #[test]
-    fn answers_move_estimates_in_expected_direction(
+    fn each_answer_moves_estimates_in_expected_direction(
         events in events(),
         options in prop::option::of(1u32..6),
     ) {

@@ -68,8 +68,8 @@ pub(crate) fn update_topic_record(topic: &Topic, record: &mut TopicRecord) {
     (record.difficulty, record.slope) = (belief_to_record(topic.difficulty), belief_to_record(topic.slope));
 }
 
-/// Converts a record to an `Item`. A question that nobody has answered has no record, and starts from its author's
-/// difficulty tag.
+/// Converts a record to an `Item`. A question that nobody has answered has no record, so its `Item` is built from the
+/// author's difficulty tag.
 pub(crate) fn item(stored: Option<&ItemBeliefRecord>, difficulty: u32) -> Item {
     let prior = Item::tagged(u8::try_from(difficulty).unwrap_or(u8::MAX));
     let Some(stored) = stored else { return prior };

@@ -1,7 +1,7 @@
 //! Deterministic random numbers for drawing questions from a pool and shuffling their options.
 //!
-//! Every node must get the same numbers. Students must not be able to predict them, even after seeing the questions,
-//! because knowing the shuffle solves an ordering question.
+//! Every node must get the same numbers. Students must not be able to predict the numbers, even after seeing the
+//! questions. A student who knew how the options were shuffled could solve an ordering question.
 //!
 //! The numbers come from a hash of the log index at which the attempt started, the student's id and a cluster secret.
 //! The secret is needed because log indexes and ids are public.
@@ -53,7 +53,8 @@ impl Draw {
         }
     }
 
-    /// Returns `count` of the values in random order, or all of them if there are fewer.
+    /// Picks `count` of the values and returns them in random order. Returns all values if there are fewer than
+    /// `count`.
     pub(crate) fn choose<T>(&mut self, mut values: Vec<T>, count: usize) -> Vec<T> {
         self.shuffle(&mut values);
         values.truncate(count);

@@ -27,7 +27,7 @@ pub(crate) fn is_quiz(assignment: &AssignmentRecord) -> bool {
     settings.is_some_and(|settings| settings.submission_types().any(|kind| kind == SubmissionType::Quiz))
 }
 
-/// Returns whether an assignment is a quiz that doesn't show scores immediately after an attempt.
+/// Returns true if the assignment is a quiz whose scores aren't shown immediately after an attempt.
 pub(crate) fn hides_scores(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
     if !is_quiz(assignment) {
         return Ok(false);
@@ -41,8 +41,8 @@ pub(crate) fn read(store: &dyn Store, assignment: &AssignmentRecord) -> StoreRes
     store.record(tables::Quizzes, &key2(&assignment.course_id, &assignment.assignment_id))
 }
 
-/// A cache of a course's question bank, for a quiz's pools to draw from. The bank is read at most once, even if several
-/// pools need the whole bank. Speed matters here, because a whole class starts an exam within a minute.
+/// Caches a course's question bank while questions are drawn for a quiz's pools. The bank is read at most once, even if
+/// several pools need all of it. Speed matters here, because a whole class starts an exam within a minute.
 pub(crate) struct Bank<'a> {
     pub(crate) store: &'a dyn Store,
     pub(crate) course_id: &'a str,
@@ -87,8 +87,8 @@ fn matches_pool(pool: &ItemPool, item: &ItemRecord) -> bool {
 
 /// Returns whether the quiz is closed for every student.
 ///
-/// This is the case once the closing dates of the quiz and of all extensions have passed, and no attempt is in
-/// progress. A quiz in a completed course is always closed, since nobody can start or answer it.
+/// This is the case once the quiz's closing date and all extended closing dates have passed, and no attempt is in
+/// progress. A quiz in a completed course is always closed, since nobody can start or answer the quiz.
 pub(crate) fn is_closed_for_all(view: &View<'_>, course: &CourseRecord, assignment: &AssignmentRecord) -> Result<bool> {
     if course.state() == CourseState::Completed {
         return Ok(true);

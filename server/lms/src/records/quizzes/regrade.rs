@@ -6,8 +6,8 @@ use lectern_proto::v1::{ItemContent, ItemRegrade};
 use crate::records::quizzes::{bank, quiz};
 use crate::store::{Store, StoreResult};
 
-/// Returns the regrades that apply to a question in an attempt. Their option positions are translated to the version of
-/// the question that the student saw.
+/// Returns the regrades that apply to a question in an attempt. The option positions in each regrade are translated to
+/// match the question version that the student saw.
 pub(crate) fn of_question(
     store: &dyn Store,
     quiz: &QuizRecord,
@@ -29,7 +29,7 @@ pub(crate) fn of_question(
     Ok(regrades)
 }
 
-/// Translates an option's 1-based position from `source` to `target`, two versions of a question. Options are matched
+/// Translates an option's 1-based position from version `source` of a question to version `target`. Options are matched
 /// by their text. A reworded option keeps its position.
 pub(crate) fn translate_position(target: &ItemContent, source: &ItemContent, position: u32) -> Option<u32> {
     let at = (position as usize).checked_sub(1)?;

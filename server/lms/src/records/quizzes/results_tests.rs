@@ -99,7 +99,7 @@ fn results_are_hidden_until_posted_by_hand() {
 }
 
 #[test]
-fn hiding_a_grade_hides_results_of_attempt() {
+fn results_of_attempt_are_hidden_when_grade_is_hidden() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!(visible_parts(&exam), (true, true, true));
@@ -129,7 +129,7 @@ fn feedback_differs_for_right_and_wrong_answers() {
 }
 
 #[test]
-fn results_show_option_numbers_as_displayed() {
+fn options_in_results_are_numbered_as_displayed() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[1]), chosen(&[3, 1]), typed("3"), typed("ada lovelace")]);
     let attempt = exam.attempt("ada", "", 1).unwrap();

@@ -22,8 +22,8 @@ pub(crate) struct GuardedAnswers {
     pub quoted: BTreeSet<String>,
 }
 
-/// Returns digests of the right answers to questions that a quiz may still ask. Covers the questions found in `quotes`,
-/// and all questions of the quiz `quiz_slug`.
+/// Returns digests of the right answers to questions that a quiz may still ask. Includes the questions that are quoted
+/// in `quotes`, and all questions of the quiz `quiz_slug`.
 pub(crate) fn guard(
     view: &View<'_>,
     course: &CourseRecord,

@@ -67,7 +67,8 @@ impl TypedAnswer<'_> {
     }
 }
 
-/// Represents a wildcard during pattern matching. Answers can't contain it, because control characters are refused.
+/// Represents a wildcard during pattern matching. An answer never contains this character, because answers with control
+/// characters are refused.
 const WILDCARD: char = '\u{1}';
 
 /// Maps a typographic quote or dash to the ASCII character that looks like it.
@@ -120,8 +121,8 @@ fn earned_fraction(
             chosen.len() == 1 && chosen.iter().all(|position| is_right(*position) || is_also_right(position)),
         ),
         ItemKind::Choices => {
-            // If a regrade accepts an additional option, that option is ignored. Choosing it or skipping it makes no
-            // difference.
+            // An option that a regrade also accepts as right is ignored. The score is the same whether or not the
+            // student chose that option.
             let counted = chosen.iter().filter(|position| !is_also_right(position) || is_right(**position));
             let (good, bad): (Vec<u32>, Vec<u32>) = counted.copied().partition(|position| is_right(*position));
             let all = item.options.iter().filter(|option| option.right).count();
@@ -170,14 +171,15 @@ pub(crate) fn is_answered(answer: Option<&Answer>) -> bool {
     answer.is_some_and(|answer| !answer.chosen.is_empty() || !answer.text.trim().is_empty())
 }
 
-/// Returns the original 1-based positions of the options that the student chose, in the order of the answer.
+/// Returns the original 1-based positions of the options that the student chose, in the order in which the student
+/// listed them.
 pub(crate) fn chosen_positions(question: &AttemptQuestionRecord) -> Vec<u32> {
     let shown = question.answer.iter().flat_map(|answer| &answer.chosen);
     shown.filter_map(|number| question.order.get((*number as usize).checked_sub(1)?).copied()).collect()
 }
 
-/// Returns the total score of an attempt whose questions have been scored. Dropped questions are left out and the rest
-/// are scaled up, so that every attempt is out of the same number of points.
+/// Returns the total score of an attempt whose questions have been scored. Dropped questions are left out. The score
+/// for the other questions is scaled up, so that every attempt has the same maximum.
 pub(crate) fn total(attempt: &QuizAttemptRecord) -> i64 {
     let counted = || attempt.questions.iter().filter(|question| !question.dropped);
     let score: i64 = counted().map(|question| question.score).sum();

@@ -31,7 +31,7 @@ fn single_choice_is_all_or_nothing() {
 
 /// The score never falls below zero.
 #[test]
-fn wrong_choices_cancel_right_choices() {
+fn each_wrong_choice_cancels_a_right_choice() {
     // Of the four options, 1 and 3 are right.
     for (answer, score) in
         [(&[1_u32, 3][..], 30_000), (&[1], 15_000), (&[1, 2], 0), (&[1, 2, 3], 15_000), (&[2, 4], 0), (&[], 0)]
@@ -77,7 +77,7 @@ fn short_text_ignores_case_and_spacing() {
 }
 
 #[test]
-fn typographic_quotes_and_dashes_match_ascii() {
+fn typographic_quotes_and_dashes_are_treated_as_ascii() {
     let accepted = |text: &str| ItemContent { accepted: vec![text.into()], ..item(ItemKind::ShortText) };
     for (stored, typed) in [
         ("D’Arcy", "D'Arcy"),
@@ -177,7 +177,7 @@ mod properties {
         }
 
         #[test]
-        fn partial_credit_rounds_to_nearest(points in 0..10_000_000_i64, part in 0..50_i64, more in 1..50_i64) {
+        fn partial_credit_is_rounded_to_nearest_unit(points in 0..10_000_000_i64, part in 0..50_i64, more in 1..50_i64) {
             let whole = part + more;
             let exact = points * part;
             let rounded = round_half_up(points, part, whole);

@@ -46,10 +46,10 @@ fn limit_seconds(store: &dyn Store, assignment: &AssignmentRecord, attempt: &Qui
     })
 }
 
-/// Returns the end of an attempt that has no deadline of its own.
+/// Returns the end time of an attempt that has no deadline, if its course is completed.
 ///
-/// Nobody can submit in a completed course. In such a course, the attempt ends at the time of its last saved answer.
-/// However, the attempt stays open if ending it could lower the score that the student got from earlier attempts.
+/// Nobody can submit in a completed course, so the attempt ends at the time of its last saved answer. However, the
+/// attempt stays open if ending it could lower the score that the student got from earlier attempts.
 fn end_if_course_completed(
     store: &dyn Store,
     course: &CourseRecord,
@@ -68,7 +68,8 @@ fn end_if_course_completed(
 }
 
 /// Returns the dates that decide whether an attempt that ended at `ended_ms` is late. If the attempt was in progress at
-/// the due date, the due date is extended too, so that using extra time never makes a student late.
+/// the due date, the student's extra time also extends the due date. Using extra time therefore never makes a student
+/// late.
 pub(crate) fn dates_for_lateness(
     store: &dyn Store,
     course: &CourseRecord,

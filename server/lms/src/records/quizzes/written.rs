@@ -25,8 +25,8 @@ pub(crate) fn attempt(
     Ok(record.filter(|record| record.questions.iter().any(|question| question.written)))
 }
 
-/// Returns the stored marking for an attempt. Its overall feedback is kept even if a regrade leaves no written answers
-/// to grade.
+/// Returns the stored marking for an attempt. The marking's overall feedback is kept even if no written answers remain
+/// to be graded after a regrade.
 pub(crate) fn marking(store: &dyn Store, attempt: &QuizAttemptRecord) -> StoreResult<MarkingRecord> {
     let key = key3(&attempt.assignment_id, &attempt.user_id, attempt.attempt);
     Ok(store.record(tables::Markings, &key)?.unwrap_or_default())

@@ -6,7 +6,8 @@
 //! If a row has several ids, they must agree. Feedback and posting status are preserved.
 //!
 //! An anonymously graded assignment needs its own file, which identifies students by their anonymous numbers. Names in
-//! that file are never looked up, because reporting two rows as the same student would reveal that student's number.
+//! that file are never looked up. Otherwise, a duplicate-student error for a name and a number would reveal that the
+//! number belongs to that student.
 
 use std::collections::BTreeMap;
 
@@ -63,7 +64,8 @@ const TOTAL_SUFFIXES: [&str; 10] = [
 const SCORE_COLUMNS: [&str; 4] = ["score", "grade", "points", "total"];
 /// The first cell of the Canvas row that lists each assignment's maximum points.
 const POINTS_POSSIBLE_LABEL: &str = "points possible";
-/// Canvas's marker for assignments with manually posted grades. It appears in a row above "Points Possible".
+/// The label with which Canvas marks assignments whose grades are posted manually. The label appears in a row above
+/// "Points Possible".
 const MANUAL_POSTING_LABEL: &str = "manual posting";
 
 /// The kind of student id in a column.
@@ -186,7 +188,7 @@ impl Reader<'_> {
             columns.scores.push((at, found.len()));
             found.push(assignment.clone());
         }
-        // If the file has other id columns, ignore `Student`, which Canvas uses for display names.
+        // Canvas uses the `Student` column for display names, so ignore that column if the file has other id columns.
         if columns.ids.iter().any(|(_, id)| *id != IdKind::Any) {
             columns.ids.retain(|(_, id)| *id != IdKind::Any);
         }
@@ -242,8 +244,8 @@ impl Reader<'_> {
         Ok(())
     }
 
-    /// Identifies the row's student. Returns their user id and the name to show to the caller, or adds to `errors` and
-    /// returns `None`.
+    /// Identifies the row's student. Returns the student's user id and the name to show to the caller. On failure, adds
+    /// an error to `errors` and returns `None`.
     fn identify_student(
         &self,
         plan: &Plan,
@@ -369,8 +371,8 @@ impl Reader<'_> {
                 continue;
             }
             let before = grade::grade(self.view.store, &assignment.assignment_id, user_id)?;
-            // Keep the previously graded attempt. Later submissions haven't been reviewed, so they stay in the grading
-            // queue.
+            // The new grade applies to the same attempt as the previous grade. Later submissions haven't been reviewed,
+            // so they stay in the grading queue.
             let attempt = match &before {
                 Some(before) => before.attempt,
                 None => effective_attempt::attempt(self.view.store, &assignment.assignment_id, user_id)?,
@@ -400,8 +402,8 @@ impl Reader<'_> {
     }
 }
 
-/// Returns the plan's assignment if there is exactly one and it's graded anonymously. The file then identifies students
-/// by number.
+/// Returns the plan's assignment if the plan has only one assignment and it is graded anonymously. In that case, the
+/// file identifies students by their anonymous numbers.
 fn anonymous_assignment(plan: &Plan) -> Option<&AssignmentRecord> {
     match &plan.assignments[..] {
         [assignment] if anonymous::is_active(assignment) => Some(assignment),
@@ -411,9 +413,9 @@ fn anonymous_assignment(plan: &Plan) -> Option<&AssignmentRecord> {
 
 /// Returns the assignments that match a column header.
 ///
-/// A match by slug takes precedence, and finds one assignment. Such a header is `hw1`, or `Homework 1 (hw1)` in
-/// Lectern's export. A match by title can find several assignments. Such a header is `Homework 1`, or
-/// `Homework 1 (5381)` in Canvas's export, which appends Canvas's id.
+/// The header is matched by slug first, which finds at most one assignment. Examples are `hw1`, and `Homework 1 (hw1)`
+/// from Lectern's export. Otherwise the header is matched by title, which can find several assignments. Examples are
+/// `Homework 1`, and `Homework 1 (5381)` from Canvas's export, where the number is Canvas's id.
 fn matching_assignments<'a>(head: &str, assignments: &'a [AssignmentRecord]) -> Vec<&'a AssignmentRecord> {
     let head = without_quote(head);
     let (before, in_brackets) = head.strip_suffix(')').and_then(|rest| rest.rsplit_once('(')).unwrap_or((head, ""));

@@ -33,7 +33,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
 const MAX_CHANGES: usize = 10_000;
 /// How many of a course's most recent bulk changes can be undone.
 const UNDO_HISTORY_LEN: usize = 20;
-/// The maximum number of recently changed grades listed in the error for a stale preview.
+/// The error for a stale preview lists at most this many recently changed grades.
 const MAX_LISTED_CONFLICTS: usize = 5;
 
 /// A planned change to one grade.
@@ -54,7 +54,7 @@ pub(crate) enum NewGrade {
     /// Sets the grade to this record. The time, author and revision are filled in when the grade is written. If the
     /// record already names a grader, that grader is kept. An automatic grade for missing work has no grader.
     Grade(Box<GradeRecord>),
-    /// Restores the grade from before an undone change, including its original grader and time.
+    /// Undoes a change by restoring the earlier grade, including its original grader and time.
     Restored(Box<GradeRecord>),
     /// Removes the grade.
     Removed,
@@ -123,14 +123,14 @@ fn plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<Plan> {
     if !matches!(&request.what, Some(What::Rule(rule)) if rule.users.is_empty()) {
         teams::mark_individual_grades(view, &mut plan)?;
     }
-    // Sort by displayed username, like the changes. Ordering by user id would reveal identities under anonymous
-    // grading.
+    // Sort the skipped grades by displayed username, as the changes are sorted. Ordering by user id would reveal
+    // identities under anonymous grading.
     plan.skipped.sort_by(|a, b| (a.assignment, &a.student.username).cmp(&(b.assignment, &b.student.username)));
     Ok(plan)
 }
 
-/// Rejects a plan with more than `MAX_CHANGES` changes. Imports also call this while building the plan, because the
-/// plan for a file with millions of cells wouldn't fit in memory.
+/// Rejects a plan with more than `MAX_CHANGES` changes. An import also runs this check while it is still building the
+/// plan, because the complete plan for millions of cells wouldn't fit in memory.
 fn check_change_limit(plan: &Plan) -> Result<()> {
     if plan.changes.len() <= MAX_CHANGES {
         return Ok(());
@@ -191,7 +191,8 @@ impl Plan {
 
     /// Returns a digest of the plan. Plans that make the same changes to the same grades have the same digest.
     ///
-    /// The digest includes a secret, so that graders can't identify anonymous students by trying each user id.
+    /// A secret is hashed into the digest. Otherwise, a grader could identify anonymous students by computing the
+    /// digest for each possible user id.
     pub(crate) fn digest(&self, store: &dyn Store) -> StoreResult<Vec<u8>> {
         let mut hasher = anonymous::secret_hasher(store, "lectern 2026 plans of many grades")?;
         for change in &self.changes {
@@ -270,7 +271,8 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
         };
         anonymity::write_audit(tx, assignment, &change.user_id, entry)?;
     }
-    // Replace the per-grade events. Emit one event per student who can see a change, plus a few events for the staff.
+    // Discard the events emitted for the individual grades. Instead, emit one event per student who can see a change,
+    // plus a few events for the staff.
     tx.events.truncate(prior_event_count);
     for (assignment_id, user_id) in to_notify {
         tx.event(EventKind::Grade, &course_id, &assignment_id, Audience::User(user_id));

@@ -97,7 +97,7 @@ fn students(
 /// Returns true if a course-wide rule should skip this student because they are excused. Excused work doesn't count, so
 /// it shouldn't affect the mean.
 ///
-/// Under anonymous grading nobody is skipped, since that would reveal which number belongs to the excused student.
+/// Under anonymous grading nobody is skipped, since skipping an excused student would reveal their anonymous number.
 fn is_left_out(view: &View<'_>, assignment: &AssignmentRecord, student: &EnrollmentRecord) -> Result<bool> {
     let row = Row::read(view.store, &student.course_id, &student.user_id)?;
     Ok(row.cell(assignment.number).excused && !anonymous::is_active(assignment))
@@ -136,7 +136,7 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         }
         grade::check_score(&assignment, score)?;
         // The rule applies to the final score, so the late deduction is preserved. An automatic score for missing work
-        // stays automatic, so that the score is still removed if the work stops being missing.
+        // stays marked as automatic, so that the score is removed if the work is no longer missing.
         let automatic = before.automatic && before.attempt == 0;
         let grade = GradeRecord { entered_score: score + before.points_deducted, automatic, ..before.clone() };
         add_change(view, plan, user_id, Some(before), grade)?;
@@ -150,8 +150,8 @@ fn mean(scores: &[i64]) -> i64 {
     (2 * sum + count * CENT) / (2 * count * CENT) * CENT
 }
 
-/// Gives `score` to students whose work is missing and who have no grade. As with the missing-work policy, the score is
-/// removed if the due date is extended.
+/// Gives `score` to students whose work is missing and who have no grade. If the due date is extended later, this score
+/// is removed, just like a score from the missing-work policy.
 fn score_missing_work(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, score: i64) -> Result<()> {
     let assignment = plan.assignments[0].clone();
     for student in students {

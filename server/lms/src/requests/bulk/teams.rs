@@ -3,9 +3,9 @@
 //! An imported row applies to a single student. A rule that names students applies to each of them individually. A
 //! course-wide rule keeps a team's grade shared, even if the rule skips an excused member.
 //!
-//! If everyone who submitted together gets the same score, that score remains the team's grade, and regrading the team
-//! replaces it for all members. Otherwise, each score becomes an individual grade, which later team grades don't
-//! change. The preview lists the team members that the file or rule leaves out.
+//! If everyone who submitted together gets the same score, that score remains the team's grade. Grading the team again
+//! then replaces the score for all members. If the scores differ, each score becomes an individual grade, and later
+//! team grades don't change it. The preview lists the team members that the file or rule leaves out.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -108,7 +108,7 @@ fn problems(class: &Class, request: &ChangeGradesRequest) -> Vec<String> {
 }
 
 #[test]
-fn reimported_export_changes_only_edited_cells() {
+fn only_edited_cells_are_applied_when_export_is_reimported() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 7, 0).unwrap();
     let export = |class: &Class| {
@@ -144,7 +144,7 @@ fn imports_common_spreadsheet_encodings() {
 }
 
 #[test]
-fn failed_import_reports_all_bad_rows() {
+fn all_bad_rows_are_reported_when_import_fails() {
     let mut class = class();
     let bad = csv(concat!(
         "student,hw1,hw2\n",
@@ -393,7 +393,7 @@ fn curve_is_audited_and_can_be_undone() {
 }
 
 #[test]
-fn curve_history_shows_actual_mean() {
+fn actual_mean_of_curve_is_shown_in_history() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 3, 0).unwrap();
     grade(&mut class, "tom", "bob", 9, 0).unwrap();
@@ -406,7 +406,7 @@ fn curve_history_shows_actual_mean() {
 }
 
 #[test]
-fn notifies_student_when_import_posts_grade() {
+fn student_is_notified_when_imported_grade_is_posted() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 7, 0).unwrap();
     class.change_settings("hw1", |settings| settings.post_manually = false);
@@ -515,7 +515,7 @@ fn skipped_grades(previewed: &ChangeGradesResponse) -> Vec<String> {
     kept.map(|change| format!("{}: {}", change.student.as_ref().unwrap().username, change.kept)).collect()
 }
 
-/// Grades a team's `lab` submission as Tom. The grade applies to all members without an individual grade.
+/// Acting as Tom, grades a team's `lab` submission. The grade applies to all members who have no individual grade.
 fn grade_team(class: &mut Class, user: &str, points: i64, base_revision: u64) {
     let request = v1::SetGradeRequest {
         course: "cs101".into(),
@@ -617,8 +617,8 @@ mod any_rule {
             }
             let rule = request("hw1", What::Rule(GradeRule { how: Some(how), within_possible, round_to, users: vec![] }));
             let Ok(previewed) = preview(&class, "ines", &rule) else {
-                // The preview fails if a score would exceed twice the maximum points or there is nothing to scale. The
-                // change must then fail too.
+                // The preview fails if a score would exceed twice the maximum points, or if there is nothing to scale.
+                // In those cases, applying the change must fail too.
                 prop_assert!(change(&mut class, "ines", rule).is_err());
                 return Ok(());
             };

@@ -77,8 +77,8 @@ fn plan_restore(
             }
             before.points_deducted =
                 lateness::recalculated_deduction(view.store, &plan.assignments[assignment_index], &before)?;
-            // Late days may have reduced the late deduction since the bulk change. Keep the smaller deduction, even if
-            // the bulk change before this one is also undone.
+            // Late days may have reduced the late deduction since the bulk change. Keep the smaller of the old and the
+            // current deduction. The smaller deduction must also survive if an earlier bulk change is undone next.
             if let Some(now) = current.as_ref().filter(|now| now.given_revision.is_some()) {
                 before.points_deducted = before.points_deducted.min(now.points_deducted);
                 before.given_revision = before.given_revision.or(Some(before.revision));

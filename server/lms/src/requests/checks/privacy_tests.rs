@@ -20,8 +20,8 @@ fn anonymous() -> CheckFixture {
     checked
 }
 
-/// Returns the class's only check as staff see it in two ways: in the list, and looked up by the student's anonymous
-/// number.
+/// Fetches the class's only check as a staff member, in two ways: from the list of checks, and by the student's
+/// anonymous number.
 fn seen_by_staff(checked: &CheckFixture) -> [v1::Check; 2] {
     let request = v1::ListChecksRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
     let listed = checked.class.world.query("ines", |view| list_checks(view, &request)).unwrap().checks.remove(0);
@@ -72,7 +72,7 @@ fn failure_omits_name_of_anonymous_student() {
 }
 
 #[test]
-fn hidden_tests_over_limit_stay_hidden() {
+fn hidden_tests_stay_hidden_when_report_exceeds_test_limit() {
     let mut tests = vec![test("open", 1, TestVisibility::Visible); TESTS_PER_REPORT];
     tests.push(test("secret", 7, TestVisibility::Hidden));
     let mut request = v1::ReportCheckRequest { report: Some(report_of(tests)), ..Default::default() };

@@ -1,5 +1,5 @@
-//! Size limits for check reports. Reports are stored in the Raft log, so student programs that print endless output
-//! could otherwise fill it.
+//! Size limits for check reports. Reports are stored in the Raft log. Without these limits, a student's program that
+//! prints endless output could fill the log.
 
 use std::collections::BTreeMap;
 
@@ -64,7 +64,8 @@ pub fn shorten(request: &mut ReportCheckRequest) {
     }
 }
 
-/// Merges the tests beyond the limit into one test per visibility, so that the points of hidden tests stay hidden.
+/// Merges the tests that exceed the limit on the number of tests. Only tests with the same visibility are merged
+/// together, so that the points of hidden tests stay hidden.
 fn merge_excess(tests: &mut Vec<TestResult>) {
     if tests.len() <= limits::TESTS_PER_REPORT {
         return;

@@ -42,7 +42,7 @@ pub(crate) fn rerun_checks(tx: &mut Tx<'_, '_>, request: &v1::RerunChecksRequest
     Ok(v1::RerunChecksResponse { rerun: rerun.map(|rerun| to_proto(&*tx.store, &rerun)).transpose()? })
 }
 
-/// Builds the record for a new rerun. Refuses if the previous rerun is still busy, or has been neither applied nor
+/// Builds the record for a new rerun. Refuses if the previous rerun is still busy, or is still waiting to be applied or
 /// dropped.
 fn new_rerun(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, record: &CheckerRecord) -> Result<RerunRecord> {
     match &record.rerun {
@@ -65,8 +65,8 @@ fn find_rerun(assignment: &AssignmentRecord, record: &CheckerRecord, rerun_id: &
     Ok(found.ok_or_else(|| because::no_rerun(&assignment.slug))?)
 }
 
-/// Performs `action` on a rerun. Returns the updated rerun (`None` if dropped), the audit log text, and the kind of
-/// background walk over the attempts that the caller must start, if any.
+/// Performs `action` on a rerun. Returns the updated rerun (`None` if dropped), the audit log text, and an optional
+/// `CheckWalk`. The caller must start that walk, which processes the attempts in the background.
 fn apply_action(rerun: RerunRecord, action: RerunAction) -> Result<(Option<RerunRecord>, Words, Option<CheckWalk>)> {
     if rerun.busy {
         return refuse(because::rerun_is_busy());

@@ -30,7 +30,7 @@ fn retry_does_not_wait_for_lost_runner() {
     assert_eq!(checked.lease("robin", 1).len(), 1);
 }
 
-/// Only the account that a runner process uses can report that the process has ended.
+/// The end of a runner process can only be reported by the account that the process ran under.
 #[test]
 fn leases_of_ended_process_are_released_immediately() {
     let mut checked = CheckFixture::new(graded());
@@ -85,7 +85,7 @@ fn retries_do_not_wait_for_paused_runner() {
 }
 
 #[test]
-fn pausing_requires_feature_level_10() {
+fn pausing_a_runner_requires_feature_level_10() {
     assert_eq!(levels::required_level(&pause_request("rita")), 10);
     assert_eq!(levels::required_level(&Body::LeaseChecks(v1::LeaseChecksRequest::default())), 9);
 }

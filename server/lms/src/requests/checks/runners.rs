@@ -27,8 +27,8 @@ const MAX_LEASES_PER_ACCOUNT: usize = 256;
 const MAX_ROWS_SCANNED: usize = 200;
 /// The maximum number of runner accounts read when listing runner processes.
 const MAX_RUNNERS: usize = 1_000;
-/// How often a polling process's last-seen time is updated. Between updates, a poll that finds no work can skip the
-/// Raft log.
+/// How often the last-seen time of a runner process is updated. Between updates, a poll that finds no work isn't
+/// written to the Raft log.
 const LAST_SEEN_REFRESH_MS: i64 = leases::REASSIGN_AFTER_MS / 2;
 /// How long an idle runner waits before it asks for work again.
 const POLL_INTERVAL_MS: u32 = 1_000;
@@ -46,9 +46,9 @@ pub fn no_work() -> v1::LeaseChecksResponse {
     v1::LeaseChecksResponse { leases: Vec::new(), wait_ms: POLL_INTERVAL_MS }
 }
 
-/// Returns true if a lease request must be written to the Raft log. That is the case if there is work to lease, if the
-/// process hasn't been seen recently, or if its pause has begun or ended. It is also the case if the request reports
-/// ended processes, or was answered before.
+/// Returns true if a lease request must be written to the Raft log. A write is needed if there is work to lease, if the
+/// runner process hasn't been seen recently, or if the process has just paused or resumed. A write is also needed if
+/// the request reports processes that have ended, or if the request has been answered before.
 pub fn lease_needs_write(view: &View<'_>, request: &v1::LeaseChecksRequest, idempotency_key: &str) -> Result<bool> {
     view.actor.require_runner()?;
     let user_id = view.actor.user_id();
@@ -122,7 +122,7 @@ fn lease(tx: &mut Tx<'_, '_>, check: &CheckRecord, process: &str) -> Result<Chec
 }
 
 /// Returns true if `process` should leave the check to another process. That is the case if `process` has already tried
-/// the check without success, and some process in `alive` hasn't tried it yet.
+/// the check without success, and at least one process in `alive` hasn't tried the check yet.
 fn should_leave_to_others(check: &CheckRecord, process: &str, alive: &[String]) -> bool {
     let has_tried = |process: &str| check.tries.iter().any(|it| it.process == process);
     has_tried(process) && !alive.iter().all(|other| has_tried(other))
@@ -188,7 +188,8 @@ pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest
     Ok(v1::ReportCheckResponse { accepted: true })
 }
 
-/// Returns true if the file is a checker file or a submitted file of a check that the calling runner has leased.
+/// Returns true if the calling runner has leased a check that uses the file, either as a checker file or as a submitted
+/// file.
 pub(crate) fn is_leased_file(view: &View<'_>, file: &FileRecord) -> Result<bool> {
     let runner = view.store.record(tables::CheckRunners, &key1(view.actor.user_id()))?.unwrap_or_default();
     for check_id in &runner.check_ids {

@@ -64,7 +64,7 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
         bundle::delete_unused(tx, &assignment.assignment_id, bundle)?;
     }
     if !checker.stopped && !checker.removed {
-        // Resume any checks that were held back while the checker was stopped or awaited approval.
+        // Resume any checks that were held back while the checker was stopped or was waiting for approval.
         walk::begin(tx, &assignment, CheckWalk::Resume, "")?;
     }
     let audience = if assignment::is_published(&assignment) { Audience::Course } else { Audience::Staff };
@@ -186,8 +186,9 @@ fn save_settings(
     ))
 }
 
-/// Sets the setup approval on every version that uses `bundle`. An approval applies to the files, and checks may still
-/// be waiting on an earlier version with the same files.
+/// Sets the setup approval on every checker version that uses the files in `bundle`. An approval applies to the files
+/// rather than to one version, and checks may still be waiting for an earlier version with the same files to be
+/// approved.
 fn set_bundle_approval(tx: &mut Tx<'_, '_>, assignment_id: &str, bundle: u32, approved: bool) -> StoreResult<()> {
     let prefix = key1(assignment_id);
     let versions = tx.store.records(tables::CheckerVersions, &prefix, None, Order::Ascending, usize::MAX)?;
@@ -270,8 +271,8 @@ fn check_criteria(store: &dyn Store, assignment: &AssignmentRecord, wanted: &Che
     Ok(())
 }
 
-/// Returns an assignment's checker. Students see only that it exists, the settings that affect them, and its public
-/// tests.
+/// Returns an assignment's checker. A student sees only that the checker exists, its public tests, and the settings
+/// that affect students.
 pub fn get_checker(view: &View<'_>, request: &v1::GetCheckerRequest) -> Result<v1::GetCheckerResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;

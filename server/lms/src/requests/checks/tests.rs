@@ -51,7 +51,7 @@ fn check_fails_after_three_tries() {
     checked.class.advance(LEASE_EXPIRY_MS);
     assert_eq!(checked.counts(), [1, 0, 0, 0]);
     assert!(!checked.report("robin", &lost, report(10)), "its lease has ended");
-    // Robin's try at this check failed, so the check is left to Rita as long as she is polling.
+    // Robin has already failed to run this check, so the check is left to Rita as long as Rita keeps polling.
     checked.lease("rita", 0);
     assert!(checked.lease("robin", 1).is_empty());
     let second = checked.lease("rita", 1).remove(0);
@@ -78,7 +78,7 @@ fn check_fails_after_three_tries() {
 }
 
 #[test]
-fn repeated_report_keeps_first_result() {
+fn first_result_is_kept_when_report_is_repeated() {
     let mut checked = CheckFixture::new(graded());
     let ada = checked.class.ada.clone();
     checked.submit("ada", "7");
@@ -136,7 +136,7 @@ fn queue_is_fair_to_courses_and_students() {
 
 /// Students see no results at all while the checker is stopped.
 #[test]
-fn results_respect_visibility_of_each_test() {
+fn visibility_of_each_test_is_respected_in_results() {
     let mut checked = CheckFixture::new(CheckerSettings::default());
     let lock = checked.class.world.now_ms + 2 * HOUR_MS;
     checked.class.change_settings("hw1", |settings| settings.lock_at_ms = Some(lock));
@@ -174,7 +174,7 @@ fn results_respect_visibility_of_each_test() {
 }
 
 #[test]
-fn stopped_checker_pauses_checks_until_restarted() {
+fn checks_are_paused_while_checker_is_stopped() {
     let mut checked = CheckFixture::new(graded());
     let (ada, bob) = (checked.class.ada.clone(), checked.class.bob.clone());
     checked.submit("ada", "7");
@@ -206,7 +206,7 @@ fn results_over_daily_limit_are_delayed() {
     assert!(checked.check("ada", "").unwrap().report.is_some());
 }
 
-/// A grade set by the checker follows the attempt that counts, but a grade set by a grader stays.
+/// When a different attempt starts to count, a grade set by the checker is updated. A grade set by a grader is kept.
 #[test]
 fn checker_does_not_overwrite_manual_grade() {
     let mut checked = CheckFixture::new(graded());
@@ -248,7 +248,7 @@ fn checker_does_not_overwrite_manual_grade() {
 }
 
 #[test]
-fn checker_scores_only_criteria_without_manual_score() {
+fn checker_does_not_score_manually_scored_criteria() {
     let mut checked = CheckFixture::without_checker();
     let ada = checked.class.ada.clone();
     let rubric = v1::SetRubricRequest {
@@ -332,7 +332,7 @@ fn rerun_can_be_previewed_applied_and_undone() {
 }
 
 #[test]
-fn best_result_counts_unless_an_attempt_is_chosen() {
+fn best_result_is_used_unless_an_attempt_is_chosen() {
     let mut checked = CheckFixture::new(CheckerSettings { best_counts: true, ..graded() });
     let ada = checked.class.ada.clone();
     for (text, counts) in [("5", (5, 1)), ("8", (8, 2)), ("3", (8, 2))] {

@@ -21,8 +21,8 @@ fn scored(name: &str, score: i64, max_score: i64) -> TestResult {
 }
 
 impl CheckFixture {
-    /// Sets the checker with new test files. Optionally sets its total, and the maximum score reported for the
-    /// solution.
+    /// Configures the checker with new test files. Optionally also sets the checker's total, and the maximum score that
+    /// the tests reported for the solution.
     fn set_total(
         &mut self,
         settings: CheckerSettings,
@@ -43,7 +43,7 @@ impl CheckFixture {
         Ok(response.checker.unwrap())
     }
 
-    /// Submits new work for Ada, reports these tests, and returns the grade of that attempt.
+    /// Submits new work for Ada, reports `tests` as the result of its check, and returns the grade of that attempt.
     fn grade_for(&mut self, tests: Vec<TestResult>) -> Option<i64> {
         self.submit("ada", &self.class.world.now_ms.to_string());
         let lease = self.lease("robin", 1).remove(0);
@@ -132,8 +132,8 @@ fn best_attempt_is_chosen_using_total() {
     assert_eq!(checked.score(&checked.class.ada), Some((8, 1)));
 }
 
-/// Without a checker total, a test score of 50 out of 100 would earn the highest possible grade on a 10-point
-/// assignment.
+/// The checker has no total yet. If a test score of 50 out of 100 were used as the grade, it would earn the highest
+/// possible grade on this 10-point assignment.
 #[test]
 fn grade_on_different_scale_is_withheld_until_total_is_set() {
     let mut checked = CheckFixture::new(graded());
@@ -150,14 +150,14 @@ fn grade_on_different_scale_is_withheld_until_total_is_set() {
 }
 
 #[test]
-fn different_scale_also_withholds_later_grades() {
+fn later_grades_are_also_withheld_after_result_on_different_scale() {
     for (good, broken) in
         [(scored("all", 90, 100), scored("some", 10, 10)), (scored("all", 90, 0), scored("all", 15, 0))]
     {
         let mut checked = CheckFixture::new(graded());
         assert_eq!(checked.grade_for(vec![good]), None);
 
-        // A new checker version clears the notification. The notification returns when the next grade is withheld.
+        // A new checker version clears the notification. The notification reappears the next time a grade is withheld.
         checked.change("ines", graded()).unwrap();
         assert!(!checked.is_notified("ines", NotificationKind::CheckerTotal));
         assert_eq!(checked.grade_for(vec![broken]), None);
@@ -214,13 +214,13 @@ fn uploading_new_tests_discards_reported_total() {
 }
 
 #[test]
-fn total_needs_feature_level() {
+fn setting_total_requires_feature_level() {
     let request = v1::SetCheckerRequest { total: Some(POINT), ..v1::SetCheckerRequest::default() };
     assert_eq!(levels::required_level(&Body::SetChecker(request)), CHECKER_TOTALS);
 }
 
 #[test]
-fn tests_dont_bypass_rubric() {
+fn checker_cannot_set_grade_that_bypasses_rubric() {
     let mut checked = CheckFixture::new(graded());
     checked.set_rubric(&[("tests", 6), ("style", 4)]);
     assert!(checked.checker("ines").checker.unwrap().blocked_by_rubric);
@@ -229,7 +229,7 @@ fn tests_dont_bypass_rubric() {
 }
 
 #[test]
-fn missing_tests_dont_fill_criterion() {
+fn criterion_does_not_get_full_points_when_tests_are_missing() {
     let (exists, square) = (scored("exists", 1, 1), scored("square", 1, 1));
     for (names, total, tests, expected) in [
         (&["unit"][..], None, vec![exists.clone()], Some(1)),

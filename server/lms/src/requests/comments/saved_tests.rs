@@ -28,7 +28,7 @@ fn grader_sees_own_and_shared_comments() {
     assert_eq!(visible_comments(&class, "tom").unwrap(), ["Say why.", "See page 12."]);
     assert_eq!(visible_comments(&class, "ines").unwrap(), ["Well argued.", "See page 12."]);
     assert_eq!(visible_comments(&class, "ada").unwrap_err(), "WRONG_ROLE");
-    // Instructors can edit a shared comment, and its author can make it private again.
+    // Instructors can edit a shared comment, and the comment's author can make it private again.
     save(&mut class, "ines", &shared, "See page 13.", true).unwrap();
     save(&mut class, "tom", &shared, "See page 14.", false).unwrap();
     assert_eq!(visible_comments(&class, "ines").unwrap(), ["Well argued."]);

@@ -1,7 +1,7 @@
-//! Grading holds, which record the student whose work each grader is currently grading.
+//! Grading holds. A hold records which student's work a grader is currently grading.
 //!
-//! A hold is advisory and blocks nobody. Other graders can see it, so that they avoid grading the same work. A hold
-//! ends when it expires in cluster time, or when the grader moves on.
+//! A hold is advisory and blocks nobody. Other graders can see the hold, so that they avoid grading the same work. A
+//! hold ends when it expires (measured in cluster time), or when the grader releases or replaces it.
 
 use lectern_proto::internal::v1::{AssignmentRecord, GradingHoldRecord};
 use lectern_proto::v1::{self, EventKind};

@@ -1,8 +1,8 @@
 //! Notifies graders when they are assigned students to grade.
 //!
-//! As with all notifications, no message is sent. The state records how many students each grader has, and when another
-//! user last assigned new students to that grader. `requests/notifications.rs` derives the notification from this
-//! record, so the notification disappears if all the students are unassigned again.
+//! As with all notifications, no message is sent. The state records how many students each grader has, and when someone
+//! else last assigned new students to that grader. `requests/notifications.rs` derives the notification from this
+//! record, so the notification disappears if the grader no longer has any students.
 
 use std::collections::BTreeMap;
 
@@ -57,8 +57,8 @@ pub(crate) fn record_shares(
     Ok(())
 }
 
-/// Returns a grader's student count for each of a course's assignments. Only includes assignments for which another
-/// user assigned students to the grader.
+/// Returns how many students a grader has on each assignment in a course. An assignment is included only if someone
+/// other than the grader assigned students to the grader.
 pub(crate) fn assigned_students(
     store: &dyn Store,
     course_id: &str,

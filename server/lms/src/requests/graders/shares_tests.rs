@@ -64,7 +64,7 @@ fn set_state(class: &mut Class, who: &str, state: v1::EnrollmentState) {
 }
 
 #[test]
-fn completed_students_get_a_grader() {
+fn students_who_completed_the_course_get_a_grader() {
     let mut class = class();
     set_state(&mut class, "ada", v1::EnrollmentState::Completed);
     assert_eq!(assign(&mut class, "ines", request(&["tom"])).unwrap(), (7, vec![("tom".into(), 7)]));

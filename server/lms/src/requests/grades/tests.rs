@@ -130,7 +130,7 @@ fn changes_are_audited_without_feedback_text() {
 
 /// Also checks that a resubmission marks the grade as outdated.
 #[test]
-fn grading_latest_attempt_removes_it_from_queue() {
+fn latest_attempt_leaves_queue_when_it_is_graded() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();

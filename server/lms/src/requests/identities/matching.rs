@@ -71,8 +71,8 @@ pub(super) fn find_at_level_9(store: &dyn Store, claims: &SignInWithClaims) -> R
     Ok(Some(record))
 }
 
-/// Refuses the sign-in of a person who is linked to `record`, if an administrator has also created a pending link from
-/// their username to another account.
+/// Refuses a sign-in that matches two accounts: the person is linked to `record`, but an administrator has also created
+/// a pending link from the person's username to another account.
 ///
 /// `account link` can't detect this conflict, because completed links are not indexed by username.
 pub(super) fn check_pending_link(store: &dyn Store, record: &UserRecord, claims: &SignInWithClaims) -> Result<()> {
@@ -109,15 +109,16 @@ fn require_username_suffices(user: &User, claims: &SignInWithClaims) -> Result<(
     Ok(())
 }
 
-/// Returns true if `username` matches a username in the account's links. If no link has a username, compares with the
-/// account's own username. A different person therefore can't get into the account through a second provider.
+/// Returns true if `username` matches a username in the account's links. If no link has a username, `username` must
+/// match the account's own username. This check stops a different person from getting into the account through a second
+/// provider.
 fn username_agrees(record: &UserRecord, username: &str) -> bool {
     let mut linked = record.identities.iter().map(|link| &link.username).filter(|name| !name.is_empty()).peekable();
     if linked.peek().is_none() { user(record).username == username } else { linked.any(|name| name == username) }
 }
 
-/// Returns true if an administrator's relink left a pending link without a username. Only the account's SIS id then
-/// identifies the owner.
+/// Returns true if an administrator's relink produced a pending link that has no username. In that case, only the
+/// account's SIS id identifies the owner.
 fn is_relinked_by_id(record: &UserRecord, provider: &str) -> bool {
     link::find(record, provider)
         .is_some_and(|link| link.subject.is_empty() && link.username.is_empty() && !link.by_admin)

@@ -36,7 +36,7 @@ pub struct MailTask {
     pub course_id: String,
     /// Identifies the event: `grade-`, `thread-` or `due-`, followed by the assignment or thread id.
     pub subject: String,
-    /// The index of the last log entry that affected this task. It is 0 for reminders, which are not stored.
+    /// The index of the last log entry that affected this task. Reminder tasks are not stored, so their index is 0.
     pub last_index: u64,
 }
 
@@ -200,7 +200,7 @@ impl TaskContext<'_> {
         Ok(self.build_email(user_id, (MailKind::Due, due_at_ms), title, &assignment.slug)?)
     }
 
-    /// Returns an email to a thread's author if there is an unread answer that staff wrote or endorsed.
+    /// Returns an email to a thread's author if the author hasn't read an answer that staff wrote or endorsed.
     fn answer_email(&self, thread_id: &str) -> Result<Option<Email>> {
         let Some(DocumentId::Thread(number)) = search::find_thread(self.store, &self.course.course_id, thread_id)?
         else {

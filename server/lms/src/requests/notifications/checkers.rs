@@ -9,8 +9,8 @@ use crate::records::checks::checker;
 use crate::requests::notifications::{assignment_notification, id_prefix};
 use crate::store::refusal::Result;
 
-/// Returns a notification for each checker that has failed checks, or that reported a result above its total. Returns
-/// nothing unless the caller is an instructor.
+/// Returns a notification for each checker that has failed checks, or that reported a result above its total (the test
+/// score that earns full points). Returns nothing unless the caller is an instructor.
 pub(super) fn problems(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
     let mut found = Vec::new();
     if !access.is_instructor() {

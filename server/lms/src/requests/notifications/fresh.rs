@@ -1,8 +1,8 @@
 //! Notifies students of new assignments and materials.
 //!
 //! Content published before the course opened, or before the student joined, causes no notification. Courses that have
-//! ended for the student are skipped, because the home screen scans all of a user's courses and most of them have
-//! ended.
+//! ended for the student are skipped. This saves work, because the home screen scans all of a user's courses and most
+//! of those have ended.
 
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{CourseState, Notification, NotificationKind};
@@ -29,8 +29,8 @@ fn since_ms(view: &View<'_>, access: &CourseAccess) -> Option<i64> {
 
 /// Returns when an assignment became available to the caller, or `None` if the assignment is not new to them.
 ///
-/// This is the time when the assignment was published. If it opened later, the opening time is used instead, because
-/// the student can't read the instructions before then.
+/// This is normally the time when the assignment was published. If the assignment opened later, the opening time is
+/// used instead, because the student can't read the instructions before then.
 pub(crate) fn assignment_available_at_ms(
     view: &View<'_>,
     access: &CourseAccess,

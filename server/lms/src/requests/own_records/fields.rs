@@ -20,7 +20,8 @@ impl Record {
         self.field(name, Some(Value::Text(text.into())))
     }
 
-    /// Adds an enum value as text, using its name in the API definition in lower case and without `prefix`.
+    /// Adds an enum value as text. The text is the value's name in the API definition, without `prefix` and in lower
+    /// case.
     pub(super) fn variant(self, name: &str, variant: &str, prefix: &str) -> Self {
         self.text(name, variant.trim_start_matches(prefix).to_lowercase())
     }

@@ -89,8 +89,8 @@ struct Scope {
 
 /// Returns a page of the caller's records.
 ///
-/// A page token starts with the id of a scope. If the page continues that scope, the token also holds a table number
-/// and the last key read.
+/// A page token starts with the id of a scope. If the page starts partway through that scope, the token also holds a
+/// table number and the last key read.
 pub fn list_own_records(view: &View<'_>, request: &v1::ListOwnRecordsRequest) -> Result<v1::ListOwnRecordsResponse> {
     let user_id = &view.actor.user()?.user_id;
     let mut scope_ids = vec![NO_ID.to_owned()];
@@ -111,7 +111,7 @@ pub fn list_own_records(view: &View<'_>, request: &v1::ListOwnRecordsRequest) ->
 }
 
 /// Returns true if the thread is a similarity case that the caller may not read. Even the thread's author can lose
-/// access.
+/// access to the case.
 fn is_hidden_case(view: &View<'_>, thread: &ThreadRecord) -> Result<bool> {
     Ok(cases::may_read(view.store, thread, view.actor.user_id(), view.actor.rights().admin)? == Some(false))
 }
@@ -142,7 +142,7 @@ impl Scope {
             let (assignment_id, owner) = (&assignment.assignment_id, Owner::Assignment(scope.assignments.len()));
             scope.add(BY_ASSIGNMENT_AND_PERSON, &key2(assignment_id, user_id), owner);
             if let Some(set_id) = team::set_of(view.store, assignment_id)? {
-                // The caller may have contributed to the drafts of teams that they have since left.
+                // The caller may have contributed to a team's draft and then left that team.
                 for (key, _) in view.store.prefix(tables::Teams, &key1(&set_id), None, Order::Ascending, usize::MAX)? {
                     scope.add(&[Table::DraftRevisions], &key2(assignment_id, &key[ID_BYTES..]), owner);
                 }
@@ -176,8 +176,8 @@ impl Scope {
                         records.push(record);
                     }
                     scanned += 1;
-                    // Don't end a page in these tables. The cursor would show the caller a key that identifies another
-                    // person.
+                    // Don't end a page in the `Accesses` or `MaterialsOpened` table. Their keys identify other people,
+                    // and the cursor would show such a key to the caller.
                     let may_end = !matches!(source.table, Table::Accesses | Table::MaterialsOpened);
                     if may_end && (bytes >= PAGE_BYTES || scanned >= SCANNED_ROWS) {
                         return Ok((records, Some([&[source.table as u8], &*key].concat())));

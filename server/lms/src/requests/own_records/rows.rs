@@ -258,8 +258,8 @@ fn of_assignment(
     })
 }
 
-/// Returns a quiz attempt and its answers. Questions and scores are left out, because the quiz's settings decide when
-/// they are shown.
+/// Returns a quiz attempt and its answers. Questions and scores are left out, because the quiz's settings decide when a
+/// student may see those.
 fn quiz_attempt(it: QuizAttemptRecord) -> Vec<Record> {
     let attempt = Record::new("quiz_attempt")
         .number("attempt", it.attempt)
@@ -301,7 +301,8 @@ fn posted_grade(view: &View<'_>, assignment: &AssignmentRecord, stored: &GradeRe
     Ok(records)
 }
 
-/// Returns the attempt that counts and who chose it, unless a quiz hides which attempt was better.
+/// Returns a record of which attempt counts and who chose that attempt. The record is omitted if a quiz hides which
+/// attempt scored better.
 fn counted_attempt(view: &View<'_>, scope: &Scope, assignment: &AssignmentRecord) -> Result<Option<Record>> {
     let access = CourseAccess { course: scope.course.clone(), enrollment: None, admin: false };
     let counted = effective_attempt::visible(view, &access, assignment, view.actor.user_id())?.counted;

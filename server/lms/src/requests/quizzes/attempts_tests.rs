@@ -60,7 +60,7 @@ fn rejects_invalid_answers() {
 }
 
 #[test]
-fn attempt_limit_is_raised_by_override() {
+fn attempt_limit_is_raised_by_an_override() {
     let mut exam = Exam::new();
     for attempt in 1..=2 {
         assert_eq!(exam.take("ada", &[]).attempt, attempt);
@@ -178,7 +178,7 @@ fn shuffled_options_are_scored_correctly() {
 }
 
 #[test]
-fn only_new_attempt_requires_access_code() {
+fn access_code_is_required_only_for_new_attempt() {
     let mut exam = Exam::new();
     exam.set(QuizSettings { access_code: "swordfish".into(), ..settings(vec![single(1)]) }).unwrap();
     assert_eq!(exam.start("ada"), Err("WRONG_ACCESS_CODE".into()));

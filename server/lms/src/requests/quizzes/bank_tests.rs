@@ -25,7 +25,7 @@ fn get(class: &Class, number: u32, version: u32) -> std::result::Result<v1::Item
 }
 
 #[test]
-fn lists_and_filters_questions() {
+fn questions_can_be_listed_and_filtered() {
     let mut class = class();
     let hard = ItemContent {
         topics: vec!["Recursion ".into()],
@@ -59,7 +59,7 @@ fn update_keeps_older_versions() {
 }
 
 #[test]
-fn archives_and_restores_question() {
+fn question_can_be_archived_and_restored() {
     let mut class = class();
     for (archived, expected_active, expected_archived) in
         [(true, vec![1, 3, 4, 5], vec![2]), (false, vec![1, 2, 3, 4, 5], vec![])]

@@ -22,7 +22,8 @@ const MAX_DIFFICULTY: u32 = 5;
 
 /// Validates a question and returns it normalized for storage, or returns a refusal for the first problem.
 ///
-/// Fields that don't apply to the question's kind are rejected. Dropping them silently would lose the author's text.
+/// Fields that don't apply to the question's kind are rejected. If they were dropped silently, the author's text would
+/// be lost.
 pub(crate) fn check(content: &ItemContent) -> Result<ItemContent> {
     let mut content = content.clone();
     content.prompt = content.prompt.trim().to_owned();

@@ -83,8 +83,8 @@ pub(crate) fn typed(text: &str) -> Answer {
 
 /// Course `cs101` with five questions, and the published quiz `q1` that asks all of them.
 ///
-/// The quiz allows two attempts of half an hour each. It is due and closes in an hour. Grades are posted automatically,
-/// and scores and correct answers are shown after each attempt.
+/// The quiz allows two attempts of half an hour each. Its due date and its closing date are both an hour from now.
+/// Grades are posted automatically, and scores and correct answers are shown after each attempt.
 pub(crate) struct Exam {
     pub class: Class,
     pub id: String,

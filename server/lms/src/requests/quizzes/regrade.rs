@@ -1,8 +1,8 @@
 //! Regrading: changes how a quiz question is scored, and rescores all submitted attempts.
 //!
 //! The regrade is stored with the quiz, so it also applies to attempts that end later. Attempts are rescored in
-//! batches: the first immediately, and the rest as scheduled jobs. Each batch writes an audit log entry that lists the
-//! changed scores.
+//! batches. The first batch runs immediately, and the other batches run as scheduled jobs. Each batch writes an audit
+//! log entry that lists the changed scores.
 
 use std::collections::BTreeSet;
 
@@ -112,7 +112,7 @@ fn score_batch(
         completion::update_grade(tx, assignment, quiz, &user_id)?;
         let grade = grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?;
         if grade.is_some_and(|grade| !grade.automatic) {
-            // The grade was set manually before this regrade, so the grader needs to review it.
+            // The regrade doesn't change a manually set grade, so a grader needs to review that grade.
             counts::set_needs_grading(tx, assignment, &user_id, true)?;
         }
     }

@@ -50,7 +50,7 @@ fn regrade_rules_can_be_applied_and_reverted() {
         (RegradeRule::AlsoRight, &[1_u32][..], 1, [4, 4]),
         (RegradeRule::FullPoints, &[], 0, [4, 4]),
         (RegradeRule::None, &[], 1, [2, 4]),
-        // Both scored 2 of the remaining 8 points, which scales to 2.5 out of 10.
+        // With the question dropped, both students scored 2 of the remaining 8 points. That scales to 2.5 out of 10.
         (RegradeRule::Drop, &[], 2, [2, 2]),
         (RegradeRule::None, &[], 2, [2, 4]),
     ] {
@@ -60,7 +60,7 @@ fn regrade_rules_can_be_applied_and_reverted() {
 }
 
 #[test]
-fn regrade_follows_option_across_versions() {
+fn regrade_applies_to_same_option_in_every_question_version() {
     let mut exam = exam();
     let mut content = item(ItemKind::Choice);
     content.options.swap(0, 1);
@@ -90,7 +90,7 @@ fn regrade_applies_to_attempt_in_progress() {
     assert_eq!(exam.finish("ada", 1).unwrap().score, Some(2 * POINT));
 }
 
-/// A regrade doesn't change curved grades. Undoing the curve then gives the regraded scores.
+/// A regrade doesn't change curved grades. If the curve is undone afterwards, the grades become the regraded scores.
 #[test]
 fn curved_grades_are_flagged_for_review_after_regrade() {
     let mut exam = exam();

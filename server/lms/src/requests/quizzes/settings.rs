@@ -193,8 +193,8 @@ fn check_pool(pool: &mut ItemPool, points: i64) -> Result<()> {
     Ok(())
 }
 
-/// Checks that every pool has enough questions to draw. Pools can overlap, so this assumes that earlier pools draw as
-/// many of the shared questions as possible.
+/// Checks that every pool has enough questions to draw. Pools can share questions, so the check assumes the worst case:
+/// earlier pools draw as many of the shared questions as possible.
 fn check_draws(
     store: &dyn Store,
     access: &CourseAccess,

@@ -12,7 +12,7 @@ fn pool(draw: u32, points: i64, items: &[u32]) -> QuizEntry {
 }
 
 #[test]
-fn assignment_points_equal_question_total() {
+fn points_of_assignment_are_the_sum_of_its_questions() {
     let mut exam = Exam::new();
     assert_eq!(exam.quiz("ada").points_possible, 10 * POINT);
     let with_pool = vec![single(1), QuizEntry { points: 5 * POINT, ..single(2) }, pool(2, 3, &[3, 4, 5])];

@@ -2,9 +2,9 @@
 //!
 //! Only each student's first attempt counts, because students already know the questions in later attempts.
 //!
-//! A question's discrimination is the point-biserial correlation between answering it correctly (x = 1 or 0) and the
-//! percentage scored on the attempt's *other* questions (y). The question's own score is excluded, because it would
-//! correlate with itself.
+//! A question's discrimination is the point-biserial correlation between two values: x is 1 for a correct answer and 0
+//! for a wrong one, and y is the percentage scored on the attempt's *other* questions. The question's own score is
+//! excluded from y, because that score would correlate with itself.
 //!
 //! ```text
 //! r = (n·Σxy − Σx·Σy) / √((n·Σx² − (Σx)²)·(n·Σy² − (Σy)²))

@@ -66,7 +66,7 @@ fn grade_waits_for_manual_essay_score() {
     let attempt = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((attempt.score, attempt.waits_for_marking), (Some(3 * POINT), 0));
     assert_eq!(attempt.questions[1].result.as_ref().unwrap().comment, "An example is missing.");
-    // Saving the score changed its revision, so a second grader with the old revision is rejected.
+    // Saving the score changed its revision, so a second grader's request with the old revision is rejected.
     assert_eq!(mark(&mut exam, 1, &[essay(2, 0)]).unwrap_err(), "STALE_REVISION");
 }
 
@@ -159,7 +159,7 @@ fn grade_includes_overall_feedback_and_adjustment() {
 }
 
 #[test]
-fn rejects_manual_scores_without_essays() {
+fn rejects_manual_scores_when_quiz_has_no_essays() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!(mark(&mut exam, 1, &[essay(1, 0)]).unwrap_err(), "WRONG_STATE");

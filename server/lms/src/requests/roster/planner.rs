@@ -124,8 +124,8 @@ impl<'a> Planner<'a> {
 
     /// Returns the enrolment state for a user that the file lists as active.
     ///
-    /// Ignores a suspension, which applies to the account rather than the enrolment. Once the suspension ends, the user
-    /// has the enrolment that was imported.
+    /// Ignores a suspension, because a suspension applies to the account rather than the enrolment. Once the suspension
+    /// ends, the imported enrolment takes effect.
     fn current_state(record: &UserRecord) -> Result<EnrollmentState> {
         let mut record = record.clone();
         let unsuspended_state = if record.ever_activated { UserState::Active } else { UserState::Invited };
@@ -218,8 +218,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Picks one role for a person, and merges their rows with that role into the first such row. Skips their rows with
-    /// other roles.
+    /// Picks one role for a person. Merges all of the person's rows that have this role into the first of those rows,
+    /// and skips the rows with other roles.
     ///
     /// The person's existing role is picked if a row has it. Otherwise the order of preference is instructor, student,
     /// TA.
@@ -290,8 +290,8 @@ impl<'a> Planner<'a> {
         self.decide_action(member);
     }
 
-    /// Sets the member's action and message by comparing the row with the existing enrolment. People who leave keep
-    /// their role and section.
+    /// Sets the member's action and message by comparing the row with the existing enrolment. If a person leaves the
+    /// course, their enrolment keeps its role and section.
     fn decide_action(&self, member: &mut Member) {
         let existing = member.before.as_ref().filter(|before| before.state() != EnrollmentState::Deleted);
         let Some(before) = existing else {

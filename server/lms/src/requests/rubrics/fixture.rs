@@ -37,8 +37,8 @@ pub(crate) fn criterion(key: &str, points: i64, scoring: Scoring, levels: &[i64]
     }
 }
 
-/// Returns one criterion for each scoring mode. In `right`, a single level is selected. In `tests`, the selected levels
-/// are added up. In `style`, they are deducted.
+/// Returns one criterion for each scoring mode. In the criterion `right`, a single level is selected. In `tests`, the
+/// points of the selected levels are added up. In `style`, the points of the selected levels are deducted.
 pub(crate) fn criteria() -> Vec<Criterion> {
     vec![
         criterion("right", 5, Scoring::One, &[5, 3, 0]),

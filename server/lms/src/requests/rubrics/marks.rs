@@ -16,12 +16,13 @@ use crate::store::refusal::{Refusal, Result, check_revision, refuse};
 use crate::store::words::{because, names};
 use crate::store::{Store, StoreExt, StoreResult, levels, limits, lookup, tables, validate};
 
-/// Marks criteria of one attempt. Each change must be based on the current revision of its mark. For a team submission,
-/// the marks are copied to the teammates.
+/// Sets the marks for rubric criteria on one attempt. Each change must be based on the current revision of the mark
+/// that it changes. For a team submission, the marks are copied to the teammates.
 pub(crate) fn set_marks(tx: &mut Tx<'_, '_>, request: &v1::SetMarksRequest) -> Result<v1::SetMarksResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = grade::gradable_assignment(&*tx.store, &access, &request.assignment)?;
-    // Check this before looking up the student. Refusals are recorded, so the order of the checks must not change.
+    // Call `require_marks` before looking up the student. Refusals are recorded, and a different order could produce a
+    // different refusal, so the order must not change.
     require_marks(&*tx.store, &assignment, request)?;
     let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
     let response = mark_one(tx, &access, &assignment, &student, request)?;
@@ -230,8 +231,8 @@ fn check_overall(marking: &MarkingRecord, overall: &v1::OverallChange) -> Result
     validate::body("feedback", &overall.feedback, limits::BODY_BYTES)
 }
 
-/// Returns the overall feedback. The feedback is stored in the marking until the marks become a grade. After that, it
-/// is stored in the grade.
+/// Returns the overall feedback. The feedback is stored in the marking until a grade is calculated from the marks.
+/// After that, the feedback is stored in the grade.
 fn overall_feedback(marking: &MarkingRecord, grade: Option<&GradeRecord>) -> String {
     match grade {
         Some(grade) if score::is_from_marking(Some(grade), marking) => grade.feedback.clone(),
@@ -253,7 +254,7 @@ fn describe_marks(marking: &MarkingRecord, changes: &[MarkChange]) -> String {
 /// between the grade and the sum of the marks is stored as the adjustment, so that later changes to the marks still
 /// update the grade.
 ///
-/// Returns false if a criterion is still unmarked. The submission then still needs grading.
+/// Returns false if a criterion is still unmarked. In that case, the submission still needs grading.
 pub(crate) fn adjust_to_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<bool> {
     if !assignment.rubric || !grade.by_rubric {
         return Ok(true);

@@ -94,8 +94,8 @@ fn total_score_becomes_adjustment_if_marks_are_complete() {
     fixture.mark_all("ada");
     let grade = fixture.class.world.run::<v1::SetGradeResponse>("ines", set_total("ada", 7, 1)).unwrap().grade.unwrap();
     assert_eq!((grade.score, grade.adjustment, grade.marks.len()), (7 * POINT, -3 * POINT, 3));
-    // While the marks are incomplete, the total score is the grade. Once the marks are complete, they replace that
-    // score, but the feedback is kept.
+    // While the marks are incomplete, the grade is the total score that the grader entered. Once the marks are
+    // complete, they replace that score, but the feedback is kept.
     let grade = fixture.class.world.run::<v1::SetGradeResponse>("ines", set_total("bob", 7, 0)).unwrap().grade.unwrap();
     assert_eq!((grade.score, grade.adjustment, grade.marks.len()), (7 * POINT, 0, 0));
     let grade = fixture.mark_all("bob");
@@ -154,7 +154,8 @@ fn rejects_invalid_marks_with_explanation() {
     assert_eq!(fixture.mark("tom", "ada", &[]).unwrap_err(), "INVALID_ARGUMENT");
 }
 
-/// Older releases validate the request before they look up the student, and all nodes must give the same refusal.
+/// Older releases validate the request before they look up the student. This release must keep that order, so that all
+/// nodes give the same refusal.
 #[test]
 fn validates_request_before_student_lookup() {
     let mut fixture = RubricFixture::new();
@@ -192,7 +193,8 @@ fn grade_summary(fixture: &RubricFixture, user: &str) -> (i64, i64, usize) {
     (grade.score / POINT, grade.adjustment / POINT, grade.marks.len())
 }
 
-/// A curve or a CSV import changes the adjustment. Undoing the change leaves the marks intact.
+/// A curve or a CSV import changes only the grade's adjustment, so the marks are still intact after the change is
+/// undone.
 #[test]
 fn marks_are_preserved_by_bulk_changes() {
     use v1::change_grades_request::What;
@@ -217,7 +219,7 @@ fn marks_are_preserved_by_bulk_changes() {
 
 /// Also checks that the granted score is stored as an adjustment to the marks.
 #[test]
-fn criterion_regrade_goes_to_its_grader() {
+fn regrade_request_is_sent_to_grader_of_criterion() {
     let mut fixture = RubricFixture::new();
     fixture.mark_all("ada");
     fixture.mark("ines", "ada", &[mark("style", 1, &["l1"])]).unwrap();

@@ -1,5 +1,5 @@
-//! Imports teams from a CSV file. The import first builds a plan without writing anything, and then applies it. A
-//! preview uses the same plan, so it matches the real import.
+//! Imports teams from a CSV file. The import first builds a plan without writing anything, and then applies the plan. A
+//! preview builds the same plan, so the preview matches the real import.
 
 use std::collections::{BTreeMap, BTreeSet};
 

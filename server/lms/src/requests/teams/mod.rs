@@ -27,7 +27,8 @@ pub(crate) use sets::{
 };
 pub use sets::{list_team_sets, list_teams};
 
-/// Updates the index from assignment id to team set, for code that only has the assignment's id.
+/// Updates the index that maps an assignment id to its team set. The index is for code that only has the assignment's
+/// id.
 pub(crate) fn update_team_set_index(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
     let set_id = assignment.settings.as_ref().map_or("", |settings| &settings.team_set);
     let before = team::set_of(&*tx.store, &assignment.assignment_id)?.unwrap_or_default();

@@ -124,8 +124,8 @@ fn submission_is_shared_with_all_members() {
     assert_eq!(class.world.query("carl", |view| files::open_file(view, file)).unwrap_err(), "NOT_FOUND");
 }
 
-/// The pledged files arrive after a teammate has submitted. The pledge is older, so the teammate's submission is still
-/// the newer one.
+/// The pledged files arrive after a teammate has submitted. They take the pledge's earlier time, so the teammate's
+/// submission remains the newest.
 #[test]
 fn older_pledge_does_not_replace_newer_submission() {
     let mut class = class();
@@ -313,8 +313,8 @@ fn team_extension_excludes_earlier_solo_work() {
     assert_eq!(["ada", "bob", "carl"].map(is_late), [false, false, true]);
 }
 
-/// After the due date, an assignment is over for the whole team as soon as any member has submitted. This doesn't apply
-/// if a member has an extension.
+/// After the due date, an assignment is over for the whole team as soon as any member has submitted. However, it isn't
+/// over while any member has an extension.
 #[test]
 fn late_submission_ends_assignment_for_whole_team() {
     let mut class = class();
@@ -475,7 +475,7 @@ fn team_size_limit_ignores_inactive_students() {
     class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(leave)).unwrap();
     assert_eq!(join(&mut class), Ok(()));
 
-    // An inactive student can stay in his team when staff edit it, but can't be added to another team.
+    // An inactive student can stay in his team when staff edit the team. He can't be added to another team.
     let changed = set_team(&mut class, "ines", "Alpha", &["bob", "carl"]).unwrap();
     assert_eq!(changed.members.len(), 2);
     assert_eq!(set_team(&mut class, "ines", "Beta", &["bob"]).unwrap_err(), "NOT_FOUND");
@@ -597,7 +597,8 @@ fn ta_limited_to_sections_can_grade_only_visible_members() {
     assert_eq!(score(&class, "bob"), None);
 }
 
-/// A set can't be deleted while an assignment uses it. An assignment's set can't be changed after a submission.
+/// A team set can't be deleted while an assignment uses it. An assignment can't switch to another set once it has a
+/// submission.
 #[test]
 fn rejects_unsafe_team_set_changes() {
     let mut class = class();

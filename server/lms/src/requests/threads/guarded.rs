@@ -22,8 +22,8 @@ use crate::store::{Order, StoreExt, limits, lookup, paging, tables};
 
 /// The number of most recent messages that are searched for quotes.
 const MAX_SCANNED_MESSAGES: usize = 50;
-/// The maximum number of bytes searched for quotes. This is more text than the language model receives, but little
-/// enough that every word sequence can be indexed.
+/// The maximum number of bytes searched for quotes. The language model receives less text than this. The limit is still
+/// low enough that every word sequence can be indexed.
 const MAX_SCANNED_BYTES: usize = 2 * limits::BODY_BYTES;
 
 /// Returns the assignments that a question quotes, and digests of the correct answers that the tutor must not reveal.
@@ -64,7 +64,7 @@ fn question_text(view: &View<'_>, thread: &ThreadRecord) -> Result<String> {
     Ok(texts.join("\n"))
 }
 
-/// Returns the slugs of the assignments that are listed in `quizzes`, or whose description the question quotes.
+/// Returns the slug of each assignment that is listed in `quizzes` or has its description quoted in the question.
 /// Unpublished assignments are left out, because students don't know about them.
 fn quoted_assignments(
     view: &View<'_>,

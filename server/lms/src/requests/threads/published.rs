@@ -21,7 +21,7 @@ use crate::store::{Store, StoreExt, StoreResult, limits, lookup, tables, validat
 
 /// The message number of the published answer within its thread.
 const ANSWER_NUMBER: u32 = 2;
-/// The maximum size of a published answer. It leaves space for the text that the tutor adds around the answer.
+/// The maximum size of a published answer. The limit leaves space for the text that the tutor adds around the answer.
 const MAX_ANSWER_BYTES: usize = limits::BODY_BYTES - 4 * 1024;
 /// The maximum number of published answers per course that the tutor can use. The newest are kept.
 const MAX_OFFERED: usize = 500;
@@ -39,7 +39,7 @@ pub(super) fn is_requested(tx: &mut Tx<'_, '_>, request: &v1::CreateThreadReques
     Ok(true)
 }
 
-/// Refuses an answer about an unpublished assignment, because it would reveal the assignment to students.
+/// Refuses an answer about an unpublished assignment, because the answer would reveal the assignment to students.
 pub(super) fn require_published_assignment(store: &dyn Store, course_id: &str, assignment_id: &str) -> Result<()> {
     match lookup::assignment(store, course_id, assignment_id)?.filter(|it| !assignment::is_published(it)) {
         Some(hidden) => refuse(because::answer_about_unpublished(&hidden.slug)),
@@ -88,8 +88,8 @@ pub(crate) fn answers_for_tutor(view: &View<'_>, access: &CourseAccess) -> Resul
             "" => String::new(),
             id => match lookup::assignment(view.store, course_id, id)?.filter(assignment::is_published) {
                 Some(assignment) => assignment.slug,
-                // The answer's assignment is deleted or unpublished, so skip the answer. It could be mistaken for an
-                // answer about another assignment.
+                // The answer's assignment is deleted or unpublished. Skip the answer, because it could be mistaken for
+                // an answer about another assignment.
                 None => continue,
             },
         };

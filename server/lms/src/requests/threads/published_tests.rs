@@ -130,7 +130,7 @@ fn reused_answer_must_contain_published_text() {
 }
 
 #[test]
-fn publishing_is_ignored_below_feature_level() {
+fn publishing_is_ignored_below_required_feature_level() {
     let mut class = class();
     class.world.set_feature_level(levels::FLOOR);
     let thread = create(&mut class, "ines", request()).unwrap();

@@ -136,7 +136,7 @@ fn anonymous_asker_is_hidden_from_other_students() {
 }
 
 #[test]
-fn unread_count_follows_read_position() {
+fn unread_count_depends_on_last_message_read() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
     reply(&mut class, "tom", 1, "One.").unwrap();

@@ -1,4 +1,4 @@
-//! Handles questions to the tutor, and its answers.
+//! Handles questions to the tutor, and the tutor's answers.
 //!
 //! The tutor is a service outside the cluster. It reads with a token delegated by the asker, so it only sees what the
 //! asker can see. The tutor's own account can only answer a thread's last message, and only if the thread is addressed
@@ -6,8 +6,8 @@
 //!
 //! * The tutor can answer a message only once, and only if nobody has posted since.
 //! * When a staff member replies, the staff take over the thread and further tutor answers are refused.
-//! * If the course reviews tutor answers, each answer is held for approval. The asker can't read the answer until a
-//!   staff member endorses it, possibly after correcting the text.
+//! * If the course requires a review of tutor answers, each answer is held for approval. The asker can't read the
+//!   answer until a staff member endorses it, possibly after correcting the text.
 //! * The asker can hand the thread over to the staff with [`ask_instructor`], which also reopens the thread.
 
 use lectern_proto::internal::v1::{CourseRecord, ThreadMessageRecord, ThreadRecord};
@@ -56,8 +56,8 @@ pub(crate) fn take_over(thread: &mut ThreadRecord) {
     thread.held_answers = 0;
 }
 
-/// Redacts an answer that is held for approval. The asker only learns that the answer exists, and sees its help level,
-/// the attempt count and how the answer ended.
+/// Redacts an answer that is held for approval. The asker only sees that the answer exists, its help level, its attempt
+/// count and how it ended.
 pub(crate) fn redact_held_answer(message: &mut ThreadMessageRecord) {
     message.body.clear();
     let answer = message.tutor.take().unwrap_or_default();
@@ -134,7 +134,7 @@ pub(crate) fn endorse_answer(
         }
         message.corrected_by_user_id = tx.actor.user_id().into();
         message.revision += 1;
-        // Correcting the last message also answers a question that was handed over to the staff.
+        // If the question was handed over to the staff, a correction of the last message counts as their answer.
         if message.number == thread.message_count && thread.state() == ThreadState::Open {
             thread.set_state(ThreadState::Answered);
         }
@@ -158,7 +158,8 @@ fn require_revision(store: &dyn Store, message: &ThreadMessageRecord, base_revis
     })
 }
 
-/// Releases a held answer to the asker. The answer becomes unread, even if the asker had already read past it.
+/// Releases a held answer to the asker. The answer becomes unread, even if the asker's read position was already past
+/// it.
 fn release(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, message: &mut ThreadMessageRecord) -> Result<()> {
     message.held = false;
     thread.held_answers = thread.held_answers.saturating_sub(1);

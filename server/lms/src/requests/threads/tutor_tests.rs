@@ -271,7 +271,7 @@ fn correction_rejects_stale_revision() {
 }
 
 #[test]
-fn staff_reply_clears_pending_approval() {
+fn pending_approval_is_cleared_when_staff_reply() {
     let mut class = class();
     set_tutor_mode(&mut class, TutorMode::Review);
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
@@ -326,8 +326,7 @@ fn hiding_tutor_answer_reopens_question_for_staff() {
     assert_eq!(answer(&mut class, "owl", request(2, TutorEnd::Answered)).unwrap_err(), "NOT_FOUND");
 }
 
-/// Below the feature level that introduced structured messages (phrases), refusals must be recorded with the first
-/// release's exact text.
+/// Below feature level `PHRASES`, refusals must be recorded with the first release's exact text.
 #[test]
 fn old_feature_level_keeps_original_refusal_text() {
     let mut class = class();

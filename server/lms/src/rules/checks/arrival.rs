@@ -14,8 +14,8 @@ use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Queues a check for a newly stored attempt, if the assignment has a checker.
 ///
-/// Returns the attempt that now counts. This can differ from `counted`: if the checker is set to count the best result,
-/// a new attempt without a result doesn't replace an attempt that has one.
+/// Returns the attempt that now counts, which can differ from `counted`. If the checker is set to count the best
+/// result, an earlier attempt with a result keeps counting while the new attempt has no result.
 pub(crate) fn queue_check(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -74,8 +74,8 @@ fn earlier_waiting_checks(
 
 /// Gives the student's queue position to their newest check.
 ///
-/// The check that held the position gets a lower priority than all students' newest checks. It keeps its priority if it
-/// is another student's newest check.
+/// The older check that held the position moves behind every student's newest check. However, the older check keeps its
+/// priority if another student shares it as their newest check.
 fn take_queue_position(tx: &mut Tx<'_, '_>, check: &mut CheckRecord, earlier: &[CheckRecord]) {
     if earlier.first().is_some_and(|it| it.check_id == check.check_id) {
         return;

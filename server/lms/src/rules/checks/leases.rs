@@ -32,7 +32,7 @@ const MAX_RUNNERS: usize = 1_000;
 /// Returns the duration of a lease, in milliseconds.
 ///
 /// A checker's own limits apply to each program in a run separately, so they don't bound the whole run. The lease is
-/// therefore based on the maximum duration of any run.
+/// therefore based on the maximum time that any run is allowed to take.
 fn lease_duration_ms() -> i64 {
     i64::from(MAX_WALL_SECONDS + MARGIN_SECONDS) * 1000
 }
@@ -91,7 +91,7 @@ pub(crate) fn grant(tx: &mut Tx<'_, '_>, before: &CheckRecord, process: &str) ->
 }
 
 /// Schedules a job that tests whether the lease has expired. The job runs at `end_ms` or after `REASSIGN_AFTER_MS`,
-/// whichever is earlier, because the process may die before the lease ends.
+/// whichever is earlier. The early test is needed because the runner process may die before the lease ends.
 fn schedule_expiry(tx: &mut Tx<'_, '_>, check: &CheckRecord, lease: &CheckLeaseRecord, end_ms: i64) {
     let at_ms = end_ms.min(tx.now_ms() + REASSIGN_AFTER_MS) + 1;
     let end = ScheduledLeaseEnd { check_id: check.check_id.clone(), lease_id: lease.lease_id.clone() };
@@ -107,7 +107,8 @@ fn is_holder_alive(tx: &Tx<'_, '_>, lease: &CheckLeaseRecord) -> StoreResult<boo
     Ok(dates::after_outages(&*tx.store, lost_ms)? > tx.now_ms())
 }
 
-/// Runs a scheduled job that ends a lease if it has expired or its process is gone, and otherwise reschedules itself.
+/// Runs the scheduled job for a lease. The job ends the lease if the lease has expired or its runner process is gone.
+/// Otherwise the job reschedules itself.
 ///
 /// An outage extends the lease, because runners can't report during an outage.
 pub(crate) fn expire_if_due(tx: &mut Tx<'_, '_>, entry: &ScheduledLeaseEnd) -> StoreResult<()> {
@@ -149,8 +150,8 @@ fn change_runner(tx: &mut Tx<'_, '_>, user_id: &str, update: impl FnOnce(&mut Ch
     Ok(())
 }
 
-/// Adjusts leases after cluster time was corrected. Caps each lease at the duration of a new lease, and moves last-seen
-/// times that lie in the future back to now.
+/// Adjusts leases after cluster time was corrected. Shortens any lease that would outlast a lease granted now. If a
+/// runner's last-seen time is in the future, resets that time to now.
 pub(crate) fn adjust_to_corrected_time(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     let max_end_ms = tx.now_ms() + lease_duration_ms();
     let runners = tx.store.records(tables::CheckRunners, &[], None, Order::Ascending, MAX_RUNNERS)?;

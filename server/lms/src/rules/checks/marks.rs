@@ -12,8 +12,8 @@ use crate::rules::rubrics::score;
 use crate::rules::{anonymity, audit};
 use crate::store::refusal::Result;
 
-/// Sets the rubric scores that the checker gives to `points_by_criterion`. Clears the checker's scores for all other
-/// criteria. Criteria that a person has scored are left alone.
+/// Stores `points_by_criterion` as the checker's rubric scores. Clears the checker's scores for all other criteria.
+/// Criteria that a person has scored are left alone.
 ///
 /// As in manual grading, the rubric total becomes the grade, unless a person has set the grade directly.
 pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &BTreeMap<String, i64>) -> Result<()> {

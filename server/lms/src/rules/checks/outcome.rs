@@ -52,8 +52,8 @@ pub(crate) fn deliver(tx: &mut Tx<'_, '_>, check_id: &str, user_id: &str) {
     );
 }
 
-/// Delivers an attempt's outcome again, if it has one, so that the student's grade is recalculated. Called when a
-/// different attempt starts to count.
+/// If an attempt's check has an outcome, delivers the outcome again, so that the student's grade is recalculated.
+/// Called when a different attempt starts to count.
 pub(crate) fn redeliver(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,

@@ -25,7 +25,8 @@ pub(crate) fn detach(tx: &mut Tx<'_, '_>, key: &[u8], row: &CheckedAttemptRecord
     Ok(())
 }
 
-/// Detaches an attempt from the checks of its previous rerun, except for its current check and the `next` check.
+/// Detaches an attempt from the checks of its previous rerun. The attempt stays attached to its current check and to
+/// the `next` check.
 ///
 /// Called when a new rerun starts. The attempt's row will no longer refer to the old checks, so they would otherwise
 /// never be deleted.
@@ -69,8 +70,8 @@ fn detach_from_check(
     Ok(())
 }
 
-/// Deletes a check that no attempt needs. If a runner is still running the check, its report will be rejected as too
-/// late.
+/// Deletes a check that no attempt needs. If a runner is still running the check, the runner's report will be rejected
+/// as too late.
 fn delete(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {
     if !has_ended(check) {
         leases::release(tx, check)?;

@@ -1,4 +1,5 @@
-//! Tallies the results of a rerun as they arrive. They are stored separately from the results that students see.
+//! Tallies the results of a rerun as they arrive. These results are stored separately from the results that students
+//! see.
 
 use std::cmp::Ordering;
 

@@ -75,8 +75,8 @@ pub(crate) fn update_grade(
     set_grade(tx, &work, score.map(|score| score.min(grade::max_score(assignment))), is_partial)
 }
 
-/// Returns the attempt that counts. If the checker is set to count the best result, or was until now, first selects the
-/// attempt again and stores the selection.
+/// Returns the attempt that counts. If the checker counts the best result, or did so until now, this function first
+/// reselects the attempt and stores the selection.
 fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
     let assignment_id = &*assignment.assignment_id;
     let current = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
@@ -121,7 +121,7 @@ fn criterion_points(
         let meant = tests.iter().filter(|test| mapping.tests.iter().any(|name| is_named(test, name)));
         let (score, possible) =
             meant.fold((0, 0), |(score, possible), test| (score + test.score, possible + test.max_score));
-        // The total value of the tests is unknown, so never scale up the scores of the tests that ran.
+        // The total value of all the tests is unknown, so never scale up the scores of those tests that did run.
         let possible = if is_default_total && possible > 0 { criterion.points.max(possible) } else { possible };
         let points = points::share(score, possible, criterion.points);
         given.extend(points.map(|points| (criterion.key.clone(), points.min(criterion.points))));

@@ -37,8 +37,8 @@ fn queue_key(check: &CheckRecord) -> Option<Vec<u8>> {
     (queue::is_waiting(check) && !check.parked).then(|| queue::key(check))
 }
 
-/// Links a submission to the check that runs this checker version on its work, and returns the check. Identical work
-/// shares one check, so a new check is only queued if none exists yet.
+/// Links a submission to the check of its work with the given checker version, and returns the check. Submissions with
+/// identical work share one check, so a new check is only queued if none exists yet.
 pub(crate) fn find_or_create(
     tx: &mut Tx<'_, '_>,
     version: &CheckerVersionRecord,
@@ -92,8 +92,8 @@ pub(crate) fn notify_instructors(
     change_checker(tx, &check.assignment_id, change)
 }
 
-/// Moves `attempts` attempts from one check state to another in the assignment's counts. `Unspecified` stands for
-/// attempts without a check.
+/// Updates the assignment's counts after some attempts have moved from one check state to another. `attempts` is how
+/// many moved. `Unspecified` stands for attempts without a check.
 pub(crate) fn update_counts(
     tx: &mut Tx<'_, '_>,
     assignment_id: &str,

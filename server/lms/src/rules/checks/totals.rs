@@ -41,7 +41,7 @@ pub(crate) fn for_version(
     if let Some(previous) = previous {
         let largest = total::largest_max_score(&*tx.store, &assignment.assignment_id, previous)?;
         let (total, source) = (total::of_version(previous, largest), total::source(previous));
-        // A maximum score taken from reports is only valid for the same test files.
+        // A maximum score taken from the checker's reports stays valid only while the test files are unchanged.
         let is_reported = source == TotalSource::Reports && has_same_files && total > 0;
         if !has_upload || is_reported || source == TotalSource::Solution {
             return Ok((total, source));
@@ -53,7 +53,8 @@ pub(crate) fn for_version(
     })
 }
 
-/// Records the maximum score of a new result. Returns the total that the result's score is out of.
+/// Records the maximum score that a new result reports. Returns the total for that result, such as the 10 in "7 out of
+/// 10".
 pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<i64> {
     if tx.context.feature_level < CHECKER_TOTALS {
         return Ok(0);
@@ -62,7 +63,8 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     let version = checker::version(&*tx.store, assignment_id, check.version)?;
     let largest_before = total::largest_max_score(&*tx.store, assignment_id, &version)?;
     let source = total::source(&version);
-    // Some checkers report only a score. If it exceeds the assignment's points, the tests are worth at least that much.
+    // Some checkers report a score without a maximum. If that score exceeds the assignment's points, the tests must be
+    // worth at least that score.
     let worth = if check.max_score > 0 { check.max_score } else { check.score };
     let exceeds_points = source == TotalSource::Assignment && worth > version.total;
     let largest = largest_before.max(if exceeds_points { worth } else { check.max_score });
@@ -76,9 +78,9 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     let is_graded = checker::settings(&version).scores() == CheckScores::Grade;
     match source {
         TotalSource::Assignment if is_graded && largest > total => {
-            // A grade can be at most twice the assignment's points. Tests that are worth more than that must be using a
-            // different scale, so the grade is withheld, even if most of the tests failed to load this time.
-            // Instructors are notified of each withheld grade.
+            // A grade can be at most twice the assignment's points. Tests that are worth more than this limit must be
+            // using a different scale, so the grade is withheld. This applies even if most of the tests failed to load
+            // in this run. Instructors are notified of each withheld grade.
             let fits = largest <= total.saturating_mul(2);
             notify_exceeded(tx, check, !fits || largest > largest_before)?;
             Ok(if fits { total } else { largest })
@@ -97,7 +99,8 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     }
 }
 
-/// Notifies the instructors that the tests are worth more than the total. They are notified once, unless `again` is set.
+/// Notifies the instructors that the tests are worth more than the total. The notification is only repeated if `again`
+/// is set.
 fn notify_exceeded(tx: &mut Tx<'_, '_>, check: &CheckRecord, again: bool) -> StoreResult<()> {
     let now_ms = tx.now_ms();
     storage::notify_instructors(tx, check, |checker| {

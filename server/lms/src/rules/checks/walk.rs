@@ -105,8 +105,8 @@ fn queue_rerun(
     Ok(())
 }
 
-/// Processes one attempt for a walk that resumes checking, applies a rerun or undoes one. Then updates the student's
-/// grade.
+/// Processes one attempt during a walk, then updates the student's grade. The walk either resumes checking, applies a
+/// rerun or undoes a rerun.
 fn update_attempt(
     tx: &mut Tx<'_, '_>,
     (course, assignment): (&CourseRecord, &AssignmentRecord),

@@ -1,14 +1,15 @@
-//! Redacts the recorded answers to commands after a person is erased or a course is deleted.
+//! Redacts the stored responses (*answers*) of earlier commands after a person is erased or a course is deleted.
 //!
 //! The answer to each command with an idempotency key is recorded for some days (`idempotency.rs`), and can quote names
 //! and work. Redaction replaces the answer with a refusal. The key stays, so a repeated request is still not executed
 //! twice.
 //!
-//! A client that gets this refusal for a pledge or a submission starts again with new keys. It would then lose the
-//! submission time, or submit twice. Answers to pledges and submissions are therefore only replaced if the caller is
-//! erased or the course is deleted.
+//! If a client gets this refusal for a pledge or a submission, the client starts again with new keys. The student would
+//! then lose the submission time, or submit twice. Answers to pledges and submissions are therefore only replaced if
+//! the caller is erased or the course is deleted.
 //!
-//! One scan of the table serves all pending deletions. Deletions that happen during a scan share the next one.
+//! One scan of the recorded answers serves all pending deletions. Deletions that happen during a scan are all handled
+//! by the next scan.
 //!
 //! Deletions under the retention rule need no redaction, because they happen at least four weeks after the course's
 //! last change.
@@ -31,9 +32,9 @@ use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The number of records that one step reads.
 const BATCH: usize = 1_000;
-/// The scan's id in the schedule. It must sort before the cleanup job's id, so that the scan runs first. An `Advance`
-/// reads its schedule entries up front, so a scan that ran second would overwrite the people and courses that the
-/// cleanup had added.
+/// The scan's id in the schedule. This id must sort before the cleanup job's id, so that the scan runs first. The
+/// cleanup job adds people and courses to the scan's schedule entry, but an `Advance` reads all its entries up front.
+/// If the scan ran second, it would use its outdated entry and overwrite those additions.
 const SCHEDULE_ID: &[u8] = b"answers";
 
 /// Schedules the redaction of answers about a person in the given courses. An empty `user_id` means that the courses
@@ -132,7 +133,8 @@ fn classify(
     {
         return Ok(Action::Refuse);
     }
-    // A record doesn't store its command, so recognise the commands of a submission by their answers.
+    // A record doesn't store its command. So use the recorded answer to recognise a command that was part of submitting
+    // work.
     match Outcome::decode(&*record.outcome).unwrap_or_default().result {
         Some(outcome::Result::Refusal(refusal)) if refusal.reason == Reason::ChunksMissing.as_str() => {
             return Ok(Action::Keep);
@@ -168,8 +170,8 @@ fn decode_submit(bytes: &[u8], caller_id: &str) -> Option<(String, v1::SubmitRes
     is_own.then_some((assignment_id, response))
 }
 
-/// Replaces the response to a submission with a refusal if the course is deleted. Otherwise only removes erased
-/// teammates and graders from the response.
+/// Decides how to redact the response to a submission. If the course is deleted, the response is replaced with a
+/// refusal. Otherwise only erased teammates and graders are removed from the response.
 fn classify_submit(
     store: &dyn Store,
     subjects: &RedactionSubjects,
@@ -205,8 +207,8 @@ fn may_quote(
     if words.flat_map(|word| word.windows(ID_BYTES)).any(|id| has_id(&subjects.user_ids, id)) {
         return Ok(true);
     }
-    // Refusals have no course id, and neither do records from before feature level 10. Both may be about any of the
-    // caller's courses.
+    // Refusals have no course id, and neither do records from before feature level 10. A record without a course id may
+    // be about any of the caller's courses.
     let course_ids = if record.course_id.is_empty() {
         enrollment::courses_of(store, caller_id, usize::MAX)?
     } else if has_id(&subjects.user_course_ids, record.course_id.as_bytes()) {
@@ -214,8 +216,8 @@ fn may_quote(
     } else {
         return Ok(false);
     };
-    // Answers to staff can contain a student's work without the student's id, for example in anonymous grading and
-    // imports.
+    // A response to a staff member can contain a student's work without the student's id, for example in anonymous
+    // grading and imports.
     let caller = store.record(tables::Users, &key1(caller_id))?.and_then(|record| record.user);
     let rights = caller.and_then(|user| user.rights).unwrap_or_default();
     if rights.admin || rights.tutor {

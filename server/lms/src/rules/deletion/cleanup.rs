@@ -1,7 +1,7 @@
 //! Redoes the deletions that earlier releases left incomplete. Runs once, when the cluster reaches feature level 10.
 //!
-//! Those releases kept the threads and drafts of deleted courses. They kept the attempts that an erased person made
-//! before joining a team. They also never purged the disks.
+//! Those releases kept the threads and drafts of deleted courses. They also kept the attempts that an erased person had
+//! made before joining a team, and they never purged the disks.
 
 use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord, ScheduledCleanup, schedule_record::What};
 use lectern_proto::v1::CourseState;
@@ -79,7 +79,7 @@ fn erasures(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8
     Ok(rows.into_iter().map(|(key, _)| key).collect())
 }
 
-/// Returns true if the audit entry is so recent that answers to commands from that time may still be stored.
+/// Returns true if the audit entry is so recent that the responses to commands from that time may still be stored.
 fn is_recent(tx: &Tx<'_, '_>, entry: &AuditRecord) -> bool {
     entry.at_ms > tx.now_ms() - 2 * IDEMPOTENCY_MS
 }

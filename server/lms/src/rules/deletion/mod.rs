@@ -1,7 +1,7 @@
 //! Deletes the work of one student or of a whole course, table by table in bounded batches.
 //!
-//! Grades are kept, but lose their feedback. They are only deleted when the course itself is deleted. A team's
-//! submission belongs to all members, so it is kept when one member's work is deleted.
+//! Grades are kept, but their feedback is deleted. The grades themselves are only deleted when the course is deleted. A
+//! team's submission belongs to all members, so it is kept when one member's work is deleted.
 //!
 //! `leaks_tests/personal_data.rs` lists what happens to each table.
 
@@ -60,8 +60,8 @@ const COURSE_TABLES: &[Table] = &[
     Table::BulkChanges,
     Table::Usage,
 ];
-/// More tables whose keys start with an assignment id. Since [`levels::COMPLETE_DELETION`], their rows are deleted with
-/// the course.
+/// Additional tables whose keys start with an assignment id. At feature level [`levels::COMPLETE_DELETION`] and above,
+/// their rows are deleted when the course is deleted.
 const MORE_OF_ASSIGNMENT: &[Table] = &[
     Table::Overrides,
     Table::RemovedGrades,
@@ -70,8 +70,8 @@ const MORE_OF_ASSIGNMENT: &[Table] = &[
     Table::GradersOf,
     Table::GradingHolds,
 ];
-/// More tables whose keys start with a course id. Since [`levels::COMPLETE_DELETION`], their rows are deleted with the
-/// course.
+/// Additional tables whose keys start with a course id. At feature level [`levels::COMPLETE_DELETION`] and above, their
+/// rows are deleted when the course is deleted.
 const MORE_OF_COURSE: &[Table] =
     &[Table::Announcements, Table::SavedComments, Table::GraderShares, Table::OutageExtensions, Table::TeamSets];
 /// Tables whose keys start with a user id.

@@ -19,7 +19,8 @@ use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, StoreResult, decode, limits};
 
-/// The offset of the student id in a key of the `Accesses` table. It follows the course, the day and the reader.
+/// The offset of the student id in a key of the `Accesses` table. The student id comes after the course, the day and
+/// the reader.
 const ACCESS_STUDENT_OFFSET: usize = 2 * ID_BYTES + size_of::<i64>();
 /// The length of an attempt's key: assignment, student and number.
 const ATTEMPT_KEY_BYTES: usize = 2 * ID_BYTES + size_of::<u32>();
@@ -28,7 +29,7 @@ const ATTEMPT_KEY_BYTES: usize = 2 * ID_BYTES + size_of::<u32>();
 pub(super) fn includes_course_table(cursor: &ScheduledDeletion, table: Table) -> bool {
     match table {
         Table::GradebookRows | Table::FinalGrades | Table::BulkChanges => cursor.with_grades,
-        // Course-wide statistics and counters are only deleted with the work of the whole course.
+        // Course-wide statistics and counters are only deleted when the work of the whole course is deleted.
         Table::Topics | Table::Enrollments | Table::Usage => cursor.user_id.is_empty(),
         _ => true,
     }
@@ -137,7 +138,7 @@ fn is_team_work(tx: &Tx<'_, '_>, at: &ScheduledDeletion, table: Table, key: &[u8
     Ok(submission.is_some_and(|submission| submission.member_user_ids.len() > 1))
 }
 
-/// Deletes the draft of the erased person's team if they are its only member. Returns the amount of work done.
+/// Deletes a team's draft if the erased person is the team's only member. Returns the amount of work done.
 pub(super) fn draft_of_solo_team(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion) -> StoreResult<usize> {
     if at.user_id.is_empty() {
         return Ok(0);
@@ -269,8 +270,9 @@ fn delete_late_work_request(
     Ok(1 + work)
 }
 
-/// Deletes a user's read markers for a course. These record which questions the user has seen, how far they read in
-/// deleted threads, and which notifications and emails they got about assignments or deleted threads.
+/// Deletes a user's read markers for a course. The markers record which questions the user has seen and how far the
+/// user read in deleted threads. They also record the notifications and emails that the user got about assignments or
+/// deleted threads.
 fn delete_read_markers(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> StoreResult<usize> {
     let seen = tx.store.prefix(tables::ItemsSeen, &key1(user_id), None, Order::Ascending, usize::MAX)?;
     let read = tx.store.prefix(tables::ThreadReads, &key1(user_id), None, Order::Ascending, usize::MAX)?;

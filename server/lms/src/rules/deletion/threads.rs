@@ -9,8 +9,8 @@ use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
-/// Deletes the next batch of a thread's messages. In another user's thread, only erases the messages of the user being
-/// deleted.
+/// Deletes the next batch of a thread's messages. If one user's work is being deleted and the thread belongs to someone
+/// else, only erases that user's messages.
 ///
 /// Returns the amount of work done. Resets `cursor.after_message` to 0 once the thread is finished.
 pub(super) fn delete_thread(
@@ -20,8 +20,8 @@ pub(super) fn delete_thread(
     mut thread: ThreadRecord,
 ) -> Result<usize> {
     let delete_all = cursor.user_id.is_empty() || thread.author_user_id == cursor.user_id;
-    // When deleting a whole thread, always read from its start, since the processed messages are gone. The cursor may
-    // also refer to the previous thread, if another deletion removed that thread in the meantime.
+    // When deleting a whole thread, always read from its start, since the processed messages are gone. The cursor is
+    // also unreliable here: it may still refer to the previous thread, if another deletion has removed that thread.
     let after = (!delete_all && cursor.after_message > 0).then(|| key2(&thread.thread_id, cursor.after_message));
     let prefix = key1(&thread.thread_id);
     let messages =
@@ -53,7 +53,8 @@ pub(super) fn delete_thread(
     Ok(1 + count)
 }
 
-/// Returns the message with its text erased, marked as hidden by its author. Only staff can see that it existed.
+/// Returns the message with its text erased. The message is marked as hidden by its author, so only staff can see that
+/// it existed.
 fn erase_message(thread: &mut ThreadRecord, message: ThreadMessageRecord) -> ThreadMessageRecord {
     if !thread.hidden_messages.contains(&message.number) {
         thread.hidden_messages.push(message.number);
@@ -62,7 +63,7 @@ fn erase_message(thread: &mut ThreadRecord, message: ThreadMessageRecord) -> Thr
     ThreadMessageRecord { body: String::new(), original_body: String::new(), hidden_by_user_id, ..message }
 }
 
-/// Releases a message's text, plus `extra_bytes`, from the quotas that it was charged to.
+/// Gives the size of a message's text, plus `extra_bytes`, back to the quotas that the message was charged to.
 fn release_quota(
     tx: &mut Tx<'_, '_>,
     thread: &ThreadRecord,

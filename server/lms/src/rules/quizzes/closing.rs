@@ -1,10 +1,10 @@
 //! Closes quiz attempts automatically when their time runs out.
 //!
 //! An attempt ends at its time limit or at the student's closing date, whichever comes first. Extra time from an
-//! extension is added to both. If the end falls within an outage, it is postponed like any other date (`dates.rs`).
-//! Time lost to outages is also added back to the time limit. The end is always calculated from the current dates and
-//! limit, so time added during an attempt takes effect. An attempt with neither a time limit nor a closing date ends
-//! when the course is completed.
+//! extension is added to both. If the end falls within an outage, the end is postponed like any other date
+//! (`dates.rs`). Time lost to outages is also added back to the time limit. The end is always calculated from the
+//! current dates and limit, so time added during an attempt takes effect. An attempt with neither a time limit nor a
+//! closing date ends when the course is completed.
 //!
 //! A scheduled job runs at the expected end. It either closes the attempt with the saved answers or reschedules itself.
 //! When the dates change for a whole quiz, a separate job reschedules the quiz's open attempts in bounded batches.
@@ -59,7 +59,7 @@ pub(crate) fn schedule_close(
     Ok(end)
 }
 
-/// Notifies everyone who is taking a quiz that an outage has ended, because they may have more time than before.
+/// Notifies everyone who is taking a quiz that an outage has ended, because the outage may have extended their time.
 pub(crate) fn notify_of_outage(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     let mut before: Option<Vec<u8>> = None;
     for _ in 0..MAX_NOTIFIED_QUIZZES {
@@ -76,8 +76,8 @@ pub(crate) fn notify_of_outage(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     Ok(())
 }
 
-/// Reschedules the closing of open attempts after a date change. If `affected` is `None`, a scheduled job does this for
-/// all students.
+/// Reschedules the closing of open attempts after a date change. If `affected` is `None`, a background job reschedules
+/// the attempts of all students.
 pub(crate) fn reschedule(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,

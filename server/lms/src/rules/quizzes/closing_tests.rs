@@ -96,9 +96,9 @@ fn set_extra_time_percent(exam: &mut Exam, percent: u32) -> Result<(), String> {
     exam.class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).map(drop)
 }
 
-/// The percentage also applies to a running attempt, and to a time limit that is changed later.
+/// A student's percentage of extra time also applies to a running attempt, and to a time limit that is changed later.
 #[test]
-fn extra_time_percent_scales_time_limit() {
+fn time_limit_is_scaled_by_percentage_of_extra_time() {
     let mut exam = Exam::new();
     let begun = exam.start("ada").unwrap();
     set_extra_time_percent(&mut exam, 50).unwrap();
@@ -116,7 +116,7 @@ fn extra_time_percent_scales_time_limit() {
 }
 
 #[test]
-fn extra_minutes_add_to_accommodation() {
+fn extra_minutes_are_added_to_accommodation() {
     const MINUTE_MS: i64 = 60_000;
     let minutes = |count: u32| OverrideSettings { extra_seconds: count * 60, ..Default::default() };
     let mut exam = Exam::new();
@@ -168,7 +168,7 @@ fn time_limit_of_running_attempt_can_only_grow() {
 }
 
 #[test]
-fn earlier_closing_date_ends_running_attempt() {
+fn running_attempt_is_ended_by_earlier_closing_date() {
     let mut exam = Exam::new();
     let begun = exam.start("ada").unwrap();
     let at_ms = Some(begun.now_ms + 60_000);

@@ -3,8 +3,8 @@
 //!
 //! Every attempt ends in [`complete`], which also updates the grade and the student's mastery (`quiz_evidence.rs`).
 //!
-//! A person must score written answers. Until then, the attempt is the counted one and stays in the grading queue, but
-//! it yields no grade.
+//! A person must score written answers. Until then, the attempt counts and stays in the grading queue, but has no
+//! grade.
 //!
 //! A later attempt or a regrade never overwrites a grade that was set by hand. The work goes back into the grading
 //! queue instead.
@@ -25,7 +25,7 @@ use crate::store::keys::{key2, key3};
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
-/// Completes an attempt. Its completion time is `ends_at_ms` if that has passed, and the current time otherwise.
+/// Completes an attempt. The completion time is `ends_at_ms` or the current time, whichever is earlier.
 pub(crate) fn complete(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -186,8 +186,8 @@ fn enter(
     // Calculate the deduction after selecting the attempt, because late days are only spent on the counted attempt.
     let points_deducted = grade::late_deduction(&*tx.store, assignment, user_id, kept.attempt, kept.waived, score)?;
     let auto_post = grade::posts_automatically(assignment) && quiz_settings.scores() == ResultsWhen::AfterAttempt;
-    // An automatic score for missing work may be posted even if the quiz hides its scores. The new grade must not
-    // inherit that posted state.
+    // An automatic score for missing work may be posted even if the quiz hides its scores. The grade that replaces that
+    // score must not become posted as a result.
     let inherits_posted_state = |before: &&GradeRecord| auto_post || before.attempt > 0;
     let (posted, posted_at_ms) =
         grade::posting_state(auto_post, before.as_ref().filter(inherits_posted_state), tx.now_ms());
@@ -245,8 +245,8 @@ pub(crate) fn raise_grade(
     grade::grade(&*tx.store, &assignment.assignment_id, &before.user_id)
 }
 
-/// Returns `grade`, updated to match the student's quiz attempts, which may have been rescored since the grade was
-/// entered. Stores nothing.
+/// Returns `grade`, updated to match the student's quiz attempts. The attempts may have been rescored since the grade
+/// was entered. Stores nothing.
 pub(crate) fn refreshed_grade(
     store: &dyn Store,
     assignment: &AssignmentRecord,

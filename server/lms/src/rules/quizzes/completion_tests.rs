@@ -9,7 +9,8 @@ use crate::store::tables::Table;
 
 use super::*;
 
-/// Sets up a four-point quiz that Ada takes twice. She answers only the first question: correctly, then incorrectly.
+/// Sets up a four-point quiz that Ada takes twice. She answers only the first question: correctly in her first attempt,
+/// and incorrectly in her second.
 fn right_then_wrong(keep: KeepScore) -> Exam {
     let mut exam = Exam::new();
     exam.set(QuizSettings { keep: keep.into(), ..settings(vec![single(1), single(3)]) }).unwrap();
@@ -216,7 +217,7 @@ fn extra_time_still_applies_after_outage() {
 }
 
 #[test]
-fn postponed_due_date_makes_better_attempt_count() {
+fn better_attempt_is_counted_after_due_date_is_postponed() {
     let mut exam = with_better_late_attempt(5_000, 0);
     let due_ms = exam.class.world.now_ms + 60_000;
     exam.class.postpone("q1", due_ms);
@@ -251,7 +252,7 @@ fn posts_grade_only_if_scores_show_immediately() {
 }
 
 #[test]
-fn curve_and_manual_grade_keep_score_hidden() {
+fn score_stays_hidden_after_curve_or_manual_grading() {
     let mut exam = Exam::new();
     exam.set(QuizSettings { scores: ResultsWhen::AfterClose.into(), ..settings(vec![single(1)]) }).unwrap();
     exam.take("ada", &[chosen(&[1])]);

@@ -36,8 +36,8 @@ pub(crate) fn end(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
 
 /// Refuses the request if the student is taking an exam.
 ///
-/// Call this before a write that other students could read. Submissions are exempt, because they may be due and the
-/// staff see them.
+/// Call this before saving anything that other students could read. Submissions are exempt, because they may be due
+/// during the exam and the staff see them.
 pub(crate) fn require_no_running_exam(store: &dyn Store, user_id: &str) -> Result<()> {
     for (key, course_id) in store.prefix(tables::RunningExams, &key1(user_id), None, Order::Ascending, MAX_RUNNING)? {
         let (course_id, assignment_id) =

@@ -33,7 +33,7 @@ fn reply(exam: &mut Exam, who: &str, number: u64) -> TestResult<v1::ReplyThreadR
 }
 
 #[test]
-fn running_exam_blocks_posts_and_tutor() {
+fn student_cannot_post_or_ask_tutor_during_exam() {
     let mut exam = exam();
     let earlier_thread = ask(&mut exam, "ada", AskedOf::Instructor).unwrap();
     exam.start("ada").unwrap();
@@ -49,7 +49,7 @@ fn running_exam_blocks_posts_and_tutor() {
     assert!(reply(&mut exam, "ada", earlier_thread).is_ok());
 }
 
-/// Other students can read a team's draft and its name, so either could leak a question.
+/// Teammates can read a team's draft, and other students can see a team's name. Either could leak an exam question.
 #[test]
 fn student_cannot_save_team_draft_or_join_team_during_exam() {
     let mut exam = exam();

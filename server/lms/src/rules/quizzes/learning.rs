@@ -1,4 +1,4 @@
-//! Updates the mastery model from a student's first answers to questions.
+//! Updates the mastery model from a student's first answer to each question.
 //!
 //! The student's records and the topics' records are read once, updated in memory and written once.
 

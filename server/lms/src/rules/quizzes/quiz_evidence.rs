@@ -1,8 +1,8 @@
 //! Feeds the answers of quiz attempts into a student's mastery.
 //!
-//! Students can see their mastery, so updating it while a quiz hides its scores would reveal those scores. In that case
-//! the answers are saved as a pending mastery update, called a *lesson*. Once the scores are shown, the update is
-//! applied the next time the student practises or finishes a quiz.
+//! Students can see their mastery, so updating the mastery while a quiz hides its scores would reveal those scores. In
+//! that case the answers are saved as a pending mastery update (a `lesson` in the code). Once the scores are shown, the
+//! update is applied the next time the student practises or finishes a quiz.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, LessonRecord, QuizAttemptRecord};
 use lectern_proto::v1::ItemKind;
@@ -17,8 +17,8 @@ use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
 /// The maximum number of pending mastery updates that one command applies.
 const MAX_LESSONS_APPLIED: usize = 5;
-/// The maximum number of pending mastery updates that one command reads. This exceeds the number applied, because
-/// updates from quizzes that never show their scores stay at the front of the list.
+/// The maximum number of pending mastery updates that one command reads. A command reads more updates than it may
+/// apply, because updates from quizzes that never show their scores stay at the front of the list.
 const MAX_LESSONS_SCANNED: usize = 20;
 
 /// Updates the student's mastery from a submitted and scored attempt. If scores are hidden, saves the update for later.

@@ -10,8 +10,8 @@ use crate::store::refusal::Result;
 
 /// Updates the marking after a grader sets a total score directly.
 ///
-/// If every criterion is scored, the difference from the rubric total is stored as an adjustment. Returns true in that
-/// case, meaning that the grade continues to follow the rubric.
+/// If every criterion is scored, the difference between the grader's score and the rubric total is stored as an
+/// adjustment. Returns true in that case, meaning that the grade is still calculated from the rubric.
 pub(crate) fn apply_total_score(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,

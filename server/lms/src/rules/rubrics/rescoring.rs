@@ -140,9 +140,9 @@ fn rescore(
 
 /// Returns true if a complete marking should become the grade, although the current grade wasn't calculated from it.
 ///
-/// This happens when the only unscored criterion is removed from the rubric. An existing grade is replaced in only two
-/// cases. Either the grade was automatic, such as the score for missing work, or it is for another attempt and is no
-/// newer than this marking.
+/// This happens when the only unscored criterion is removed from the rubric. An existing grade is replaced if it was
+/// automatic, such as the score for missing work. A manual grade is replaced only if it is for another attempt and is
+/// no newer than this marking.
 fn should_become_grade(tx: &Tx<'_, '_>, marking: &MarkingRecord, grade: Option<&GradeRecord>) -> Result<bool> {
     if let Some(grade) = grade {
         let is_marked_since = marking.marks.iter().any(|mark| mark.marked_at_ms >= grade::given_at_ms(grade));

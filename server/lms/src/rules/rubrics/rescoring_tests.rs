@@ -51,7 +51,7 @@ fn deduct(fixture: &mut RubricFixture, deduct: u32) {
     fixture.class.set_policy(v1::GradingPolicy { late: Some(late), ..v1::GradingPolicy::default() }).unwrap();
 }
 
-/// Rewording must not apply a late policy that has become stricter since the work was graded.
+/// Rewording a rubric must not apply a late policy that has become stricter since the work was graded.
 #[test]
 fn rewording_rubric_keeps_curve_and_late_deduction() {
     let mut fixture = RubricFixture::new();
@@ -107,8 +107,8 @@ fn preview_of_undo_shows_who_changed_rubric() {
     assert_eq!((&*change.student.as_ref().unwrap().username, &*change.kept), ("ada", "changed since then by root"));
 }
 
-/// If a selected level is removed from the rubric, the work keeps its points. If a criterion is removed, the work loses
-/// those points until the criterion is restored.
+/// If a selected level is removed from the rubric, the work keeps the points for that level. If a criterion is removed,
+/// the work loses the points for that criterion until the criterion is restored.
 #[test]
 fn rescores_after_removing_level_or_criterion() {
     let mut fixture = RubricFixture::new();
@@ -134,7 +134,8 @@ fn removing_last_unscored_criterion_sets_grade() {
     assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (Some(4), false));
 }
 
-/// Removing the last unscored criterion replaces the grade of an earlier attempt, and the score for missing work.
+/// Removing the last unscored criterion completes the marking. Its total then replaces an earlier attempt's grade or
+/// the score for missing work.
 #[test]
 fn completed_marking_replaces_outdated_grade() {
     let mut fixture = RubricFixture::new();
@@ -216,7 +217,7 @@ fn anonymous_rescoring_shuffles_audit_entries() {
 }
 
 #[test]
-fn new_rubric_change_cancels_pending_batches() {
+fn pending_batches_are_cancelled_when_rubric_changes_again() {
     let mut fixture = RubricFixture::new();
     let mut students = Vec::new();
     for at in 0..BATCH + 20 {

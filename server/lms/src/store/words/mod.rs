@@ -1,5 +1,5 @@
-//! Messages for users. Each is stored as a *phrase*: the name of a template plus its values, instead of a finished
-//! sentence.
+//! Messages for users. A message isn't stored as a finished sentence. It is stored as a *phrase*: the name of a
+//! template, plus the values for its placeholders.
 //!
 //! The node that answers a request renders the sentence, so the wording can change without a new feature level. Phrase
 //! names and the order of their values are part of the replicated state, and must never change.
@@ -79,8 +79,8 @@ pub(crate) fn import_row(row: &ImportedRow, render_fn: fn(&Words) -> String) -> 
 /// Converts `words` to the two fields of a stored record: plain text and phrase (template name and values). Only one of
 /// the two is set.
 ///
-/// At feature level `PHRASES` and above, the phrase is stored. At lower levels, it is rendered as plain text in the
-/// first release's wording.
+/// At feature level `PHRASES` and above, the phrase is stored. At lower levels, the phrase is rendered as plain text in
+/// the first release's wording.
 pub(crate) fn to_stored(words: Words, feature_level: u32) -> (String, Option<Words>) {
     let is_text = words.phrase.is_empty() && words.values.is_empty();
     if feature_level >= levels::PHRASES && !is_text {

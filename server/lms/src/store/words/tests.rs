@@ -27,8 +27,8 @@ fn all_phrases_are_well_formed() {
     }
 }
 
-/// `released.tsv` holds the first release's templates. Each must still be in the catalog, with all the values that the
-/// old template uses.
+/// `released.tsv` holds the first release's templates. Each one must still have a catalog entry, and that entry must
+/// have all the values that the old template uses.
 #[test]
 fn released_templates_match_catalog() {
     for line in include_str!("released.tsv").lines() {
@@ -93,7 +93,7 @@ fn row_error_format_depends_on_feature_level() {
 
 /// The current format truncates each value. The first release's format truncates the whole message instead.
 #[test]
-fn long_refusal_values_are_truncated() {
+fn long_values_in_refusal_are_truncated() {
     let refusal = because::no_account(&"é".repeat(2_000));
     let stored = refusal.to_proto().words.unwrap();
     assert!(stored.values[0].text.len() <= 500);

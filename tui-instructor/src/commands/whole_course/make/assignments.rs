@@ -46,7 +46,8 @@ impl CourseCreator<'_> {
         Ok(())
     }
 
-    /// Fills in the never-drop lists of groups that have none yet. The assignments must already exist.
+    /// Sets each group's list of assignments that are never dropped, unless the group already has such a list. The
+    /// assignments must already exist.
     pub(super) async fn set_never_drop_lists(&self, groups: &[Group]) -> Result<()> {
         if groups.iter().all(|group| group.never_drop.is_empty()) {
             return Ok(());

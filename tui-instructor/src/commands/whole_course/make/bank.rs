@@ -1,7 +1,7 @@
 //! Creates a course's question bank and quizzes.
 //!
 //! Quizzes refer to questions by number, and the numbers may differ between the source and the target course. Questions
-//! are therefore matched by content, and quizzes are renumbered.
+//! are therefore matched by content, and the question numbers in each quiz are updated.
 
 use lectern_archive::{Course, Item, Quiz};
 use lectern_cli::{Error, Result};
@@ -16,7 +16,7 @@ use crate::commands::quiz as quizzes;
 const MAX_BATCH_ITEMS: usize = 50;
 /// The maximum estimated size of the questions in one call, in bytes.
 const MAX_BATCH_BYTES: usize = 1 << 20;
-/// The revision that a quiz's assignment has once it is created and its questions and points are set.
+/// The revision of a new quiz's assignment, right after the quiz's questions and points have been set.
 const REVISION_WITH_QUESTIONS: u64 = 2;
 
 /// The number that each question has in the target course. The questions are in the same order as in the source course.
@@ -88,7 +88,7 @@ impl CourseCreator<'_> {
     }
 
     /// Returns the slugs of quizzes that an interrupted run set up but didn't publish. Skips quizzes that someone hid
-    /// on purpose. Those quizzes have a higher revision.
+    /// on purpose, which are recognized by their higher revision.
     fn quizzes_left_unpublished(&self, source: &Course) -> Vec<String> {
         if self.before != ExistingCourse::Ours {
             return Vec::new();
@@ -99,10 +99,11 @@ impl CourseCreator<'_> {
         untouched.filter(|slug| is_published(source, slug) && !is_published(&self.existing.course, slug)).collect()
     }
 
-    /// Archives questions or releases them for practice, so that they match the source course.
+    /// Archives questions or releases them for practice, so that each question has the same state as in the source
+    /// course.
     ///
-    /// This must run after the quizzes are set up. A new quiz can't use archived questions, but a source quiz may
-    /// contain questions that were archived later.
+    /// This must run after the quizzes are set up, because a new quiz can't use archived questions. A quiz in the
+    /// source course may contain questions that were archived after that quiz was created.
     pub(super) async fn archive_and_release_items(&self, wanted: &[Item], item_numbers: &ItemNumbers) -> Result<()> {
         for number in self.items_to_flag(wanted, item_numbers, |item| item.archived, |existing| existing.archived) {
             let request = v1::ArchiveItemRequest { course: self.course.to_string(), number, archived: true };
@@ -117,9 +118,9 @@ impl CourseCreator<'_> {
         Ok(())
     }
 
-    /// Returns the numbers of the questions that still need a flag (archived or practice). This includes questions that
-    /// an interrupted run created. When adding to a course that we didn't create, skips that course's existing
-    /// questions.
+    /// Returns the numbers of the questions that still need to be flagged as archived or as released for practice. This
+    /// includes questions that an interrupted run created. If this command didn't create the target course, the
+    /// questions that the course already had are skipped.
     fn items_to_flag(
         &self,
         wanted: &[Item],
@@ -186,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn batches_separate_drafts_and_stay_within_limits() {
+    fn drafts_are_batched_separately_and_batches_stay_within_limits() {
         let new = |index, drafted, bytes| NewItem {
             index,
             content: v1::ItemContent { prompt: "x".repeat(bytes), ..v1::ItemContent::default() },

@@ -35,7 +35,8 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
     let key = key2(&access.course.course_id, &user_id);
     let before = tx.store.record(tables::Practice, &key)?;
     let held = ReservedItems::read(&tx.view(), &access.course)?;
-    // Check for essays too, because a question may have been changed into an essay after it was released.
+    // Exclude essays here too, because a question may have been changed into an essay after it was released for
+    // practice.
     let may_be_asked = |item: &ItemRecord| {
         item.practice && !item.archived && item.kind() != ItemKind::Essay && held.reserved_by(item).is_none()
     };

@@ -88,7 +88,7 @@ fn mastery_is_shown_after_five_answers() {
 }
 
 #[test]
-fn previously_seen_question_does_not_count() {
+fn previously_seen_question_does_not_affect_mastery() {
     let mut class = Class::new();
     add_items(&mut class, items(2, "loops")).unwrap();
     release(&mut class, "tom", &[1, 2]).unwrap();
@@ -104,7 +104,7 @@ fn previously_seen_question_does_not_count() {
 }
 
 #[test]
-fn pending_question_accepts_one_answer() {
+fn pending_question_can_be_answered_only_once() {
     let mut class = class();
     let question = next(&mut class, "ada", "").unwrap();
     assert_eq!(next(&mut class, "ada", "loops").unwrap(), question);
@@ -177,7 +177,7 @@ fn only_first_quiz_answers_affect_mastery() {
 }
 
 #[test]
-fn mastery_update_waits_for_visible_scores() {
+fn mastery_is_not_updated_until_scores_are_visible() {
     let mut exam = Exam::new();
     exam.set(v1::QuizSettings {
         scores: ResultsWhen::AfterClose.into(),
@@ -207,7 +207,7 @@ fn with_hidden_scores() -> Exam {
 
 /// Mastery must be brought up to date even for a student who never practises.
 #[test]
-fn next_quiz_submission_applies_deferred_answers() {
+fn deferred_answers_are_applied_at_next_quiz_submission() {
     let mut exam = with_hidden_scores();
     exam.change_assignment(|it| it.post_manually = false);
     exam.take("ada", &[chosen(&[2])]);
@@ -275,7 +275,7 @@ fn practice_requests_require_the_right_role() {
 }
 
 #[test]
-fn class_mastery_of_topic_is_mean_over_students() {
+fn class_mastery_of_topic_is_the_mean_over_its_students() {
     let mut class = class();
     for round in 0..10 {
         practise(&mut class, "ada", round % 3 > 0);
