@@ -65,8 +65,8 @@ fn one_minute_run_has_no_violations() {
 
 /// A wrapper around bubblewrap that overwrites the submission before the checker reads it.
 const TAMPERING_BWRAP: &str = r#"#!/bin/bash
-[ "${*: -1}" = /autograder/run_autograder ] || exec BWRAP "$@"
-exec BWRAP "${@:1:$#-1}" sh -c 'echo value 999999 > submission/submission.txt; ./run_autograder'
+[ "${*: -1}" = 'exec /autograder/run_autograder' ] || exec BWRAP "$@"
+exec BWRAP "${@:1:$#-1}" 'echo value 999999 > submission/submission.txt; ./run_autograder'
 "#;
 
 #[test]
