@@ -2,7 +2,7 @@
 //!
 //! The key bindings come from `ratatui-textarea`. The arrow keys and `ctrl-left` move the cursor, and holding Shift
 //! selects text. `ctrl-c` copies, `ctrl-x` cuts and `ctrl-y` pastes the cut text. `ctrl-u` deletes to the start of the
-//! line. Undo and redo are actions (see [`crate::action::EDITING`]). Esc returns [`Outcome::Abandoned`] for the screen
+//! line. Undo and redo are actions (see [`crate::action::EDITING`]). Esc returns [`Outcome::Left`] for the screen
 //! to handle.
 //!
 //! ```
@@ -220,7 +220,7 @@ impl Editor {
         !self.read_only
     }
 
-    /// Handles a key. Esc returns [`Outcome::Abandoned`] and changes nothing.
+    /// Handles a key. Esc returns [`Outcome::Left`] and changes nothing.
     pub fn key(&mut self, key: KeyEvent) -> Outcome {
         let key = normalize_key(key);
         if key.code == KeyCode::Esc {

@@ -117,7 +117,7 @@ impl Part for LineInput {
         true
     }
 
-    /// Handles a key. Enter returns [`Outcome::Chosen`] and Esc returns [`Outcome::Abandoned`].
+    /// Handles a key. Enter returns [`Outcome::Chosen`] and Esc returns [`Outcome::Left`].
     fn key(&mut self, key: KeyEvent) -> Outcome {
         let control = key.modifiers.contains(KeyModifiers::CONTROL);
         let alt = key.modifiers.contains(KeyModifiers::ALT);

@@ -256,7 +256,7 @@ impl Part for Form {
     }
 
     /// Handles a key. Enter moves to the next field, or returns [`Outcome::Chosen`] in the last one. In a multi-line
-    /// field, Enter inserts a newline. Esc returns [`Outcome::Abandoned`].
+    /// field, Enter inserts a newline. Esc returns [`Outcome::Left`].
     fn key(&mut self, key: KeyEvent) -> Outcome {
         let Some(field) = self.fields.get_mut(self.focused) else { return Outcome::Ignored };
         let one_line = !matches!(field.input, Input::Body(_));
