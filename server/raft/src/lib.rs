@@ -66,11 +66,11 @@
 //! their completion later:
 //!
 //! ```
-//! use lectern_raft::{Config, Disk, Effect, Hello, Input, Replica, found, bootstrap_state, sim::SimDisk};
+//! use lectern_raft::{Config, Disk, Effect, Hello, Input, Replica, bootstrap_log, bootstrap_state, sim::SimDisk};
 //!
 //! let hello = Hello { cluster_id: "c1".into(), epoch: 1, node: 1, incarnation: "made once".into() };
 //! let disk = SimDisk::new();
-//! found(&disk, &hello, &[1])?;
+//! bootstrap_log(&disk, &hello, &[1])?;
 //! let applied = bootstrap_state(&disk)?;
 //! let logger = slog::Logger::root(slog::Discard, slog::o!());
 //! let (mut replica, mut effects) = Replica::open(Config::new(hello), disk.clone(), applied, 7, &logger, 0)?;

@@ -7,7 +7,7 @@
 //! progress.sample(0, 0);
 //! progress.sample(4 << 20, 2_000);
 //! assert_eq!(progress.rate(), Some(2 << 20));
-//! assert_eq!(progress.words(", "), "4.0 MiB of 20.0 MiB, 2.0 MiB/s, 8 seconds left");
+//! assert_eq!(progress.summary(", "), "4.0 MiB of 20.0 MiB, 2.0 MiB/s, 8 seconds left");
 //! ```
 
 use std::collections::VecDeque;

@@ -7,7 +7,7 @@
 //!
 //! let columns = vec![
 //!     Column::new("name", Width::Fill(1), |row: &(u32, String), _| Line::raw(row.1.clone())),
-//!     Column::new("points", Width::Fixed(6), |row: &(u32, String), _| Line::raw(row.0.to_string())).right().keep(1).sorted_by(|a, b| a.0.cmp(&b.0)),
+//!     Column::new("points", Width::Fixed(6), |row: &(u32, String), _| Line::raw(row.0.to_string())).right().drop_order(1).sorted_by(|a, b| a.0.cmp(&b.0)),
 //! ];
 //! let mut table = Table::new(columns, |row: &(u32, String)| row.1.clone(), "Nobody is here yet.");
 //! table.set_rows(vec![(3, "ada".into()), (5, "bob".into())]);
