@@ -131,12 +131,14 @@ fn activate_from_the_exported_codes(cluster: &Cluster, instructor: &Person) -> P
 /// PDF is installed, prints a notice and returns `None`.
 fn publish_a_real_pdf(cluster: &Cluster, instructor: &Person, student: &Person) -> Option<(PathBuf, &'static str)> {
     let Some(pdf) = real_pdf(cluster) else {
-        lectern_tests::skip("no real PDF is installed; install debian-reference-en");
+        lectern_tests::skip("no real PDF is installed; install developers-reference");
         return None;
     };
     let path = pdf.to_str().expect("UTF-8");
     instructor.run(&["material", "add", "cs101", path, "--slug", "reference", "--title", "The reference"]).ok();
-    let pages = student.run(&["material", "read", "cs101/reference", "--page", "2", "--pages", "3"]).json();
+    // The first read extracts the whole book, which takes long without optimisation.
+    let read = ["material", "read", "cs101/reference", "--page", "2", "--pages", "3", "--timeout", "5m"];
+    let pages = student.run(&read).json();
     assert_eq!(pages["pages"][0]["number"], 2);
     assert!(pages["total_pages"].as_u64() > Some(20), "a book has pages: {}", pages["total_pages"]);
     let text: String =
@@ -149,8 +151,6 @@ fn real_pdf(cluster: &Cluster) -> Option<PathBuf> {
     let plain = [
         "/usr/share/developers-reference/developers-reference.pdf",
         "/usr/share/doc/developers-reference/developers-reference.pdf",
-        "/usr/share/debian-reference/debian-reference.en.pdf",
-        "/usr/share/doc/debian-reference-common/docs/debian-reference.en.pdf",
     ];
     if let Some(path) = plain.iter().map(PathBuf::from).find(|path| path.exists()) {
         return Some(path);
