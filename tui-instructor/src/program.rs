@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use lectern_cli::Session;
 use lectern_proto::v1;
 use lectern_tui_kit::action::Scope;
 use lectern_tui_kit::place::Place;
@@ -147,10 +146,6 @@ impl Program for Instructor {
             return String::new();
         }
         model.me.as_ref().map_or_else(|| model.account.username.clone(), |me| me.username.clone())
-    }
-
-    fn session(env: &Self::Env) -> &Session {
-        &env.session
     }
 }
 

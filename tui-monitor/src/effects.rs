@@ -114,10 +114,6 @@ impl Program for Monitor {
             None => live.into(),
         }
     }
-
-    fn session(env: &Arc<Session>) -> &Session {
-        env
-    }
 }
 
 /// Polls a node's status forever and sends each result to the UI.

@@ -3,14 +3,13 @@
 //!
 //! Start at `cli`, which defines the subcommands, and `status::run`, which dispatches them. In full-screen mode,
 //! `effects` polls the nodes, `model` combines their responses, and `screens` draws the result. `events` provides the
-//! event log, and `history` the data for the charts.
+//! event log.
 
 mod actions;
 mod admin_code;
 mod cli;
 mod effects;
 mod events;
-mod history;
 mod members;
 mod model;
 mod node_command;

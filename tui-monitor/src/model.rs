@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 
 use lectern_cli::cluster::{Cluster, Member};
 use lectern_proto::v1::{self, GetStatusResponse, LeadershipChange, NodeStatus, SnapshotTransfer};
+use lectern_tui_kit::widgets::series::{Rate, Series};
+use lectern_tui_kit::widgets::timeline;
 
 use crate::effects::PollResult;
 use crate::events::{self, Log};
-use crate::history::{Rate, Series};
 
 /// The state shared by all screens.
 #[derive(Debug, Default)]
@@ -116,12 +117,6 @@ impl Endpoint {
     }
 }
 
-/// Marks a leader in [`Live::roles`]. This value is larger than `ROLE_FOLLOWER`. A series keeps the maximum of each
-/// time bucket, so a bucket with both roles shows the leader role.
-pub const ROLE_LEADER: u64 = 2;
-/// Marks a reachable node that is not the leader in `Live::roles`.
-pub const ROLE_FOLLOWER: u64 = 1;
-
 /// The latest known state of the cluster, with its event log and recent metrics.
 #[derive(Clone, Debug, Default)]
 pub struct Live {
@@ -141,7 +136,7 @@ pub struct Live {
     pub commits: Series,
     /// Round-trip times of the monitor's status requests by node number, in microseconds.
     pub round_trips: BTreeMap<u64, Series>,
-    /// Role history by node number. A gap means that the node was unreachable.
+    /// Role history by node number, as the constants of [`timeline`].
     pub roles: BTreeMap<u64, Series>,
 }
 
@@ -251,12 +246,12 @@ impl Live {
         self.round_trips.values_mut().for_each(|series| series.advance_to(at_ms));
         self.roles.retain(|number, _| self.cluster.nodes.contains_key(number));
         for (number, member) in &self.cluster.nodes {
-            let roles = self.roles.entry(*number).or_default();
-            if member.reachable {
-                roles.record(at_ms, if self.cluster.leader == Some(*number) { ROLE_LEADER } else { ROLE_FOLLOWER });
-            } else {
-                roles.advance_to(at_ms);
-            }
+            let role = match self.cluster.leader {
+                _ if !member.reachable => timeline::DOWN,
+                Some(leader) if leader == *number => timeline::LEADER,
+                _ => timeline::FOLLOWER,
+            };
+            self.roles.entry(*number).or_default().record(at_ms, role);
         }
     }
 

@@ -5,7 +5,6 @@ use lectern_tui_kit::action::{
     Action, BOTTOM, DOWN, EDITING, FIND, Group, LIST, NEXT_MATCH, OPEN, PREVIOUS_MATCH, READER, READER_MOVES, ROWS,
     SEND, Scope, TOP, UP,
 };
-use lectern_tui_kit::cluster;
 use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 use lectern_tui_kit::widgets::file_picker::PICKER;
 
@@ -455,5 +454,4 @@ pub const SCOPES: &[Scope] = &[
     discussion::THREAD_SCOPE,
     discussion::ANNOUNCEMENT_SCOPE,
     discussion::WRITE_SCOPE,
-    cluster::SCOPE,
 ];

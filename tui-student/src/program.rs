@@ -1,7 +1,7 @@
 //! Connects the student program to `lectern_tui_kit` by implementing its `Program` and `SharedScreens` traits.
 
+use lectern_cli::guest;
 use lectern_cli::submission::explain_still_counts;
-use lectern_cli::{Session, guest};
 use lectern_client::Dirs;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
@@ -146,10 +146,6 @@ impl Program for Student {
 
     fn headline(model: &Model) -> String {
         if model.account.signed_in { model.account.username.clone() } else { String::new() }
-    }
-
-    fn session(env: &Env) -> &Session {
-        env.session()
     }
 }
 

@@ -52,6 +52,7 @@ pub mod receipt;
 mod retry;
 mod save;
 mod secret;
+mod status_probe;
 mod submit;
 mod tutor;
 mod upload;
@@ -78,6 +79,7 @@ pub use profile::{ClusterIds, ClusterTrust, DEFAULT_PROFILE, Identity, Overrides
 pub use retry::{CreatedSecret, ListedSecret, RetryJournal, WriteOutcome};
 pub use save::{Destination, Saved, save};
 pub use secret::Secret;
+pub use status_probe::{StatusProbe, StatusSample};
 pub use submit::{NewSubmission, OnStage, Stage, SubmitOutcome, submit_work, submit_work_once};
 pub use tonic::Code;
 pub use tutor::{AnswerStream, DraftStream, citation_label, cited_pages, merge_citations, model_disclaimer};

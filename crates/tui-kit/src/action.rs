@@ -110,8 +110,8 @@ pub const PALETTE: Action = Action::new(
     "Go to a place such as `hw2`, or do something, by a part of its name.",
 )
 .in_bar();
-/// Opens the cluster status screen.
-pub const CLUSTER: Action = Action::new("cluster", &["C"], "cluster", "Show the nodes of the cluster, and who leads.");
+/// Shows or hides the cluster panel.
+pub const CLUSTER: Action = Action::new("cluster", &["C"], "cluster", "Show or hide the live panel of the servers.");
 /// Reloads the screen's data from the server.
 pub const REFRESH: Action = Action::new("refresh", &["ctrl-r", "f5"], "refresh", "Load this screen again.");
 /// Repaints the whole terminal.

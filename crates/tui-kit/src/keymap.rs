@@ -10,7 +10,6 @@ use std::collections::{BTreeMap, HashMap};
 
 use crate::action::{Action, Scope};
 use crate::chord::Chord;
-use crate::cluster;
 
 /// An error in the key bindings.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -61,7 +60,7 @@ impl Keymap {
             .map_err(|error| KeymapError::Syntax { message: error.to_string().trim_end().to_owned() })?;
         check_names(scopes, &overrides)?;
         let mut keymap = Self { bound: HashMap::new(), keys: HashMap::new() };
-        for scope in with_builtin_scopes(scopes) {
+        for scope in scopes {
             keymap.bind(scope, &overrides)?;
         }
         Ok(keymap)
@@ -109,15 +108,11 @@ impl Keymap {
     }
 }
 
-/// Returns the program's scopes, followed by the scope of the built-in cluster screen.
-fn with_builtin_scopes(scopes: &'static [Scope]) -> impl Iterator<Item = &'static Scope> {
-    scopes.iter().chain(std::iter::once(&cluster::SCOPE))
-}
-
 fn check_names(scopes: &'static [Scope], overrides: &Overrides) -> Result<(), KeymapError> {
     for (group_name, actions) in overrides {
         for action_name in actions.keys() {
-            let known = with_builtin_scopes(scopes)
+            let known = scopes
+                .iter()
                 .flat_map(Scope::all_groups)
                 .any(|group| group.name == group_name && group.actions.iter().any(|action| action.name == action_name));
             if !known {

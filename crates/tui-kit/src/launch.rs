@@ -10,12 +10,12 @@ use lectern_client::{Client, Dirs};
 use tracing_subscriber::EnvFilter;
 
 use crate::app::App;
-use crate::external_programs;
 use crate::program::{Feed, Incoming, Program};
 use crate::runtime::{self, ExitReason, Setup};
 use crate::screen::{Issued, Screen, Tone};
 use crate::settings::{Settings, TuiArgs};
 use crate::terminal::Terminal;
+use crate::{cluster, external_programs};
 
 /// The initial state of a program.
 pub struct InitialState<P: Program, S: Screen<P>> {
@@ -69,14 +69,17 @@ where
     let Settings { ctx, theme, keymap, mouse } = Settings::load(&dirs, args, P::SCOPES).map_err(Error::usage)?;
     log_to_file(&dirs, P::NAME);
     let (client, whereabouts) = (session.client().clone(), session.endpoint_tracker());
+    let is_configured = !session.identity().endpoints.is_empty();
     let initial = open(session)?;
     let (feed, incoming) = Feed::new();
+    let (panel_open, is_panel_open) = tokio::sync::watch::channel(false);
     if P::REPORTS_CONNECTION {
+        tokio::spawn(cluster::poll::run(client.clone(), is_configured, is_panel_open, feed.clone()));
         tokio::spawn(follow_link(client, feed.clone()));
     }
     let edit_dir = external_programs::edit_dir(&dirs);
     let leftover_notice = external_programs::check_leftover_edits(&edit_dir, |text| P::has_saved_draft(&dirs, text));
-    let setup = Setup { env: initial.env, feed, incoming, edit_dir, mouse, theme };
+    let setup = Setup { env: initial.env, feed, incoming, edit_dir, mouse, theme, panel_open };
     let make_app = |now_ms| -> (App<P>, Vec<Issued<P>>) {
         let (mut app, issued) = App::new(initial.model, initial.first, keymap, ctx, now_ms);
         if let Some(notice) = leftover_notice {

@@ -25,7 +25,7 @@
 pub mod action;
 pub mod app;
 pub mod chord;
-pub mod cluster;
+mod cluster;
 pub mod code;
 pub mod confirmed_change;
 pub mod contrast;

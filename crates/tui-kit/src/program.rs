@@ -7,9 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use lectern_cli::Session;
-use lectern_cli::cluster::Cluster;
-use lectern_client::{Dirs, Link, WatchItem};
+use lectern_client::{Dirs, Link, StatusSample, WatchItem};
 use lectern_proto::v1;
 use tokio::sync::mpsc;
 
@@ -35,8 +33,8 @@ pub trait Program: Debug + Sized + 'static {
     const NAME: &'static str;
     /// The scopes of all the program's screens. Their key bindings are validated at startup.
     const SCOPES: &'static [Scope];
-    /// Whether this crate should report connection problems to the user. Set it to false in a program that already
-    /// reports them by showing the status of every node.
+    /// Whether this crate should report connection problems and the cluster's health. Set it to false in a program
+    /// that already shows the status of every node.
     const REPORTS_CONNECTION: bool = true;
     /// The actions that are disabled for guests (users connected over ssh), each with the reason to show.
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
@@ -77,9 +75,6 @@ pub trait Program: Debug + Sized + 'static {
 
     /// Returns the text that identifies the current user and context in the title line, such as `ada`.
     fn headline(model: &Self::Model) -> String;
-
-    /// Returns the user's session, which the kit uses for its own calls.
-    fn session(env: &Self::Env) -> &Session;
 }
 
 /// A notification that something changed on the server. Screens respond by reloading the affected data.
@@ -123,6 +118,8 @@ pub enum Incoming<P: Program> {
     Changed(Change),
     /// The state of the connection changed.
     Link(Link),
+    /// The cluster's status was polled. `None` means that no node answered.
+    Cluster(Option<Box<StatusSample>>),
 }
 
 /// The results of the kit's own effects.
@@ -137,8 +134,6 @@ pub enum KitAnswer {
     Listed(Result<Listing, Failure>),
     /// The result of opening a file in an external viewer.
     Opened(Result<(), Failure>),
-    /// The cluster's status, as reported by its nodes.
-    Cluster(Result<Cluster, Failure>),
 }
 
 /// A handle through which an effect sends messages to the screen or model that requested it.

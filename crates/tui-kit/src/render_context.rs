@@ -113,6 +113,16 @@ impl RenderContext {
         format!("{} {}", self.time(ms), text::zone_name(ms, &self.zone))
     }
 
+    /// Formats a time as `23:59:07` if it is today, otherwise as `30 Nov 23:59`.
+    pub fn time_of_day(&self, ms: i64) -> String {
+        let at = |ms: i64| jiff::Timestamp::from_millisecond(ms).map(|at| at.to_zoned_datetime(self.zone.clone()));
+        match (at(ms), at(self.now_ms)) {
+            (Ok(time), Ok(now)) if time.date() == now.date() => time.strftime("%H:%M:%S").to_string(),
+            (Ok(time), _) => time.strftime("%-d %b %H:%M").to_string(),
+            (Err(_), _) => self.glyphs.dash.into(),
+        }
+    }
+
     /// Formats a time, or returns a dash for `None`.
     pub fn optional_time(&self, ms: Option<i64>) -> String {
         ms.map_or_else(|| self.glyphs.dash.to_owned(), |ms| self.time(ms))

@@ -10,7 +10,7 @@ use lectern_cli::zone;
 use rustix::process::Signal;
 use rustix::time::{ClockId, clock_gettime};
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 
 use crate::app::{App, Input};
 use crate::contrast::{Rgb, TerminalColours};
@@ -86,6 +86,8 @@ pub struct Setup<P: Program> {
     pub mouse: bool,
     /// The theme that the user chose, or `None` to pick one from the terminal's colours.
     pub theme: Option<ThemeName>,
+    /// Tells the task that polls the cluster's status whether the cluster panel is open.
+    pub panel_open: watch::Sender<bool>,
 }
 
 /// Creates the app by calling `make_app` with the local time in Unix milliseconds, then runs the event loop until the
@@ -105,6 +107,7 @@ pub async fn run<P: Program>(
         text_colour: None,
         tasks: Tasks::new(setup.env, setup.feed, setup.edit_dir),
         incoming: setup.incoming,
+        panel_open: setup.panel_open,
         dirty: true,
         last_drawn: None,
     };
@@ -124,6 +127,7 @@ struct EventLoop<P: Program> {
     text_colour: Option<Rgb>,
     tasks: Tasks<P>,
     incoming: mpsc::Receiver<Incoming<P>>,
+    panel_open: watch::Sender<bool>,
     dirty: bool,
     last_drawn: Option<Instant>,
 }
@@ -232,6 +236,8 @@ impl<P: Program> EventLoop<P> {
         self.dirty = true;
         self.start_work(issued)?;
         self.tasks.cancel(self.app.take_closed());
+        let is_open = self.app.is_panel_open();
+        self.panel_open.send_if_modified(|was_open| std::mem::replace(was_open, is_open) != is_open);
         let terminal_request = self.app.take_terminal_request();
         if terminal_request.redraw {
             self.terminal.painter.invalidate();
@@ -342,7 +348,6 @@ mod tests {
     use std::sync::Arc;
     use std::sync::atomic::{AtomicU32, Ordering};
 
-    use lectern_cli::Session;
     use ratatui::layout::Rect;
 
     use super::*;
@@ -389,10 +394,6 @@ mod tests {
 
         fn headline(_model: &u32) -> String {
             String::new()
-        }
-
-        fn session(_saved: &Arc<AtomicU32>) -> &Session {
-            unreachable!("no cluster is asked for anything")
         }
     }
 

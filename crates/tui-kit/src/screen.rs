@@ -192,8 +192,6 @@ pub enum KitWork {
     Open(PathBuf),
     /// Copy to the clipboard.
     Copy(String),
-    /// Poll the cluster's status for as long as the screen is open.
-    WatchCluster,
 }
 
 /// An effect to run in the background.

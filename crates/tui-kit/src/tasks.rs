@@ -5,9 +5,7 @@ use std::collections::HashMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
 
-use lectern_cli::cluster::Cluster;
 use lectern_cli::guest;
 use tokio::task::{AbortHandle, JoinSet};
 
@@ -15,9 +13,6 @@ use crate::program::{Feed, Incoming, KitAnswer, Program, Reply};
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Issued, KitWork, ScreenId, Work};
 use crate::{external_programs, files};
-
-/// The interval between polls of the cluster's status.
-const CLUSTER_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The program's running background tasks.
 pub(crate) struct Tasks<P: Program> {
@@ -61,9 +56,6 @@ impl<P: Program> Tasks<P> {
 
     fn start_kit(&mut self, to: Option<ScreenId>, request: RequestId, work: KitWork) {
         let (feed, dir) = (self.feed.clone(), self.edit_dir.clone());
-        if work == KitWork::WatchCluster {
-            return self.watch_cluster(to, request);
-        }
         self.running.spawn(async move {
             let not_for_guests = || Failure::local("this can't be done over ssh");
             let answer = match work {
@@ -78,25 +70,12 @@ impl<P: Program> Tasks<P> {
                     let listed = tokio::task::spawn_blocking(move || files::list(&dir)).await;
                     KitAnswer::Listed(listed.unwrap_or_else(|error| Err(Failure::local(error.to_string()))))
                 }
-                // There is nothing to do here. The runtime has already sent the copied text to the terminal, and
-                // `watch_cluster` spawns its own task.
-                KitWork::Copy(_) | KitWork::WatchCluster => return request,
+                // The runtime has already sent the copied text to the terminal.
+                KitWork::Copy(_) => return request,
             };
             feed.send(Incoming::Kit { to, request, answer }).await;
             request
         });
-    }
-
-    fn watch_cluster(&mut self, to: Option<ScreenId>, request: RequestId) {
-        let (feed, client) = (self.feed.clone(), P::session(&self.env).client().clone());
-        let handle = self.running.spawn(async move {
-            loop {
-                let status = Cluster::fetch(&client).await.map_err(Failure::from);
-                feed.send(Incoming::Kit { to, request, answer: KitAnswer::Cluster(status) }).await;
-                tokio::time::sleep(CLUSTER_POLL_INTERVAL).await;
-            }
-        });
-        self.abort_on_close(to, handle);
     }
 
     fn abort_on_close(&mut self, screen: Option<ScreenId>, handle: AbortHandle) {
@@ -136,7 +115,6 @@ impl<P: Program> Tasks<P> {
 
 #[cfg(test)]
 mod tests {
-    use lectern_cli::Session;
 
     use super::*;
     use crate::action::Scope;
@@ -170,10 +148,6 @@ mod tests {
 
         fn headline(_model: &u32) -> String {
             String::new()
-        }
-
-        fn session(_is_available: &Arc<AtomicBool>) -> &Session {
-            unreachable!("no cluster is asked for anything")
         }
     }
 

@@ -45,10 +45,6 @@ impl Program for People {
     fn headline((): &()) -> String {
         "zoe".into()
     }
-
-    fn session(env: &Arc<Session>) -> &Session {
-        env
-    }
 }
 
 /// A test screen that lists names. Opening a name shows a toast, but `bob` can't be opened.

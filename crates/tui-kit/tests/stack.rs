@@ -6,14 +6,14 @@ use std::time::Instant;
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use lectern_cli::Session;
 use lectern_client::Link;
-use lectern_tui_kit::action::{Action, BACK, Group, LIST, OPEN, Scope};
+use lectern_tui_kit::action::{Action, BACK, Group, LIST, OPEN, REFRESH, Scope};
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::program::{Change, Program, Reply};
 use lectern_tui_kit::remote::{Failure, Remote, RemoteState, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone, Unsaved};
-use lectern_tui_kit::testkit::{Harness, check_scopes};
+use lectern_tui_kit::testkit::{Harness, check_scopes, cluster_status};
 use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::line::LineInput;
 use ratatui::layout::Rect;
@@ -71,10 +71,6 @@ impl Program for Notes {
 
     fn headline(saved: &usize) -> String {
         format!("{saved} saved")
-    }
-
-    fn session(env: &Arc<Session>) -> &Session {
-        env
     }
 }
 
@@ -209,6 +205,8 @@ impl Screen<Notes> for LetterScreen {
         if *action == SAVE {
             let request = cx.request(Effect::Save("Dear Ada".into()));
             self.sending.start(request);
+        } else if *action == REFRESH {
+            cx.push(NoteEditor::default());
         }
         *action == SAVE
     }
@@ -338,12 +336,47 @@ fn asks_before_leaving_a_screen_that_is_sending() {
 #[test]
 fn top_screen_stays_open_when_screen_below_closes() {
     let mut app = harness();
-    app.keys("w ctrl-s C");
-    app.assert_shows("letter / cluster");
+    app.keys("w ctrl-s f5");
+    app.assert_shows("letter / note");
     finish_send(&mut app, Ok(()));
-    app.assert_shows("notes / cluster");
-    app.keys("esc");
+    app.assert_shows("notes / note");
+    app.keys("esc esc");
     app.assert_hides("Dear Ada");
+}
+
+#[test]
+fn title_line_shows_cluster_health() {
+    let mut app = harness();
+    app.cluster(Some(cluster_status(3, 1, &[])));
+    app.assert_shows("0 saved  ●●● 3 servers up · C");
+    app.cluster(Some(cluster_status(3, 1, &[2])));
+    app.assert_shows("●○● 2 of 3 servers · C");
+    app.cluster(None);
+    app.assert_shows("○○○ offline · C");
+}
+
+#[test]
+fn cluster_panel_stays_docked_across_screens() {
+    let mut app = harness();
+    app.cluster(Some(cluster_status(3, 1, &[])));
+    app.keys("C w");
+    app.assert_shows("Dear Ada");
+    app.assert_shows("All 3 servers are up.");
+    app.keys("C");
+    app.assert_hides("All 3 servers are up.");
+}
+
+#[test]
+fn cluster_key_is_text_while_typing() {
+    let mut app = harness();
+    app.cluster(Some(cluster_status(3, 1, &[])));
+    app.keys("enter C");
+    app.assert_shows("> C");
+    assert!(!app.app().is_panel_open());
+    app.click(79, 0);
+    app.keys("C");
+    app.assert_shows("> CC");
+    assert!(app.app().is_panel_open());
 }
 
 #[test]

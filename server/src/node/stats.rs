@@ -17,6 +17,9 @@ const MAX_CHANGES: usize = 64;
 const WINDOW: Duration = Duration::from_secs(10);
 /// The maximum number of latency samples in the window.
 const MAX_SAMPLES: usize = 4_096;
+/// Every running program polls the status, so the percentiles of more samples than this are reused for `CACHE_TIME`.
+const MAX_UNCACHED_SAMPLES: usize = 128;
+const CACHE_TIME: Duration = Duration::from_millis(250);
 
 /// This node's statistics. Counters start at zero when the process starts.
 #[derive(Default)]
@@ -258,6 +261,8 @@ impl Drop for TransferGuard {
 #[derive(Default)]
 struct LatencyWindow {
     samples: VecDeque<(Instant, u64)>,
+    /// The latest percentiles, and when they were calculated.
+    cached: Option<(Instant, (u64, u64))>,
 }
 
 impl LatencyWindow {
@@ -273,10 +278,18 @@ impl LatencyWindow {
         while self.samples.front().is_some_and(|(at, _)| now.duration_since(*at) > WINDOW) {
             self.samples.pop_front();
         }
+        if let Some((at, percentiles)) = self.cached
+            && self.samples.len() > MAX_UNCACHED_SAMPLES
+            && now.duration_since(at) < CACHE_TIME
+        {
+            return Some(percentiles);
+        }
         let mut micros: Vec<u64> = self.samples.iter().map(|(_, micros)| *micros).collect();
         micros.sort_unstable();
         let ranked = |percent: usize| micros.get((micros.len() * percent).div_ceil(100).saturating_sub(1)).copied();
-        Some((ranked(50)?, ranked(99)?))
+        let percentiles = (ranked(50)?, ranked(99)?);
+        self.cached = Some((now, percentiles));
+        Some(percentiles)
     }
 }
 
@@ -296,6 +309,16 @@ mod tests {
         assert_eq!(recent.percentiles(start + Duration::from_secs(10)), Some((51, 100)));
         assert_eq!(recent.percentiles(start + Duration::from_secs(11)), Some((50, 99)), "the oldest is out of it");
         assert_eq!(recent.percentiles(start + Duration::from_secs(12)), None);
+    }
+
+    #[test]
+    fn percentiles_of_many_samples_are_cached() {
+        let (mut recent, start) = (LatencyWindow::default(), Instant::now());
+        (0..200).for_each(|_| recent.add(start, Duration::from_micros(1)));
+        assert_eq!(recent.percentiles(start), Some((1, 1)));
+        (0..800).for_each(|_| recent.add(start, Duration::from_micros(9)));
+        assert_eq!(recent.percentiles(start), Some((1, 1)));
+        assert_eq!(recent.percentiles(start + CACHE_TIME), Some((9, 9)));
     }
 
     #[test]

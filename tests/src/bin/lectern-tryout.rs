@@ -69,10 +69,6 @@ impl Program for Tryout {
     fn headline((): &()) -> String {
         "nobody".into()
     }
-
-    fn session(env: &Arc<Session>) -> &Session {
-        env
-    }
 }
 
 #[derive(Default)]

@@ -12,7 +12,6 @@ mod quizzes;
 mod requests;
 
 use lectern_tui_kit::action::{Action, EDITING, FORM, Group, READER_MOVES, ROWS, Scope};
-use lectern_tui_kit::cluster;
 use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 use lectern_tui_kit::widgets::file_picker::PICKER;
 
@@ -114,5 +113,4 @@ pub const SCOPES: &[Scope] = &[
     account::PASSWORD_SCOPE,
     account::ZONE_SCOPE,
     account::TOKENS_SCOPE,
-    cluster::SCOPE,
 ];

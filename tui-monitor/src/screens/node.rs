@@ -7,6 +7,7 @@ use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::graph::{Graph, Unit};
 use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -30,7 +31,7 @@ const MIN_TWO_COLUMN_WIDTH: u16 = 72;
 const MAX_EVENTS: usize = 50;
 const MAX_LEADERSHIP_CHANGES: usize = 20;
 /// The height of the round-trip chart, in lines.
-const CHART_HEIGHT: u16 = 3;
+const CHART_HEIGHT: u16 = 5;
 const MIN_HEIGHT_FOR_CHART: u16 = 24;
 
 /// The detail screen for one node.
@@ -117,14 +118,9 @@ impl Screen<Monitor> for NodeScreen {
         let lines = lines(live, &self.key, area.width, &ctx);
         self.scroll.view(lines.len(), |at| lines[at].clone(), text, canvas);
         if let Some(trips) = trips.filter(|_| chart > 0) {
-            let name = format!("round trip in the last {}", words::chart_span(area.width.into()));
-            trips.view(
-                &name,
-                words::latency,
-                words::MIN_SCALE_ROUND_TRIP_US,
-                Rect { y: text.bottom(), height: chart, ..area },
-                canvas,
-            );
+            let min_scale = words::MIN_SCALE_ROUND_TRIP_US;
+            let graph = Graph { title: "round trip", series: trips, unit: Unit::Microseconds, min_scale };
+            graph.view(Rect { y: text.bottom(), height: chart, ..area }, canvas);
         }
     }
 }
@@ -297,7 +293,7 @@ fn recent_leaders(live: &Live, row: &Row, ctx: &RenderContext) -> Vec<Line<'stat
         .map(|change| {
             let led =
                 if change.leader_id == 0 { "no leader".to_owned() } else { format!("node {} leads", change.leader_id) };
-            let time = Span::styled(words::time_of_day(change.at_ms, ctx), ctx.theme.dim);
+            let time = Span::styled(ctx.time_of_day(change.at_ms), ctx.theme.dim);
             Line::from(vec![time, Span::raw(format!("  {led} in term {}", change.term))])
         })
         .collect();

@@ -7,6 +7,8 @@ use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::graph::{Graph, Unit};
+use lectern_tui_kit::widgets::series::Series;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::{Position, Rect};
 use ratatui::text::Line;
@@ -17,7 +19,6 @@ use super::{timeline, words};
 use crate::actions::{HOLD, NEXT_PANE, OVERVIEW};
 use crate::effects::{Effect, Message, Monitor};
 use crate::events::Event;
-use crate::history::Series;
 use crate::model::{Live, Model, Row};
 
 /// The actions available on the overview screen.
@@ -130,7 +131,7 @@ fn clock_cell(row: &Row, ctx: &RenderContext) -> Line<'static> {
 fn log_table() -> Table<Event> {
     let columns = vec![
         Column::new("time", Width::Fixed(12), |event: &Event, ctx: &RenderContext| {
-            Line::styled(words::time_of_day(event.at_ms, ctx), ctx.theme.dim)
+            Line::styled(ctx.time_of_day(event.at_ms), ctx.theme.dim)
         }),
         Column::new("what happened", Width::Fill(1), |event: &Event, ctx: &RenderContext| {
             Line::styled(event.description(), words::event_style(event, ctx))
@@ -321,10 +322,12 @@ impl Overview {
         // An active filter takes one extra line.
         let filter = u16::from(self.nodes.text_focus() || self.nodes.shown_count() < self.nodes.rows().len());
         let nodes = slice(top, (wanted + filter).min(available - MIN_LOG_HEIGHT));
+        // Frames separate the parts, except in plain mode.
+        let gap = if ctx.plain { gap } else { 0 };
         // Place a part below the previous one, unless doing so would leave too few lines for the log.
         let below = |above: Rect, height: u16| {
             let left = area.bottom().saturating_sub(above.bottom());
-            let fits = height > 0 && left >= height + 2 * gap + MIN_LOG_HEIGHT + 2;
+            let fits = height > 0 && left > height + 2 * gap + MIN_LOG_HEIGHT;
             if fits { slice(above.bottom() + gap, height) } else { slice(above.bottom(), 0) }
         };
         let timeline = below(nodes, timeline_height);
@@ -378,8 +381,8 @@ fn charts_height(area: Rect, ctx: &RenderContext) -> u16 {
     let chart_height = match area.height {
         // Plain mode describes each chart in two lines of text, regardless of the screen height.
         _ if ctx.plain => 2,
-        height if height >= TALL => 5,
-        _ => 2,
+        height if height >= TALL => 7,
+        _ => 4,
     };
     if area.width >= WIDE { chart_height } else { 2 * chart_height }
 }
@@ -392,9 +395,11 @@ const VERY_WIDE: u16 = 114;
 fn view_charts(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
     let nothing = Series::default();
     let trips = live.cluster.leader.and_then(|leader| live.round_trips.get(&leader)).unwrap_or(&nothing);
-    let writes: Chart<'_> = ("writes", live.writes.per_second(), words::rate, MIN_SCALE_WRITES);
-    let trips: Chart<'_> = ("round trip to the leader", trips, words::latency, words::MIN_SCALE_ROUND_TRIP_US);
-    let commits: Chart<'_> = ("commit, median", &live.commits, words::latency, MIN_SCALE_COMMIT_US);
+    let latency = |title, series, min_scale| Graph { title, series, unit: Unit::Microseconds, min_scale };
+    let writes =
+        Graph { title: "writes", series: live.writes.per_second(), unit: Unit::PerSecond, min_scale: MIN_SCALE_WRITES };
+    let trips = latency("leader ping", trips, words::MIN_SCALE_ROUND_TRIP_US);
+    let commits = latency("commit, median", &live.commits, MIN_SCALE_COMMIT_US);
     let mut charts = vec![writes];
     if live.commits.has_samples() {
         charts.push(commits);
@@ -407,24 +412,20 @@ fn view_charts(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
     }
     let count = u16::try_from(charts.len()).unwrap_or(1);
     let side_by_side = area.width >= WIDE;
-    let (width, height) = if side_by_side {
-        ((area.width - 2 * (count - 1)) / count, area.height)
-    } else {
-        (area.width, area.height / count)
-    };
-    for (at, (name, series, formatter, min_scale)) in (0..).zip(charts) {
+    let (width, height) =
+        if side_by_side { (area.width / count, area.height) } else { (area.width, area.height / count) };
+    // Text without a frame needs a margin.
+    let margin = if canvas.ctx.plain { 2 } else { 0 };
+    for (at, chart) in (0..).zip(charts) {
         let chart_area = if side_by_side {
-            Rect { x: area.x + at * (width + 2), width, ..area }
+            Rect { x: area.x + at * width, width: width - margin, ..area }
         } else {
             Rect { y: area.y + at * height, height, ..area }
         };
-        series.view(name, formatter, min_scale, chart_area, canvas);
+        chart.view(chart_area, canvas);
     }
 }
 
-/// A chart's title, data series, value formatter and minimum scale.
-type Chart<'a> = (&'static str, &'a Series, fn(u64) -> String, u64);
-
 /// The minimum vertical scale of the chart of writes per second, so that a single write doesn't look like a spike.
 const MIN_SCALE_WRITES: u64 = 20;
-const MIN_SCALE_COMMIT_US: u64 = 50_000;
+const MIN_SCALE_COMMIT_US: u64 = 10_000;

@@ -112,7 +112,7 @@ fn renders_failover_history() {
 fn guide_screenshot_is_up_to_date() {
     check_picture(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")), "failover", |ctx| {
         let mut monitor = after_failover(opened(ctx));
-        monitor.size = (100, 22);
+        monitor.size = (100, 26);
         monitor
     });
 }

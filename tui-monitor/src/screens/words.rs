@@ -4,11 +4,11 @@ use lectern_cli::cluster::Cluster;
 use lectern_proto::v1::{MemberStanding, PurgeStatus, ScrubStatus, SnapshotTransfer};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
+pub use lectern_tui_kit::widgets::graph::latency;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::events::{Event, Severity};
-use crate::history::BUCKET_MS;
 use crate::model::{Live, Row};
 
 /// The minimum scale of the round-trip charts, in microseconds, so that short round trips don't look like spikes.
@@ -135,20 +135,6 @@ fn ago(at_ms: i64, now_ms: i64) -> String {
     format!("{} ago", span.split(' ').take(2).collect::<Vec<_>>().join(" "))
 }
 
-/// Formats microseconds in a suitable unit, such as `0.4 ms`, `12 ms` or `1.5 s`.
-pub fn latency(us: u64) -> String {
-    match us {
-        0..10_000 => format!("{}.{} ms", us / 1000, us % 1000 / 100),
-        10_000..1_000_000 => format!("{} ms", us / 1000),
-        _ => format!("{}.{} s", us / 1_000_000, us % 1_000_000 / 100_000),
-    }
-}
-
-/// Formats a write rate, such as `20/s`.
-pub fn rate(per_second: u64) -> String {
-    format!("{per_second}/s")
-}
-
 /// Formats the median and 99th percentile latencies, such as `3.1 ms, p99 8.0 ms`. Returns `None` if the median is
 /// unknown.
 pub fn percentiles(p50_us: Option<u64>, p99_us: Option<u64>) -> Option<String> {
@@ -238,17 +224,11 @@ pub fn lag(behind: u64, ctx: &RenderContext) -> Line<'static> {
     ])
 }
 
-/// Formats the time span that a chart of `columns` columns covers, such as `2 minutes`.
-pub fn chart_span(columns: usize) -> String {
-    let ms = i64::try_from(columns).unwrap_or(0).saturating_mul(BUCKET_MS);
-    text::span(u64::try_from(ms / 1000).unwrap_or(0))
-}
-
 /// Renders an event as a line with its time and description.
 pub fn event(event: &Event, ctx: &RenderContext) -> Line<'static> {
     let style = event_style(event, ctx);
     Line::from(vec![
-        Span::styled(time_of_day(event.at_ms, ctx), ctx.theme.dim),
+        Span::styled(ctx.time_of_day(event.at_ms), ctx.theme.dim),
         Span::raw("  "),
         Span::styled(event.description(), style),
     ])
@@ -260,16 +240,6 @@ pub fn event_style(event: &Event, ctx: &RenderContext) -> Style {
         Severity::Info => ctx.theme.text,
         Severity::Good => ctx.theme.good,
         Severity::Bad => ctx.theme.bad,
-    }
-}
-
-/// Formats a timestamp as `23:59:07` if it is today, otherwise as `30 Nov 23:59`.
-pub fn time_of_day(ms: i64, ctx: &RenderContext) -> String {
-    let at = |ms: i64| jiff::Timestamp::from_millisecond(ms).map(|at| at.to_zoned_datetime(ctx.zone.clone()));
-    match (at(ms), at(ctx.now_ms)) {
-        (Ok(time), Ok(now)) if time.date() == now.date() => time.strftime("%H:%M:%S").to_string(),
-        (Ok(time), _) => time.strftime("%-d %b %H:%M").to_string(),
-        (Err(_), _) => ctx.glyphs.dash.into(),
     }
 }
 
@@ -303,14 +273,13 @@ mod tests {
         assert_eq!(clock(0.003), "+3 ms");
         assert_eq!((clock(-0.0003), clock(-0.0006)), ("0 ms".to_owned(), "-1 ms".to_owned()));
         assert_eq!(clock(-1.25), "-1.25 s");
-        assert_eq!(chart_span(60), "2 minutes");
     }
 
     #[test]
     fn shows_date_if_timestamp_is_not_today() {
         let mut ctx = RenderContext::new(lectern_tui_kit::theme::ThemeName::Mono, false);
         ctx.now_ms = crate::testing::START_MS;
-        assert_eq!(time_of_day(ctx.now_ms, &ctx), "23:59:00");
-        assert_eq!(time_of_day(ctx.now_ms - 86_400_000, &ctx), "30 Nov 23:59");
+        assert_eq!(ctx.time_of_day(ctx.now_ms), "23:59:00");
+        assert_eq!(ctx.time_of_day(ctx.now_ms - 86_400_000), "30 Nov 23:59");
     }
 }

@@ -1,11 +1,12 @@
-//! Draws a frame: the title line, the top screen, the message line and the key bar.
+//! Draws a frame: the title line, the top screen, the cluster panel, the message line and the key bar.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
 use super::{App, Layer, Overlay, Toast};
-use crate::action::{Action, BACK, GLOBAL, HELP, PALETTE};
+use crate::action::{Action, BACK, CLUSTER, GLOBAL, HELP, PALETTE};
+use crate::cluster::panel::{self, Panel};
 use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::Tone;
@@ -27,8 +28,14 @@ impl<P: Program> App<P> {
         }
         let [title, body, message, bar] = split_frame(area);
         self.view_title(title, &mut canvas);
+        let (screen, dock) = if self.is_panel_open { panel::split(body, ctx.plain) } else { (body, Rect::ZERO) };
         if let Some(layer) = self.layers.last() {
-            layer.screen.view(&self.model, body, &mut canvas);
+            layer.screen.view(&self.model, screen, &mut canvas);
+        }
+        if self.is_panel_open {
+            // The smallest terminals only have the message line to spare.
+            let dock = if dock.is_empty() { message } else { dock };
+            Panel { history: &self.cluster, local_ms: self.local_ms }.view(dock, &mut canvas);
         }
         self.view_message(message, &mut canvas);
         self.view_bar(bar, &mut canvas);
@@ -72,16 +79,38 @@ impl<P: Program> App<P> {
         let ctx = canvas.ctx;
         let headline = text::clean(&P::headline(&self.model));
         let headline_width = u16::try_from(text::width(&headline)).unwrap_or(u16::MAX).min(area.width / 2);
-        let right = Rect { x: area.right().saturating_sub(headline_width), width: headline_width, ..area };
-        let left = Rect { width: area.width.saturating_sub(headline_width + 1), ..area };
         let title = |layer: &Layer<P>| text::clean(&layer.screen.title(&self.model));
         let titles: Vec<String> = self.layers.iter().map(title).collect();
-        // If the breadcrumbs don't all fit, show the last ones.
         let from = |first: usize| breadcrumbs(&titles[first..], ctx);
+        let free = usize::from(area.width - headline_width).saturating_sub(from(0).width() + 1);
+        let area = self.view_health(area, free, canvas);
+        let right = Rect { x: area.right().saturating_sub(headline_width), width: headline_width, ..area };
+        let left = Rect { width: area.width.saturating_sub(headline_width + 1), ..area };
+        // If the breadcrumbs don't all fit, show the last ones.
         let fits = |first: &usize| from(*first).width() <= usize::from(left.width);
         let first = (0..titles.len()).find(fits).unwrap_or(titles.len().saturating_sub(1));
         canvas.line(left, from(first));
         canvas.line(right, Line::styled(headline, ctx.theme.dim));
+    }
+
+    /// Draws the cluster's health at the right end of the title line, and returns the rest of the line. Uses the short
+    /// form if the long one needs more than `free` columns.
+    fn view_health(&self, area: Rect, free: usize, canvas: &mut Canvas<'_>) -> Rect {
+        let ctx = canvas.ctx;
+        let Some(health) = &self.cluster.health else { return area };
+        let [mut long, short] = health.indicators(ctx);
+        // While the user types, the key is text. A click still works.
+        let key = self.scope().filter(|_| !self.text_focus()).map(|scope| self.keymap.display_key(scope, &CLUSTER));
+        if let Some(key) = key.filter(|key| !key.is_empty()) {
+            long.push_span(Span::styled(format!(" {} ", ctx.glyphs.separator), ctx.theme.dim));
+            long.push_span(Span::styled(key, ctx.theme.key));
+        }
+        let indicator = if long.width() + usize::from(GAP) <= free { long } else { short };
+        let width = u16::try_from(indicator.width()).unwrap_or(u16::MAX).min(area.width);
+        let cell = Rect { x: area.right() - width, width, ..area };
+        canvas.line(cell, indicator);
+        self.click_targets.borrow_mut().push((cell, &CLUSTER));
+        Rect { width: area.width.saturating_sub(width + GAP), ..area }
     }
 
     fn view_message(&self, area: Rect, canvas: &mut Canvas<'_>) {
@@ -89,6 +118,7 @@ impl<P: Program> App<P> {
         // Leave two columns for the failure glyph in front of the warning.
         let link_warning = self.link.warning(self.local_ms, usize::from(area.width).saturating_sub(2));
         if let Some(warning) = &link_warning {
+            canvas.clear(area);
             canvas
                 .line(area, Line::styled(format!("{} {}", canvas.ctx.glyphs.failed, text::clean(warning)), theme.warn));
         }

@@ -19,7 +19,7 @@ use ratatui::layout::{Position, Rect};
 
 use crate::action::{Action, BACK, CLUSTER, HELP, PALETTE, QUIT, REDRAW, SUSPEND, Scope};
 use crate::chord::Chord;
-use crate::cluster::ClusterScreen;
+use crate::cluster::history::History;
 use crate::guest;
 use crate::keymap::Keymap;
 use crate::program::{Incoming, Program};
@@ -88,7 +88,7 @@ struct Toast {
     dismiss_on_input: bool,
 }
 
-/// The clickable area of an action in the key bar.
+/// The clickable area of an action in the key bar or the title line.
 type ClickTarget = (Rect, &'static Action);
 
 /// The state of a running program: its model, screen stack, overlay and toast.
@@ -102,6 +102,8 @@ pub struct App<P: Program> {
     /// Whether the input being handled came from the user (a key, a paste or the mouse).
     is_user_input: bool,
     link: LinkStatus,
+    cluster: History,
+    is_panel_open: bool,
     keymap: Keymap,
     ctx: RenderContext,
     out: UpdateOutput<P>,
@@ -134,6 +136,8 @@ impl<P: Program> App<P> {
             toast: None,
             is_user_input: false,
             link: LinkStatus::default(),
+            cluster: History::default(),
+            is_panel_open: false,
             keymap,
             ctx,
             out: UpdateOutput::default(),
@@ -164,6 +168,11 @@ impl<P: Program> App<P> {
     /// Returns whether any writes to the cluster or the disk are still in flight.
     pub fn is_saving(&self) -> bool {
         !self.pending_writes.is_empty()
+    }
+
+    /// Returns whether the cluster panel is shown.
+    pub fn is_panel_open(&self) -> bool {
+        self.is_panel_open
     }
 
     /// Sets the time zone in which times are displayed.
@@ -346,7 +355,7 @@ impl<P: Program> App<P> {
             QUIT => self.quit(),
             HELP => self.overlay = Some(Overlay::Help(Help::default())),
             PALETTE => self.overlay = Some(Overlay::Palette(Palette::default())),
-            CLUSTER => self.out.moves.push((None, Navigation::Push(Box::new(ClusterScreen::default())))),
+            CLUSTER => self.is_panel_open = !self.is_panel_open,
             REDRAW => self.terminal_request.redraw = true,
             SUSPEND => self.terminal_request.suspend = true,
             BACK => {
@@ -437,6 +446,7 @@ impl<P: Program> App<P> {
                 self.each_screen(|screen, cx| screen.changed(&change, cx));
             }
             Incoming::Link(link) => self.link_changed(link),
+            Incoming::Cluster(sample) => self.cluster.record(sample.as_deref(), self.local_ms),
         }
     }
 

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use clap::CommandFactory;
 
-use super::{DARK, Harness, LIGHT};
+use super::{DARK, Harness, LIGHT, cluster_status};
 use crate::action::Scope;
 use crate::guide;
 use crate::program::Program;
@@ -30,7 +30,10 @@ pub fn check_guides<C: CommandFactory>(docs: &Path, scopes: &[Scope]) {
 pub fn check_picture<P: Program>(docs: &Path, name: &str, make: impl Fn(RenderContext) -> Harness<P>) {
     for scheme in [&DARK, &LIGHT] {
         let theme = Theme::for_background(scheme.ground(), None);
-        let harness = make(RenderContext { theme, ..RenderContext::new(ThemeName::Dark, false) });
+        let mut harness = make(RenderContext { theme, ..RenderContext::new(ThemeName::Dark, false) });
+        if P::REPORTS_CONNECTION {
+            harness.cluster(Some(cluster_status(3, 1, &[])));
+        }
         check(&docs.join(format!("pictures/{name}-{}.svg", scheme.name)), harness.svg(scheme).as_bytes());
     }
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Write as _;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
-use lectern_client::Link;
+use lectern_client::{Link, StatusSample};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
@@ -87,6 +87,11 @@ impl<P: Program> Harness<P> {
     /// Notifies the program that the connection state has changed.
     pub fn link(&mut self, link: Link) {
         self.input(Input::Incoming(Incoming::Link(link)));
+    }
+
+    /// Delivers the result of polling the cluster's status. `None` means that no node answered.
+    pub fn cluster(&mut self, sample: Option<StatusSample>) {
+        self.input(Input::Incoming(Incoming::Cluster(sample.map(Box::new))));
     }
 
     /// Notifies the program of a change on the server.

@@ -1,11 +1,13 @@
 //! Helpers for testing screens. A harness drives a program without a terminal, clock or network. The program's output
 //! can be captured as text or SVG snapshots.
 
+mod cluster;
 mod guides;
 mod harness;
 mod picture;
 mod svg;
 
+pub use cluster::cluster_status;
 pub use guides::{check_guides, check_picture};
 pub use harness::{Harness, check_scopes};
 pub use picture::{buffer_text, draw, picture, render};

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use ratatui::layout::Rect;
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::render_context::Canvas;
@@ -67,7 +68,7 @@ impl Sparkline {
         self.values.back().copied().flatten()
     }
 
-    fn highest(&self) -> Option<u64> {
+    pub(super) fn highest(&self) -> Option<u64> {
         self.values.iter().flatten().max().copied()
     }
 
@@ -123,10 +124,15 @@ impl Sparkline {
         canvas.line(right, Line::from(summary));
     }
 
-    /// Draws the newest values that fit, with the latest at the right edge.
     fn view_graph(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        let ctx = canvas.ctx;
         let highest = self.highest().unwrap_or(0).max(self.min_scale);
+        self.view_bars(highest, canvas.ctx.glyphs.dash, canvas.ctx.theme.info, area, canvas);
+    }
+
+    /// Draws the newest values that fit, with the latest at the right edge. A bar for `highest` fills the area's height.
+    /// `gap` marks an unknown value.
+    pub(super) fn view_bars(&self, highest: u64, gap: &'static str, style: Style, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
         let steps = usize::from(area.height) * ctx.glyphs.levels.len();
         let skip = self.values.len().saturating_sub(area.width.into());
         let shown: Vec<Option<usize>> =
@@ -135,7 +141,7 @@ impl Sparkline {
         for (row, at) in area.rows().enumerate() {
             let below = (usize::from(area.height) - 1 - row) * ctx.glyphs.levels.len();
             let cell = |value: &Option<usize>| match value {
-                None if below == 0 => ctx.glyphs.dash,
+                None if below == 0 => gap,
                 None => " ",
                 // Draw zero as a baseline instead of a gap.
                 Some(0) if below == 0 => ctx.glyphs.levels[0],
@@ -143,7 +149,7 @@ impl Sparkline {
                 Some(level) => ctx.glyphs.levels[(level - below - 1).min(ctx.glyphs.levels.len() - 1)],
             };
             let line: String = std::iter::repeat_n(" ", indent).chain(shown.iter().map(cell)).collect();
-            canvas.line(at, Line::styled(line, ctx.theme.info));
+            canvas.line(at, Line::styled(line, style));
         }
     }
 }

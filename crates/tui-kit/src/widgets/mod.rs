@@ -8,6 +8,7 @@ pub mod cursor;
 pub mod editor;
 pub mod file_picker;
 pub mod form;
+pub mod graph;
 pub mod line;
 pub mod list;
 pub mod markdown;
@@ -16,7 +17,9 @@ pub mod progress;
 pub mod reader;
 pub(crate) mod reading;
 pub mod scroll;
+pub mod series;
 pub mod table;
+pub mod timeline;
 
 use crossterm::event::{KeyEvent, MouseEvent};
 

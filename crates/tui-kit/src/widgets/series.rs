@@ -1,15 +1,13 @@
-//! Time series for the monitor's charts. Each covers the last few minutes, with one value per time bucket.
+//! Time series for graphs and timelines. Each covers the last few minutes, with one value per time bucket.
 
 use std::collections::VecDeque;
-
-use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::widgets::chart::{Sparkline, ValueFormatter};
-use ratatui::layout::Rect;
 
 /// The time span of one column in a chart.
 pub const BUCKET_MS: i64 = 2_000;
 /// The number of buckets to keep, which covers eight minutes.
 const MAX_BUCKETS: usize = 240;
+/// The longest time that one sample can stand for. A longer gap, such as a suspended laptop leaves, stays empty.
+const MAX_SPAN_MS: i64 = 60_000;
 
 /// A time series that keeps the largest sample in each bucket. Buckets without a sample are `None`.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -25,6 +23,17 @@ impl Series {
         self.advance_to(at_ms);
         if let Some(newest) = self.values.back_mut() {
             *newest = Some(newest.map_or(value, |known| known.max(value)));
+        }
+    }
+
+    /// Records a sample that has held since `since_ms`. It also fills the empty buckets that began after that time.
+    pub fn record_span(&mut self, since_ms: i64, at_ms: i64, value: u64) {
+        self.record(at_ms, value);
+        if at_ms - since_ms <= MAX_SPAN_MS {
+            let buckets = usize::try_from(self.bucket - since_ms.div_euclid(BUCKET_MS)).unwrap_or(0);
+            for bucket in self.values.iter_mut().rev().take(buckets) {
+                bucket.get_or_insert(value);
+            }
         }
     }
 
@@ -51,13 +60,9 @@ impl Series {
         self.values.iter().any(Option::is_some)
     }
 
-    /// Draws the latest buckets as a sparkline titled `name`, with the newest on the right. The vertical axis goes up
-    /// to at least `min_scale`.
-    pub fn view(&self, name: &str, format_value: ValueFormatter, min_scale: u64, area: Rect, canvas: &mut Canvas<'_>) {
-        let columns = usize::from(area.width);
-        let mut line = Sparkline::new(columns, format_value).with_min_scale(min_scale);
-        self.latest(columns).for_each(|value| line.push(value));
-        line.view(name, area, canvas);
+    /// Returns the value of the newest bucket.
+    pub fn last(&self) -> Option<u64> {
+        self.values.back().copied().flatten()
     }
 }
 
@@ -82,11 +87,12 @@ impl Rate {
             return;
         };
         let elapsed_ms = at_ms - since;
-        if elapsed_ms >= BUCKET_MS {
+        // Measure once in each bucket, but not over an interval so short that it would show as a spike.
+        if at_ms.div_euclid(BUCKET_MS) > since.div_euclid(BUCKET_MS) && elapsed_ms >= BUCKET_MS / 4 {
             let increase = i64::try_from(counter - from).unwrap_or(i64::MAX);
             let rate = increase.saturating_mul(1000).saturating_add(elapsed_ms / 2) / elapsed_ms;
             // Report at least 1 if the counter grew, so that a single write isn't rounded down to zero.
-            self.per_second.record(at_ms, u64::try_from(rate.max(increase.min(1))).unwrap_or(0));
+            self.per_second.record_span(since, at_ms, u64::try_from(rate.max(increase.min(1))).unwrap_or(0));
             self.interval_start = self.last;
         }
     }
@@ -141,6 +147,16 @@ mod tests {
             rate.record(at_ms, counter);
         }
         assert_eq!(rate.per_second().latest(9).collect::<Vec<_>>(), [Some(50), Some(0), Some(2)]);
+    }
+
+    #[test]
+    fn span_fills_gap_unless_it_is_long() {
+        let mut series = Series::default();
+        series.record(0, 1);
+        series.record_span(0, 6_000, 2);
+        assert_eq!(series.latest(9).collect::<Vec<_>>(), [Some(1), Some(2), Some(2), Some(2)]);
+        series.record_span(6_000, 100_000, 3);
+        assert_eq!(series.latest(2).collect::<Vec<_>>(), [None, Some(3)]);
     }
 
     #[test]

@@ -1,0 +1,172 @@
+//! Collects status responses into the dashboard's timeline, graphs and list of events. All times are local.
+
+use std::collections::BTreeMap;
+
+use lectern_client::StatusSample;
+use lectern_proto::v1::{GetStatusResponse, LeadershipChange};
+
+use super::health::{Health, Role};
+use crate::screen::Tone;
+use crate::text;
+use crate::widgets::series::{Rate, Series};
+use crate::widgets::timeline;
+
+/// The number of events to keep.
+const MAX_EVENTS: usize = 50;
+
+/// Something that happened to the cluster.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Event {
+    pub(crate) at_ms: i64,
+    pub(crate) tone: Tone,
+    pub(crate) message: String,
+}
+
+/// The cluster's current health and its last few minutes.
+#[derive(Debug, Default)]
+pub(crate) struct History {
+    /// `None` until the first poll has finished.
+    pub(crate) health: Option<Health>,
+    /// The events, oldest first.
+    pub(crate) events: Vec<Event>,
+    /// Each server's role, as the constants of `timeline`.
+    pub(crate) roles: BTreeMap<u64, Series>,
+    /// When each server that is down was last heard from. A server is missing if that time is unknown.
+    pub(crate) down_since_ms: BTreeMap<u64, i64>,
+    /// Committed log entries per second.
+    pub(crate) writes: Rate,
+    /// The leader's median time to commit a write, in microseconds.
+    pub(crate) commits: Series,
+    /// The round-trip times of the polls, in microseconds.
+    pub(crate) round_trips: Series,
+    cluster_id: String,
+    /// The highest commit index seen. Different nodes answer, and a follower's index may be lower.
+    commit_index: u64,
+    /// The latest term whose election is accounted for.
+    elected_term: u64,
+    /// When the previous poll finished.
+    polled_at_ms: Option<i64>,
+}
+
+impl History {
+    /// Records the result of a poll. `None` means that no server answered.
+    pub(crate) fn record(&mut self, sample: Option<&StatusSample>, now_ms: i64) {
+        if let Some(status) = sample.map(|sample| &sample.status).filter(|status| status.cluster_id != self.cluster_id)
+        {
+            *self = Self { cluster_id: status.cluster_id.clone(), ..Self::default() };
+        }
+        let before = self.health.take();
+        let health = sample.map_or_else(|| before.clone().unwrap_or_default().offline(), Health::of);
+        match (before.as_ref().map(Health::is_offline), health.is_offline()) {
+            (Some(false), true) => self.log(now_ms, Tone::Bad, "No server answers.".into()),
+            (Some(true), false) => self.log(now_ms, Tone::Good, "The servers answer again.".into()),
+            _ => {}
+        }
+        if let Some(sample) = sample {
+            self.record_outages(before.as_ref(), &health, &sample.status, now_ms);
+            self.record_elections(sample, now_ms);
+            self.record_metrics(sample, now_ms);
+        }
+        self.record_roles(before.as_ref(), &health, now_ms);
+        self.writes.advance_to(now_ms);
+        self.commits.advance_to(now_ms);
+        self.round_trips.advance_to(now_ms);
+        (self.health, self.polled_at_ms) = (Some(health), Some(now_ms));
+    }
+
+    fn log(&mut self, at_ms: i64, tone: Tone, message: String) {
+        let position = self.events.partition_point(|event| event.at_ms <= at_ms);
+        self.events.insert(position, Event { at_ms, tone, message });
+        if self.events.len() > MAX_EVENTS {
+            self.events.remove(0);
+        }
+    }
+
+    fn record_outages(&mut self, before: Option<&Health>, health: &Health, status: &GetStatusResponse, now_ms: i64) {
+        for (server, node) in health.servers.iter().zip(&status.nodes) {
+            let (number, role_before) = (server.number, role_of(server.number, before));
+            if server.is_up() {
+                match self.down_since_ms.remove(&number) {
+                    Some(since_ms) => {
+                        let span = text::span(u64::try_from((now_ms - since_ms) / 1000).unwrap_or(0));
+                        self.log(now_ms, Tone::Good, format!("Server {number} is back after {span}."));
+                    }
+                    None if role_before == Some(Role::Down) => {
+                        self.log(now_ms, Tone::Good, format!("Server {number} is back."));
+                    }
+                    None => {}
+                }
+            } else if role_before != Some(Role::Down) && !self.down_since_ms.contains_key(&number) {
+                // Date the failure to the last contact, so that it is listed before the election that it caused.
+                let last_contact = node.last_contact_ms.and_then(|ms| i64::try_from(ms).ok()).map(|ms| now_ms - ms);
+                let last_seen_up = self.polled_at_ms.filter(|_| role_before.is_some_and(|role| role != Role::Unknown));
+                let Some(since_ms) = last_contact.max(last_seen_up) else { continue };
+                self.down_since_ms.insert(number, since_ms);
+                let role = if role_before == Some(Role::Leader) { ", the leader," } else { "" };
+                self.log(since_ms, Tone::Bad, format!("Server {number}{role} went down."));
+            }
+        }
+    }
+
+    /// Logs the elections that the answering node has witnessed, including those before this program started.
+    fn record_elections(&mut self, sample: &StatusSample, now_ms: i64) {
+        let status = &sample.status;
+        let changes = &status.leadership_changes;
+        let has_leader = |change: &LeadershipChange| change.leader_id != 0;
+        for (at, change) in changes.iter().enumerate().filter(|(_, change)| has_leader(change)) {
+            // The first leader in the list may have been elected long before the node started.
+            let Some(previous) = changes[..at].iter().rposition(has_leader) else { continue };
+            if change.term <= self.elected_term.max(changes[previous].term) {
+                continue;
+            }
+            self.elected_term = change.term;
+            let took = match change.at_ms.saturating_sub(changes[previous + 1].at_ms) {
+                ms @ 1..1_000 => format!(" in {ms} ms"),
+                ms @ 1_000.. => format!(" in {} s", ms / 1000),
+                _ => String::new(),
+            };
+            let at_ms = now_ms.saturating_sub(status.now_ms.saturating_sub(change.at_ms).max(0));
+            self.log(at_ms, Tone::Good, format!("Server {} was elected leader{took}.", change.leader_id));
+        }
+        if let Some(leader) = sample.leader().filter(|_| status.term > self.elected_term) {
+            if self.elected_term > 0 {
+                self.log(now_ms, Tone::Good, format!("Server {leader} was elected leader."));
+            }
+            self.elected_term = status.term;
+        }
+    }
+
+    fn record_metrics(&mut self, sample: &StatusSample, now_ms: i64) {
+        let round_trip_us = u64::try_from(sample.round_trip.as_micros()).unwrap_or(u64::MAX);
+        self.round_trips.record(now_ms, round_trip_us);
+        let Some(own) = &sample.status.self_ else { return };
+        self.commit_index = self.commit_index.max(own.commit_index);
+        self.writes.record(now_ms, self.commit_index);
+        if let Some(us) = own.commit_latency_p50_us {
+            self.commits.record(now_ms, us);
+        }
+    }
+
+    /// Extends each server's timeline. A role that two polls agree on also fills the time between them.
+    fn record_roles(&mut self, before: Option<&Health>, health: &Health, now_ms: i64) {
+        self.roles.retain(|number, _| role_of(*number, Some(health)).is_some());
+        for server in &health.servers {
+            let roles = self.roles.entry(server.number).or_default();
+            let value = match server.role {
+                Role::Leader => timeline::LEADER,
+                Role::Down => timeline::DOWN,
+                Role::Follower | Role::CatchingUp | Role::Spare | Role::Waiting => timeline::FOLLOWER,
+                Role::Unknown => {
+                    roles.advance_to(now_ms);
+                    continue;
+                }
+            };
+            let since_ms = self.polled_at_ms.filter(|_| role_of(server.number, before) == Some(server.role));
+            roles.record_span(since_ms.unwrap_or(now_ms), now_ms, value);
+        }
+    }
+}
+
+fn role_of(number: u64, health: Option<&Health>) -> Option<Role> {
+    health?.servers.iter().find(|server| server.number == number).map(|server| server.role)
+}

@@ -1,0 +1,12 @@
+//! The cluster dashboard of the student and instructor programs: a health indicator in the title line, and a panel that
+//! docks beside any screen.
+//!
+//! `poll` fetches the status, `health` interprets one response, `history` collects the responses, and `panel` draws
+//! them. Users read "server" where operators read "node".
+
+pub(crate) mod health;
+pub(crate) mod history;
+pub(crate) mod panel;
+pub(crate) mod poll;
+#[cfg(test)]
+mod tests;

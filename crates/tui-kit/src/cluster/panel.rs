@@ -1,0 +1,223 @@
+//! Draws the cluster panel: the servers with their timelines, recent events, and graphs of writes and latency.
+
+use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::text::{Line, Span};
+
+use super::health::{Health, Role, Server};
+use super::history::{Event, History};
+use crate::render_context::{Canvas, RenderContext};
+use crate::screen::Tone;
+use crate::text;
+use crate::widgets::graph::{self, Graph, Unit};
+use crate::widgets::timeline;
+
+/// The panel docks at the right if the screen keeps this many columns. Otherwise it docks at the bottom.
+const MIN_SCREEN_WIDTH: u16 = 78;
+/// The rows that a screen has in the smallest supported terminal.
+const MIN_SCREEN_HEIGHT: u16 = 7;
+/// The smallest and largest width of the panel at the right.
+const SIDE_WIDTH: (u16, u16) = (42, 56);
+/// The panel at the right needs this many rows.
+const MIN_SIDE_HEIGHT: u16 = 20;
+/// The smallest and largest height of the panel at the bottom, if the screen can spare the rows.
+const BOTTOM_HEIGHT: (u16, u16) = (9, 13);
+/// The panel at the bottom needs this many columns to show graphs.
+const MIN_WIDTH_FOR_GRAPHS: u16 = 76;
+/// The width of the text before a timeline, such as `● 2 catching up `.
+const LABEL_WIDTH: u16 = 16;
+
+/// Splits the body of the frame into the screen's area and the panel's. The panel's area may be empty.
+pub(crate) fn split(body: Rect, plain: bool) -> (Rect, Rect) {
+    // A screen reader reads whole rows, so plain mode never puts two things side by side.
+    if !plain && body.width >= MIN_SCREEN_WIDTH + SIDE_WIDTH.0 && body.height >= MIN_SIDE_HEIGHT {
+        let width = (body.width / 3).clamp(SIDE_WIDTH.0, SIDE_WIDTH.1);
+        let screen = Rect { width: body.width - width, ..body };
+        return (screen, Rect { x: screen.right(), width, ..body });
+    }
+    let spare = body.height.saturating_sub(MIN_SCREEN_HEIGHT);
+    let height = (body.height / 3).clamp(BOTTOM_HEIGHT.0, BOTTOM_HEIGHT.1).min(spare);
+    let screen = Rect { height: body.height - height, ..body };
+    (screen, Rect { y: screen.bottom(), height, ..body })
+}
+
+/// The panel at one moment.
+pub(crate) struct Panel<'a> {
+    pub(crate) history: &'a History,
+    /// The local time, in which the history is kept.
+    pub(crate) local_ms: i64,
+}
+
+impl Panel<'_> {
+    /// Draws the panel into an area from `split`, or into a single row.
+    pub(crate) fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let Some(health) = &self.history.health else {
+            return canvas.line(area, Line::styled("Waiting for the servers …", canvas.ctx.theme.dim));
+        };
+        if canvas.ctx.plain || area.height < BOTTOM_HEIGHT.0 {
+            self.view_as_text(health, area, canvas);
+        } else if area.height > BOTTOM_HEIGHT.1 {
+            self.view_at_side(health, area, canvas);
+        } else {
+            self.view_at_bottom(health, area, canvas);
+        }
+    }
+
+    fn view_at_side(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let width = area.width - 2;
+        let mut intro: Vec<Line<'_>> = text::wrapped(&health.summary(), width, health.style(ctx)).collect();
+        let is_tall = area.height >= 30;
+        if is_tall && health.voters() > 1 {
+            let (majority, voters) = (health.majority(), health.voters());
+            let rule =
+                format!("The leader copies each change. It is saved once {majority} of {voters} servers have it.");
+            intro.extend(text::wrapped(&rule, width, ctx.theme.dim));
+            intro.push(Line::default());
+        }
+        let graphs = self.graphs();
+        let (graph_count, graph_height) = if is_tall { (3, (area.height / 7).clamp(5, 9)) } else { (2, 4) };
+        let [servers, events, graph_area] = Layout::vertical([
+            Constraint::Length(rows(intro.len() + health.servers.len() + 2)),
+            Constraint::Fill(1),
+            Constraint::Length(graph_count * graph_height),
+        ])
+        .areas(area);
+
+        let inner = canvas.pane(servers, "Servers", false);
+        let [intro_area, server_area] = split_top(inner, rows(intro.len()));
+        canvas.lines(intro_area, intro);
+        self.view_servers(health, server_area, canvas);
+        graph::view_border_label(timeline::legend(ctx), Rect { y: inner.bottom(), ..inner }, canvas);
+
+        let inner = canvas.pane(events, "Events", false);
+        self.view_events(inner, canvas);
+
+        let mut rest = graph_area;
+        for graph in graphs.iter().take(graph_count.into()) {
+            let [top, below] = split_top(rest, graph_height);
+            graph.view(top, canvas);
+            rest = below;
+        }
+    }
+
+    fn view_at_bottom(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let summary: Vec<Line<'_>> = text::wrapped(&health.summary(), area.width, health.style(ctx)).collect();
+        let [summary_area, rest] = split_top(area, rows(summary.len()));
+        canvas.lines(summary_area, summary);
+
+        let graph_width =
+            if area.width >= MIN_WIDTH_FOR_GRAPHS { (area.width - 50).min(area.width * 2 / 5) } else { 0 };
+        let [left, right] = Layout::horizontal([Constraint::Fill(1), Constraint::Length(graph_width)]).areas(rest);
+        let inner = canvas.pane(left, "Servers", false);
+        if inner.width > 38 {
+            graph::view_border_label(timeline::legend(ctx), Rect { y: left.y, ..inner }, canvas);
+        }
+        let [servers, events] = split_top(inner, rows(health.servers.len()));
+        self.view_servers(health, servers, canvas);
+        self.view_events(events, canvas);
+
+        let [writes, round_trips, _] = self.graphs();
+        let [upper, lower] = split_top(right, right.height / 2);
+        let saved_in = self.commit_latency().map(|latency| format!("{latency} each"));
+        writes.view_with_note(&saved_in.unwrap_or_default(), upper, canvas);
+        round_trips.view(lower, canvas);
+    }
+
+    /// Draws the panel as sentences, for screen readers and small terminals.
+    fn view_as_text(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
+        let (ctx, history) = (canvas.ctx, self.history);
+        let servers = health.servers.iter().map(|server| format!("Server {}: {}.", server.number, self.role(server)));
+        let metrics = [
+            history.writes.per_second().last().map(|rate| format!("Writes: {}.", graph::rate(rate))),
+            self.commit_latency().map(|latency| format!("Time to save: {latency}.")),
+            history.round_trips.last().map(|us| format!("Response time: {}.", graph::latency(us))),
+        ];
+        let mut lines: Vec<Line<'_>> = text::wrapped(&health.summary(), area.width, health.style(ctx)).collect();
+        for sentences in [servers.collect::<Vec<_>>(), metrics.into_iter().flatten().collect()] {
+            lines.extend(text::wrapped(&sentences.join(" "), area.width, ctx.theme.text));
+        }
+        let [top, events] = split_top(area, rows(lines.len()));
+        canvas.lines(top, lines);
+        self.view_events(events, canvas);
+    }
+
+    /// Draws a row for each server, with its role and timeline. If rows are short, the last one counts the rest.
+    fn view_servers(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let (all, height) = (health.servers.len(), usize::from(area.height));
+        let shown = if all > height { height.saturating_sub(1) } else { all };
+        let digits = health.servers.iter().map(|server| server.number.to_string().len()).max().unwrap_or(1);
+        let columns = usize::from(area.width.saturating_sub(LABEL_WIDTH)).saturating_sub(digits - 1);
+        let row = |server: &Server| {
+            let style = match server.role {
+                Role::Leader => ctx.theme.accent,
+                Role::Down | Role::Unknown => ctx.theme.bad,
+                _ => ctx.theme.text,
+            };
+            let role = text::pad(&self.role(server), usize::from(LABEL_WIDTH) - 4, "");
+            let mut spans =
+                vec![server.dot(ctx), Span::raw(format!(" {:>digits$} ", server.number)), Span::styled(role, style)];
+            if let Some(roles) = self.history.roles.get(&server.number) {
+                spans.extend(timeline::spans(roles, columns, ctx));
+            }
+            Line::from(spans)
+        };
+        let more = (shown < all).then(|| Line::styled(format!("and {} more", all - shown), ctx.theme.dim));
+        canvas.lines(area, health.servers[..shown].iter().map(row).chain(more));
+    }
+
+    fn role(&self, server: &Server) -> String {
+        match self.history.down_since_ms.get(&server.number) {
+            Some(since_ms) if server.role == Role::Down => timeline::down_for(self.local_ms - since_ms),
+            _ => server.role.label().into(),
+        }
+    }
+
+    /// Draws the newest events that fit, newest first.
+    fn view_events(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        if self.history.events.is_empty() {
+            return canvas.line(area, Line::styled("No failures or elections seen.", ctx.theme.dim));
+        }
+        let events = self.history.events.iter().rev();
+        canvas.lines(area, events.flat_map(|event| self.event_lines(event, area.width, ctx)));
+    }
+
+    fn event_lines(&self, event: &Event, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let time = ctx.time_of_day(ctx.now_ms.saturating_sub(self.local_ms.saturating_sub(event.at_ms)));
+        let style = if event.tone == Tone::Bad { ctx.theme.bad } else { ctx.theme.text };
+        let margin = text::width(&time) + 1;
+        let lines = text::wrap(&event.message, usize::from(width).saturating_sub(margin)).into_iter().enumerate();
+        let line = |(at, line): (usize, String)| {
+            let time = text::pad(if at == 0 { &time } else { "" }, margin, "");
+            Line::from(vec![Span::styled(time, ctx.theme.dim), Span::styled(line, style)])
+        };
+        lines.map(line).collect()
+    }
+
+    fn commit_latency(&self) -> Option<String> {
+        self.history.commits.last().map(graph::latency)
+    }
+
+    /// Returns the graphs, most important first.
+    fn graphs(&self) -> [Graph<'_>; 3] {
+        let history = self.history;
+        let latency = |title, series| Graph { title, series, unit: Unit::Microseconds, min_scale: 10_000 };
+        [
+            Graph { title: "Writes", series: history.writes.per_second(), unit: Unit::PerSecond, min_scale: 10 },
+            latency("Response time", &history.round_trips),
+            latency("Time to save", &history.commits),
+        ]
+    }
+}
+
+/// Splits off the top `height` rows, or all rows if there are fewer.
+fn split_top(area: Rect, height: u16) -> [Rect; 2] {
+    let height = height.min(area.height);
+    [Rect { height, ..area }, Rect { y: area.y + height, height: area.height - height, ..area }]
+}
+
+fn rows(count: usize) -> u16 {
+    u16::try_from(count).unwrap_or(u16::MAX)
+}

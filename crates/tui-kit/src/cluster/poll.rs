@@ -1,0 +1,77 @@
+//! Polls the cluster's status for the dashboard.
+//!
+//! Every running program polls, so a poll is one call on an open connection, and is rare unless the panel is open.
+
+use std::hash::{BuildHasher as _, RandomState};
+use std::time::Duration;
+
+use lectern_client::{Client, Link, StatusProbe, StatusSample};
+use tokio::sync::watch;
+use tokio::time::sleep;
+
+use crate::program::{Feed, Incoming, Program};
+
+/// The average pause while the panel is closed. 10,000 programs make 500 calls a second, spread over all nodes.
+const HEADER_INTERVAL: Duration = Duration::from_secs(20);
+/// The average pause while the panel is closed and there is no leader.
+const OUTAGE_INTERVAL: Duration = Duration::from_secs(8);
+/// The average pause after the connection breaks or recovers.
+const LINK_CHANGE_DELAY: Duration = Duration::from_secs(2);
+/// The shortest pause while the panel is open.
+const PANEL_INTERVAL: Duration = Duration::from_millis(800);
+/// An open panel pauses for this many round trips, so that a crowd of open panels slows down as the leader gets busy.
+const ROUND_TRIPS_PER_PAUSE: u32 = 10;
+
+/// Polls until the program ends, and sends each result to the app. If no cluster is configured yet, starts after the
+/// program's first call.
+pub(crate) async fn run<P: Program>(
+    client: Client,
+    is_configured: bool,
+    mut panel_open: watch::Receiver<bool>,
+    feed: Feed<P>,
+) {
+    let mut link = client.link();
+    if !is_configured && link.wait_for(is_up).await.is_err() {
+        return;
+    }
+    let mut probe = StatusProbe::new(client);
+    loop {
+        let (is_open, was_up) = (*panel_open.borrow_and_update(), !is_down(&link.borrow()));
+        let sample = probe.sample(is_open).await.ok();
+        let pause = pause_after(sample.as_ref(), is_open);
+        feed.send(Incoming::Cluster(sample.map(Box::new))).await;
+        let link_changed = async {
+            let _ = link.wait_for(|link| is_down(link) == was_up).await.is_ok();
+            sleep(jitter(LINK_CHANGE_DELAY)).await;
+        };
+        tokio::select! {
+            () = sleep(pause) => {}
+            () = link_changed => {}
+            changed = panel_open.changed() => if changed.is_err() { return },
+        }
+    }
+}
+
+fn is_up(link: &Link) -> bool {
+    matches!(link, Link::Up { .. })
+}
+
+fn is_down(link: &Link) -> bool {
+    matches!(link, Link::Retrying { .. } | Link::Down { .. })
+}
+
+/// Returns the pause before the next poll.
+pub(super) fn pause_after(sample: Option<&StatusSample>, is_open: bool) -> Duration {
+    match sample {
+        Some(sample) if is_open => (sample.round_trip * ROUND_TRIPS_PER_PAUSE).clamp(PANEL_INTERVAL, OUTAGE_INTERVAL),
+        None if is_open => PANEL_INTERVAL,
+        Some(sample) if sample.leader().is_some() => jitter(HEADER_INTERVAL),
+        _ => jitter(OUTAGE_INTERVAL),
+    }
+}
+
+/// Returns 50 to 150 % of `average` at random, so that programs that saw the same failure don't poll together.
+fn jitter(average: Duration) -> Duration {
+    let percent = u32::try_from(RandomState::new().hash_one(()) % 101).unwrap_or(50);
+    average * (50 + percent) / 100
+}

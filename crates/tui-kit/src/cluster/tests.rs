@@ -1,0 +1,178 @@
+//! Tests of the dashboard's wording, history, polling rate and layout.
+
+use std::time::Duration;
+
+use lectern_client::StatusSample;
+use lectern_proto::v1::{LeadershipChange, Member, MemberStanding, Membership};
+use ratatui::layout::Rect;
+
+use super::health::{Health, Role};
+use super::history::History;
+use super::panel::{self, Panel};
+use super::poll::pause_after;
+use crate::render_context::RenderContext;
+use crate::testkit::{buffer_text, cluster_status, draw};
+use crate::theme::ThemeName;
+use crate::widgets::timeline;
+
+fn messages(history: &History) -> Vec<&str> {
+    history.events.iter().map(|event| event.message.as_str()).collect()
+}
+
+fn change(at_ms: i64, term: u64, leader_id: u64) -> LeadershipChange {
+    LeadershipChange { at_ms, term, leader_id, ..LeadershipChange::default() }
+}
+
+/// Returns the status at `second` of a cluster whose leader, node 1, is down from second 40 to second 54.
+fn during_failover(second: i64) -> StatusSample {
+    let (leader, term) = if second < 40 { (1, 1) } else { (2, 2) };
+    let mut sample = cluster_status(3, leader, if (40..54).contains(&second) { &[1] } else { &[] });
+    let (status, count) = (&mut sample.status, second.unsigned_abs());
+    (status.term, status.now_ms) = (term, second * 1000);
+    let changes = [change(0, 1, 1), change(39_500, 1, 0), change(39_640, 2, 2)];
+    status.leadership_changes = changes.into_iter().filter(|change| change.at_ms <= second * 1000).collect();
+    let own = status.self_.as_mut().unwrap();
+    own.commit_index = (0..=count).map(|at| at * at % 17).sum();
+    own.commit_latency_p50_us = Some(3_000 + count * 370 % 2_000);
+    sample.round_trip = Duration::from_micros(1_000 + count * 730 % 5_000);
+    sample
+}
+
+fn history_until(second: i64) -> History {
+    let mut history = History::default();
+    (0..=second).for_each(|second| history.record(Some(&during_failover(second)), second * 1000));
+    history
+}
+
+fn drawn(history: &History, (width, height): (u16, u16), plain: bool) -> String {
+    let ctx = RenderContext { now_ms: 60_000, ..RenderContext::new(ThemeName::Dark, plain) };
+    let panel = Panel { history, local_ms: 60_000 };
+    buffer_text(&draw(width, height, &ctx, |body, canvas| panel.view(panel::split(body, plain).1, canvas)).0)
+}
+
+#[test]
+fn summary_says_what_a_failure_means() {
+    let summary = |size, leader, down: &[u64]| Health::of(&cluster_status(size, leader, down)).summary();
+    assert_eq!(summary(1, 1, &[]), "The only server is up. One failure stops submissions.");
+    assert_eq!(summary(3, 1, &[]), "All 3 servers are up. Submissions go on if one fails.");
+    assert_eq!(summary(5, 1, &[]), "All 5 servers are up. Submissions go on if 2 fail.");
+    assert_eq!(summary(5, 1, &[2]), "4 of 5 servers are up. Submissions go on if one more fails.");
+    assert_eq!(summary(3, 1, &[2]), "2 of 3 servers are up. One more failure stops submissions.");
+    assert_eq!(summary(3, 0, &[2]), "2 of 3 servers are up. Changes wait until a leader is elected.");
+    assert_eq!(summary(3, 0, &[2, 3]), "1 of 3 servers is up. Nothing can be saved until more are back.");
+}
+
+#[test]
+fn learners_do_not_raise_failure_tolerance() {
+    let mut sample = cluster_status(5, 1, &[2]);
+    let standing = |node| if node > 3 { MemberStanding::Learner } else { MemberStanding::Voter };
+    let member = |node_id| Member { node_id, standing: standing(node_id).into(), ..Member::default() };
+    sample.status.membership = Some(Membership { members: (1..=5).map(member).collect(), ..Membership::default() });
+    let health = Health::of(&sample);
+    assert_eq!(health.summary(), "4 of 5 servers are up. One more failure stops submissions.");
+    assert_eq!(health.servers[4].role, Role::Spare);
+}
+
+/// A frozen process keeps its connections open.
+#[test]
+fn silent_server_is_down() {
+    let mut sample = cluster_status(3, 1, &[]);
+    let silent = Member { node_id: 3, silent_ms: Some(5_000), ..Member::default() };
+    sample.status.membership = Some(Membership { members: vec![silent], ..Membership::default() });
+    assert_eq!(Health::of(&sample).servers[2].role, Role::Down);
+}
+
+#[test]
+fn lagging_server_is_catching_up() {
+    let mut sample = cluster_status(3, 1, &[]);
+    sample.status.self_.as_mut().unwrap().commit_index = 9_000;
+    (sample.status.nodes[1].match_index, sample.status.nodes[2].match_index) = (8_990, 200);
+    let roles: Vec<Role> = Health::of(&sample).servers.iter().map(|server| server.role).collect();
+    assert_eq!(roles, [Role::Leader, Role::Follower, Role::CatchingUp]);
+}
+
+#[test]
+fn failover_is_logged_once_in_order() {
+    let expected = [
+        "Server 1, the leader, went down.",
+        "Server 2 was elected leader in 140 ms.",
+        "Server 1 is back after 15 seconds.",
+    ];
+    assert_eq!(messages(&history_until(70)), expected);
+}
+
+#[test]
+fn earlier_election_is_listed_at_start() {
+    let mut history = History::default();
+    history.record(Some(&during_failover(60)), 500_000);
+    assert_eq!(messages(&history), ["Server 2 was elected leader in 140 ms."]);
+    assert_eq!(history.events[0].at_ms, 500_000 - (60_000 - 39_640));
+}
+
+#[test]
+fn restarted_node_reports_no_election() {
+    let (mut history, mut sample) = (History::default(), cluster_status(3, 2, &[]));
+    sample.status.leadership_changes = vec![change(10, 1, 0), change(20, 1, 2), change(30, 1, 0), change(40, 1, 2)];
+    history.record(Some(&sample), 1_000);
+    assert!(history.events.is_empty());
+}
+
+/// The user's own network may be at fault.
+#[test]
+fn offline_blames_no_server() {
+    let mut history = history_until(10);
+    history.record(None, 14_000);
+    assert_eq!(history.roles[&2].last(), None);
+    history.record(Some(&during_failover(16)), 16_000);
+    assert_eq!(messages(&history), ["No server answers.", "The servers answer again."]);
+}
+
+#[test]
+fn rare_polls_fill_the_timeline() {
+    let mut history = History::default();
+    for second in [0, 20] {
+        history.record(Some(&during_failover(second)), second * 1000);
+    }
+    assert_eq!(history.roles[&1].latest(99).collect::<Vec<_>>(), [Some(timeline::LEADER); 11]);
+}
+
+#[test]
+fn other_cluster_resets_history() {
+    let (mut history, mut other) = (history_until(70), cluster_status(1, 1, &[]));
+    other.status.cluster_id = "other".into();
+    history.record(Some(&other), 71_000);
+    assert_eq!((history.events.len(), history.roles.len()), (0, 1));
+}
+
+#[test]
+fn polls_rarely_unless_panel_is_open() {
+    let mut sample = cluster_status(3, 1, &[]);
+    assert!(pause_after(Some(&sample), false) >= Duration::from_secs(10));
+    assert!(pause_after(Some(&sample), true) <= Duration::from_secs(1));
+    sample.round_trip = Duration::from_millis(400);
+    assert_eq!(pause_after(Some(&sample), true), Duration::from_secs(4), "a busy leader is asked less often");
+}
+
+#[test]
+fn panel_matches_snapshots() {
+    let history = history_until(60);
+    insta::assert_snapshot!("panel_bottom", drawn(&history, (80, 21), false).trim_start_matches('\n'));
+    insta::assert_snapshot!("panel_plain", drawn(&history, (80, 21), true).trim_start_matches('\n'));
+    let side = drawn(&history, (120, 37), false);
+    insta::assert_snapshot!("panel_side", side.lines().map(str::trim_start).collect::<Vec<_>>().join("\n"));
+}
+
+#[test]
+fn panel_fits_any_size() {
+    let mut large = History::default();
+    large.record(Some(&cluster_status(40, 1, &[2])), 0);
+    let histories = [History::default(), history_until(45), large];
+    for (width, height) in [40, 75, 76, 119, 120, 200].into_iter().flat_map(|width| (7..34).map(move |it| (width, it)))
+    {
+        let (screen, panel) = panel::split(Rect::new(0, 0, width, height), false);
+        assert!(screen.height >= 7 && screen.width >= 40 && !screen.intersects(panel), "{width}x{height}");
+        for history in &histories {
+            drawn(history, (width, height), false);
+        }
+    }
+}
