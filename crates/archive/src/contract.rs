@@ -35,6 +35,7 @@ impl Group {
             drop_highest: self.drop_highest,
             never_drop: self.never_drop.clone(),
             bonus: self.bonus,
+            late_rule: None,
         }
     }
 }
@@ -73,6 +74,9 @@ impl Policy {
             late: self.late.as_ref().map(late),
             missing_percent: self.missing,
             late_days: self.late_days,
+            late_rule: None,
+            allowances: Vec::new(),
+            days_off: None,
         }
     }
 }
@@ -137,6 +141,8 @@ impl Assignment {
             tutor_ceiling: self.ceiling()?.into(),
             topics: self.topics.clone(),
             team_set: self.team_set.clone().unwrap_or_default(),
+            late_rule: None,
+            retake: None,
             anonymous_grading: self.anonymous_grading,
             regrades_until_ms: self.regrades_until,
         })

@@ -60,13 +60,13 @@ impl LateRule {
 
 /// Returns how many intervals have started once `after_ms` has elapsed. This is `after_ms / interval_ms`, rounded up,
 /// or 0 if `after_ms` is negative.
-fn started_intervals(after_ms: i64, interval_ms: i64) -> u32 {
+pub(crate) fn started_intervals(after_ms: i64, interval_ms: i64) -> u32 {
     let count = after_ms.div_euclid(interval_ms) + i64::from(after_ms % interval_ms != 0);
     u32::try_from(count.max(0)).unwrap_or(u32::MAX)
 }
 
 /// Returns a percentage of `possible`, rounded half up. The percentage is given in hundredths of a percent.
-fn share(hundredths: i128, possible: i64) -> i128 {
+pub(crate) fn share(hundredths: i128, possible: i64) -> i128 {
     (2 * hundredths * i128::from(possible.max(0)) + HUNDRED_PERCENT) / (2 * HUNDRED_PERCENT)
 }
 

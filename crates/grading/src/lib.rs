@@ -30,12 +30,14 @@
 // The standard grading terms (score, possible, percent) lead to many similar names.
 #![allow(clippy::similar_names)]
 
+pub mod calendar;
 pub mod contract;
 pub mod course;
 pub mod curve;
 pub mod decimal;
 pub mod drops;
 pub mod late;
+pub mod late_rule;
 mod percent;
 pub mod plan;
 pub mod points;

@@ -35,7 +35,7 @@ pub fn create(course: &str, model: &Model) -> FormScreen {
         let request = v1::CreateAssignmentRequest {
             course: slug.clone(),
             slug: form.text("slug"),
-            settings: Some(settings(form, false)?),
+            settings: Some(settings(form, false, None)?),
             attachments_upload_id: String::new(),
         };
         Ok(match (starter(form)?, form.paths("attachments")) {
@@ -71,7 +71,7 @@ pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
         let request = v1::UpdateAssignmentRequest {
             course: assignment.course_slug.clone(),
             assignment: assignment.slug.clone(),
-            settings: Some(settings(form, is_quiz)?),
+            settings: Some(settings(form, is_quiz, assignment.settings.as_ref())?),
             attachments_upload_id: None,
             reason: form.text("reason"),
             revision: assignment.revision,
@@ -225,8 +225,12 @@ pub fn dates(form: &Form) -> Result<[Option<i64>; 3], FieldError> {
 }
 
 /// Reads the assignment settings from the form. A quiz keeps its submission type, since the form for a quiz has no
-/// submission type toggles.
-fn settings(form: &Form, is_quiz: bool) -> Result<v1::AssignmentSettings, FieldError> {
+/// submission type toggles. Settings that the form doesn't show come from `before`.
+fn settings(
+    form: &Form,
+    is_quiz: bool,
+    before: Option<&v1::AssignmentSettings>,
+) -> Result<v1::AssignmentSettings, FieldError> {
     let [unlock_at_ms, due_at_ms, lock_at_ms] = dates(form)?;
     let mut types: Vec<i32> = if is_quiz {
         vec![v1::SubmissionType::Quiz.into()]
@@ -259,5 +263,6 @@ fn settings(form: &Form, is_quiz: bool) -> Result<v1::AssignmentSettings, FieldE
         anonymous_grading: form.toggle("anonymous"),
         regrades_until_ms: form.date("regrades"),
         tutor_ceiling: chosen(form, "tutor", &TUTOR_CEILINGS).into(),
+        ..before.cloned().unwrap_or_default()
     })
 }

@@ -21,7 +21,7 @@ pub fn create(course: &str) -> FormScreen {
         let request = v1::CreateAssignmentGroupRequest {
             course: course.clone(),
             slug: form.text("slug"),
-            settings: Some(parse_settings(form)?),
+            settings: Some(parse_settings(form, v1::AssignmentGroupSettings::default())?),
         };
         Ok(Change::CreateAssignmentGroup(request).into())
     })
@@ -44,7 +44,7 @@ pub fn edit(course: &str, group: &v1::AssignmentGroup, assignments: &[v1::Assign
         let request = v1::UpdateAssignmentGroupRequest {
             course: course.clone(),
             group: before.group_id.clone(),
-            settings: Some(parse_settings(form)?),
+            settings: Some(parse_settings(form, before.settings.clone().unwrap_or_default())?),
             revision: before.revision,
             reason: form.text("reason"),
         };
@@ -101,6 +101,7 @@ pub fn policy(course: &str, response: &v1::GetGradingPolicyResponse) -> FormScre
             late: (deduct > 0).then_some(late),
             missing_percent: parse_percent_field(form, "missing")?,
             late_days: number(form, "days"),
+            ..policy.clone()
         };
         let request = v1::UpdateGradingPolicyRequest {
             course: course.clone(),
@@ -154,7 +155,7 @@ fn slug_of(id: &str, assignments: &[v1::Assignment]) -> String {
     found.map_or_else(|| id.to_owned(), |assignment| assignment.slug.clone())
 }
 
-fn parse_settings(form: &Form) -> Result<v1::AssignmentGroupSettings, FieldError> {
+fn parse_settings(form: &Form, before: v1::AssignmentGroupSettings) -> Result<v1::AssignmentGroupSettings, FieldError> {
     Ok(v1::AssignmentGroupSettings {
         name: form.text("name"),
         weight: parse_percent_field(form, "weight")?.unwrap_or(0),
@@ -162,5 +163,6 @@ fn parse_settings(form: &Form) -> Result<v1::AssignmentGroupSettings, FieldError
         drop_highest: number(form, "highest"),
         never_drop: split_names(&form.text("never")),
         bonus: form.toggle("bonus"),
+        ..before
     })
 }

@@ -62,6 +62,7 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Kept, Deleted, Listed, &[ThreadMessages, Accesses]),
     // Grades and related administrative records. Erasure deletes the feedback.
     (Kept, Deleted, Listed, &[Grades, FinalGrades, Overrides, Announcements, SavedComments]),
+    (Kept, Deleted, Listed, &[StudentAllowances]),
     (Kept, Deleted, Separately, &[Teams]),
     (Kept, Deleted, Derived, &[GradebookRows, RemovedGrades, TeamsByName, TeamsByMember, Topics]),
     (Kept, Deleted, Withheld, &[BulkChanges, BulkGrades, AnonymousNumbers, AnonymousPeople, OutageExtensions]),

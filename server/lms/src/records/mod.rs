@@ -1,6 +1,7 @@
 //! Read-only access to stored records and values derived from them, with one module per subject.
 
 pub(crate) mod account;
+pub(crate) mod allowances;
 pub(crate) mod anonymous;
 pub(crate) mod assigned_grader;
 pub(crate) mod assignment;
@@ -19,6 +20,7 @@ pub(crate) mod final_grade;
 pub(crate) mod grade;
 pub(crate) mod gradebook_rows;
 pub(crate) mod group;
+pub(crate) mod late_rules;
 pub(crate) mod late_work;
 pub(crate) mod lateness;
 pub(crate) mod line_comments;
@@ -37,4 +39,5 @@ pub(crate) mod submission;
 pub(crate) mod team;
 pub(crate) mod team_dates;
 pub(crate) mod term;
+pub(crate) mod time_zone;
 pub(crate) mod upload;

@@ -159,6 +159,7 @@ tables! {
     OpenQuizAttempts = 64: [ASSIGNMENT, USER] => Raw(U32),
     /// Exam attempts in progress. The value is the course id.
     RunningExams = 65: [USER, ASSIGNMENT] => Raw(Text),
+    StudentAllowances = 70: [COURSE, USER] => StudentAllowancesRecord,
     JoinCodes = 150: [COURSE, U32("number")] => JoinCodeRecord,
     JoinCodesByHash = 151: [Secret("code_hash")] => Raw(Key JoinCodes),
     Terms = 152: [Id("term_id")] => TermRecord,

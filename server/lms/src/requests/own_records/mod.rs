@@ -42,6 +42,7 @@ pub(crate) const BY_COURSE_AND_PERSON: &[Table] = &[
     Table::Enrollments,
     Table::FinalGrades,
     Table::Usage,
+    Table::StudentAllowances,
     Table::Learners,
     Table::Skills,
     Table::Practice,

@@ -114,6 +114,12 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
             let record: FinalGradeRecord = decode(table, value)?;
             record.percent.map(|percent| Record::new("final_grade").number("hundredths_of_percent", percent))
         }
+        Table::StudentAllowances => {
+            let record: lectern_proto::internal::v1::StudentAllowancesRecord = decode(table, value)?;
+            let added: u32 = record.extra.iter().map(|extra| extra.units).sum();
+            let paid: u32 = record.payments.iter().map(|payment| payment.units).sum();
+            Some(Record::new("allowances").number("units_added", added).number("units_paid_for_extensions", paid))
+        }
         Table::Usage => Some(Record::new("storage").number("bytes", decode::<UsageRecord>(table, value)?.bytes)),
         Table::Learners => {
             Some(Record::new("learning").number("answers", decode::<LearnerRecord>(table, value)?.answers))

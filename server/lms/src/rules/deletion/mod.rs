@@ -72,8 +72,14 @@ const MORE_OF_ASSIGNMENT: &[Table] = &[
 ];
 /// Additional tables whose keys start with a course id. At feature level [`levels::COMPLETE_DELETION`] and above, their
 /// rows are deleted when the course is deleted.
-const MORE_OF_COURSE: &[Table] =
-    &[Table::Announcements, Table::SavedComments, Table::GraderShares, Table::OutageExtensions, Table::TeamSets];
+const MORE_OF_COURSE: &[Table] = &[
+    Table::Announcements,
+    Table::SavedComments,
+    Table::GraderShares,
+    Table::OutageExtensions,
+    Table::TeamSets,
+    Table::StudentAllowances,
+];
 /// Tables whose keys start with a user id.
 const USER_TABLES: &[Table] = &[
     Table::ItemsSeen,

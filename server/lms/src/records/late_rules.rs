@@ -1,0 +1,40 @@
+//! Reads the late rule of an assignment. `lectern_grading::late_rule` applies it.
+
+use lectern_grading::calendar::Calendar;
+use lectern_grading::late_rule::{self, Rule};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
+use lectern_proto::v1::{GradingPolicy, LateRule};
+
+use crate::records::time_zone;
+use crate::store::keys::key2;
+use crate::store::{Store, StoreExt, StoreResult, tables};
+
+/// Returns a course's calendar. This parses the time zone, so reuse the result for several assignments.
+pub(crate) fn calendar(course: &CourseRecord, policy: &GradingPolicy) -> Calendar {
+    Calendar::new(time_zone::get(&course.time_zone), policy.days_off.as_ref())
+}
+
+/// Returns the late rule of an assignment, else of its group, else of the course.
+pub(crate) fn settings(
+    store: &dyn Store,
+    policy: &GradingPolicy,
+    assignment: &AssignmentRecord,
+) -> StoreResult<LateRule> {
+    let own = assignment.settings.as_ref();
+    let group = match own.filter(|own| own.late_rule.is_none() && !own.group.is_empty()) {
+        Some(own) => store.record(tables::AssignmentGroups, &key2(&assignment.course_id, &own.group))?,
+        None => None,
+    };
+    let group = group.and_then(|record| record.group?.settings);
+    Ok(late_rule::resolve(policy, group.as_ref(), own))
+}
+
+/// Returns an assignment's late rule, ready for pricing.
+pub(crate) fn of(
+    store: &dyn Store,
+    course: &CourseRecord,
+    policy: &GradingPolicy,
+    assignment: &AssignmentRecord,
+) -> StoreResult<Rule> {
+    Ok(Rule { settings: settings(store, policy, assignment)?, calendar: calendar(course, policy) })
+}
