@@ -10,6 +10,7 @@ mod actions;
 mod cli;
 mod commands;
 mod effects;
+mod end_of_term;
 mod grade_drafts;
 mod model;
 mod places;

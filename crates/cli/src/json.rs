@@ -340,7 +340,7 @@ pub fn total(total: Option<&v1::CourseTotal>) -> Value {
     json!({
         "current": percent(total.current), "current_level": string_or_null(&total.current_level),
         "final": percent(total.r#final), "final_level": string_or_null(&total.final_level), "override": percent(total.r#override),
-        "override_revision": total.override_revision,
+        "override_revision": total.override_revision, "override_label": string_or_null(&total.override_label),
     })
 }
 

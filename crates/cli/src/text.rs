@@ -102,6 +102,14 @@ pub fn percent_with_level(percent: Option<i64>, level: &str) -> String {
     if level.is_empty() { percent } else { format!("{percent} ({})", clean(level)) }
 }
 
+/// Formats the final grade as the registrar gets it: `87.5 % (B+)`, or only the label if it was set by name.
+pub fn final_grade(total: &lectern_proto::v1::CourseTotal) -> String {
+    match &*total.override_label {
+        "" => percent_with_level(total.r#override.or(total.r#final), &total.final_level),
+        label => clean(label),
+    }
+}
+
 /// Formats a count with the singular or plural noun: `1 reply`, `2 replies`.
 pub fn count(number: impl TryInto<u64>, one: &str, many: &str) -> String {
     match number.try_into().unwrap_or(u64::MAX) {

@@ -70,6 +70,16 @@ pub fn total(scheme: &Scheme, totals: &Totals, final_override: Option<Percent>) 
         current_level: level(current),
         final_level: level(final_override.or(computed)),
         r#override: final_override.map(|percent| percent.0),
-        override_revision: 0,
+        ..CourseTotal::default()
     }
+}
+
+/// Returns the percentage that the registrar gets. A grade that was set by name, such as Incomplete, has none.
+pub fn final_percent(total: &CourseTotal) -> Option<i64> {
+    total.r#override.or(total.r#final).filter(|_| total.override_label.is_empty())
+}
+
+/// Returns true if an instructor replaced the calculated final grade with a percentage or a label.
+pub fn is_set_by_hand(total: &CourseTotal) -> bool {
+    total.r#override.is_some() || !total.override_label.is_empty()
 }

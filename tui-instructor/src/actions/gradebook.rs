@@ -55,6 +55,33 @@ pub const REGISTRAR: Action = Action::new(
     "registrar",
     "Save the final grades as a CSV file for the registrar, by the students' SIS ids.",
 );
+/// Opens the final grades.
+pub const FINAL_GRADES: Action = Action::new(
+    "final-grades",
+    &["F"],
+    "final grades",
+    "Show the grade that the registrar will get for each student, and what is unfinished.",
+)
+.in_bar();
+/// Posts all hidden grades of the course.
+pub const POST_ALL: Action =
+    Action::new("post-all", &["P"], "post all", "Post the hidden grades of all assignments.").in_bar();
+/// Saves the registrar's file from the final grades screen.
+pub const EXPORT_FINAL_GRADES: Action =
+    Action::new("export-final", &["R"], "registrar", "Save these grades as a CSV file for the registrar.").in_bar();
+/// Sets the selected student's grade from the final grades screen.
+pub const SET_FINAL_GRADE: Action = Action::new(
+    "set-final",
+    &["f"],
+    "set grade",
+    "Set the student's final grade: a percentage, Incomplete, Withdrawn or pass/fail.",
+)
+.in_bar();
+const FINAL_GRADES_GROUP: Group =
+    Group { name: "final-grades", title: "Final grades", actions: &[POST_ALL, SET_FINAL_GRADE, EXPORT_FINAL_GRADES] };
+/// Key bindings for the final grades screen.
+pub const FINAL_GRADES_SCOPE: Scope =
+    Scope { name: "final-grades", title: "Final grades", groups: &[&FINAL_GRADES_GROUP, &LIST] };
 
 const GRADEBOOK: Group = Group {
     name: "gradebook",
@@ -63,6 +90,7 @@ const GRADEBOOK: Group = Group {
         RIGHT,
         LEFT,
         EXPORT,
+        FINAL_GRADES,
         GROUPS,
         STATISTICS,
         OVERRIDE,

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use lectern_cli::args::{AssignmentRef, CourseArg};
+use lectern_cli::args::{AssignmentRef, CourseArg, ScopeArg};
 use lectern_cli::format;
 
 use super::{BulkCommand, ReasonArg};
@@ -54,24 +54,33 @@ pub enum GradeCommand {
     Mark(MarkArgs),
     /// Set a student's final grade instead of the calculated one.
     ///
-    /// The student sees this grade once the course is completed.
+    /// The grade can be a percentage, a label such as I (Incomplete) or W (Withdrawn), or a scheme for this student
+    /// alone, such as "P=70 NP=0" for pass/fail. The registrar gets a label without a percentage. The student sees the
+    /// grade once the course is completed.
     Final {
         /// The course, such as `cs101`.
         course: CourseArg,
         /// Username or id.
         user: String,
-        /// A percentage, such as 90, or `computed` for the calculated one.
+        /// Such as 90, I or "P=70 NP=0"; `calculated` removes it.
+        #[arg(value_name = "GRADE")]
         percent: String,
+        /// Take a number as a label, such as the grade 1.3.
+        #[arg(long)]
+        label: bool,
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// Post grades, so that students see them.
     Post {
-        /// The assignment, such as `cs101/hw3`.
-        assignment: AssignmentRef,
+        /// The assignment, such as `cs101/hw3`, or the course with --all.
+        assignment: ScopeArg,
         /// Usernames or ids; by default everyone.
         users: Vec<String>,
+        /// Post the grades of all of the course's assignments.
+        #[arg(long, conflicts_with = "users")]
+        all: bool,
     },
     /// Hide posted grades.
     Hide {

@@ -34,9 +34,17 @@ pub enum GradebookCommand {
         #[command(flatten)]
         force: ForceArg,
     },
+    /// Show the grades that the registrar will get, and unfinished work.
+    ///
+    /// Warns of hidden grades, ungraded work, open extensions and work that counts for nothing. `grade post COURSE
+    /// --all` posts the hidden grades.
+    Final {
+        /// The course, such as `cs101`.
+        course: CourseArg,
+    },
     /// Export final grades for the registrar.
     ///
-    /// The file has a row for each student, with their SIS id.
+    /// The file has a row for each student, with their SIS id. The warnings are those of `gradebook final`.
     Registrar {
         /// The course, such as `cs101`.
         course: CourseArg,

@@ -5,7 +5,7 @@ use lectern_cli::{Result, Session, course, input, json, text};
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::{retention, unfinished, whole_course};
+use super::{final_grades, retention, whole_course};
 use crate::cli::{CourseCommand, CreateCourseArgs, UpdateCourseArgs};
 
 pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
@@ -15,7 +15,8 @@ pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
         CourseCommand::Publish { course } => set_state(&course, v1::CourseState::Available, session).await,
         CourseCommand::Unpublish { course } => set_state(&course, v1::CourseState::Unpublished, session).await,
         CourseCommand::Complete { course } => {
-            unfinished::warn(&course, session).await?;
+            final_grades::wait(&course, session).await?;
+            final_grades::warn(&course, session).await?;
             set_state(&course, v1::CourseState::Completed, session).await
         }
         CourseCommand::Delete { course, with_work, preview, yes } => {

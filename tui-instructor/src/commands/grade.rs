@@ -2,13 +2,12 @@
 
 use std::path::PathBuf;
 
-use lectern_cli::args::{AssignmentRef, CourseArg};
-use lectern_cli::text::percent_with_level;
-use lectern_cli::{Error, Result, Session, format, input, json, text};
+use lectern_cli::args::{AssignmentRef, ScopeArg};
+use lectern_cli::{Error, Result, Session, input, json, text};
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::{curve, gradebook, rubric, submission, team_work};
+use super::{curve, final_grades, rubric, submission, team_work};
 use crate::cli::GradeCommand;
 
 pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
@@ -47,10 +46,19 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
             Ok(())
         }
         GradeCommand::Mark(args) => rubric::mark(args, session).await,
-        GradeCommand::Final { course, user, percent, reason } => {
-            set_final(&course, user, &percent, reason.reason, session).await
+        GradeCommand::Final { course, user, percent, label, reason } => {
+            let grade = final_grades::parse_grade(&percent, label).map_err(Error::usage)?;
+            final_grades::set(&course, v1::SetFinalGradeRequest { user, reason: reason.reason, ..grade }, session).await
         }
-        GradeCommand::Post { assignment, users } => post(&assignment, users, false, session).await,
+        GradeCommand::Post { assignment: ScopeArg { course, assignment }, users, all } => {
+            match (assignment.is_empty(), all) {
+                (true, true) => final_grades::post_all(&course, session).await,
+                (true, false) => Err(Error::usage(format!(
+                    "name an assignment, such as {course}/hw1, or add --all to post all grades of the course"
+                ))),
+                (false, _) => post(&AssignmentRef { course, assignment }, users, false, session).await,
+            }
+        }
         GradeCommand::Hide { assignment, users } => post(&assignment, users, true, session).await,
     }
 }
@@ -105,41 +113,6 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     };
     let (score, possible) = (text::points(grade.score), text::points(grade.points_possible));
     format!("{user}: {score} of {possible}{late} ({shown}){above}.")
-}
-
-/// Overrides a student's final grade, or removes the override if `percent` is `computed`. The change is based on the
-/// current revision in the gradebook.
-async fn set_final(course: &CourseArg, user: String, percent: &str, reason: String, session: &Session) -> Result<()> {
-    let percent = match percent {
-        "computed" => None,
-        typed => Some(format::parse_percent(typed).map_err(Error::usage)?),
-    };
-    let book = gradebook::fetch_all(course, session).await?;
-    let is_student = |row: &&v1::GradebookRow| {
-        let student = row.student.clone().unwrap_or_default();
-        student.user_id == user || student.username.eq_ignore_ascii_case(&user)
-    };
-    let total = book.rows.iter().find(is_student).and_then(|row| row.total.clone()).unwrap_or_default();
-    let request = v1::SetFinalGradeRequest {
-        course: course.to_string(),
-        user: user.clone(),
-        percent,
-        base_revision: total.override_revision,
-        reason,
-    };
-    let total = session.call(request).await?.total.unwrap_or_default();
-    session.show(json!({ "total": json::total(Some(&total)) }), || {
-        let computed = format::percent(total.r#final);
-        match total.r#override {
-            Some(_) => {
-                format!(
-                    "{user}: {} (calculated: {computed}).",
-                    percent_with_level(total.r#override, &total.final_level)
-                )
-            }
-            None => format!("{user}: {}, as calculated.", percent_with_level(total.r#final, &total.final_level)),
-        }
-    })
 }
 
 async fn post(assignment: &AssignmentRef, users: Vec<String>, hide: bool, session: &Session) -> Result<()> {

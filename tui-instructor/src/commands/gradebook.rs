@@ -10,24 +10,27 @@ use lectern_grading::Percent;
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::unfinished;
+use super::final_grades;
 use crate::cli::GradebookCommand;
 
 pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
     match command {
         GradebookCommand::Show { course } => show(&course, session).await,
+        GradebookCommand::Final { course } => final_grades::show(&course, session).await,
         GradebookCommand::Statistics { scope } => statistics(&scope, session).await,
         GradebookCommand::Export { course, output, force } => {
             session.require_token()?;
             let destination = transfer::output_destination(output.as_deref(), force)?;
+            final_grades::wait(&course, session).await?;
             let csv = session.client().export_gradebook(&course.to_string()).await?;
             write(&csv, destination, output.as_deref(), force, session)
         }
         GradebookCommand::Registrar { course, output, without_others, force } => {
             let destination = transfer::output_destination(output.as_deref(), force)?;
             let request = v1::GetFinalGradesRequest { course: course.to_string(), without_others };
+            final_grades::wait(&course, session).await?;
             let csv = session.call(request).await?.csv;
-            unfinished::warn(&course, session).await?;
+            final_grades::warn(&course, session).await?;
             write(&csv, destination, output.as_deref(), force, session)
         }
     }
@@ -46,7 +49,11 @@ pub async fn fetch_all(course: &CourseArg, session: &Session) -> Result<v1::GetG
             continue;
         }
         book.rows.append(&mut page.rows);
-        (book.columns, book.groups, book.next_page_token) = (page.columns, page.groups, page.next_page_token);
+        book = v1::GetGradebookResponse {
+            rows: book.rows,
+            recalculating: book.recalculating || page.recalculating,
+            ..page
+        };
         if book.next_page_token.is_empty() {
             return Ok(book);
         }
@@ -84,7 +91,7 @@ async fn show(course: &CourseArg, session: &Session) -> Result<()> {
             line.extend(row.groups.iter().take(groups.len()).map(group_percent));
             let total = row.total.clone().unwrap_or_default();
             line.push(text::percent_with_level(total.current, &total.current_level));
-            line.push(text::percent_with_level(total.r#override.or(total.r#final), &total.final_level));
+            line.push(text::final_grade(&total));
             line
         });
         text::table(&head, lines, "This course has no students yet.")

@@ -15,6 +15,7 @@ use lectern_tui_kit::shared::{call_with_key, check_auth};
 use super::{Env, Message};
 use crate::commands::whole_course::{self, CopyOptions};
 use crate::commands::{grade_file, quiz, registrar};
+use crate::end_of_term::{self, Posted};
 use crate::model::AssignmentRef;
 use crate::program::Instructor;
 
@@ -79,6 +80,8 @@ macro_rules! changes {
             },
             /// Copies a course for another term.
             CopyCourse(CopyOptions),
+            /// Posts the hidden grades of all assignments in the course with this slug.
+            PostAll(String),
             /// Imports the rosters of several courses.
             ImportRosters(Vec<v1::ImportRosterRequest>),
             /// Imports grades from a file that may also excuse students.
@@ -99,6 +102,8 @@ macro_rules! changes {
             SetTests(Vec<&'static str>),
             /// A course was copied. Contains the new course's slug.
             CopyCourse(String),
+            /// A course's hidden grades were posted.
+            PostAll(Posted),
         }
 
         /// Makes a change on the cluster, after uploading any local files that the change needs.
@@ -147,6 +152,9 @@ macro_rules! changes {
                     };
                     check_auth(grade_file::excuse(&course, &excuses, session).await, reply).await?;
                     Made::ChangeGrades(changed)
+                }
+                Change::PostAll(course) => {
+                    Made::PostAll(check_auth(end_of_term::post_all(&course, session).await, reply).await?)
                 }
                 Change::ImportRosters(rosters) => {
                     Made::ImportRoster(check_auth(registrar::import(rosters, session).await, reply).await?)

@@ -17,6 +17,7 @@ use crate::commands::grade_file;
 use crate::commands::item::{self, first_line};
 use crate::commands::registrar::{self, RosterImportOptions, RosterImportPlan};
 use crate::commands::whole_course;
+use crate::end_of_term::{self, Report};
 use crate::grade_drafts::Drafts;
 use crate::model::line_comments::LineRef;
 use crate::model::{AssignmentRef, WorkRef};
@@ -383,10 +384,16 @@ reads! {
         };
         list_all(session, request, reply).await?
     }
-    /// Final grades of a course for the registrar, as the bytes of a CSV file.
-    FinalGrades(course: String) => Vec<u8> {
-        let request = v1::GetFinalGradesRequest { course, without_others: false };
-        call(session, request, reply).await?.csv
+    /// Final grades of a course for the registrar, as the bytes of a CSV file, and a warning of unfinished work.
+    FinalGrades(course: String) => (Vec<u8>, Option<String>) {
+        check_auth(end_of_term::wait_for_recalculation(&course, session, || {}).await, reply).await?;
+        let request = v1::GetFinalGradesRequest { course: course.clone(), without_others: false };
+        let csv = call(session, request, reply).await?.csv;
+        (csv, check_auth(end_of_term::fetch(&course, session).await, reply).await?.summary(" "))
+    }
+    /// Each student's final grade in a course, and the unfinished work.
+    EndOfTerm(course: String) => Report {
+        check_auth(end_of_term::fetch(&course, session).await, reply).await?
     }
 }
 

@@ -10,8 +10,8 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::course::{CourseScreen, Section};
 use super::fields::{Choice, changed, choice, chosen, name_confirmation};
+use super::final_grades::FinalGradesScreen;
 use super::form::{FieldError, FormAction, FormScreen};
-use crate::commands::unfinished;
 use crate::commands::whole_course::CopyOptions;
 use crate::effects::{Change, ImportFiles, Made, Message, Read};
 use crate::model::Model;
@@ -149,11 +149,10 @@ pub fn edit(course: &v1::Course) -> FormScreen {
     .on_success(move |made, cx| {
         if let Made::UpdateCourse(v1::UpdateCourseResponse { course: Some(course) }) = made {
             cx.model.cache.courses.insert(course.slug.clone(), course.clone());
-            let just_completed = course.state() == v1::CourseState::Completed && state != v1::CourseState::Completed;
-            let assignments = cx.model.cache.assignments.get(&course.slug).filter(|_| just_completed);
-            let at_home = cx.model.home_course(&course.slug);
-            let unfinished = assignments.and_then(|all| unfinished::summary(all, at_home)).unwrap_or_default();
-            cx.toast(Tone::Good, format!("The settings of {} are saved. {unfinished}", course.slug).trim_end());
+            cx.toast(Tone::Good, format!("The settings of {} are saved.", course.slug));
+            if course.state() == v1::CourseState::Completed && state != v1::CourseState::Completed {
+                cx.push(FinalGradesScreen::new(&course.slug));
+            }
         }
     });
     match describe_storage(course) {

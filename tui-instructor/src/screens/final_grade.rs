@@ -7,44 +7,69 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::fields::reason;
 use super::form::{FieldError, FormScreen};
-use crate::effects::{Change, Message, Read};
+use crate::commands::policy::{format_levels, parse_levels};
+use crate::effects::{Change, Made, Message, Read};
 
-/// Builds the form that overrides the calculated final grade of the student in `row`.
+/// Builds the form that overrides a student's calculated final grade.
 ///
-/// `page_token` identifies the gradebook page that contains the row. That page is reloaded after a conflict.
-pub fn form(course: &str, row: &v1::GradebookRow, page_token: &str) -> FormScreen {
-    let total = row.total.clone().unwrap_or_default();
-    let student = row.student.clone().unwrap_or_default();
+/// `reload` reads the student's total again after a conflict. It is a gradebook page or the end-of-term report.
+pub fn form(course: &str, student: v1::PersonRef, total: &v1::CourseTotal, reload: Read) -> FormScreen {
     let computed = total.r#final.map_or_else(|| "nothing yet".into(), |percent| format::percent(Some(percent)));
     let form = Form::new([
         Field::text("percent", "Final (%)")
             .value(&total.r#override.map(percent_number).unwrap_or_default())
-            .hint("such as 90; empty: as computed")
-            .check(|typed| parse_percent(typed).map(|_| ())),
+            .hint("such as 90")
+            .check(|typed| parse_percent(typed).map(drop)),
+        Field::text("label", "Grade").value(&total.override_label).hint("such as I (Incomplete) or W (Withdrawn)"),
+        Field::text("scheme", "Own scheme")
+            .value(&format_levels(&total.override_levels))
+            .hint("such as P=70 NP=0 for pass/fail")
+            .check(|typed| parse_levels(typed).map(drop)),
         reason().required(),
     ]);
-    let (course, user, name) = (course.to_owned(), student.username, student.name);
-    let (course_slug, student_id, page_token) = (course.clone(), student.user_id, page_token.to_owned());
-    let read = Read::Gradebook(course.clone(), page_token.clone());
-    FormScreen::new(format!("Final grade of {name}"), "this", form, move |form| {
-        let percent = match &*form.text("percent") {
-            "" => None,
-            typed => Some(parse_percent(typed).map_err(|message| FieldError { field: "percent", message })?),
-        };
-        let request = v1::SetFinalGradeRequest {
-            course: course.clone(),
-            user: user.clone(),
-            percent,
-            base_revision: total.override_revision,
-            reason: form.text("reason"),
-        };
-        Ok(Change::SetFinalGrade(request).into())
+    let request = v1::SetFinalGradeRequest {
+        course: course.to_owned(),
+        user: student.username.clone(),
+        base_revision: total.override_revision,
+        ..Default::default()
+    };
+    let course = course.to_owned();
+    FormScreen::new(format!("Final grade of {}", student.name), "this", form, move |form| {
+        Ok(Change::SetFinalGrade(read_grade(form, request.clone())?).into())
     })
-    .on_conflict(read, move |message, _, _| {
-        let Message::Gradebook(Ok(page)) = message else { return None };
-        let is_same_student = |row: &&v1::GradebookRow| row.student.as_ref().is_some_and(|it| it.user_id == student_id);
-        page.rows.iter().find(is_same_student).map(|row| self::form(&course_slug, row, &page_token))
+    .on_conflict(reload.clone(), move |message, _, _| {
+        let total = total_of(&student.user_id, message)?;
+        Some(self::form(&course, student.clone(), total, reload.clone()))
     })
-    .note(format!("Computed: {computed}. The student sees a set grade once the course is completed."))
-    .on_success(|_, cx| cx.toast(Tone::Good, "Final grade saved."))
+    .note(format!("Computed: {computed}. Fill in one of the first three, or none for the calculated grade."))
+    .note("The student sees a set grade once the course is completed.")
+    .on_success(|made, cx| {
+        let Made::SetFinalGrade(response) = made else { return };
+        let grade = lectern_cli::text::final_grade(&response.total.clone().unwrap_or_default());
+        cx.toast(Tone::Good, format!("Final grade saved: {grade}"));
+    })
+}
+
+fn read_grade(form: &Form, request: v1::SetFinalGradeRequest) -> Result<v1::SetFinalGradeRequest, FieldError> {
+    if let Some(field) = ["percent", "label", "scheme"].into_iter().filter(|name| !form.text(name).is_empty()).nth(1) {
+        return Err(FieldError { field, message: "Fill in only one of the first three.".into() });
+    }
+    let percent = match &*form.text("percent") {
+        "" => None,
+        typed => Some(parse_percent(typed).map_err(|message| FieldError { field: "percent", message })?),
+    };
+    let levels = parse_levels(&form.text("scheme")).map_err(|message| FieldError { field: "scheme", message })?;
+    Ok(v1::SetFinalGradeRequest { percent, label: form.text("label"), levels, reason: form.text("reason"), ..request })
+}
+
+fn total_of<'m>(user_id: &str, message: &'m Message) -> Option<&'m v1::CourseTotal> {
+    match message {
+        Message::Gradebook(Ok(page)) => {
+            page.rows.iter().find(|row| row.student.as_ref().is_some_and(|it| it.user_id == user_id))?.total.as_ref()
+        }
+        Message::EndOfTerm(Ok(report)) => {
+            report.students.iter().find(|student| student.person.user_id == user_id).map(|student| &student.total)
+        }
+        _ => None,
+    }
 }

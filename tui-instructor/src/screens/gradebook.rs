@@ -15,7 +15,7 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::bulk::ChangesScreen;
-use super::form::FormScreen;
+use super::final_grades::{self, FinalGradesScreen};
 use super::grading::GradingScreen;
 use super::grid::{Grid, GridColumn, GridRow};
 use super::groups::Groups;
@@ -23,10 +23,10 @@ use super::listing::screen_of;
 use super::statistics::StatisticsScreen;
 use super::{bulk, final_grade, form, overrides};
 use crate::actions::{
-    self, CHANGES, CURVE, EXPORT, FINAL_GRADE, GROUPS, IMPORT_GRADES, OVERRIDE, REGISTRAR, STATISTICS,
+    self, CHANGES, CURVE, EXPORT, FINAL_GRADE, FINAL_GRADES, GROUPS, IMPORT_GRADES, OVERRIDE, REGISTRAR, STATISTICS,
 };
-use crate::commands::unfinished;
 use crate::effects::{Effect, Message, Read};
+use crate::end_of_term;
 use crate::model::{AssignmentRef, Model, names};
 use crate::program::{Cx, Instructor};
 use pages::{Pages, Reload};
@@ -43,8 +43,6 @@ pub struct GradebookSection {
     requested_page: usize,
     reading: Remote<()>,
     exporting: Option<RequestId>,
-    /// True if the current export is the final grades for the registrar.
-    for_registrar: bool,
     /// The short names of assignments that don't count towards the course grade. If groups are weighted, these are the
     /// assignments without a group.
     uncounted: Vec<String>,
@@ -63,22 +61,9 @@ impl GradebookSection {
             requested_page: 0,
             reading: Remote::default(),
             exporting: None,
-            for_registrar: false,
             uncounted: Vec::new(),
             extension_lookup: overrides::ExtensionLoader::default(),
         }
-    }
-
-    /// Builds the form that asks where to save an export. For the registrar's export, the form warns about ungraded
-    /// work and about assignments that don't count towards the course grade.
-    fn save_as(&self, bytes: Vec<u8>, model: &Model) -> FormScreen {
-        let (title, name) = if self.for_registrar { ("final grades", "final") } else { ("gradebook", "gradebook") };
-        let form = form::save_as(&format!("Save the {title}"), &format!("{name}-{}.csv", self.course), bytes);
-        let assignments = model.cache.assignments.get(&self.course).filter(|_| self.for_registrar);
-        let unfinished = assignments.and_then(|all| unfinished::summary(all, model.home_course(&self.course)));
-        let uncounted = self.uncounted_warning().filter(|_| self.for_registrar);
-        let warnings: Vec<String> = unfinished.into_iter().chain(uncounted).collect();
-        form.warning((!warnings.is_empty()).then(|| warnings.join(" ")))
     }
 
     fn uncounted_warning(&self) -> Option<String> {
@@ -118,7 +103,7 @@ impl GradebookSection {
         }
         let all_rows = columns_changed.then(|| self.pages.reset());
         let old_rows = self.pages.mark_loaded(self.requested_page, page.rows.len(), &page.next_page_token);
-        self.uncounted = uncounted(&page);
+        self.uncounted = end_of_term::uncounted_slugs(&page);
         (self.columns, self.group_count) = (page.columns, page.groups.len());
         self.grid.set_columns(columns);
         self.grid.replace(all_rows.unwrap_or(old_rows), page.rows);
@@ -164,17 +149,6 @@ impl GradebookSection {
     }
 }
 
-/// Returns the short names of assignments that don't count towards the course grade. If groups are weighted, these are
-/// the assignments without a group.
-fn uncounted(page: &v1::GetGradebookResponse) -> Vec<String> {
-    if !page.groups.iter().any(|group| group.settings.as_ref().is_some_and(|it| it.weight > 0)) {
-        return Vec::new();
-    }
-    let is_ungrouped =
-        |column: &&v1::GradebookColumn| page.groups.iter().all(|group| group.group_id != column.group_id);
-    page.columns.iter().filter(is_ungrouped).map(|column| text::clean(&column.slug)).collect()
-}
-
 impl Screen<Instructor> for GradebookSection {
     fn scope(&self) -> &'static Scope {
         &actions::GRADEBOOK_SCOPE
@@ -214,16 +188,9 @@ impl Screen<Instructor> for GradebookSection {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
             OPEN => self.open_grading(cx),
-            EXPORT => {
-                self.exporting = Some(cx.request(Effect::Read(Read::GradebookCsv(self.course.clone()))));
-                self.for_registrar = false;
-            }
-            REGISTRAR => {
-                // Reload the assignments before fetching the file, so that the warning about ungraded work is up to
-                // date.
-                self.exporting = Some(cx.request(Effect::Read(Read::Assignments(self.course.clone()))));
-                self.for_registrar = true;
-            }
+            EXPORT => self.exporting = Some(cx.request(Effect::Read(Read::GradebookCsv(self.course.clone())))),
+            REGISTRAR => self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone())))),
+            FINAL_GRADES => cx.push(FinalGradesScreen::new(&self.course)),
             IMPORT_GRADES => cx.push(bulk::import(&self.course)),
             CHANGES => cx.push(ChangesScreen::new(&self.course)),
             CURVE => {
@@ -238,7 +205,10 @@ impl Screen<Instructor> for GradebookSection {
             FINAL_GRADE => {
                 if let Some(row) = self.grid.selected() {
                     let index = self.grid.rows().iter().position(|it| it.key() == row.key()).unwrap_or(0);
-                    cx.push(final_grade::form(&self.course, row, self.pages.token_of(index)));
+                    let (student, total) =
+                        (row.student.clone().unwrap_or_default(), row.total.clone().unwrap_or_default());
+                    let reload = Read::Gradebook(self.course.clone(), self.pages.token_of(index).to_owned());
+                    cx.push(final_grade::form(&self.course, student, &total, reload));
                 }
             }
             REFRESH => self.expire(Reload::Now, cx),
@@ -283,22 +253,18 @@ impl Screen<Instructor> for GradebookSection {
                 }
             }
             Message::Overrides(result) => self.extension_lookup.finish(request, result, cx),
-            Message::Assignments(result) if self.exporting == Some(request) => match result {
-                Ok(assignments) => {
-                    cx.model.cache.assignments.insert(self.course.clone(), assignments);
-                    self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone()))));
-                }
-                Err(failure) => {
-                    self.exporting = None;
-                    cx.toast(Tone::Bad, failure.sentence());
-                }
-            },
-            Message::GradebookCsv(result) | Message::FinalGrades(result) if self.exporting == Some(request) => {
+            Message::GradebookCsv(result) if self.exporting == Some(request) => {
                 self.exporting = None;
                 match result {
-                    Ok(bytes) => cx.push(self.save_as(bytes, cx.model)),
+                    Ok(bytes) => {
+                        cx.push(form::save_as("Save the gradebook", &format!("gradebook-{}.csv", self.course), bytes));
+                    }
                     Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
                 }
+            }
+            Message::FinalGrades(result) if self.exporting == Some(request) => {
+                self.exporting = None;
+                final_grades::save(&self.course, result, cx);
             }
             _ => {}
         }

@@ -16,6 +16,7 @@ pub mod courses;
 mod detail;
 mod fields;
 mod final_grade;
+mod final_grades;
 mod form;
 mod gradebook;
 mod graders;

@@ -3,6 +3,7 @@
 
 mod attempts;
 pub mod fake;
+mod final_grades;
 mod flows;
 mod grading;
 mod guide;

@@ -109,6 +109,11 @@ fn renders_question_bank_forms() {
 }
 
 #[test]
+fn renders_final_grades() {
+    snapshot_states("final_grades", "enter 6 F");
+}
+
+#[test]
 fn renders_topics() {
     snapshot_states("topics", "enter t");
 }

@@ -189,10 +189,10 @@ fn shows_notice_when_weights_are_scaled() {
 #[test]
 fn export_of_final_grades_warns_about_ungraded_work() {
     let (mut program, mut fake) = start_and_press("enter 6 R");
-    program.assert_shows("Not graded or not posted yet: hw1 (18");
+    program.assert_shows("Not graded or not posted yet: hw1 (4 to grade");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("Saved as final-cs101.csv");
-    program.assert_shows("hw1 (18");
+    program.assert_shows("hw1 (4 to grade");
 }
 
 #[test]

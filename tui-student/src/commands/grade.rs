@@ -61,8 +61,8 @@ fn group_lines(groups: &[v1::AssignmentGroup], totals: &[v1::GroupTotal]) -> Vec
 
 fn total_line(total: &v1::CourseTotal) -> String {
     let current = text::percent_with_level(total.current, &total.current_level);
-    if total.r#override.is_some() {
-        return format!("Final grade: {}.", text::percent_with_level(total.r#override, &total.final_level));
+    if lectern_grading::contract::is_set_by_hand(total) {
+        return format!("Final grade: {}.", text::final_grade(total));
     }
     let final_grade = text::percent_with_level(total.r#final, &total.final_level);
     format!("Current grade: {current}. Final grade: {final_grade} if everything else gets 0.")

@@ -238,8 +238,8 @@ fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &Render
 /// Formats the course total, such as `Current grade 87.5 % (B+)` and `Final grade 43 % (F) with missing work as 0`.
 fn total_facts(total: &v1::CourseTotal, is_what_if: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
     let theme = ctx.theme;
-    if total.r#override.is_some() {
-        let grade = lectern_cli::text::percent_with_level(total.r#override, &total.final_level);
+    if lectern_grading::contract::is_set_by_hand(total) {
+        let grade = lectern_cli::text::final_grade(total);
         return vec![Line::from(vec![Span::styled("Final grade ", theme.dim), Span::styled(grade, theme.title)])];
     }
     let Some(current) = total.current else {

@@ -7,7 +7,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, FinalGradeRecord};
 use lectern_proto::v1::{AssignmentGroup, CourseTotal, GradingPolicy, GroupTotal};
 
 use crate::records::assignment::{self, points_possible};
-use crate::records::{group, policy};
+use crate::records::{final_grade, group, policy};
 use crate::store::Store;
 use crate::store::refusal::Result;
 
@@ -48,7 +48,7 @@ impl Ledger {
     pub(crate) fn total(&self, totals: &Totals, final_override: Option<FinalGradeRecord>) -> CourseTotal {
         let final_override = final_override.unwrap_or_default();
         let total = contract::total(&self.scheme, totals, final_override.percent.map(Percent));
-        CourseTotal { override_revision: final_override.revision, ..total }
+        final_grade::relabel(total, final_override)
     }
 }
 

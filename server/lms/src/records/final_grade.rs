@@ -1,7 +1,7 @@
 //! Final grades that the staff set by hand.
 
 use lectern_proto::internal::v1::FinalGradeRecord;
-use lectern_proto::v1::CourseState;
+use lectern_proto::v1::{CourseState, CourseTotal, GradingLevel};
 
 use crate::access::actor::CourseAccess;
 use crate::store::keys::{key1, key2};
@@ -13,11 +13,35 @@ pub(crate) fn read(store: &dyn Store, course_id: &str, user_id: &str) -> StoreRe
     store.record(tables::FinalGrades, &key2(course_id, user_id))
 }
 
+/// Returns true unless the record only holds the revision of a removed grade.
+pub(crate) fn is_set(record: &FinalGradeRecord) -> bool {
+    record.percent.is_some() || !record.label.is_empty() || !record.levels.is_empty()
+}
+
+/// Replaces the calculated grades in `total` with the record's label or scheme, if it has one.
+pub(crate) fn relabel(mut total: CourseTotal, record: FinalGradeRecord) -> CourseTotal {
+    if !record.label.is_empty() {
+        total.final_level.clone_from(&record.label);
+    } else if !record.levels.is_empty() {
+        let name = |percent: Option<i64>| {
+            let reached = |level: &&GradingLevel| percent.is_some_and(|percent| level.from <= percent);
+            record.levels.iter().find(reached).map(|level| level.name.clone()).unwrap_or_default()
+        };
+        (total.current_level, total.final_level) = (name(total.current), name(total.r#final));
+    }
+    CourseTotal {
+        override_revision: record.revision,
+        override_label: record.label,
+        override_levels: record.levels,
+        ..total
+    }
+}
+
 /// Returns whether any student in the course has a final grade that was set by hand.
 pub(crate) fn any_set(store: &dyn Store, course_id: &str) -> Result<bool> {
     let mut found = false;
     paging::each(store, tables::FinalGrades, &key1(course_id), usize::MAX, |record| {
-        found |= record.percent.is_some();
+        found |= is_set(&record);
         Ok(())
     })?;
     Ok(found)

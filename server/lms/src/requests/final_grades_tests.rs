@@ -15,6 +15,7 @@ fn set(class: &mut Class, who: &str, percent: Option<i64>, base_revision: u64) -
         percent,
         base_revision,
         reason: "oral exam".into(),
+        ..Default::default()
     };
     let response: RunResult<v1::SetFinalGradeResponse> = class.world.run(who, Body::SetFinalGrade(request));
     response.map(|response| response.total.unwrap())
@@ -72,4 +73,66 @@ fn course_with_override_cannot_be_deleted() {
     assert_eq!(try_delete(&mut class).unwrap_err(), "WRONG_STATE");
     set(&mut class, "ines", None, 1).unwrap();
     assert_eq!(try_delete(&mut class), Ok(()));
+}
+
+/// Gives ada 5 of 10 points, then sets her final grade.
+fn set_first(class: &mut Class, request: v1::SetFinalGradeRequest) -> RunResult<v1::CourseTotal> {
+    class.assignment("hw1", 10, |settings| settings.post_manually = false);
+    let (course, user) = ("cs101".to_owned(), "ada".to_owned());
+    let grade = v1::SetGradeRequest {
+        course: course.clone(),
+        assignment: "hw1".into(),
+        user: user.clone(),
+        score: 5 * POINT,
+        ..Default::default()
+    };
+    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
+    let request = v1::SetFinalGradeRequest { course, user, ..request };
+    let response: RunResult<v1::SetFinalGradeResponse> = class.world.run("ines", Body::SetFinalGrade(request));
+    response.map(|response| response.total.unwrap())
+}
+
+fn label(label: &str) -> v1::SetFinalGradeRequest {
+    v1::SetFinalGradeRequest { label: label.into(), ..Default::default() }
+}
+
+fn pass_from(from: i64) -> v1::SetFinalGradeRequest {
+    let level = |name: &str, from| v1::GradingLevel { name: name.into(), from };
+    v1::SetFinalGradeRequest { levels: vec![level("P", from), level("NP", 0)], ..Default::default() }
+}
+
+#[test]
+fn label_replaces_grade_and_percentage() {
+    let mut class = Class::new();
+    let total = set_first(&mut class, label("I")).unwrap();
+    assert_eq!(gradebook::final_cells(&total), ["", "I"]);
+    assert_eq!(student_total(&class).final_level, "");
+    class.set_course_state(CourseState::Completed);
+    assert_eq!(student_total(&class).final_level, "I");
+
+    class.set_course_state(CourseState::Available);
+    assert_eq!(gradebook::final_cells(&set(&mut class, "ines", None, 1).unwrap()), ["50.00", ""]);
+}
+
+#[test]
+fn own_scheme_gives_pass_or_fail() {
+    for (from, expected) in [(5_000, "P"), (5_001, "NP")] {
+        let total = set_first(&mut Class::new(), pass_from(from)).unwrap();
+        assert_eq!(gradebook::final_cells(&total), ["50.00", expected]);
+    }
+}
+
+#[test]
+fn rejects_invalid_grades() {
+    let both = v1::SetFinalGradeRequest { percent: Some(0), ..label("I") };
+    for request in [both, label(" "), label("a\nb"), label(&"x".repeat(21)), pass_from(0)] {
+        assert_eq!(set_first(&mut Class::new(), request.clone()).unwrap_err(), "INVALID_ARGUMENT", "{request:?}");
+    }
+}
+
+#[test]
+fn labels_need_their_level() {
+    for request in [label("I"), pass_from(5_000)] {
+        assert_eq!(levels::required_level(&Body::SetFinalGrade(request)), levels::FINAL_LABELS);
+    }
 }

@@ -25,9 +25,11 @@
 //! Spreadsheets treat text that starts with `=`, `+`, `-`, `@`, a tab or a carriage return as a formula. Such cells are
 //! prefixed with an apostrophe, so that a student's name can't run as a formula in the instructor's spreadsheet.
 
+mod open_work;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_grading::{Mark, Percent, points};
+use lectern_grading::{Mark, Percent, contract, points};
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseTotal, GradebookCell, GradebookColumn, GradebookRow, OverrideSettings, PersonRef};
 
@@ -70,6 +72,7 @@ pub fn get_gradebook(view: &View<'_>, request: &v1::GetGradebookRequest) -> Resu
         columns: gradebook.columns(),
         rows,
         next_page_token,
+        recalculating: false,
         groups: gradebook.ledger.groups,
     })
 }
@@ -245,6 +248,7 @@ impl<'a> Gradebook<'a> {
         let marks = marks(&self.ledger, &row);
         let totals = self.ledger.totals(&marks);
         let mut cells = Vec::with_capacity(self.columns.len());
+        let open = self.open_work(enrollment, &row)?;
         for (index, column) in self.columns.iter().enumerate() {
             let assignment = &self.ledger.assignments[index];
             let cell = row.cell(assignment.number);
@@ -282,6 +286,9 @@ impl<'a> Gradebook<'a> {
             final_possible,
             groups: self.ledger.group_totals(&totals),
             total: Some(self.ledger.total(&totals, final_override)),
+            is_final: open.not_due.is_empty() || self.access.course.state() == v1::CourseState::Completed,
+            not_due: open.not_due,
+            open_extensions: open.extensions,
         })
     }
 
@@ -317,19 +324,30 @@ impl<'a> Gradebook<'a> {
         if column.uploading.contains(&enrollment.user_id) {
             return Ok(false);
         }
-        if !column.overrides.is_empty() && !settings.team_set.is_empty() {
-            let dates = dates::effective(self.view.store, &self.access.course, assignment, &enrollment.user_id)?;
-            return Ok(dates.is_missing(settings, self.view.now_ms));
+        Ok(self.dates(column, assignment, enrollment)?.is_missing(settings, self.view.now_ms))
+    }
+
+    /// Returns a student's dates for an assignment. Reads from the store only if an extension may apply.
+    fn dates(
+        &self,
+        column: &Column,
+        assignment: &AssignmentRecord,
+        enrollment: &EnrollmentRecord,
+    ) -> Result<EffectiveDates> {
+        if column.overrides.is_empty() {
+            return Ok(column.dates);
+        }
+        if assignment.settings.as_ref().is_some_and(|settings| !settings.team_set.is_empty()) {
+            return Ok(dates::effective(self.view.store, &self.access.course, assignment, &enrollment.user_id)?);
         }
         let extension_for = |id: &str| column.overrides.get(id).copied();
         let sections: Vec<OverrideSettings> = sections::ids(enrollment).filter_map(|id| extension_for(id)).collect();
         let own = extension_for(&enrollment.user_id);
         if own.is_none() && sections.is_empty() {
-            return Ok(column.dates.is_missing(settings, self.view.now_ms));
+            return Ok(column.dates);
         }
         let merged = extension::merged(own.unwrap_or_default(), extension::merge_sections(sections));
-        let dates = dates::with_override(self.view.store, &self.access.course, assignment, &merged)?;
-        Ok(dates.is_missing(settings, self.view.now_ms))
+        Ok(dates::with_override(self.view.store, &self.access.course, assignment, &merged)?)
     }
 }
 
@@ -351,9 +369,10 @@ pub(crate) fn section_names(row: &GradebookRow) -> String {
 }
 
 /// Returns two cells: the final percentage, and the matching grade in the grading scheme (e.g. a letter). An override
-/// takes precedence over the calculated percentage.
+/// takes precedence over the calculated percentage. A grade that was set by name, such as Incomplete, has no
+/// percentage.
 pub(crate) fn final_cells(total: &CourseTotal) -> [String; 2] {
-    [percent_cell(total.r#override.or(total.r#final)), text_cell(&total.final_level)]
+    [percent_cell(contract::final_percent(total)), text_cell(&total.final_level)]
 }
 
 fn percent_cell(percent: Option<i64>) -> String {

@@ -70,7 +70,8 @@ pub(crate) fn update_grading_policy(
     Ok(v1::UpdateGradingPolicyResponse { policy: after.policy, revision: after.revision })
 }
 
-fn check_scheme(policy: &GradingPolicy) -> Result<()> {
+/// Refuses if the policy's levels are not a valid grading scheme.
+pub(crate) fn check_scheme(policy: &GradingPolicy) -> Result<()> {
     for level in &policy.levels {
         validate::line("level", &level.name)?;
     }

@@ -62,6 +62,8 @@ const EXEMPT: &[(&str, &str)] = &[
     ("ImportRosterRequest.partial", "an option of the action"),
     ("ImportTeamsRequest.partial", "an option of the action"),
     ("ImportUsersRequest.partial", "an option of the action"),
+    ("SetFinalGradeRequest.label", "a percentage is meant to replace it"),
+    ("SetFinalGradeRequest.levels", "a percentage is meant to replace it"),
     ("UpdateCourseRequest.with_work", "an option of the action"),
     ("UpdateEnrollmentRequest.more_sections", "the handler asks `is_unknown`"),
 ];

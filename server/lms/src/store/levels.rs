@@ -68,6 +68,8 @@ pub const ATTEMPT_LOCK: u32 = 10;
 pub const EXTRA_TIME_ADDS_UP: u32 = 10;
 /// From this level, a similarity case is visible only to staff who can see both students.
 pub const PRIVATE_CASES: u32 = 10;
+/// From this level, a final grade can be a label such as Incomplete, or come from the student's own scheme.
+pub const FINAL_LABELS: u32 = 10;
 /// From this level, runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
 /// The highest level that this release supports.
@@ -85,6 +87,7 @@ pub fn required_level(body: &Body) -> u32 {
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
+        Body::SetFinalGrade(request) if !request.label.is_empty() || !request.levels.is_empty() => FINAL_LABELS,
         Body::ChooseAttempt(request) if !request.user.is_empty() => ATTEMPT_LOCK,
         Body::LeaseChecks(request) if request.pause.is_some() => RUNNER_PAUSES,
         _ if uses_typed_answers(body) => TYPED_ANSWERS,

@@ -51,6 +51,9 @@ impl GridRow for v1::GradebookRow {
         let total = self.total.clone().unwrap_or_default();
         match column_kind(self, column) {
             ColumnKind::Current => percent_cell(self.value(column), &total.current_level),
+            ColumnKind::Final if !total.override_label.is_empty() => {
+                GridCell { text: text::clean(&total.override_label), kind: CellKind::Plain }
+            }
             ColumnKind::Final => percent_cell(self.value(column), &total.final_level),
             ColumnKind::Group(_) => percent_cell(self.value(column), ""),
             ColumnKind::Assignment(at) => self.cells.get(at).map(assignment_cell).unwrap_or_default(),
@@ -93,10 +96,12 @@ fn column_kind(row: &v1::GradebookRow, column: usize) -> ColumnKind {
     }
 }
 
-/// Returns true if every assignment in the row is scored, excused or missing. Until then, the final grade is too low,
-/// because it counts future work as 0.
+/// Returns true if no work is still to come. Until then, the final grade is too low, because it counts future work as
+/// 0. Servers before 0.3 don't set `is_final`, so the cells are checked too.
 fn is_final(row: &v1::GradebookRow) -> bool {
-    row.cells.iter().all(|cell| cell.score.is_some() || cell.excused || cell.missing)
+    row.is_final
+        || row.total.as_ref().is_some_and(|total| !total.override_label.is_empty())
+        || row.cells.iter().all(|cell| cell.score.is_some() || cell.excused || cell.missing)
 }
 
 /// Formats a percentage, followed by its letter grade if `level` isn't empty.

@@ -257,6 +257,7 @@ pub(super) fn gradebook(students: usize, page_token: &str) -> v1::GetGradebookRe
         next_page_token: if next < students { next.to_string() } else { String::new() },
         groups: vec![policy().groups.swap_remove(0)],
         columns,
+        ..Default::default()
     }
 }
 

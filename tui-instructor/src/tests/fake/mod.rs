@@ -20,6 +20,7 @@ use data::{
 };
 
 use crate::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
+use crate::end_of_term::{Posted, Report, Sources};
 use crate::grade_drafts::Drafts;
 use crate::model::WorkRef;
 use teams::{team_sets, teams};
@@ -227,9 +228,18 @@ impl Fake {
             Read::Preview(_) => Message::Preview(Ok(roster_preview())),
             Read::Regrades(_) => Message::Regrades(Ok(if busy { regrades() } else { Vec::new() })),
             Read::GradeChanges(_) => Message::GradeChanges(Ok(if busy { grade_changes() } else { Vec::new() })),
-            Read::FinalGrades(_) => Message::FinalGrades(Ok(b"sis_user_id\n".to_vec())),
+            Read::FinalGrades(_) => Message::FinalGrades(Ok((b"sis_user_id\n".to_vec(), self.report().summary(" ")))),
+            Read::EndOfTerm(_) => Message::EndOfTerm(Ok(if busy { self.report() } else { Report::default() })),
         };
         vec![message]
+    }
+
+    fn report(&self) -> Report {
+        let mut book = gradebook(self.students, "");
+        for row in &mut book.rows {
+            row.sis_user_id = "s1".into();
+        }
+        Sources { book: &book, assignments: &assignments(), home: home(true).courses.first() }.report()
     }
 
     /// Returns the message for a student's attempt, followed by one message for each of its files.
@@ -358,6 +368,7 @@ fn change_result(change: &Change) -> Made {
             Made::UpdateAssignment(v1::UpdateAssignmentResponse { assignment: assignments().pop() })
         }
         Change::DeleteAssignment(_) => Made::DeleteAssignment(v1::DeleteAssignmentResponse::default()),
+        Change::PostAll(_) => Made::PostAll(Posted { changed: 3, skipped: Vec::new() }),
         Change::PostGrades(_) => Made::PostGrades(v1::PostGradesResponse { changed: 1 }),
         Change::ChangeGrades(_) | Change::ImportGrades { .. } => {
             Made::ChangeGrades(v1::ChangeGradesResponse { changed: 18, change_id: "b9".into(), ..Default::default() })

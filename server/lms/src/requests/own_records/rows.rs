@@ -112,7 +112,7 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
         // Students see a final grade once the course is completed.
         Table::FinalGrades if scope.course.state() == CourseState::Completed => {
             let record: FinalGradeRecord = decode(table, value)?;
-            record.percent.map(|percent| Record::new("final_grade").number("hundredths_of_percent", percent))
+            final_grade(&record)
         }
         Table::StudentAllowances => {
             let record: lectern_proto::internal::v1::StudentAllowancesRecord = decode(table, value)?;
@@ -173,6 +173,18 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
         }
         _ => None,
     })
+}
+
+fn final_grade(record: &FinalGradeRecord) -> Option<Record> {
+    let exported = Record::new("final_grade");
+    let level =
+        |level: &lectern_proto::v1::GradingLevel| format!("{}={}", level.name, lectern_grading::Percent(level.from));
+    match record.percent {
+        Some(percent) => Some(exported.number("hundredths_of_percent", percent)),
+        None if !record.label.is_empty() => Some(exported.text("label", &*record.label)),
+        None if record.levels.is_empty() => None,
+        None => Some(exported.text("scheme", record.levels.iter().map(level).collect::<Vec<_>>().join(" "))),
+    }
 }
 
 fn enrollment(view: &View<'_>, enrollment: &EnrollmentRecord) -> Result<Record> {

@@ -66,6 +66,8 @@ refusals! {
     feedback_without_score() InvalidArgument: "there is no score yet", "give a score with the feedback";
     other_feedback_files() InvalidArgument: "the upload has other files than the feedback names", "upload them again";
     bad_final_grade() InvalidArgument: "a final grade must be from 0 to 1000 %";
+    several_final_grades() InvalidArgument: "a final grade is a percentage, a label or a scheme", "give only one";
+    long_final_label(max) InvalidArgument: "a final grade can have at most {max} characters";
     gradebook_changed() StaleRevision: "the assignments changed during the export", "export the gradebook again";
     sections_tell_names(slug) WrongState: "`{slug}` is graded anonymously, and a section would show who is who",
         "divide the work evenly";

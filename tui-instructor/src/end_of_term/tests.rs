@@ -1,0 +1,114 @@
+use v1::GradebookCell as Cell;
+
+use super::*;
+
+fn posted() -> Cell {
+    Cell { score: Some(9), posted: true, ..Cell::default() }
+}
+
+/// Returns a gradebook with one assignment, in which ada has the given cell and bob has a posted grade.
+fn book(cell: Cell) -> v1::GetGradebookResponse {
+    let row = |username: &str, cell| v1::GradebookRow {
+        student: Some(v1::PersonRef { username: username.into(), ..Default::default() }),
+        sis_user_id: "s1".into(),
+        cells: vec![cell],
+        ..Default::default()
+    };
+    let (assignment_id, slug) = ("a1".into(), "exam".into());
+    v1::GetGradebookResponse {
+        columns: vec![v1::GradebookColumn { assignment_id, slug, points_possible: 10, ..Default::default() }],
+        rows: vec![row("ada", cell), row("bob", posted())],
+        ..Default::default()
+    }
+}
+
+fn summary(book: &v1::GetGradebookResponse) -> String {
+    Sources { book, assignments: &[], home: None }.report().summary(" ").unwrap_or_default()
+}
+
+#[test]
+fn warns_of_unfinished_cells() {
+    for (cell, expected) in [
+        (Cell { needs_grading: true, ..Cell::default() }, "1 to grade"),
+        (Cell::default(), "1 without a grade"),
+        (Cell { posted: false, ..posted() }, "1 hidden"),
+    ] {
+        assert_eq!(summary(&book(cell)), format!("Not graded or not posted yet: exam ({expected})."));
+        assert_eq!(summary(&book(Cell { excused: true, ..cell })), "", "excused, {expected}");
+    }
+    assert_eq!(summary(&book(posted())), "");
+}
+
+#[test]
+fn warns_of_work_that_nobody_did() {
+    let missing = Cell { missing: true, ..Cell::default() };
+    let mut book = book(missing);
+    assert_eq!(summary(&book), "");
+    book.rows[1].cells = vec![missing];
+    assert_eq!(summary(&book), "Not graded or not posted yet: exam (2 without a grade).");
+}
+
+#[test]
+fn names_students_with_time_left() {
+    let mut book = book(Cell::default());
+    book.rows[0].not_due = vec![0];
+    assert_eq!(summary(&book), "Not due yet, and counted as 0: exam (ada).");
+    book.rows[0].open_extensions = vec![v1::OpenExtension { column: 0, until_ms: None }];
+    assert_eq!(summary(&book), "Open extensions: ada (exam without a date).");
+}
+
+#[test]
+fn withdrawn_student_needs_no_grades() {
+    let mut book = book(Cell::default());
+    book.rows[0].total = Some(v1::CourseTotal { override_label: "W".into(), current: Some(1), ..Default::default() });
+    assert_eq!(summary(&book), "");
+}
+
+#[test]
+fn warns_if_final_letter_differs() {
+    let mut book = book(Cell { missing: true, ..Cell::default() });
+    let total = |final_level: &str| v1::CourseTotal {
+        current: Some(8_800),
+        r#final: Some(8_100),
+        current_level: "B+".into(),
+        final_level: final_level.into(),
+        ..Default::default()
+    };
+    (book.rows[0].total, book.rows[1].total) = (Some(total("B-")), Some(total("B+")));
+    assert!(summary(&book).ends_with("the current one: ada (B- instead of B+)."), "{}", summary(&book));
+}
+
+#[test]
+fn warns_of_work_that_counts_for_nothing() {
+    let group = |slug: &str, weight| v1::AssignmentGroup {
+        group_id: slug.into(),
+        slug: slug.into(),
+        settings: Some(v1::AssignmentGroupSettings { weight, ..Default::default() }),
+        ..Default::default()
+    };
+    let mut book = v1::GetGradebookResponse { groups: vec![group("labs", 0), group("exams", 100)], ..book(posted()) };
+    assert_eq!(summary(&book), "Not counted in the grade: exam (in no group).");
+    book.columns[0].group_id = "labs".into();
+    assert_eq!(summary(&book), "Not counted in the grade: exam (group labs has no weight).");
+    book.columns[0].group_id = "exams".into();
+    assert_eq!(summary(&book), "");
+}
+
+#[test]
+fn counts_what_the_gradebook_leaves_out() {
+    let assignment = |id: &str, published| v1::Assignment {
+        assignment_id: id.into(),
+        slug: "old".into(),
+        settings: Some(v1::AssignmentSettings { published, ..Default::default() }),
+        counts: Some(v1::AssignmentCounts { graded: 2, needs_grading: 1, ..Default::default() }),
+        ..Default::default()
+    };
+    let home = v1::HomeCourse { open_regrades: 2, pending_extension_requests: 1, ..Default::default() };
+    let book = book(Cell { hidden: true, ..Cell::default() });
+    let assignments = [assignment("a1", true), assignment("a2", false)];
+    let report = Sources { book: &book, assignments: &assignments, home: Some(&home) }.report();
+    let expected = "Not graded or not posted yet: exam (1 to grade, 2 hidden). \
+                    Not counted in the grade: old (not published). \
+                    Not decided yet: 2 regrade requests, 1 late-work request.";
+    assert_eq!((report.summary(" ").as_deref(), report.hidden), (Some(expected), 2));
+}

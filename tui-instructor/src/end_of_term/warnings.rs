@@ -1,0 +1,152 @@
+//! The warnings about a course's unfinished work.
+
+use lectern_cli::{format, text};
+use lectern_grading::contract;
+use lectern_proto::v1;
+
+use super::{Sources, Unfinished, hidden_grades};
+
+/// The number of students or assignments that a warning names. The rest are counted.
+const MAX_NAMED: usize = 8;
+
+/// One kind of unfinished work.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Warning {
+    /// A stable name for scripts, such as `open_extensions`.
+    pub kind: &'static str,
+    /// A sentence that names the students or assignments.
+    pub message: String,
+}
+
+/// Returns all warnings, the most serious first.
+pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
+    let recalculating = sources.book.recalculating.then(|| Warning {
+        kind: "recalculating",
+        message: "Grades are being recalculated after a change of rules.".into(),
+    });
+    let lists = [
+        ("open_extensions", "Open extensions", open_extensions(sources)),
+        ("not_graded_or_posted", "Not graded or not posted yet", not_graded_or_posted(sources)),
+        ("not_due", "Not due yet, and counted as 0", not_due(sources)),
+        ("not_counted", "Not counted in the grade", not_counted(sources)),
+        ("undecided", "Not decided yet", undecided(sources.home)),
+        (
+            "differs",
+            "Work without a score counts as 0, so the final grade differs from the current one",
+            differences(sources.book),
+        ),
+    ];
+    let lists = lists.into_iter().filter(|(.., items)| !items.is_empty());
+    let lists = lists.map(|(kind, heading, items)| Warning { kind, message: format!("{heading}: {}.", join(&items)) });
+    recalculating.into_iter().chain(lists).collect()
+}
+
+fn join(items: &[String]) -> String {
+    match items.split_at_checked(MAX_NAMED) {
+        Some((named, rest)) if !rest.is_empty() => format!("{} and {} more", named.join(", "), rest.len()),
+        _ => items.join(", "),
+    }
+}
+
+fn username(row: &v1::GradebookRow) -> &str {
+    row.student.as_ref().map_or("", |student| &student.username)
+}
+
+fn open_extensions(sources: &Sources<'_>) -> Vec<String> {
+    let describe = |row: &v1::GradebookRow| {
+        let extensions: Vec<String> = row.open_extensions.iter().map(|it| sources.describe_extension(it)).collect();
+        format!("{} ({})", username(row), extensions.join(", "))
+    };
+    sources.book.rows.iter().filter(|row| !row.open_extensions.is_empty()).map(describe).collect()
+}
+
+/// Counts the students whose work in a column is in the given state.
+fn count(sources: &Sources<'_>, index: usize, kind: Unfinished) -> usize {
+    sources.book.rows.iter().filter(|row| sources.unfinished(row, index) == Some(kind)).count()
+}
+
+fn not_graded_or_posted(sources: &Sources<'_>) -> Vec<String> {
+    let describe = |(index, column): (usize, &v1::GradebookColumn)| {
+        let count = |kind| count(sources, index, kind);
+        let cells = || sources.book.rows.iter().filter_map(|row| row.cells.get(index));
+        let assignment = sources.assignments.iter().find(|it| it.assignment_id == column.assignment_id);
+        let counts = match assignment.filter(|_| cells().any(|cell| cell.hidden)) {
+            Some(it) => [it.counts.unwrap_or_default().needs_grading as usize, 0, hidden_grades(it) as usize],
+            // If nobody has done the work, the assignment is probably a leftover.
+            None if cells().all(|cell| cell.score.is_none() && !cell.needs_grading) => {
+                [0, count(Unfinished::NoGrade) + count(Unfinished::Missing), 0]
+            }
+            None => [Unfinished::ToGrade, Unfinished::NoGrade, Unfinished::Hidden].map(count),
+        };
+        let parts = counts.into_iter().zip(["to grade", "without a grade", "hidden"]).filter(|(count, _)| *count > 0);
+        let parts: Vec<String> = parts.map(|(count, label)| format!("{count} {label}")).collect();
+        (!parts.is_empty()).then(|| format!("{} ({})", column.slug, parts.join(", ")))
+    };
+    sources.book.columns.iter().enumerate().filter_map(describe).collect()
+}
+
+fn not_due(sources: &Sources<'_>) -> Vec<String> {
+    let describe = |(index, column): (usize, &v1::GradebookColumn)| {
+        let rows = sources.book.rows.iter().filter(|row| sources.unfinished(row, index) == Some(Unfinished::NotDue));
+        let usernames: Vec<&str> = rows.map(username).collect();
+        match usernames.len() {
+            0 => None,
+            1..=3 => Some(format!("{} ({})", column.slug, usernames.join(", "))),
+            count => Some(format!("{} ({count} students)", column.slug)),
+        }
+    };
+    sources.book.columns.iter().enumerate().filter_map(describe).collect()
+}
+
+/// Returns the slugs of the assignments that are in no group although groups have weights.
+pub fn uncounted_slugs(book: &v1::GetGradebookResponse) -> Vec<String> {
+    unweighted(book).filter(|(_, group)| group.is_none()).map(|(column, _)| text::clean(&column.slug)).collect()
+}
+
+/// Returns the assignments without a weight in a course that has weights, each with its group.
+fn unweighted(
+    book: &v1::GetGradebookResponse,
+) -> impl Iterator<Item = (&v1::GradebookColumn, Option<&v1::AssignmentGroup>)> {
+    let has_weight = |group: &v1::AssignmentGroup| group.settings.as_ref().is_some_and(|it| it.weight > 0);
+    let is_weighted = book.groups.iter().any(has_weight);
+    let columns = book.columns.iter().map(|it| (it, book.groups.iter().find(|group| group.group_id == it.group_id)));
+    columns.filter(move |(_, group)| is_weighted && !group.is_some_and(has_weight))
+}
+
+fn not_counted(sources: &Sources<'_>) -> Vec<String> {
+    let unweighted = unweighted(sources.book).filter(|(column, _)| column.points_possible > 0);
+    let unweighted = unweighted.map(|(column, group)| match group {
+        Some(group) => format!("{} (group {} has no weight)", column.slug, group.slug),
+        None => format!("{} (in no group)", column.slug),
+    });
+    let unpublished = sources.assignments.iter().filter(|it| {
+        it.settings.as_ref().is_some_and(|settings| !settings.published)
+            && it.counts.is_some_and(|counts| counts.graded + counts.needs_grading > 0)
+    });
+    unweighted.chain(unpublished.map(|it| format!("{} (not published)", it.slug))).collect()
+}
+
+/// Lists the open requests. Once the course is completed, they can no longer be decided.
+fn undecided(course: Option<&v1::HomeCourse>) -> Vec<String> {
+    let Some(course) = course else { return Vec::new() };
+    let requests = [
+        (course.open_regrades, "regrade request", "regrade requests"),
+        (course.pending_extension_requests, "late-work request", "late-work requests"),
+    ];
+    let open = requests.into_iter().filter(|(count, ..)| *count > 0);
+    open.map(|(count, one, many)| text::count(count, one, many)).collect()
+}
+
+/// Lists the students whose final grade is not their current grade. Compares percentages if there are no letters.
+fn differences(book: &v1::GetGradebookResponse) -> Vec<String> {
+    let describe = |row: &v1::GradebookRow| {
+        let total = row.total.as_ref().filter(|total| total.current.is_some() && !contract::is_set_by_hand(total))?;
+        let (current, r#final) = if total.final_level.is_empty() {
+            (format::percent(total.current), format::percent(total.r#final))
+        } else {
+            (text::clean(&total.current_level), text::clean(&total.final_level))
+        };
+        (current != r#final).then(|| format!("{} ({} instead of {current})", username(row), r#final))
+    };
+    book.rows.iter().filter_map(describe).collect()
+}

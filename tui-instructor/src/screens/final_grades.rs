@@ -1,0 +1,200 @@
+//! The final grades screen: the grade that the registrar will get for each student, and the unfinished work.
+
+use lectern_cli::text::{final_grade, percent_with_level};
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::confirmed_change::ConfirmedChange;
+use lectern_tui_kit::program::{Change as Changed, concerns};
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::{final_grade, form};
+use crate::actions::{self, EXPORT_FINAL_GRADES, POST_ALL, SET_FINAL_GRADE};
+use crate::effects::{Change, Effect, Made, Message, Read};
+use crate::end_of_term::{Report, Student};
+use crate::model::{Model, names};
+use crate::program::{Cx, Instructor};
+
+/// Lists a course's final grades below the warnings about unfinished work.
+pub struct FinalGradesScreen {
+    course: String,
+    list: List<Student, Report>,
+    posting: ConfirmedChange<Change>,
+    exporting: Option<RequestId>,
+}
+
+impl FinalGradesScreen {
+    /// Creates the screen for the course with the given slug.
+    pub fn new(course: &str) -> Self {
+        let key = |student: &Student| student.person.username.clone();
+        let table = Table::new(columns(), key, "This course has no students yet.");
+        let list = List::with_rows(table, "the final grades", |report: &Report| {
+            let mut students = report.students.clone();
+            names::disambiguate(students.iter_mut().map(|student| &mut student.person));
+            students
+        });
+        Self { course: course.to_owned(), list, posting: ConfirmedChange::default(), exporting: None }
+    }
+
+    fn load(&mut self, cx: &mut Cx<'_>) {
+        self.list.ask(cx, Effect::Read(Read::EndOfTerm(self.course.clone())));
+    }
+
+    fn hidden_grades(&self) -> u32 {
+        self.list.value().map_or(0, |report| report.hidden)
+    }
+}
+
+/// Opens the form that saves the registrar's file, or reports why there is no file.
+pub fn save(course: &str, result: Result<(Vec<u8>, Option<String>), Failure>, cx: &mut Cx<'_>) {
+    match result {
+        Ok((bytes, warning)) => {
+            cx.push(form::save_as("Save the final grades", &format!("final-{course}.csv"), bytes).warning(warning));
+        }
+        Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
+    }
+}
+
+impl Screen<Instructor> for FinalGradesScreen {
+    fn scope(&self) -> &'static Scope {
+        &actions::FINAL_GRADES_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "final grades".into()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        match *action {
+            POST_ALL if self.posting.is_under_way() => Some("The grades are being posted.".into()),
+            POST_ALL if self.hidden_grades() == 0 => Some("No grades are hidden.".into()),
+            OPEN | SET_FINAL_GRADE if self.list.selected().is_none() => Some("No student is selected.".into()),
+            EXPORT_FINAL_GRADES if self.exporting.is_some() => Some("The export is being fetched.".into()),
+            _ => None,
+        }
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match *action {
+            POST_ALL => {
+                let question = Confirm {
+                    question: format!("Post {} in {}?", text::count(self.hidden_grades(), "hidden grade"), self.course),
+                    consequence: "Students see them at once.".into(),
+                    yes: "post all".into(),
+                };
+                self.posting.ask(question, Change::PostAll(self.course.clone()), cx);
+            }
+            OPEN | SET_FINAL_GRADE => {
+                if let Some(student) = self.list.selected() {
+                    let reload = Read::EndOfTerm(self.course.clone());
+                    cx.push(final_grade::form(&self.course, student.person.clone(), &student.total, reload));
+                }
+            }
+            EXPORT_FINAL_GRADES => {
+                self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone()))));
+            }
+            REFRESH => self.load(cx),
+            _ => return self.list.act(action),
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.list)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.list)
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        self.posting.confirmed(request, cx);
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        match message {
+            Message::EndOfTerm(result) => {
+                self.list.finish(request, result);
+                if self.list.is_stale() {
+                    self.load(cx);
+                }
+            }
+            Message::Changed(result) => {
+                if let Some(Made::PostAll(posted)) = self.posting.finish(request, result, cx).map(|made| *made) {
+                    cx.toast(if posted.skipped.is_empty() { Tone::Good } else { Tone::Bad }, posted.describe());
+                    self.load(cx);
+                }
+            }
+            Message::FinalGrades(result) if self.exporting == Some(request) => {
+                self.exporting = None;
+                save(&self.course, result, cx);
+            }
+            _ => {}
+        }
+    }
+
+    fn changed(&mut self, change: &Changed, cx: &mut Cx<'_>) {
+        use v1::EventKind::{Assignment, Enrollment, Grade, Grading, Submission};
+        if concerns(change, cx.model.course_id(&self.course), &[Assignment, Enrollment, Grade, Grading, Submission]) {
+            self.load(cx);
+        }
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, "Final grades, as the registrar gets them", true);
+        let (Some(content), Some(report)) = (self.list.view_status(inner, canvas), self.list.value()) else { return };
+        let theme = canvas.ctx.theme;
+        let mut lines: Vec<Line<'static>> = Vec::new();
+        // If the warnings would take more than half of the screen, each gets one line.
+        for is_wrapped in [true, false] {
+            lines.clear();
+            for warning in &report.warnings {
+                let message = text::clean(&warning.message);
+                if is_wrapped {
+                    lines.extend(text::wrapped(&message, content.width, theme.warn));
+                } else {
+                    lines.push(Line::styled(message, theme.warn));
+                }
+            }
+            if lines.len() <= usize::from(content.height / 2) {
+                break;
+            }
+        }
+        if lines.is_empty() {
+            lines.push(Line::styled("Nothing is unfinished.", theme.good));
+        }
+        let table = canvas.header(content, lines);
+        self.list.table().view(table, canvas, true);
+    }
+}
+
+fn columns() -> Vec<Column<Student>> {
+    vec![
+        Column::new("student", Width::Fill(2), |it: &Student, ctx| {
+            Line::raw(names::in_column(Some(&it.person), ctx.glyphs.ellipsis))
+        })
+        .min_width(16),
+        Column::new("current", Width::Fixed(13), |it: &Student, ctx| {
+            Line::styled(percent_with_level(it.total.current, &it.total.current_level), ctx.theme.dim)
+        })
+        .drop_order(2),
+        Column::new("final", Width::Fixed(15), |it: &Student, _| Line::raw(final_grade(&it.total))),
+        Column::new("notes", Width::Fill(3), |it: &Student, ctx| Line::styled(it.notes.join("; "), ctx.theme.dim))
+            .drop_order(1),
+    ]
+}

@@ -1,0 +1,49 @@
+//! Tests of the end of term on the screen.
+
+use super::{keys, settle_altered, start_and_press};
+use crate::effects::{Change, Message};
+
+#[test]
+fn post_all_asks_first() {
+    let (mut program, mut fake) = start_and_press("enter 6");
+    program.keys("F");
+    settle_altered(&mut program, &mut fake, |message| {
+        if let Message::EndOfTerm(Ok(report)) = message {
+            report.hidden = 3;
+        }
+    });
+    keys(&mut program, &mut fake, "P");
+    program.assert_shows("Post 3 hidden grades in cs101?");
+    assert_eq!(fake.changes, []);
+    keys(&mut program, &mut fake, "y");
+    assert_eq!(fake.changes, [Change::PostAll("cs101".into())]);
+    program.assert_shows("Posted 3 grades.");
+}
+
+#[test]
+fn form_sets_incomplete() {
+    let (_, fake) = start_and_press("enter 6 F f tab I tab tab i l l ctrl-s");
+    let [Change::SetFinalGrade(request)] = &*fake.changes else { panic!("{:?}", fake.changes) };
+    assert_eq!((&*request.label, request.percent, &*request.reason), ("I", None, "ill"));
+}
+
+#[test]
+fn form_takes_only_one_grade() {
+    let (program, fake) = start_and_press("enter 6 F f 9 0 tab I tab tab i l l ctrl-s");
+    program.assert_shows("Fill in only one");
+    assert_eq!(fake.changes, []);
+}
+
+#[test]
+fn gradebook_shows_final_grade_once_nothing_is_due() {
+    let (mut program, mut fake) = start_and_press("enter");
+    program.keys("6");
+    settle_altered(&mut program, &mut fake, |message| {
+        if let Message::Gradebook(Ok(page)) = message {
+            page.rows[0].is_final = true;
+            page.rows[2].total.get_or_insert_default().override_label = "Withdrawn".into();
+        }
+    });
+    program.assert_shows("50 F");
+    program.assert_shows("Withdrawn");
+}
