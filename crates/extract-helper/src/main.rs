@@ -1,36 +1,38 @@
-//! `lectern-extract FILE` prints the text of a PDF page by page, in a process that limits its own resources.
+//! `lectern-extract FILE` prints the text of a PDF or Word document page by page, in a process that limits its own
+//! resources.
 //!
-//! The server runs this program for each PDF, through the `lectern_extract` library. The program can also be run by
-//! hand.
+//! The server runs this program for each document, through the `lectern_extract` library. The program can also be run
+//! by hand.
 //!
-//! Start at `main`. The `confine` module sets the limits, `parse` calls the PDF parser, and `accents` repairs accented
-//! letters.
+//! Start at `main`. The `confine` module sets the limits, `parse` calls the PDF parser, `accents` repairs accented
+//! letters, and `word` reads Word documents.
 
 mod accents;
 mod confine;
 mod parse;
+mod word;
 
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::Parser;
-use lectern_extract::{Answer, DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Failure, FailureKind, Page};
+use lectern_extract::{Answer, DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Failure, FailureKind, Page, is_docx};
 
 /// The stack size of the parser thread. This is enough for valid documents, even deeply nested ones. Unbounded
 /// recursion overflows the stack and kills the process.
 const STACK_BYTES: usize = 64 << 20;
 
-/// Print the text of a PDF, page by page.
+/// Print the text of a PDF or Word document (.docx), page by page.
 ///
 /// Each page ends with a form feed. With --json, each page is one line {"page":N,"text":…}, and the last line is
 /// {"end":{"pages":N}} or {"failed":{"kind":…,"detail":…}}.
 ///
-/// Exit status: 0 on success, 1 if the file could not be read as a PDF, 2 for a usage error.
+/// Exit status: 0 on success, 1 if the file could not be read, 2 for a usage error.
 #[derive(Parser)]
 #[command(name = "lectern-extract", version)]
 struct Arguments {
-    /// The PDF file to read.
+    /// The file to read.
     file: PathBuf,
     /// Print one JSON object per line.
     #[arg(long)]
@@ -66,7 +68,8 @@ fn main() -> ExitCode {
 fn print_pages(file: PathBuf, json: bool) -> Result<Answer, Failure> {
     let work = move || {
         let mut out = BufWriter::new(io::stdout().lock());
-        let pages = parse::parse(&file, |page| print_page(&mut out, page, json));
+        let emit = |page| print_page(&mut out, page, json);
+        let pages = if is_docx(&file) { word::parse(&file, emit) } else { parse::parse(&file, emit) };
         let flushed = out.flush();
         pages.and_then(|pages| flushed.map_err(|error| output_failure(&error)).map(|()| Answer::end(pages)))
     };

@@ -102,6 +102,7 @@ fn panic_message(panic: &(dyn Any + Send)) -> &str {
         .unwrap_or("no message")
 }
 
-fn failure(kind: FailureKind, detail: &impl ToString) -> Failure {
+/// Creates a failure with `detail` as its description.
+pub fn failure(kind: FailureKind, detail: &impl ToString) -> Failure {
     Failure { kind, detail: detail.to_string() }
 }

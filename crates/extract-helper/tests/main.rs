@@ -4,3 +4,4 @@ mod extract;
 mod odd;
 mod odd_documents;
 mod pdf;
+mod word;

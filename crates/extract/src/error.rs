@@ -9,24 +9,24 @@ pub enum ExtractError {
     /// The file has no PDF header.
     #[error("this is not a PDF file; upload the PDF itself, or attach the file as it is")]
     NotAPdf,
-    /// The PDF requires a password.
-    #[error("the PDF is protected by a password; save it without one and upload it again")]
+    /// The document requires a password.
+    #[error("the document is protected by a password; save it without one and upload it again")]
     Encrypted,
     /// The parser gave up, panicked or crashed, or none of the pages could be read.
-    #[error("the PDF is damaged ({detail}); print it to a new PDF and upload that")]
+    #[error("the document is damaged ({detail}); print it to a new PDF and upload that")]
     Damaged {
         /// The parser's error message, for troubleshooting.
         detail: String,
     },
     /// Reading the file took longer than [`Limits::wall`](crate::Limits::wall) or
     /// [`Limits::cpu_seconds`](crate::Limits::cpu_seconds) allows.
-    #[error("reading the PDF was stopped after {:.1} s; split it or print it to a new PDF", after.as_secs_f64())]
+    #[error("reading the document was stopped after {:.1} s; split it or print it to a new PDF", after.as_secs_f64())]
     TimedOut {
         /// How long the child process ran.
         after: Duration,
     },
     /// The file exceeds the limit on memory, pages or extracted text.
-    #[error("the PDF is too large to read ({detail}); split it into smaller files")]
+    #[error("the document is too large to read ({detail}); split it into smaller files")]
     TooLarge {
         /// Which limit was exceeded.
         detail: String,
@@ -48,7 +48,7 @@ pub enum ExtractError {
         source: std::io::Error,
     },
     /// The child process could not be run, or its output was invalid. The file is not at fault, so a retry may help.
-    #[error("the PDF reader did not run as it should ({detail}); try again, and report it if it persists")]
+    #[error("the document reader did not run as it should ({detail}); try again, and report it if it persists")]
     Helper {
         /// A description of the error.
         detail: String,

@@ -1,7 +1,8 @@
 //! Extracts text from course material page by page, so that citations use the page numbers that users see when reading.
 //!
-//! PDFs are the least trustworthy input in the system. Anybody can submit one, and a malformed file can make a parser
-//! panic, loop, overflow the stack or allocate without bound. PDFs are therefore never parsed in the calling process.
+//! PDFs and Word documents are the least trustworthy input in the system. Anybody can submit one, and a malformed file
+//! can make a parser panic, loop, overflow the stack or allocate without bound. They are therefore never parsed in the
+//! calling process.
 //! Instead, [`extract_pages`] runs the program `lectern-extract` on each file and reads its output:
 //!
 //! ```text
@@ -39,6 +40,6 @@ pub use error::ExtractError;
 pub use limits::{DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Limits};
 pub use notebook::{CellLine, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, is_notebook};
 pub use page::{MIN_TEXT_CHARS, Page};
-pub use parent::{default_helper, extract_pages};
+pub use parent::{default_helper, extract_pages, is_docx};
 pub use sanitise::sanitise;
 pub use text::{LINES_PER_PAGE, paginate_text};

@@ -1,4 +1,4 @@
-//! Resource limits for extracting one PDF.
+//! Resource limits for extracting one document.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ pub const DEFAULT_CPU_SECONDS: u64 = 30;
 /// The child's default address space limit: 1 GiB.
 pub const DEFAULT_ADDRESS_SPACE_BYTES: u64 = 1 << 30;
 
-/// Resource limits for extracting one PDF. The defaults are far higher than real documents need. They were tested with
+/// Resource limits for extracting one document. The defaults are far higher than real documents need. They were tested with
 /// Debian manuals of 300 pages and more.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Limits {

@@ -1,4 +1,4 @@
-//! The parent side of PDF extraction: starts the child process, enforces its limits and interprets its exit.
+//! The parent side of extraction: starts the child process, enforces its limits and interprets its exit.
 
 use std::io::{self, Read};
 use std::os::unix::process::{CommandExt, ExitStatusExt};
@@ -29,8 +29,14 @@ pub fn default_helper() -> Option<PathBuf> {
     std::iter::once(sibling).chain(in_parent).find(|path| path.is_file())
 }
 
-/// Extracts the pages of the PDF `file` by running `helper` (see [`default_helper`]). Blocks until the helper exits,
-/// but no longer than [`Limits::wall`], even if the file makes the parser hang.
+/// Returns true if `name` is the name of a Word document.
+pub fn is_docx(name: impl AsRef<Path>) -> bool {
+    name.as_ref().extension().is_some_and(|extension| extension.eq_ignore_ascii_case("docx"))
+}
+
+/// Extracts the pages of `file` by running `helper` (see [`default_helper`]). Blocks until the helper exits, but no
+/// longer than [`Limits::wall`], even if the file makes the parser hang. The file is read as a PDF unless its name ends
+/// in `.docx`.
 ///
 /// Pages are returned in order, numbered from 1. A document without pages fails with [`ExtractError::Damaged`].
 pub fn extract_pages(helper: &Path, file: &Path, limits: &Limits) -> Result<Vec<Page>, ExtractError> {
@@ -64,6 +70,10 @@ pub fn extract_pages(helper: &Path, file: &Path, limits: &Limits) -> Result<Vec<
     }
     match parse_output(&output) {
         ParsedOutput::Pages(pages) if pages.is_empty() => Err(damaged("it has no pages")),
+        // Lectern cuts a Word document into pages itself, so a short page is not a scan.
+        ParsedOutput::Pages(pages) if is_docx(file) => {
+            Ok(pages.into_iter().map(|page| Page { scanned: page.text.trim().is_empty(), ..page }).collect())
+        }
         ParsedOutput::Pages(pages) => Ok(pages),
         ParsedOutput::Failed(failure) => Err(failure.into_error(file)),
         ParsedOutput::Malformed => {

@@ -56,6 +56,8 @@ const NAMES: [(Column, &[&str]); 20] = [
             "student no",
             "matriculation number",
             "matrikelnummer",
+            "mtknr",
+            "banner id",
             "university id",
             "emplid",
             "sid",
@@ -67,7 +69,7 @@ const NAMES: [(Column, &[&str]); 20] = [
     (BaseRole, &["base role type"]),
     (Section, &["section id", "section", "class section"]),
     (SectionName, &["section name"]),
-    (Status, &["status", "enrollment status", "enrolment status", "registration status"]),
+    (Status, &["status", "enrollment status", "enrolment status", "registration status", "reg status"]),
     (Limited, &["limit section privileges"]),
     (Start, &["start date"]),
     (End, &["end date"]),
@@ -131,6 +133,11 @@ impl Columns {
 
     pub(crate) fn has(&self, column: Column) -> bool {
         self.positions.contains_key(&column)
+    }
+
+    /// Returns true if a column holds ids, usernames or email addresses.
+    pub(crate) fn identify_people(&self) -> bool {
+        [User, Login, Email].into_iter().any(|column| self.has(column))
     }
 
     pub(crate) fn has_named(&self, name: &str) -> bool {

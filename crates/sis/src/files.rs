@@ -3,13 +3,17 @@
 use std::collections::BTreeSet;
 use std::io::{Cursor, Read as _};
 
-use lectern_table::{Csv, EncodingWarning, Lines, check_size};
+use lectern_table::{EncodingWarning, Line, Lines, Source, Table, TableError, check_size, is_workbook};
 use zip::ZipArchive;
+
+use crate::columns::Columns;
 
 /// The limit on the total unpacked size of the tables in one zip file.
 const MAX_UNPACKED_BYTES: u64 = 64 << 20;
 /// The maximum number of files in a zip file.
 const MAX_ZIP_ENTRIES: usize = 1000;
+/// The maximum number of workbooks in a zip file.
+const MAX_ZIP_WORKBOOKS: usize = 4;
 
 /// A file to import.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -76,37 +80,78 @@ impl<'a> Notes<'a> {
     }
 }
 
-/// A parsed CSV file.
+/// A parsed CSV file, or a sheet of a workbook.
 pub(crate) struct Sheet {
     pub name: String,
-    pub delimiter: u8,
+    /// The table as it is in the file.
+    pub table: Table,
+    /// The cleaned rows.
     pub lines: Lines,
-    encoding_warning: Option<EncodingWarning>,
+    /// The names of the workbook's other sheets.
+    other_sheets: Vec<String>,
 }
 
 impl Sheet {
+    /// Reads a table of people. In a workbook, picks the first sheet with a column that identifies people.
     pub(crate) fn open(file: &File) -> Result<Self, FileError> {
-        let refused =
-            |problem: lectern_table::CsvError| FileError { file: file.name.clone(), problem: problem.to_string() };
-        let csv = Csv::open(&file.bytes).map_err(refused)?;
-        let lines = csv.clean_lines().map_err(refused)?;
-        Ok(Self {
-            name: file.name.clone(),
-            delimiter: csv.delimiter(),
-            lines,
-            encoding_warning: csv.encoding_warning().cloned(),
+        Self::open_where(file, |sheet| {
+            Columns::take_header(&sheet.name, &mut sheet.lines.clone()).is_ok_and(|columns| columns.identify_people())
         })
     }
 
+    /// Reads a table. In a workbook, picks the first sheet for which `is_usable` is true, or else the first sheet.
+    pub(crate) fn open_where(file: &File, is_usable: impl Fn(&Self) -> bool) -> Result<Self, FileError> {
+        let refused = |problem: TableError| FileError { file: file.name.clone(), problem: problem.to_string() };
+        let mut sheets = Vec::new();
+        for table in Table::open_all(&file.bytes).map_err(refused)? {
+            let lines = between_his_markers(table.clean_lines().map_err(refused)?);
+            sheets.push(Self { name: file.name.clone(), table, lines, other_sheets: Vec::new() });
+        }
+        let index = match sheets.len() {
+            0 => return Err(refused(TableError::Empty)),
+            1 => 0,
+            _ => sheets.iter().position(is_usable).unwrap_or(0),
+        };
+        let sheet = sheets.remove(index);
+        Ok(Self { other_sheets: sheets.iter().map(|other| other.sheet_name().to_owned()).collect(), ..sheet })
+    }
+
+    fn sheet_name(&self) -> &str {
+        match self.table.source() {
+            Source::Sheet { name, .. } => name,
+            Source::Csv { .. } => "",
+        }
+    }
+
     /// Creates the list of notes for this file. The list starts with a warning if the file's characters may have been
-    /// decoded incorrectly.
+    /// decoded incorrectly, or if other sheets were ignored.
     pub(crate) fn notes(&self) -> Notes<'_> {
         let mut notes = Notes::new(&self.name);
-        if let Some(EncodingWarning { line, message }) = &self.encoding_warning {
+        if let Some(EncodingWarning { line, message }) = self.table.encoding_warning() {
             notes.add_once(*line as u64, message);
+        }
+        if !self.other_sheets.is_empty() {
+            let (read, others) = (self.sheet_name(), self.other_sheets.join("`, `"));
+            notes.add_once(0, &format!("only the sheet `{read}` was read, not `{others}`"));
         }
         notes
     }
+}
+
+/// Returns the rows between `startHISsheet` and `endHISsheet`, which enclose the table in an exam sheet of HIS. Other
+/// tables are returned unchanged.
+fn between_his_markers(mut lines: Lines) -> Lines {
+    let has = |line: &Line, marker: &str| line.cells.iter().any(|cell| cell.eq_ignore_ascii_case(marker));
+    if let Some(start) = lines.iter().position(|line| has(line, "startHISsheet")) {
+        lines.drain(..=start);
+        lines.truncate(lines.iter().position(|line| has(line, "endHISsheet")).unwrap_or(lines.len()));
+    }
+    lines
+}
+
+/// Returns true for a zip file that is not a workbook.
+pub(crate) fn is_zip(file: &File) -> bool {
+    file.bytes.starts_with(b"PK\x03\x04") && !is_workbook(&file.bytes)
 }
 
 /// Returns `files` with each zip file replaced by the tables that it contains.
@@ -114,13 +159,10 @@ pub(crate) fn expand_zips(files: &[File]) -> Result<Vec<File>, FileError> {
     let mut all = Vec::new();
     for file in files {
         let refused = |problem: String| FileError { file: file.name.clone(), problem };
-        let is_zip = file.bytes.starts_with(b"PK\x03\x04");
-        let archive = is_zip.then(|| ZipArchive::new(Cursor::new(&*file.bytes)).ok()).flatten();
+        let archive = is_zip(file).then(|| ZipArchive::new(Cursor::new(&*file.bytes)).ok()).flatten();
         if archive.as_ref().is_some_and(|archive| archive.len() > MAX_ZIP_ENTRIES) {
             return Err(refused(format!("has more than {MAX_ZIP_ENTRIES} files; pack only the tables")));
         }
-        // Spreadsheet workbooks are zip files too. Don't unpack them: a workbook is rejected later, and that error
-        // should show the workbook's own file name.
         let Some(members) = archive.and_then(extract_tables).filter(|members| !members.is_empty()) else {
             all.push(file.clone());
             continue;
@@ -132,6 +174,10 @@ pub(crate) fn expand_zips(files: &[File]) -> Result<Vec<File>, FileError> {
             )));
         }
         check_size(members.iter().map(|member| &*member.bytes)).map_err(|problem| refused(problem.to_string()))?;
+        // Each workbook has its own size limits, so their number must be limited too.
+        if members.iter().filter(|member| is_workbook(&member.bytes)).count() > MAX_ZIP_WORKBOOKS {
+            return Err(refused(format!("has more than {MAX_ZIP_WORKBOOKS} workbooks; pack only those to import")));
+        }
         all.extend(members);
     }
     Ok(all)
@@ -145,9 +191,10 @@ fn extract_tables(mut archive: ZipArchive<Cursor<&[u8]>>) -> Option<Vec<File>> {
         let member = archive.by_index(at).ok()?;
         let path = member.name().ok()?.replace('\\', "/");
         let name = path.rsplit('/').next().unwrap_or_default().to_owned();
-        let is_table = [".csv", ".txt", ".tsv"].iter().any(|end| name.to_lowercase().ends_with(end));
-        // macOS adds a hidden metadata file for each file in the archive.
-        if !is_table || name.starts_with('.') || path.starts_with("__MACOSX/") {
+        let is_table =
+            [".csv", ".txt", ".tsv", ".xlsx", ".xls", ".ods"].iter().any(|end| name.to_lowercase().ends_with(end));
+        // macOS adds a hidden metadata file for each file in the archive, and Excel a lock file.
+        if !is_table || name.starts_with(['.', '~']) || path.starts_with("__MACOSX/") {
             continue;
         }
         let mut bytes = Vec::new();

@@ -3,8 +3,10 @@
 //! - [`read_roster`] reads Canvas SIS files and registrars' class lists.
 //! - [`read_people`] reads accounts, and [`read_teams`] reads team memberships.
 //! - [`read_grades`] reads gradebooks from Canvas, Moodle, Gradescope and nbgrader, and teachers' own spreadsheets.
+//! - [`fill_grades`] writes scores into such a gradebook, for the way back.
 //!
-//! Each function converts its input to the CSV columns that the server expects. Rows keep their original line numbers.
+//! Files can be CSV or workbooks. Each reading function
+//! converts its input to the CSV columns that the server expects. Rows keep their original line numbers.
 //! Each unusable row is reported as a [`Note`], and the remaining rows are still imported.
 
 mod columns;
@@ -16,7 +18,10 @@ mod roster;
 mod teams;
 
 pub use files::{File, FileError, Note};
-pub use grades::{Assignment, Course, Eligibility, Excuse, Grades, Student, read_grades};
+pub use grades::{
+    Assignment, Course, Criterion, CriterionScores, Eligibility, Excuse, Filled, Grades, Score, Student, fill_grades,
+    read_grades,
+};
 pub use people::{People, Person, read_people};
 pub use roster::{Enrollment, Role, Roster, read_roster};
 pub use teams::{Teams, read_teams};

@@ -10,7 +10,7 @@ use lectern_table::{Line, fold, to_csv_preserving_lines};
 
 use crate::columns::{Column, Columns};
 use crate::dates::has_passed;
-use crate::files::{File, FileError, Note, Notes, Sheet, expand_zips};
+use crate::files::{File, FileError, Note, Notes, Sheet, expand_zips, is_zip};
 use crate::people::{People, Person, note_line_offset};
 
 const HEADER: [&str; 8] = [
@@ -74,7 +74,8 @@ pub struct Enrollment {
     pub section_name: String,
     /// `active`, `completed`, `inactive`, `deleted` or `deleted_last_completed`.
     pub status: &'static str,
-    /// Whether a teaching assistant can see only their own sections. Holds the unparsed text from the file.
+    /// Whether a teaching assistant can see only their own sections. Holds `true`, `false`, or the file's text if that is
+    /// neither.
     pub limited: String,
 }
 
@@ -125,7 +126,7 @@ impl FileKind {
             Self::Courses
         } else if unsupported_headers.iter().any(|name| columns.has_named(name)) {
             Self::Other
-        } else if !has(Column::User) && !has(Column::Login) && !has(Column::Email) {
+        } else if !columns.identify_people() {
             if has(Column::Section) && has(Column::Name) { Self::Sections } else { Self::Other }
         } else if has(Column::Course) || has(Column::Section) || has(Column::Role) {
             Self::Enrollments
@@ -141,7 +142,6 @@ impl FileKind {
 /// `users.csv`. `now` determines which enrollments have ended.
 pub fn read_roster(enrollments: &[File], others: &[File], now: Timestamp) -> Result<Roster, FileError> {
     let (mut roster, mut sheets) = (Roster::default(), Vec::new());
-    let is_zip = |file: &File| file.bytes.starts_with(b"PK\x03\x04");
     for (files, is_main) in [(enrollments, true), (others, false)] {
         for input in files {
             for file in expand_zips(std::slice::from_ref(input))? {
@@ -215,7 +215,7 @@ impl Roster {
     fn add_enrollments(&mut self, sheet: &Sheet, now: Timestamp) -> Result<(), FileError> {
         let mut lines = sheet.lines.clone();
         let columns = Columns::take_header(&sheet.name, &mut lines)?;
-        if !columns.has(Column::User) && !columns.has(Column::Login) && !columns.has(Column::Email) {
+        if !columns.identify_people() {
             let problem = "has no column that identifies people: add `user_id`, `login_id` or `email`. Canvas's \
                            columns are course_id, user_id, role, section_id and status, such as \
                            `cs101,s1001,student,,active`";
@@ -272,7 +272,12 @@ impl Roster {
             return None;
         }
         let role = Self::parse_role(columns, line, identifier, notes)?;
-        let Some(mut status) = parse_status(&fold(cell(Column::Status))) else {
+        let status_name = fold(cell(Column::Status));
+        if status_name.replace(' ', "").contains("waitlist") {
+            notes.add_once(line.line, "people on the waiting list are not enrolled");
+            return None;
+        }
+        let Some(mut status) = parse_status(&status_name) else {
             let status = cell(Column::Status);
             let message = format!("the status `{status}` is not active, completed, inactive or deleted");
             notes.add_skipped(line.line, identifier, message);
@@ -293,7 +298,7 @@ impl Roster {
             section_id: cell(Column::Section).to_owned(),
             section_name: section_name.or(section.map(|section| &*section.name)).unwrap_or_default().to_owned(),
             status,
-            limited: cell(Column::Limited).to_owned(),
+            limited: normalize_bool(cell(Column::Limited)).to_owned(),
         })
     }
 
@@ -322,6 +327,7 @@ impl Roster {
 /// Converts a [folded](fold) enrollment status from Canvas, Moodle or a registrar to the status that the server
 /// expects.
 fn parse_status(name: &str) -> Option<&'static str> {
+    let has_word = |words: &[&str]| name.split(' ').any(|word| words.contains(&word));
     Some(match name {
         // The last three values come from Gradescope, whose grade files put the submission's state in the status
         // column.
@@ -331,8 +337,25 @@ fn parse_status(name: &str) -> Option<&'static str> {
         "inactive" | "suspended" | "not current" => "inactive",
         "deleted" | "dropped" | "withdrawn" | "removed" | "cancelled" | "canceled" => "deleted",
         "deleted last completed" => "deleted_last_completed",
+        // HIS's words.
+        "angemeldet" | "zugelassen" => "active",
+        "abgemeldet" | "storniert" => "deleted",
+        // In Banner, each university names its statuses, such as `**Web Registered**`, `Drop (Web)` and `Withdrawn-WF`.
+        _ if has_word(&["not", "no", "non", "un", "de", "pending"]) => return None,
+        _ if has_word(&["drop", "dropped", "withdraw", "withdrawn", "withdrawal", "cancel", "cancelled"]) => "deleted",
+        _ if has_word(&["registered", "readd", "reinstated", "audit", "auditor"]) => "active",
         _ => return None,
     })
+}
+
+/// Converts the truth values that Canvas accepts (`value_to_boolean` in its `lib/canvas/plugin.rb`) to `true` or
+/// `false`. Other text is returned unchanged.
+fn normalize_bool(cell: &str) -> &str {
+    match &*cell.to_lowercase() {
+        "yes" | "y" | "t" | "on" => "true",
+        "no" | "n" | "f" | "off" => "false",
+        _ => cell,
+    }
 }
 
 /// Returns true if an enrollment's end date has passed. As in Canvas, the end date is ignored unless a start date is

@@ -175,3 +175,54 @@ fn error_says_which_zip_limit_was_exceeded() {
     assert!(refusal(1_001, "login_id").starts_with("sis.zip has more than 1000 files"));
     assert!(refusal(3, &"a\n".repeat(200_000)).starts_with("sis.zip has more than 500000 rows"));
 }
+
+#[test]
+fn reads_banner_class_list() {
+    let roster = read(
+        "Course Information,,\nCRN,10101,\nSummary Class List,,\nStudent Name,ID,Registration Status\n\
+         \"A, B\",1,**Web Registered**\n\"C, D\",2,Drop (Web)\n\"E, F\",3,Withdrawn-WF\n\"G, H\",4,Wait Listed\n\
+         \"I, J\",5,Not Registered\n",
+    );
+    assert_eq!(rows(&roster), [("1", "", None, "active"), ("2", "", None, "deleted"), ("3", "", None, "deleted")]);
+    assert_eq!(skipped(&roster), [(9, "5")]);
+}
+
+#[test]
+fn reads_his_exam_sheet() {
+    let roster = read("Exam;;\nstartHISsheet;;endHISsheet\nmtknr;nachname;vorname\n7;A;B\nendHISsheet;;\nSigned;;\n");
+    assert_eq!((rows(&roster), skipped(&roster)), (vec![("7", "", None, "active")], vec![]));
+}
+
+#[test]
+fn normalizes_canvas_truth_values() {
+    let roster = read("user_id,limit_section_privileges\na,Yes\nb,off\nc,1\nd,maybe\n");
+    assert_eq!(roster.enrollments.iter().map(|row| &*row.limited).collect::<Vec<_>>(), ["true", "false", "1", "maybe"]);
+}
+
+#[test]
+fn workbook_reads_like_csv() {
+    let text = "Class list,,\nStudent ID,Name,Email\n007,\"Bond, James\",jb@example.org\n";
+    let rows: Vec<Vec<String>> = lectern_table::split(text, b',').flatten().map(|line| line.cells).collect();
+    let workbook = file("enrollments.csv", lectern_table::to_xlsx(&rows, |_| false).unwrap());
+    assert_eq!(read_roster(&[workbook], &[], NOW.parse().unwrap()).unwrap(), read(text));
+}
+
+#[test]
+fn picks_sheet_with_people() {
+    let sheet = |name: &str, cells: [&str; 2]| {
+        let rows = cells.map(|cell| {
+            format!("<table:table-row><table:table-cell><text:p>{cell}</text:p></table:table-cell></table:table-row>")
+        });
+        format!("<table:table table:name=\"{name}\">{}</table:table>", rows.concat())
+    };
+    let content = sheet("Help", ["Read", "this"]) + &sheet("Class", ["username", "ada"]);
+    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
+    for (name, text) in [("mimetype", "application/vnd.oasis.opendocument.spreadsheet"), ("content.xml", &content)] {
+        zip.start_file(name, SimpleFileOptions::default()).unwrap();
+        zip.write_all(text.as_bytes()).unwrap();
+    }
+    let workbook = file("class.ods", zip.finish().unwrap().into_inner());
+    let roster = read_roster(&[workbook], &[], NOW.parse().unwrap()).unwrap();
+    assert_eq!(rows(&roster), [("ada", "", None, "active")]);
+    assert_eq!(roster.notes[0].message, "only the sheet `Class` was read, not `Help`");
+}

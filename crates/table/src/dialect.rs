@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::CsvError;
+use crate::TableError;
 use crate::split::{line_at, split};
 
 /// The candidate delimiters. On a tie, the first wins. The comma is last because ordinary text contains commas more
@@ -44,7 +44,7 @@ pub(crate) fn take_separator_line(text: &mut String) -> Option<u8> {
 
 /// Removes spaces before quoted cells, because the parser only recognizes a quote at the start of a cell. Fails on an
 /// unclosed quote, because the parser would read all following rows as part of that cell.
-pub(crate) fn trim_before_quotes(text: &str, delimiter: u8) -> Result<String, CsvError> {
+pub(crate) fn trim_before_quotes(text: &str, delimiter: u8) -> Result<String, TableError> {
     let bytes = text.as_bytes();
     let (mut trimmed, mut copied, mut at) = (String::with_capacity(text.len()), 0, 0);
     while at < bytes.len() {
@@ -55,7 +55,7 @@ pub(crate) fn trim_before_quotes(text: &str, delimiter: u8) -> Result<String, Cs
         if bytes.get(at) == Some(&b'"') {
             trimmed.push_str(&text[copied..begin]);
             copied = at;
-            at = end_of_quoted(bytes, at).ok_or_else(|| CsvError::OpenQuote { line: line_at(bytes, at) })?;
+            at = end_of_quoted(bytes, at).ok_or_else(|| TableError::OpenQuote { line: line_at(bytes, at) })?;
         }
         while bytes.get(at).is_some_and(|byte| *byte != delimiter && !matches!(byte, b'\r' | b'\n')) {
             at += 1;

@@ -1,7 +1,8 @@
-//! Reads and writes CSV files. Reading supports the encodings, delimiters and number formats that spreadsheets produce.
+//! Reads and writes tables: CSV files and workbooks. Reading supports the encodings, delimiters and number formats that
+//! spreadsheets produce.
 //!
-//! Start with [`Csv::open`], which detects a file's encoding and delimiter. [`NumberFormat`] distinguishes decimal
-//! separators from thousands separators. Ambiguous input is reported instead of being silently guessed.
+//! Start with [`Table::open`], which detects a file's format, encoding and delimiter. [`NumberFormat`] distinguishes
+//! decimal separators from thousands separators. Ambiguous input is reported instead of being silently guessed.
 //!
 //! [`split`] splits text into rows, given a known delimiter. That function does no format detection, and its output for
 //! a given input never changes. It is therefore safe to use in the replicated state machine.
@@ -12,7 +13,9 @@ mod numbers;
 mod size;
 mod split;
 mod text;
+mod workbook;
 mod write;
+mod write_xlsx;
 
 pub use cells::{clean, fold, is_truncated_id, normalize_width, strip_float_suffix, unescape_formula};
 pub use lectern_encoding::EncodingWarning;
@@ -20,14 +23,25 @@ use lectern_encoding::decode_names;
 pub use numbers::{Number, NumberError, NumberFormat};
 pub use size::check_size;
 pub use split::{Line, Lines, Split, line_at, split};
+pub use workbook::is_workbook;
 pub use write::{to_csv, to_csv_preserving_lines};
+pub use write_xlsx::to_xlsx;
 
 /// The reason why a file can't be read as a table. The message continues a sentence that starts with the file name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum CsvError {
-    /// The file has a binary format, such as an Excel workbook. Holds a description of the format.
-    #[error("is {0}; open it in a spreadsheet and save it as \"CSV UTF-8\"")]
-    NotText(&'static str),
+pub enum TableError {
+    /// The file has another format, such as PDF. Holds a description of the format.
+    #[error("is {0}; save the table as .xlsx or .csv")]
+    Unsupported(&'static str),
+    /// The workbook is encrypted.
+    #[error("is protected by a password; save it without one")]
+    Password,
+    /// The workbook can't be parsed. Holds the parser's message.
+    #[error("is not a readable workbook ({0}); open it in a spreadsheet and save it as .xlsx")]
+    Damaged(String),
+    /// The workbook is too large once it is unpacked.
+    #[error("unpacks to more than {} MiB; split it into smaller files", size::MAX_UNPACKED_BYTES >> 20)]
+    TooLarge,
     /// A quoted cell is never closed.
     #[error("has a quotation mark on line {line} that is never closed; remove it or close it")]
     OpenQuote {
@@ -45,20 +59,48 @@ pub enum CsvError {
     TooManyCells,
 }
 
-/// A decoded CSV file and its delimiter.
+/// A CSV file, or one sheet of a workbook.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Csv {
-    text: String,
-    delimiter: u8,
+pub struct Table {
+    source: Source,
+    lines: Lines,
     encoding_warning: Option<EncodingWarning>,
 }
 
-impl Csv {
-    /// Decodes a CSV file. Accepts UTF-8, UTF-16 and legacy encodings. Cells can be separated by commas, semicolons,
-    /// tabs or pipes.
-    pub fn open(bytes: &[u8]) -> Result<Self, CsvError> {
-        if let Some(kind) = text::detect_binary_format(bytes) {
-            return Err(CsvError::NotText(kind));
+/// The kind of file that a table was read from.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Source {
+    /// A CSV file.
+    Csv {
+        /// The byte that separates cells.
+        delimiter: u8,
+    },
+    /// A sheet of a workbook.
+    Sheet {
+        /// The sheet's name.
+        name: String,
+        /// False if number formats could not be read. A cell that shows `85%` is then read as `0.85`.
+        has_formats: bool,
+    },
+}
+
+impl Table {
+    /// Reads a CSV file, or the first visible sheet of a workbook that has any text.
+    pub fn open(bytes: &[u8]) -> Result<Self, TableError> {
+        Self::open_all(bytes)?.into_iter().next().ok_or(TableError::Empty)
+    }
+
+    /// Reads a CSV file, or all visible sheets of a workbook that have any text. The format is detected from the
+    /// contents, because file names are often wrong.
+    ///
+    /// A workbook can be `.xlsx`, `.xls` or `.ods`. CSV can be in UTF-8, UTF-16 or a legacy encoding, with cells that
+    /// are separated by commas, semicolons, tabs or pipes.
+    pub fn open_all(bytes: &[u8]) -> Result<Vec<Self>, TableError> {
+        if let Some(sheets) = workbook::read(bytes)? {
+            return Ok(sheets);
+        }
+        if let Some(kind) = text::detect_other_format(bytes) {
+            return Err(TableError::Unsupported(kind));
         }
         check_size([bytes])?;
         let decoded = decode_names(bytes);
@@ -67,12 +109,21 @@ impl Csv {
         let declared = dialect::take_separator_line(&mut text);
         let delimiter = declared.unwrap_or_else(|| dialect::detect_delimiter(&text));
         let text = dialect::trim_before_quotes(&text, delimiter)?;
-        Ok(Self { text, delimiter, encoding_warning })
+        let lines = split(&text, delimiter).flatten().filter(|line| !line.is_empty()).collect();
+        Ok(vec![Self { source: Source::Csv { delimiter }, lines, encoding_warning }])
     }
 
-    /// Returns the byte that separates cells.
-    pub fn delimiter(&self) -> u8 {
-        self.delimiter
+    /// Returns the kind of file that the table was read from.
+    pub fn source(&self) -> &Source {
+        &self.source
+    }
+
+    /// Returns the byte that separates cells, or `None` for a workbook.
+    pub fn delimiter(&self) -> Option<u8> {
+        match self.source {
+            Source::Csv { delimiter } => Some(delimiter),
+            Source::Sheet { .. } => None,
+        }
     }
 
     /// Returns a warning if some characters may have been decoded incorrectly.
@@ -82,18 +133,18 @@ impl Csv {
 
     /// Returns the non-empty rows, without cleaning their cells.
     pub fn lines(&self) -> Lines {
-        split(&self.text, self.delimiter).flatten().filter(|line| !line.is_empty()).collect()
+        self.lines.clone()
     }
 
     /// Returns the non-empty rows with every cell [cleaned](clean). Fails if there are no such rows.
-    pub fn clean_lines(&self) -> Result<Lines, CsvError> {
+    pub fn clean_lines(&self) -> Result<Lines, TableError> {
         let mut lines = self.lines();
         size::check_area(&lines)?;
         for cell in lines.iter_mut().flat_map(|line| &mut line.cells) {
             *cell = clean(cell);
         }
         lines.retain(|line| !line.is_empty());
-        if lines.is_empty() { Err(CsvError::Empty) } else { Ok(lines) }
+        if lines.is_empty() { Err(TableError::Empty) } else { Ok(lines) }
     }
 }
 
@@ -106,7 +157,7 @@ mod tests {
     const ROWS: [[&str; 3]; 3] = [["student", "hw1", "note"], ["zoë", "8.5", "a, b; c"], ["maren", "7", "two\nlines"]];
 
     fn read(bytes: &[u8]) -> Vec<(u64, Vec<String>)> {
-        let lines = Csv::open(bytes).unwrap().clean_lines().unwrap();
+        let lines = Table::open(bytes).unwrap().clean_lines().unwrap();
         lines.into_iter().map(|line| (line.line, line.cells)).collect()
     }
 
@@ -139,9 +190,9 @@ mod tests {
                 assert_eq!(read(file), expected, "{delimiter:?}, file {at}");
             }
         }
-        assert_eq!(Csv::open(b"name\n\nZo\xeb\n").unwrap().encoding_warning().map(|doubt| doubt.line), Some(3));
-        assert_eq!(Csv::open("name\nZoë\n".as_bytes()).unwrap().encoding_warning(), None);
-        let double_encoded = Csv::open("name\nZoÃ«\n".as_bytes()).unwrap();
+        assert_eq!(Table::open(b"name\n\nZo\xeb\n").unwrap().encoding_warning().map(|doubt| doubt.line), Some(3));
+        assert_eq!(Table::open("name\nZoë\n".as_bytes()).unwrap().encoding_warning(), None);
+        let double_encoded = Table::open("name\nZoÃ«\n".as_bytes()).unwrap();
         assert_eq!(
             (&*double_encoded.lines()[1].cells[0], double_encoded.encoding_warning().map(|doubt| doubt.line)),
             ("Zoë", Some(2))
@@ -167,9 +218,10 @@ mod tests {
 
     #[test]
     fn rejects_malformed_binary_and_empty_files() {
-        let refused = |bytes: &[u8]| Csv::open(bytes).and_then(|csv| csv.clean_lines()).unwrap_err().to_string();
+        let refused = |bytes: &[u8]| Table::open(bytes).and_then(|csv| csv.clean_lines()).unwrap_err().to_string();
         assert!(refused(b"a,b\n1,\"2\n3,4\n").contains("quotation mark on line 2"));
-        assert!(refused(b"PK\x03\x04....xl/workbook.xml").contains("Excel workbook"));
+        assert!(refused(b"PK\x03\x04....xl/workbook.xml").contains("not a readable workbook"));
+        assert!(refused(b"<html><body><TABLE><tr><td>id").contains("web page"));
         assert!(refused(b"%PDF-1.7").contains("PDF"));
         for empty in ["", "\n \n", ",,\n", "\u{feff}"] {
             assert!(refused(empty.as_bytes()).contains("is empty"), "{empty:?}");
@@ -186,7 +238,7 @@ mod tests {
     proptest! {
         #[test]
         fn arbitrary_bytes_do_not_panic(bytes in proptest::collection::vec(any::<u8>(), 0..300)) {
-            if let Ok(csv) = Csv::open(&bytes) {
+            if let Ok(csv) = Table::open(&bytes) {
                 let _ = csv.clean_lines();
             }
         }
@@ -197,7 +249,7 @@ mod tests {
         ) {
             let header = ["one", "two", "three"].map(str::to_owned).to_vec();
             let rows: Vec<Vec<String>> = [header].into_iter().chain(rows).collect();
-            let read = Csv::open(&to_csv(b',', &rows)).unwrap().lines();
+            let read = Table::open(&to_csv(b',', &rows)).unwrap().lines();
             let expected = rows.into_iter().filter(|row| row.iter().any(|cell| !cell.trim().is_empty()));
             prop_assert_eq!(read.into_iter().map(|line| line.cells).collect::<Vec<_>>(), expected.collect::<Vec<_>>());
         }

@@ -62,11 +62,13 @@ pub struct NumberFormat {
     /// True if the file is comma-delimited and contains no decimal commas. Such a file probably uses decimal points,
     /// because spreadsheets that use decimal commas choose another delimiter.
     comma_delimited: bool,
+    /// True for a workbook, whose numbers are always read with a decimal point.
+    is_workbook: bool,
 }
 
 impl NumberFormat {
-    /// Infers the format from the unambiguous numbers among `cells`.
-    pub fn detect<'a>(cells: impl IntoIterator<Item = &'a str>, delimiter: u8) -> Self {
+    /// Infers the format from the unambiguous numbers among `cells`. `delimiter` is `None` for a workbook.
+    pub fn detect<'a>(cells: impl IntoIterator<Item = &'a str>, delimiter: Option<u8>) -> Self {
         let (mut points, mut commas) = (false, false);
         for digits in cells.into_iter().filter_map(Digits::parse) {
             match (digits.read('.'), digits.read(',')) {
@@ -80,7 +82,13 @@ impl NumberFormat {
             (false, true) => Some(','),
             _ => None,
         };
-        Self { decimal, comma_delimited: delimiter == b',' && !commas }
+        Self { decimal, comma_delimited: delimiter == Some(b',') && !commas, is_workbook: delimiter.is_none() }
+    }
+
+    /// Formats a number with this format's decimal separator.
+    pub fn write(&self, number: Number) -> String {
+        let text = number.to_string();
+        if self.decimal == Some(',') && !self.is_workbook { text.replace('.', ",") } else { text }
     }
 
     /// Parses the number in a cell. `max` is the largest plausible value, in ten-thousandths, and is only used to
@@ -108,6 +116,7 @@ impl NumberFormat {
         };
         let (decimal, thousands) = if point.value < comma.value { (point, comma) } else { (comma, point) };
         match self.decimal {
+            _ if self.is_workbook && decimal == point => Ok(point),
             Some('.') => Ok(point),
             Some(_) => Ok(comma),
             None if max.is_some_and(|max| thousands.value > max) => Ok(decimal),
@@ -193,7 +202,7 @@ mod tests {
     use super::*;
 
     fn read(cells: &[&str], delimiter: u8) -> Vec<String> {
-        let numbers = NumberFormat::detect(cells.iter().copied(), delimiter);
+        let numbers = NumberFormat::detect(cells.iter().copied(), Some(delimiter));
         let describe =
             |cell: &&str| numbers.read(cell, None).map_or_else(|why| why.to_string(), |number| number.to_string());
         cells.iter().map(describe).collect()
@@ -262,7 +271,7 @@ mod tests {
 
         #[test]
         fn arbitrary_text_does_not_panic(text in "[0-9.,' eE+%=-]{0,40}") {
-            let _ = NumberFormat::detect([&*text], b';').read(&text, Some(5));
+            let _ = NumberFormat::detect([&*text], Some(b';')).read(&text, Some(5));
         }
     }
 }

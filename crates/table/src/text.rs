@@ -1,16 +1,17 @@
-//! Detects files that aren't CSV, and strips Markdown code fences.
+//! Detects files that aren't tables, and strips Markdown code fences.
 
-/// Recognizes binary formats that people may mistake for CSV, such as Excel workbooks. Returns a description for the
-/// error message.
-pub(crate) fn detect_binary_format(bytes: &[u8]) -> Option<&'static str> {
-    let has = |needle: &[u8]| bytes.windows(needle.len()).any(|window| window == needle);
-    match bytes {
-        [b'P', b'K', 3, 4, ..] if has(b"xl/") => Some("an Excel workbook"),
-        [b'P', b'K', 3, 4, ..] if has(b"opendocument.spreadsheet") => Some("an OpenDocument spreadsheet"),
+/// Recognizes unsupported formats that people may mistake for a table. Returns a description for the error message.
+pub(crate) fn detect_other_format(bytes: &[u8]) -> Option<&'static str> {
+    let has = |needle: &[u8]| bytes.windows(needle.len()).any(|window| window.eq_ignore_ascii_case(needle));
+    match bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes).trim_ascii_start() {
+        [b'P', b'K', 3, 4, ..] if has(b"word/document") => Some("a Word document"),
+        [b'P', b'K', 3, 4, ..] if has(b"Index/Document.iwa") => Some("a Numbers document"),
+        [b'P', b'K', 3, 4, ..] if has(b"xl/workbook.bin") => Some("a binary Excel workbook"),
         [b'P', b'K', 3, 4, ..] => Some("a zip file"),
-        [0xd0, 0xcf, 0x11, 0xe0, ..] => Some("an old Excel workbook"),
         [b'%', b'P', b'D', b'F', ..] => Some("a PDF file"),
         [0x1f, 0x8b, ..] => Some("a gzip file"),
+        // Some systems export HTML or XML under the name `.xls`.
+        [b'<', ..] if has(b"<table") => Some("a web page or XML, which a spreadsheet can open"),
         _ => None,
     }
 }

@@ -3,8 +3,9 @@
 //! The cache is keyed by file id. If two people upload identical files, each file is parsed separately, so that
 //! response times don't reveal which files other people have.
 //!
-//! PDFs are parsed in a child process, from a copy in this node's scratch directory. At most two extractions run at a
-//! time, and at most one per file. Parse failures are cached too, so a broken file is only parsed once. Parsing
+//! PDFs and Word documents are parsed in a child process, from a copy in this node's scratch directory.
+//! At most two extractions run at a time,
+//! and at most one per file. Parse failures are cached too, so a broken file is only parsed once. Parsing
 //! continues if the caller cancels: clients time out early and retry, and the retry finds the cached text.
 
 use std::collections::HashMap;
@@ -12,7 +13,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use lectern_extract::{ExtractError, Limits, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, decode, is_notebook};
+use lectern_extract::{
+    ExtractError, Limits, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, decode, is_docx, is_notebook,
+};
 use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1;
 use tokio::io::AsyncWriteExt as _;
@@ -33,7 +36,7 @@ const CACHE_BYTES: usize = 64 << 20;
 /// The maximum number of cached files.
 const CACHE_FILES: usize = 1_024;
 
-/// How to extract the text of a file.
+/// How to extract the text of a file. A Word document is recognized by its name, whatever the format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Format {
     /// Parse the file as a PDF, in the extractor process.
@@ -124,7 +127,8 @@ impl Pages {
             let extraction = tokio::spawn(async move {
                 let _permit = permit;
                 let extraction = match format {
-                    Format::Pdf => read_pdf(&file, &scratch, &fetch_chunk).await,
+                    _ if is_docx(&file.name) => read_document(&file, "docx", &scratch, &fetch_chunk).await,
+                    Format::Pdf => read_document(&file, "pdf", &scratch, &fetch_chunk).await,
                     Format::Text => read_text(&file, &fetch_chunk, false).await,
                     Format::DetectText => read_text(&file, &fetch_chunk, true).await,
                 };
@@ -143,15 +147,17 @@ fn lock(cache: &Mutex<Cache>) -> MutexGuard<'_, Cache> {
     cache.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-async fn read_pdf<F: Future<Output = FetchResult>>(
+/// Runs the extractor process, which chooses its parser by `extension`.
+async fn read_document<F: Future<Output = FetchResult>>(
     file: &FileRecord,
+    extension: &str,
     scratch: &Path,
     fetch_chunk: &impl Fn(Vec<u8>) -> F,
 ) -> Result<Extraction, Status> {
     let helper = lectern_extract::default_helper()
         .ok_or_else(|| errors::internal("lectern-extract is not installed beside lectern-server"))?;
     // The path is unique, because only one extraction runs per file at a time.
-    let copy = ScratchFile(scratch.join(format!("{}.pdf", file.file_id)));
+    let copy = ScratchFile(scratch.join(format!("{}.{extension}", file.file_id)));
     write_copy(&copy.0, file, fetch_chunk).await?;
     let extracting = tokio::task::spawn_blocking(move || {
         let extracted = lectern_extract::extract_pages(&helper, &copy.0, &Limits::default());
@@ -227,7 +233,7 @@ fn paginate(bytes: &[u8], is_notebook: bool, strict: bool) -> Extraction {
         _ => match decode(bytes) {
             Some(decoded) => Ok(pages(&decoded.text)),
             None if strict => {
-                Err("this file is neither text nor PDF; download it, and open it with another program".into())
+                Err("this file is not text, PDF or .docx; download it, and open it with another program".into())
             }
             None => Ok(pages(&String::from_utf8_lossy(bytes))),
         },

@@ -108,7 +108,7 @@ fn assert_roster_matches_preview(request: &ImportRosterRequest) {
 pub(crate) fn grades(bytes: &[u8]) {
     let student =
         |name: &str| Student { user_id: name.into(), username: name.into(), name: name.into(), ..Student::default() };
-    let hw1 = Assignment { slug: "hw1".into(), title: "Minutes".into(), possible: 10 * POINT, anonymous: false };
+    let hw1 = Assignment { slug: "hw1".into(), title: "Minutes".into(), possible: 10 * POINT, ..Assignment::default() };
     let course =
         Course { slug: "cs101".into(), assignments: vec![hw1.clone()], students: ["ada", "bob"].map(student).to_vec() };
     let file = File { name: "grades.csv".into(), bytes: bytes.to_vec() };

@@ -14,7 +14,7 @@ use lectern_items::{
 };
 use lectern_proto::v1::ItemContent;
 use lectern_receipt::Receipt;
-use lectern_table::{Csv, NumberFormat, fold, split, to_csv};
+use lectern_table::{NumberFormat, Table, fold, split, to_csv};
 use serde_json::json;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
@@ -39,9 +39,9 @@ pub(crate) fn moodle_xml(bytes: &[u8]) {
 
 /// Parses a CSV file, and checks that its cells and numbers are unchanged after Lectern writes and rereads them.
 pub(crate) fn table(bytes: &[u8]) {
-    let Ok(lines) = Csv::open(bytes).and_then(|csv| csv.clean_lines()) else { return };
+    let Ok(lines) = Table::open(bytes).and_then(|csv| csv.clean_lines()) else { return };
     assert!(lines.windows(2).all(|pair| pair[0].line < pair[1].line), "{lines:?}");
-    let numbers = NumberFormat::detect(lines.iter().flat_map(|line| &line.cells).map(String::as_str), b',');
+    let numbers = NumberFormat::detect(lines.iter().flat_map(|line| &line.cells).map(String::as_str), Some(b','));
     for line in &lines {
         let written = to_csv(b',', &[&line.cells[..]]);
         let text = str::from_utf8(&written).expect("it was text");
@@ -51,10 +51,22 @@ pub(crate) fn table(bytes: &[u8]) {
             assert_eq!(fold(&fold(cell)), fold(cell));
             let Ok(number) = numbers.read(cell, None) else { continue };
             let written = number.to_string();
-            let again = NumberFormat::detect([&*written], b',').read(&written, None);
+            let again = NumberFormat::detect([&*written], Some(b',')).read(&written, None);
             assert_eq!(again.map(|it| it.value), Ok(number.value), "{cell}");
         }
     }
+}
+
+/// Reads the input as the XML inside an OpenDocument spreadsheet.
+pub(crate) fn ods(bytes: &[u8]) {
+    let mut zip = zip::ZipWriter::new(std::io::Cursor::new(Vec::new()));
+    for (name, content) in
+        [("mimetype", &b"application/vnd.oasis.opendocument.spreadsheet"[..]), ("content.xml", bytes)]
+    {
+        zip.start_file(name, zip::write::SimpleFileOptions::default()).expect("memory takes every file");
+        std::io::Write::write_all(&mut zip, content).expect("memory takes every file");
+    }
+    table(&zip.finish().expect("memory takes every file").into_inner());
 }
 
 /// Imports questions in QTI 1.2 format. If the input isn't a zip file, also wraps the input in a QTI package and

@@ -16,7 +16,7 @@ mod texts;
 pub type Target = fn(&[u8]);
 
 /// All fuzz targets, sorted by name.
-pub const TARGETS: [(&str, Target); 26] = [
+pub const TARGETS: [(&str, Target); 27] = [
     ("answer", texts::answer),
     ("apply", domain::apply),
     ("code", texts::code),
@@ -41,6 +41,7 @@ pub const TARGETS: [(&str, Target); 26] = [
     ("roster", domain::roster),
     ("rubric", files::rubric),
     ("table", files::table),
+    ("ods", files::ods),
     ("teams", domain::teams),
     ("typed", texts::typed),
 ];

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use lectern_cli::args::{AssignmentRef, CourseArg, ScopeArg};
+use lectern_cli::args::{AssignmentRef, CourseArg, ForceArg, ScopeArg};
 use lectern_cli::format;
 
 use super::ReasonArg;
@@ -11,10 +11,12 @@ use super::ReasonArg;
 /// The `grade` subcommands for bulk changes.
 #[derive(Subcommand, Debug)]
 pub enum BulkCommand {
-    /// Import grades from a CSV file.
+    /// Import grades from a CSV file or a workbook.
     ///
     /// The file can be a gradebook from Lectern, Canvas, Moodle, Gradescope or nbgrader, or any file with a student
     /// column and a score column. Cells with mistakes are listed, and the other cells are imported.
+    ///
+    /// For one assignment, columns that are named after the rubric's criteria score those criteria.
     Import {
         /// An assignment, or a course if the file has a column for each assignment.
         scope: ScopeArg,
@@ -26,6 +28,19 @@ pub enum BulkCommand {
         /// The `--preview` and `--reason` options.
         #[command(flatten)]
         how: BulkChangeArgs,
+    },
+    /// Export an assignment's scores by criterion or question.
+    ///
+    /// You can edit the file and read it with `grade import`. Columns that are marked `(read only)` are ignored.
+    Export {
+        /// The assignment, such as `cs101/midterm`.
+        assignment: AssignmentRef,
+        /// The output file, .csv or .xlsx; by default standard output.
+        #[arg(long, short)]
+        output: Option<PathBuf>,
+        /// Whether to replace an existing file.
+        #[command(flatten)]
+        force: ForceArg,
     },
     /// Curve the scores of an assignment.
     Curve {

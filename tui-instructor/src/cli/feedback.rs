@@ -23,7 +23,7 @@ pub struct UploadFeedbackArgs {
     pub assignment: AssignmentRef,
     /// The folder, in the layout that `submission fetch` writes.
     pub dir: PathBuf,
-    /// The CSV file with the scores; by default `grades.csv` in the folder.
+    /// The CSV file or workbook with the scores; by default `grades.csv` in the folder.
     #[arg(long, value_name = "FILE")]
     pub scores: Option<PathBuf>,
     /// Selects the nbgrader folder layout.

@@ -20,16 +20,24 @@ pub enum GradebookCommand {
         /// A course or an assignment.
         scope: ScopeArg,
     },
-    /// Export the gradebook as CSV in Canvas's format.
+    /// Export the gradebook in Canvas's columns.
     ///
     /// `Current Score` counts graded work only. `Final Score` and `Final Grade` are the same as in `gradebook
     /// registrar`. `Override Score` is a final grade that was set by hand.
+    ///
+    /// To take grades back to Canvas or Moodle, export its gradebook and give that file as --like.
     Export {
         /// The course, such as `cs101`.
         course: CourseArg,
-        /// The output file; by default standard output.
+        /// The output file, .csv or .xlsx; by default standard output.
         #[arg(long, short)]
         output: Option<PathBuf>,
+        /// Fill the scores into this export of Canvas or Moodle. Columns are matched by title.
+        #[arg(long, value_name = "FILE")]
+        like: Option<PathBuf>,
+        /// Fill in only this assignment, such as `hw1`, for a file with one column of scores.
+        #[arg(long, requires = "like")]
+        assignment: Option<String>,
         /// Whether to replace an existing file.
         #[command(flatten)]
         force: ForceArg,
@@ -48,7 +56,7 @@ pub enum GradebookCommand {
     Registrar {
         /// The course, such as `cs101`.
         course: CourseArg,
-        /// The output file; by default standard output.
+        /// The output file, .csv or .xlsx; by default standard output.
         #[arg(long, short)]
         output: Option<PathBuf>,
         /// Leave out students without a SIS id.

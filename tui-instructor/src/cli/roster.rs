@@ -66,7 +66,7 @@ pub enum RosterCommand {
         /// The term that the files are for. A course code such as `CS 101` then means the course in that term.
         #[arg(long, requires = "all")]
         term: Option<String>,
-        /// `enrollments.csv`, a zip file that contains it, or a class list.
+        /// `enrollments.csv`, a zip file that contains it, or a class list as CSV or a workbook.
         #[arg(long)]
         enrollments: PathBuf,
         /// `users.csv`, for people without an account.
@@ -115,7 +115,7 @@ pub enum RosterCommand {
         /// Also replace codes that are still valid.
         #[arg(long, conflicts_with = "users")]
         renew: bool,
-        /// Write the codes to a CSV file that only you can read.
+        /// Write the codes to a .csv or .xlsx file that only you can read.
         #[arg(long, short)]
         output: Option<PathBuf>,
         /// Whether to replace an existing file.

@@ -62,7 +62,7 @@ pub enum TeamCommand {
         /// The number of members in a team.
         size: u32,
     },
-    /// Import teams from a CSV file with the columns `team` and `user_id` or `login_id`.
+    /// Import teams from a table with the columns `team` and `user_id` or `login_id`.
     Import {
         /// The course, such as `cs101`.
         course: CourseArg,

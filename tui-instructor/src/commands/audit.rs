@@ -2,19 +2,20 @@
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::table::{cut, keep, spare};
-use lectern_cli::{Error, Result, Session, format, json, output, pages, text, transfer, zone};
+use lectern_cli::{Error, Result, Session, format, json, output, pages, text, zone};
 use lectern_proto::v1;
 use serde_json::json;
 
 use super::bulk::escape_cell;
 use super::dates;
+use super::table_file::{self, Export};
 use crate::cli::{AuditCommand, AuditFilterArgs};
 
 pub async fn run(command: AuditCommand, session: &Session) -> Result<()> {
     match command {
         AuditCommand::List { course, filter, limit } => list(course, &filter, limit, session).await,
         AuditCommand::Export { course, filter, output: path, force } => {
-            let destination = transfer::output_destination(path.as_deref(), force)?;
+            let destination = table_file::destination(path.as_deref(), force)?;
             let entries = fetch_entries(course, &filter, usize::MAX, session).await?;
             let Some((destination, path)) = destination.zip(path) else {
                 if session.is_json() {
@@ -23,7 +24,7 @@ pub async fn run(command: AuditCommand, session: &Session) -> Result<()> {
                 output::bytes(&to_csv(&entries)?);
                 return Ok(());
             };
-            destination.write(&to_csv(&entries)?, force.force)?;
+            destination.write(&Export::Audit.encode(&to_csv(&entries)?, &path)?, force.force)?;
             let value = json!({"path": path.display().to_string(), "count": entries.len()});
             session.show(value, || {
                 format!("Exported {} to {}.", text::count(entries.len(), "entry", "entries"), path.display())

@@ -1,4 +1,4 @@
-//! Runs the bulk grade subcommands: `grade import`, `grade curve`, `grade undo` and `grade changes`.
+//! Runs the bulk grade subcommands: `grade import`, `grade export`, `grade curve`, `grade undo` and `grade changes`.
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::format::rfc3339;
@@ -7,8 +7,9 @@ use lectern_proto::v1::{self, change_grades_request::What, grade_rule::How};
 use serde_json::json;
 
 use super::grade_file::{self, GradeImport};
-use super::registrar;
 use super::roster::{format_notes, notes_to_json};
+use super::table_file::{self, Export};
+use super::{criteria, gradebook, registrar};
 use crate::cli::{BulkChangeArgs, BulkCommand, RuleArgs};
 
 pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
@@ -17,6 +18,11 @@ pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
             let file = registrar::read_file(&file)?;
             let import = grade_file::read(&file, (&scope.course, &scope.assignment), all_or_nothing, session).await?;
             change_grades(scope.course, scope.assignment, import, how, session).await
+        }
+        BulkCommand::Export { assignment, output, force } => {
+            let destination = table_file::destination(output.as_deref(), force)?;
+            let csv = criteria::export(&assignment, session).await?;
+            gradebook::write(Export::Scores, &csv, destination, output.as_deref(), force, session)
         }
         BulkCommand::Curve { assignment, rule, how } => {
             let rule = What::Rule(grade_rule(&rule));
@@ -68,7 +74,7 @@ async fn change_grades(
     session: &Session,
 ) -> Result<()> {
     let BulkChangeArgs { preview, reason } = options;
-    let GradeImport { what, excuses, already_excused, notes } = import;
+    let GradeImport { what, criteria, excuses, already_excused, notes } = import;
     let base_request = v1::ChangeGradesRequest {
         course: course.clone(),
         assignment,
@@ -104,8 +110,10 @@ async fn change_grades(
         (previewed.unwrap_or(done), change_id)
     };
     response.unchanged += already_excused;
+    criteria.add_to(&mut response);
     if !preview {
         grade_file::excuse(&course, &excuses, session).await?;
+        criteria::apply(&criteria, &base_request.reason, session).await?;
     }
     let value = json!({
         "preview": preview, "changed": response.changed, "unchanged": response.unchanged, "change_id": change_id,

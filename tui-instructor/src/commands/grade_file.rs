@@ -9,6 +9,7 @@ use lectern_client::BadRow;
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType, change_grades_request::What};
 use lectern_sis::{Assignment, Course, Eligibility, Excuse, File, Grades, Note, Student, read_grades};
 
+use super::criteria::{self, CriteriaImport};
 use super::{gradebook, overrides, registrar};
 
 /// The changes that a grade file asks for.
@@ -16,6 +17,8 @@ use super::{gradebook, overrides, registrar};
 pub struct GradeImport {
     /// The score changes to send to the server, or `None` if the file has no scores.
     pub what: Option<What>,
+    /// The changes to scores by criterion.
+    pub criteria: CriteriaImport,
     /// Students who are marked as excused in the file, but aren't excused in the course yet.
     pub excuses: Vec<Excuse>,
     /// How many of the excuses in the file are already in effect.
@@ -28,9 +31,15 @@ pub struct GradeImport {
 /// whole course.
 pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, session: &Session) -> Result<GradeImport> {
     let (slug, assignment) = scope;
-    let info = CourseInfo::fetch(slug, assignment, session).await?;
-    let Grades { csv, excuses, mut notes } =
+    let mut info = CourseInfo::fetch(slug, assignment, session).await?;
+    if let Some(named) = &mut info.named {
+        let name = AssignmentRef { course: slug.to_owned(), assignment: assignment.to_owned() };
+        named.criteria = criteria::importable(&name, info.is_quiz, file, session).await?;
+    }
+    let Grades { csv, by_criterion, excuses, mut notes } =
         read_grades(file, &info.course, info.named.as_ref()).map_err(registrar::bad_file)?;
+    let rubric = info.named.take().unwrap_or_default().criteria;
+    let criteria = criteria::plan(scope, by_criterion, &rubric, (&file.name, &mut notes), session).await?;
     let (in_effect, mut excuses): (Vec<Excuse>, Vec<Excuse>) =
         excuses.into_iter().partition(|it| info.excused.contains(&(it.slug.clone(), it.user_id.clone())));
     if !info.may_excuse {
@@ -43,12 +52,19 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
         }));
     }
     let bad: Vec<BadRow> = notes.iter().filter(|note| note.left_out).map(registrar::bad_row).collect();
-    let is_empty = csv.is_empty() && excuses.is_empty() && in_effect.is_empty();
+    let is_empty =
+        csv.is_empty() && excuses.is_empty() && in_effect.is_empty() && criteria == CriteriaImport::default();
     if !bad.is_empty() && (all_or_nothing || is_empty) {
         return Err(registrar::bad_rows(bad));
     }
     let already = u32::try_from(in_effect.len()).unwrap_or(u32::MAX);
-    Ok(GradeImport { what: (!csv.is_empty()).then_some(What::Csv(csv)), excuses, already_excused: already, notes })
+    Ok(GradeImport {
+        what: (!csv.is_empty()).then_some(What::Csv(csv)),
+        criteria,
+        excuses,
+        already_excused: already,
+        notes,
+    })
 }
 
 /// Excuses the students that a grade file marks as excused.
@@ -64,17 +80,20 @@ pub async fn excuse(course: &str, excuses: &[Excuse], session: &Session) -> Resu
     Ok(())
 }
 
-/// The course data needed to read a grade file.
-struct CourseInfo {
-    course: Course,
-    named: Option<Assignment>,
+/// The course data needed to read or fill in a grade file.
+pub(super) struct CourseInfo {
+    pub course: Course,
+    /// The assignment that the file is for, if it is for only one.
+    pub named: Option<Assignment>,
+    pub book: v1::GetGradebookResponse,
+    is_quiz: bool,
     /// Who is already excused, as pairs of assignment short name and user id.
     excused: BTreeSet<(String, String)>,
     may_excuse: bool,
 }
 
 impl CourseInfo {
-    async fn fetch(slug: &str, assignment: &str, session: &Session) -> Result<Self> {
+    pub async fn fetch(slug: &str, assignment: &str, session: &Session) -> Result<Self> {
         let course = CourseArg::new(slug);
         let details = course::get(&course, session).await?;
         let named = if assignment.is_empty() {
@@ -90,13 +109,13 @@ impl CourseInfo {
             ..Default::default()
         })
         .await?;
-        Ok(Self::new(&details, named, &book, members))
+        Ok(Self::new(&details, named, book, members))
     }
 
     fn new(
         details: &v1::Course,
         named: Option<v1::Assignment>,
-        book: &v1::GetGradebookResponse,
+        book: v1::GetGradebookResponse,
         members: Vec<v1::Enrollment>,
     ) -> Self {
         let mut excused = BTreeSet::new();
@@ -119,11 +138,19 @@ impl CourseInfo {
             title: column.title.clone(),
             possible: column.points_possible,
             anonymous: hidden.contains(&*column.slug),
+            criteria: Vec::new(),
         };
+        let is_quiz = named.as_ref().is_some_and(lectern_cli::quiz::is_quiz);
         let named = named.map(|named| {
             let settings = named.settings.unwrap_or_default();
             let anonymous = hidden.contains(&*named.slug);
-            Assignment { slug: named.slug, title: settings.title, possible: settings.points_possible, anonymous }
+            Assignment {
+                slug: named.slug,
+                title: settings.title,
+                possible: settings.points_possible,
+                anonymous,
+                criteria: Vec::new(),
+            }
         });
         let students = members.into_iter().map(|member| {
             let eligibility = match (member.state(), member.r#type()) {
@@ -146,6 +173,6 @@ impl CourseInfo {
         });
         let assignments = book.columns.iter().map(assignment).collect();
         let course = Course { slug: details.slug.clone(), assignments, students: students.collect() };
-        Self { course, named, excused, may_excuse: details.my_type() != EnrollmentType::Ta }
+        Self { course, named, book, is_quiz, excused, may_excuse: details.my_type() != EnrollmentType::Ta }
     }
 }

@@ -4,13 +4,14 @@ use std::path::Path;
 
 use lectern_cli::args::{CourseArg, ForceArg, ScopeArg};
 use lectern_cli::table::{cut, keep};
-use lectern_cli::{Result, Session, format, json, output, text, transfer};
+use lectern_cli::{Result, Session, format, json, output, text};
 use lectern_client::Destination;
 use lectern_grading::Percent;
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::final_grades;
+use super::table_file::{self, Export};
+use super::{fill, final_grades};
 use crate::cli::GradebookCommand;
 
 pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
@@ -18,20 +19,23 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
         GradebookCommand::Show { course } => show(&course, session).await,
         GradebookCommand::Final { course } => final_grades::show(&course, session).await,
         GradebookCommand::Statistics { scope } => statistics(&scope, session).await,
-        GradebookCommand::Export { course, output, force } => {
+        GradebookCommand::Export { course, output, like: Some(like), assignment, force } => {
+            fill::run(&course, (&like, &assignment.unwrap_or_default()), output.as_deref(), force, session).await
+        }
+        GradebookCommand::Export { course, output, force, .. } => {
             session.require_token()?;
-            let destination = transfer::output_destination(output.as_deref(), force)?;
+            let destination = table_file::destination(output.as_deref(), force)?;
             final_grades::wait(&course, session).await?;
             let csv = session.client().export_gradebook(&course.to_string()).await?;
-            write(&csv, destination, output.as_deref(), force, session)
+            write(Export::Gradebook, &csv, destination, output.as_deref(), force, session)
         }
         GradebookCommand::Registrar { course, output, without_others, force } => {
-            let destination = transfer::output_destination(output.as_deref(), force)?;
+            let destination = table_file::destination(output.as_deref(), force)?;
             let request = v1::GetFinalGradesRequest { course: course.to_string(), without_others };
             final_grades::wait(&course, session).await?;
             let csv = session.call(request).await?.csv;
             final_grades::warn(&course, session).await?;
-            write(&csv, destination, output.as_deref(), force, session)
+            write(Export::FinalGrades, &csv, destination, output.as_deref(), force, session)
         }
     }
 }
@@ -152,7 +156,8 @@ fn cell(cell: &v1::GradebookCell) -> String {
 }
 
 /// Writes an export to the given file, or to standard output if there is none.
-fn write(
+pub fn write(
+    kind: Export,
     csv: &[u8],
     destination: Option<Destination>,
     path: Option<&Path>,
@@ -163,9 +168,10 @@ fn write(
         output::bytes(csv);
         return Ok(());
     };
-    destination.write(csv, force.force)?;
-    let value = json!({"path": path.display().to_string(), "bytes": csv.len()});
-    session.show(value, || format!("Exported to {} ({}).", path.display(), text::size(csv.len() as u64)))
+    let bytes = kind.encode(csv, path)?;
+    destination.write(&bytes, force.force)?;
+    let value = json!({"path": path.display().to_string(), "bytes": bytes.len()});
+    session.show(value, || format!("Exported to {} ({}).", path.display(), text::size(bytes.len() as u64)))
 }
 
 #[cfg(test)]

@@ -20,6 +20,9 @@ const RESUME_ADVICE: &str = "import again to continue: what was imported is kept
 /// The maximum number of courses to name in the note about skipped rows.
 const MAX_COURSES_SHOWN: usize = 5;
 
+/// The totals that a summary names only if they aren't 0.
+pub const RARE_TOTALS: [&str; 2] = ["removed", "deactivated"];
+
 /// The files and options of a roster import.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RosterImportOptions {
@@ -124,7 +127,7 @@ pub async fn run(options: &RosterImportOptions, preview: bool, session: &Session
 /// Previews an import without changing anything. The result includes notes about effects that the user may not expect.
 pub async fn plan(options: &RosterImportOptions, session: &Session) -> Result<RosterImportPlan> {
     let others = options.extra_files.iter().map(|path| read_file(path)).collect::<Result<Vec<_>>>()?;
-    let roster = read_roster(&[read_file(&options.enrollments)?], &others, Timestamp::now()).map_err(bad_file)?;
+    let mut roster = read_roster(&[read_file(&options.enrollments)?], &others, Timestamp::now()).map_err(bad_file)?;
     if roster.enrollments.is_empty() && !roster.notes.iter().any(|note| note.left_out) {
         let problem = "contains no people, only the names of columns".into();
         return Err(bad_file(FileError { file: display_name(&options.enrollments), problem }));
@@ -141,6 +144,10 @@ pub async fn plan(options: &RosterImportOptions, session: &Session) -> Result<Ro
             "no course is in the term `{}`; create its courses first with `course create --term`, or see `term list`",
             options.term
         )));
+    }
+    if options.course.is_empty() {
+        let in_term = courses.iter().filter(|course| options.term.is_empty() || is_in_term(course));
+        find_courses_by_section(&mut roster, in_term.collect(), &display_name(&options.enrollments), session).await?;
     }
     let (by_course, unmatched_notes) = group_by_course(&roster, options, &courses);
     let last_line = roster.enrollments.last().map_or(0, |row| row.line);
@@ -219,6 +226,21 @@ pub async fn import(rosters: Vec<ImportRosterRequest>, session: &Session) -> Res
     Ok(merge_responses(responses))
 }
 
+/// Returns the totals of a roster import, with their names. Enrolments that become inactive or completed count as
+/// deactivated.
+pub fn totals(response: &ImportRosterResponse) -> [(&'static str, u32); 5] {
+    let count = |action| u32::try_from(response.rows.iter().filter(|row| row.action() == action).count()).unwrap_or(0);
+    // Every created or updated row is an invitation, an enrolment or a deactivation.
+    let changed = count(ImportAction::Create) + count(ImportAction::Update);
+    [
+        ("invited", response.invited),
+        ("enrolled", response.enrolled),
+        ("unchanged", response.unchanged),
+        ("removed", count(ImportAction::Delete)),
+        ("deactivated", changed.saturating_sub(response.invited + response.enrolled)),
+    ]
+}
+
 /// Merges the responses for several courses. A person who is in more than one course counts as invited once.
 fn merge_responses(responses: Vec<ImportRosterResponse>) -> ImportRosterResponse {
     let mut total = ImportRosterResponse::default();
@@ -237,6 +259,68 @@ fn merge_responses(responses: Vec<ImportRosterResponse>) -> ImportRosterResponse
         }
     }
     total
+}
+
+/// Fills in the course of each row that has only a section, which Canvas's format allows.
+async fn find_courses_by_section(
+    roster: &mut Roster,
+    courses: Vec<&v1::Course>,
+    file_name: &str,
+    session: &Session,
+) -> Result<()> {
+    if !roster.enrollments.iter().any(has_only_section) {
+        return Ok(());
+    }
+    let mut sections = Vec::new();
+    for course in courses {
+        match session.call(v1::ListSectionsRequest { course: course.slug.clone() }).await {
+            Ok(listed) => sections.extend(listed.sections.into_iter().map(|section| (course, section))),
+            Err(error) if error.is_permanent_refusal() => {}
+            Err(error) => return Err(error),
+        }
+    }
+    assign_courses(roster, &sections, file_name);
+    Ok(())
+}
+
+fn has_only_section(row: &Enrollment) -> bool {
+    row.course_id.is_empty() && !row.section_id.is_empty()
+}
+
+/// Gives each row with only a section the course of that section. Drops the row with a note unless there is exactly one
+/// such course.
+fn assign_courses(roster: &mut Roster, sections: &[(&v1::Course, v1::Section)], file_name: &str) {
+    let mut courses: BTreeMap<String, BTreeMap<&str, &str>> = BTreeMap::new();
+    for (course, section) in sections {
+        for name in [&section.sis_section_id, &section.name] {
+            courses.entry(name.clone()).or_default().insert(&course.slug, &course.course_id);
+        }
+    }
+    // A new section's course may be on another row.
+    let named = roster.enrollments.iter().filter(|row| !row.course_id.is_empty());
+    let named: BTreeSet<(String, String)> = named.map(|row| (row.section_id.clone(), row.course_id.clone())).collect();
+    for (section, course) in named.iter().filter(|(section, _)| !courses.contains_key(section)).collect::<Vec<_>>() {
+        courses.entry(section.clone()).or_default().insert(course, course);
+    }
+    let notes = &mut roster.notes;
+    roster.enrollments.retain_mut(|row| {
+        if !has_only_section(row) {
+            return true;
+        }
+        let found: Vec<(&&str, &&str)> = courses.get(&row.section_id).into_iter().flatten().collect();
+        let owners = match found[..] {
+            [(_, course_id)] => {
+                (*course_id).clone_into(&mut row.course_id);
+                return true;
+            }
+            [] => "no course".to_owned(),
+            _ => found.iter().map(|(slug, _)| **slug).collect::<Vec<_>>().join(" and "),
+        };
+        let message = format!("`{}` is a section of {owners}; add the column `course_id`", row.section_id);
+        let subject = row.identifier().to_owned();
+        notes.push(Note { file: file_name.into(), line: row.line, subject, message, left_out: true });
+        false
+    });
 }
 
 /// Groups the roster's rows by course slug. Also returns notes about rows that match none of `courses`.
@@ -595,5 +679,27 @@ mod tests {
             merge_responses(vec![response("a", ImportAction::Create), response("b", ImportAction::Unchanged)]);
         assert_eq!((previewed.invited, previewed.enrolled, previewed.rows.len()), (1, 2, 3));
         assert_eq!(previewed, imported);
+    }
+
+    #[test]
+    fn section_identifies_course() {
+        let text = "course_id,section_id,user_id\n,S1,a\n,Lab,b\n,S9,c\nart1,New,d\n,New,e\n";
+        let (mut roster, mut courses) = (roster(text, ""), courses());
+        courses[1].course_id = "id-1".into();
+        let section = |name: &str| v1::Section { name: name.into(), ..v1::Section::default() };
+        let sections = [(&courses[1], section("S1")), (&courses[1], section("Lab")), (&courses[2], section("Lab"))];
+        roster.notes.clear();
+        assign_courses(&mut roster, &sections, "enrollments.csv");
+        assert_eq!(roster.enrollments.iter().map(|row| &*row.course_id).collect::<Vec<_>>(), ["id-1", "art1", "art1"]);
+        assert!(roster.notes[0].message.contains("cs101 and hist1") && roster.notes[1].message.contains("no course"));
+    }
+
+    #[test]
+    fn totals_count_removals() {
+        use ImportAction::{Create, Delete, Update};
+        let row = |action: ImportAction| v1::ImportRow { action: action.into(), ..v1::ImportRow::default() };
+        let rows = [Create, Create, Update, Delete, Delete].map(row).into();
+        let response = ImportRosterResponse { rows, invited: 1, enrolled: 1, unchanged: 0 };
+        assert_eq!(totals(&response)[3..], [("removed", 2), ("deactivated", 1)]);
     }
 }

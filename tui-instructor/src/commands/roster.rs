@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use lectern_cli::args::{CourseArg, ForceArg};
-use lectern_cli::{Result, Session, json, output, pages, text, transfer};
+use lectern_cli::{Result, Session, json, output, pages, text};
 use lectern_client::BadRow;
 use lectern_proto::v1;
 use lectern_sis::Note;
@@ -13,6 +13,7 @@ use super::account::show_codes;
 use super::codes::{describe_skipped, to_csv};
 use super::latecomers;
 use super::registrar::{self, RosterImportOptions, RosterImportPlan};
+use super::table_file::{self, Export};
 use crate::cli::{ReasonArg, RosterCommand};
 
 pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
@@ -38,9 +39,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
                 remove_missing,
             };
             let RosterImportPlan { response, notes, .. } = registrar::run(&options, preview, session).await?;
-            let totals =
-                [("invited", response.invited), ("enrolled", response.enrolled), ("unchanged", response.unchanged)];
-            show_import(&response.rows, &totals, &notes, preview, session)
+            show_import(&response.rows, &registrar::totals(&response), &notes, preview, session)
         }
         RosterCommand::Excuse { course, users, preview } => latecomers::excuse(&course, &users, preview, session).await,
         RosterCommand::List { course, role } => {
@@ -143,7 +142,9 @@ pub fn show_import(
         let table = text::table(&["line", "action", "who", ""], lines, "The files contain no rows.");
         let refused = rows.iter().filter(|row| row.action() == v1::ImportAction::Refused).count();
         let refused = Some(("refused", u32::try_from(refused).unwrap_or(u32::MAX))).filter(|(_, count)| *count > 0);
-        let sums = totals.iter().copied().chain(refused).map(|(name, count)| format!("{count} {name}"));
+        let totals =
+            totals.iter().copied().filter(|(name, count)| *count > 0 || !registrar::RARE_TOTALS.contains(name));
+        let sums = totals.chain(refused).map(|(name, count)| format!("{count} {name}"));
         let head = if preview { "Nothing was changed. Preview" } else { "Done" };
         format!("{table}\n\n{}{head}: {}.", format_notes(notes), sums.collect::<Vec<_>>().join(", "))
     })
@@ -218,7 +219,7 @@ async fn issue_codes(
     force: ForceArg,
     session: &Session,
 ) -> Result<()> {
-    let destination = transfer::output_destination(path, force)?;
+    let destination = table_file::destination(path, force)?;
     let response = session.call(request).await?;
     let (Some(destination), Some(path)) = (destination, path) else {
         if path.is_none() {
@@ -231,7 +232,7 @@ async fn issue_codes(
         // Don't overwrite an existing file with an empty one. The existing file may contain codes that are still valid.
         return show_codes(&response, session);
     }
-    destination.write(&to_csv(&response.codes), force.force)?;
+    destination.write(&Export::Codes.encode(&to_csv(&response.codes), path)?, force.force)?;
     let count = response.codes.len();
     let value = json!({
         "path": path.display().to_string(), "count": count, "left_out": response.left_out, "kept": response.kept,

@@ -13,6 +13,7 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{call_with_key, check_auth};
 
 use super::{Env, Message};
+use crate::commands::criteria::{self, CriteriaImport};
 use crate::commands::whole_course::{self, CopyOptions};
 use crate::commands::{grade_file, quiz, registrar};
 use crate::end_of_term::{self, Posted};
@@ -90,6 +91,8 @@ macro_rules! changes {
                 request: v1::ChangeGradesRequest,
                 /// The students to excuse.
                 excuses: Vec<Excuse>,
+                /// The scores by criterion.
+                criteria: CriteriaImport,
             },
         }
 
@@ -144,13 +147,15 @@ macro_rules! changes {
                     check_auth(whole_course::copy(&wanted, &on_progress, session).await, reply).await?;
                     Made::CopyCourse(wanted.to)
                 }
-                Change::ImportGrades { request, excuses } => {
-                    let course = request.course.clone();
-                    let changed = match request.what {
+                Change::ImportGrades { request, excuses, criteria } => {
+                    let (course, reason) = (request.course.clone(), request.reason.clone());
+                    let mut changed = match request.what {
                         Some(_) => call_with_key(session, key, request, reply).await?,
                         None => v1::ChangeGradesResponse::default(),
                     };
                     check_auth(grade_file::excuse(&course, &excuses, session).await, reply).await?;
+                    check_auth(criteria::apply(&criteria, &reason, session).await, reply).await?;
+                    criteria.add_to(&mut changed);
                     Made::ChangeGrades(changed)
                 }
                 Change::PostAll(course) => {

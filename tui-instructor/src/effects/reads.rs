@@ -13,6 +13,7 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
 use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, QuizResults, Work, work};
+use crate::commands::criteria::CriteriaImport;
 use crate::commands::grade_file;
 use crate::commands::item::{self, first_line};
 use crate::commands::registrar::{self, RosterImportOptions, RosterImportPlan};
@@ -509,24 +510,25 @@ async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor
         }
         ImportFiles::Grades { request, file, mut excuses } => {
             let mut request = v1::ChangeGradesRequest { preview: true, ..*request };
-            let mut notes = Vec::new();
+            let (mut notes, mut criteria) = (Vec::new(), CriteriaImport::default());
             if let Some(path) = file {
                 let scope = (request.course.clone(), request.assignment.clone());
                 let file = check_auth(registrar::read_file(&path), reply).await?;
                 let read = grade_file::read(&file, (&scope.0, &scope.1), false, session).await;
                 let read = check_auth(read, reply).await?;
-                (request.what, excuses, notes) = (read.what, read.excuses, read.notes);
+                (request.what, excuses, notes, criteria) = (read.what, read.excuses, read.notes, read.criteria);
             }
-            let answer = match &request.what {
+            let mut answer = match &request.what {
                 Some(_) => call(session, request.clone(), reply).await?,
                 None => v1::ChangeGradesResponse::default(),
             };
+            criteria.add_to(&mut answer);
             let request = v1::ChangeGradesRequest { preview: false, plan: answer.plan.clone(), ..request };
             let rows = answer.changes.iter().map(grade_row).chain(excuses.iter().map(excuse_row)).collect();
-            let change = if excuses.is_empty() && request.what.is_some() {
+            let change = if excuses.is_empty() && criteria.requests.is_empty() && request.what.is_some() {
                 Change::ChangeGrades(request)
             } else {
-                Change::ImportGrades { request, excuses }
+                Change::ImportGrades { request, excuses, criteria }
             };
             Ok(Preview { counts: grade_counts(&answer), rows: with_notes(rows, &notes), change })
         }
@@ -595,10 +597,8 @@ pub fn grade_counts(answer: &v1::ChangeGradesResponse) -> Vec<(u32, &'static str
 
 /// Returns the summary counts of a roster import.
 pub fn roster_counts(answer: &v1::ImportRosterResponse) -> Vec<(u32, &'static str)> {
-    let leaving = answer.rows.iter().filter(|row| row.action() == v1::ImportAction::Delete).count();
-    let leaving = Some(u32::try_from(leaving).unwrap_or(u32::MAX)).filter(|count| *count > 0);
-    let counts = [(answer.invited, "invited"), (answer.enrolled, "enrolled"), (answer.unchanged, "unchanged")];
-    counts.into_iter().chain(leaving.map(|count| (count, "leaving"))).collect()
+    let is_shown = |(name, count): &(&str, u32)| *count > 0 || !registrar::RARE_TOTALS.contains(name);
+    registrar::totals(answer).into_iter().filter(is_shown).map(|(name, count)| (count, name)).collect()
 }
 
 /// Returns the summary counts of a team import.

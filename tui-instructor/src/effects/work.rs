@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use lectern_cli::{Session, archive, text, transfer};
-use lectern_extract::{MAX_NOTEBOOK_BYTES, Notebook, NotebookError, decode, is_notebook};
+use lectern_extract::{MAX_NOTEBOOK_BYTES, Notebook, NotebookError, decode, is_docx, is_notebook};
 use lectern_proto::v1;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
@@ -19,8 +19,8 @@ use crate::program::Instructor;
 const MAX_TEXT_BYTES: u64 = 512 * 1024;
 /// The maximum size of an archive that is downloaded to list its contents.
 const MAX_ARCHIVE_BYTES: u64 = 16 * 1024 * 1024;
-/// The maximum number of PDF pages to show.
-const MAX_PDF_PAGES: u32 = 50;
+/// The maximum number of pages of a PDF or Word document to show.
+const MAX_DOCUMENT_PAGES: u32 = 50;
 /// How long to wait for test results before showing a submission without them.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// The maximum number of files to download and show for one submission.
@@ -102,8 +102,8 @@ pub(super) async fn fetch_marks(
 
 async fn file_text(env: &Env, file: &v1::FileRef) -> FileText {
     let session = &env.session;
-    if file.name.to_lowercase().ends_with(".pdf") {
-        return pdf_text(session, file).await;
+    if file.name.to_lowercase().ends_with(".pdf") || is_docx(&file.name) {
+        return document_text(session, file).await;
     }
     let is_archive = archive::is_archive(&file.name);
     if is_binary(&file.name) && !is_archive {
@@ -150,9 +150,10 @@ fn too_large(max_bytes: u64) -> FileText {
     FileText::Refused(format!("it is larger than {}", text::size(max_bytes)))
 }
 
-/// Fetches a PDF's text from the cluster. Returns `FileText::Other` if the cluster can't extract it.
-async fn pdf_text(session: &Session, file: &v1::FileRef) -> FileText {
-    let request = v1::ReadFilePagesRequest { file_id: file.file_id.clone(), first_page: 1, page_count: MAX_PDF_PAGES };
+/// Fetches the text of a PDF or Word document. Returns `FileText::Other` if the cluster can't extract it.
+async fn document_text(session: &Session, file: &v1::FileRef) -> FileText {
+    let request =
+        v1::ReadFilePagesRequest { file_id: file.file_id.clone(), first_page: 1, page_count: MAX_DOCUMENT_PAGES };
     match session.call(request).await {
         Ok(answer) => {
             let page = |page: &v1::Page| {

@@ -30,11 +30,16 @@ pub fn import(course: &str) -> FormScreen {
             .required()
             .hint("a gradebook of Lectern, Canvas, Moodle or Gradescope, or columns `student` and hw1, hw2, …"),
         reason(),
+        Field::text("assignment", "Assignment").hint("only if the file has one column of scores, or one per criterion"),
     ]);
     let course = course.to_owned();
     FormScreen::new(format!("Import grades of {course}"), "this", form, move |form| {
-        let request =
-            v1::ChangeGradesRequest { course: course.clone(), reason: form.text("reason"), ..Default::default() };
+        let request = v1::ChangeGradesRequest {
+            course: course.clone(),
+            assignment: form.text("assignment"),
+            reason: form.text("reason"),
+            ..Default::default()
+        };
         let (request, file) = (Box::new(request), Some(one_path(form, "file")?));
         Ok(FormAction::Preview(ImportFiles::Grades { request, file, excuses: Vec::new() }))
     })

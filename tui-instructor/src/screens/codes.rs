@@ -14,6 +14,7 @@ use ratatui::text::Line;
 use super::{form, words};
 use crate::actions::{self, COPY_CODE, SAVE_CODES};
 use crate::commands::codes::{NO_CODES, describe_skipped, to_csv};
+use crate::commands::table_file::Export;
 use crate::effects::Message;
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
@@ -73,7 +74,12 @@ impl Screen<Instructor> for CodesScreen {
         match *action {
             SAVE_CODES => {
                 self.exported = true;
-                cx.push(form::save_as("Save the codes", &format!("codes-{}.csv", self.name), to_csv(&self.codes)));
+                cx.push(form::save_as(
+                    "Save the codes",
+                    &format!("codes-{}.csv", self.name),
+                    Export::Codes,
+                    to_csv(&self.codes),
+                ));
             }
             COPY_CODE => {
                 if let Some(code) = self.table.selected() {

@@ -17,6 +17,7 @@ use ratatui::text::Line;
 
 use super::{final_grade, form};
 use crate::actions::{self, EXPORT_FINAL_GRADES, POST_ALL, SET_FINAL_GRADE};
+use crate::commands::table_file::Export;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::end_of_term::{Report, Student};
 use crate::model::{Model, names};
@@ -56,7 +57,10 @@ impl FinalGradesScreen {
 pub fn save(course: &str, result: Result<(Vec<u8>, Option<String>), Failure>, cx: &mut Cx<'_>) {
     match result {
         Ok((bytes, warning)) => {
-            cx.push(form::save_as("Save the final grades", &format!("final-{course}.csv"), bytes).warning(warning));
+            cx.push(
+                form::save_as("Save the final grades", &format!("final-{course}.csv"), Export::FinalGrades, bytes)
+                    .warning(warning),
+            );
         }
         Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
     }

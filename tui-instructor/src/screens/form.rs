@@ -21,6 +21,7 @@ use ratatui::text::Line;
 use super::import::PreviewScreen;
 use super::pick::{PickScreen, Picked};
 use crate::actions::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE};
+use crate::commands::table_file::Export;
 use crate::effects::{Change, Effect, ImportFiles, Made, Message, Read};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
@@ -386,10 +387,13 @@ fn quote_path(path: &Path) -> String {
     }
 }
 
-/// Builds a form that asks for a file name and writes `bytes` to that local file.
-pub fn save_as(title: &str, suggestion: &str, bytes: Vec<u8>) -> FormScreen {
-    let field = Field::text("path", "File").value(suggestion).required().hint("A new file; nothing is replaced.");
+/// Builds a form that asks for a file name and writes a table to that local file, as CSV or as a workbook.
+pub fn save_as(title: &str, suggestion: &str, kind: Export, csv: Vec<u8>) -> FormScreen {
+    let field = Field::text("path", "File").value(suggestion).required().hint("A new .csv or .xlsx file.");
     FormScreen::new(title, "this", Form::new([field]), move |form| {
-        Ok(FormAction::Write { path: files::expand_tilde(form.text("path").as_ref()), bytes: bytes.clone() })
+        let path = files::expand_tilde(form.text("path").as_ref());
+        let bytes =
+            kind.encode(&csv, &path).map_err(|error| FieldError { field: "path", message: error.to_string() })?;
+        Ok(FormAction::Write { path, bytes })
     })
 }

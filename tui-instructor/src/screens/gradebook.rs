@@ -25,6 +25,7 @@ use super::{bulk, final_grade, form, overrides};
 use crate::actions::{
     self, CHANGES, CURVE, EXPORT, FINAL_GRADE, FINAL_GRADES, GROUPS, IMPORT_GRADES, OVERRIDE, REGISTRAR, STATISTICS,
 };
+use crate::commands::table_file::Export;
 use crate::effects::{Effect, Message, Read};
 use crate::end_of_term;
 use crate::model::{AssignmentRef, Model, names};
@@ -257,7 +258,12 @@ impl Screen<Instructor> for GradebookSection {
                 self.exporting = None;
                 match result {
                     Ok(bytes) => {
-                        cx.push(form::save_as("Save the gradebook", &format!("gradebook-{}.csv", self.course), bytes));
+                        cx.push(form::save_as(
+                            "Save the gradebook",
+                            &format!("gradebook-{}.csv", self.course),
+                            Export::Gradebook,
+                            bytes,
+                        ));
                     }
                     Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
                 }

@@ -136,7 +136,10 @@ impl PreviewScreen {
     fn refresh_preview(&self, cx: &mut Cx<'_>) {
         let (request, excuses) = match &self.preview.change {
             Change::ChangeGrades(request) => (request, Vec::new()),
-            Change::ImportGrades { request, excuses } => (request, excuses.clone()),
+            // Scores by criterion can only be planned from the file.
+            Change::ImportGrades { request, excuses, criteria } if criteria.requests.is_empty() => {
+                (request, excuses.clone())
+            }
             _ => return,
         };
         let request = Box::new(v1::ChangeGradesRequest { plan: Vec::new(), ..request.clone() });

@@ -318,10 +318,13 @@ impl MaterialIndex {
             .map(|(id, entry)| (id.clone(), entry.clone()))
             .collect();
         let mut changes = Vec::new();
-        // Materials of kind `Other` have no text, so treat them as unlisted. Then, if a material's readable file was
-        // replaced by an `Other` file, the old text is removed from the index.
-        let materials: Vec<_> =
-            listing.materials.iter().filter(|material| material.kind() != v1::MaterialKind::Other).collect();
+        // Treat materials without text as unlisted. Then, if a material's readable file was replaced by
+        // an unreadable one, the old text is removed from the index.
+        let has_text = |material: &&v1::Material| {
+            let is_docx = material.file.as_ref().is_some_and(|file| lectern_extract::is_docx(&file.name));
+            is_docx || material.kind() != v1::MaterialKind::Other
+        };
+        let materials: Vec<_> = listing.materials.iter().filter(has_text).collect();
         let texts = listing.texts.iter().map(|text| text.id.as_str());
         let known: HashSet<&str> =
             materials.iter().map(|material| material.material_id.as_str()).chain(texts).collect();

@@ -9,7 +9,7 @@ use crate::files::FileError;
 const HEADER_SEARCH_ROWS: usize = 30;
 /// Headers of id columns, [folded](fold). The kind of id doesn't matter, because each cell is looked up among all of
 /// the students' ids.
-const IDS: [&str; 20] = [
+const IDS: [&str; 22] = [
     "sis user id",
     "user id",
     "sis login id",
@@ -28,6 +28,8 @@ const IDS: [&str; 20] = [
     "student number",
     "matriculation number",
     "matrikelnummer",
+    "mtknr",
+    "banner id",
     "number",
     "id",
 ];
@@ -39,7 +41,7 @@ const LAST_NAMES: [&str; 4] = ["last name", "lastname", "surname", "nachname"];
 /// come first because Lectern applies the course's own late policy to the imported scores.
 const SCORES: [&str; 8] = ["raw score", "total score", "score", "grade", "points", "total", "mark", "result"];
 /// Headers of columns that hold the points possible.
-const POSSIBLE: [&str; 3] = ["max points", "max score", "maximum grade"];
+const POSSIBLE: [&str; 4] = ["max points", "max score", "maximum grade", "out of"];
 /// Header suffixes of Canvas's and Moodle's total columns.
 const TOTALS: [&str; 13] = [
     "current score",
@@ -103,6 +105,8 @@ pub(super) struct Columns {
     pub last_name: Option<usize>,
     /// The score columns, as (column index, assignment index).
     pub scores: Vec<(usize, usize)>,
+    /// The columns with scores by criterion, as (column index, criterion index).
+    pub criteria: Vec<(usize, usize)>,
     /// The columns that hold the points possible, as (column index, assignment index).
     pub possible: Vec<(usize, usize)>,
     /// The column that names each row's assignment, in files with one score per row.
@@ -117,8 +121,11 @@ impl Reader<'_> {
         let is_known = |cell: &&String| {
             let name = fold(cell);
             let known = [&IDS[..], &FULL_NAMES, &FIRST_NAMES, &LAST_NAMES, &SCORES, &POSSIBLE, &OTHERS];
+            let matches = |titles: &[(&str, String)]| !matching(cell, titles).is_empty();
             !name.is_empty()
-                && (known.iter().any(|names| names.contains(&&*name)) || !self.matching_assignments(cell).is_empty())
+                && (known.iter().any(|names| names.contains(&&*name))
+                    || matches(&self.titles)
+                    || matches(&self.criterion_titles))
         };
         let count = |line: &Line| line.cells.iter().filter(is_known).count();
         let rows = lines.iter().take(HEADER_SEARCH_ROWS).map(count).enumerate();
@@ -136,34 +143,8 @@ impl Reader<'_> {
     }
 
     /// Returns the indexes of the assignments that a column header may refer to.
-    ///
-    /// A header with a short name matches one assignment. Examples are `hw1`, and `Homework 1 (hw1)` in Lectern's own
-    /// export. A header with only a title can match several assignments. Examples are `Homework 1`, Canvas's
-    /// `Homework 1 (5381)` and Moodle's `Assignment: Homework 1 (Real)`.
     pub(super) fn matching_assignments(&self, head: &str) -> Vec<usize> {
-        let head = unescape_formula(head);
-        let (title, in_brackets) = match head.strip_suffix(')').and_then(|rest| rest.rsplit_once('(')) {
-            Some((title, in_brackets)) => (title.trim_end(), in_brackets.trim()),
-            None => (head, ""),
-        };
-        if MOODLE_SUFFIXES.contains(&&*format!("({})", in_brackets.to_lowercase())) {
-            return Vec::new();
-        }
-        let all = || self.assignments.iter().enumerate();
-        let slugs = [head, in_brackets];
-        if let Some((at, _)) = all().find(|(_, it)| slugs.iter().any(|name| name.eq_ignore_ascii_case(&it.slug))) {
-            return vec![at];
-        }
-        let without_type_prefix = |title: &str| title.split_once(": ").map_or(String::new(), |(_, title)| fold(title));
-        // Try to match the whole header first, then parts of it.
-        for name in [fold(head), fold(title), without_type_prefix(head), without_type_prefix(title)] {
-            let matching: Vec<usize> =
-                (0..self.titles.len()).filter(|at| !name.is_empty() && self.titles[*at] == name).collect();
-            if !matching.is_empty() {
-                return matching;
-            }
-        }
-        Vec::new()
+        matching(head, &self.titles)
     }
 
     pub(super) fn detect_columns(&mut self, header: &Line, rows: &[Line]) -> Result<Columns, FileError> {
@@ -192,9 +173,14 @@ impl Reader<'_> {
         }
         let refused = |problem: &str| FileError { file: self.notes.file.into(), problem: problem.into() };
         let has_people = !columns.ids.is_empty() || columns.full_name.is_some() || columns.last_name.is_some();
-        match (has_people, columns.scores.is_empty()) {
+        match (has_people, columns.scores.is_empty() && columns.criteria.is_empty()) {
             (true, false) => Ok(columns),
             (false, false) => Err(refused("has no column with students; name one `student`")),
+            (true, true) if !self.criteria.is_empty() => {
+                let keys: Vec<&str> = self.criteria.iter().map(|criterion| &*criterion.key).collect();
+                let keys = keys.join(", ");
+                Err(refused(&format!("has no column with scores; name one `score`, or use the rubric's keys: {keys}")))
+            }
             (true, true) => Err(refused(
                 "has no column with scores; name one `score`, or use the short name of a published assignment",
             )),
@@ -222,6 +208,7 @@ impl Reader<'_> {
             let assignment_column = header.cells.iter().position(|head| !self.matching_assignments(head).is_empty());
             columns.scores.extend(assignment_column.or_else(|| find(&SCORES)).map(|at| (at, 0)));
             columns.possible.extend(find(&POSSIBLE).map(|at| (at, 0)));
+            self.find_criteria(header, columns, rows);
             return;
         }
         for (at, head) in header.cells.iter().enumerate() {
@@ -244,6 +231,36 @@ impl Reader<'_> {
         }
     }
 
+    /// Finds the columns that are named after the rubric's criteria. If the file has no column with totals, also
+    /// reports the other columns with numbers, since a misspelled criterion would leave every grade incomplete.
+    fn find_criteria(&mut self, header: &Line, columns: &mut Columns, rows: &[Line]) {
+        let mut unmatched = Vec::new();
+        for (at, head) in header.cells.iter().enumerate() {
+            let is_name = [columns.full_name, columns.first_name, columns.last_name].contains(&Some(at));
+            let is_total = columns.scores.iter().any(|(column, _)| *column == at);
+            if is_name || is_total || columns.ids.contains(&at) || head.ends_with("(read only)") {
+                continue;
+            }
+            match matching(head, &self.criterion_titles)[..] {
+                [criterion] if columns.criteria.iter().all(|(_, other)| *other != criterion) => {
+                    columns.criteria.push((at, criterion));
+                }
+                _ if OTHERS.contains(&&*fold(head)) || POSSIBLE.contains(&&*fold(head)) => {}
+                _ if rows.iter().any(|row| self.numbers.read(row.cell(at), Some(1)).is_ok()) => unmatched.push(head),
+                _ => {}
+            }
+        }
+        if columns.scores.is_empty() && !columns.criteria.is_empty() {
+            for head in unmatched {
+                self.notes.add_skipped(
+                    header.line,
+                    head,
+                    "matches no criterion of the rubric, or one that has a column already",
+                );
+            }
+        }
+    }
+
     /// Adds a note about a column that contains numbers but matches no assignment. Ignores known non-score columns,
     /// such as totals.
     fn report_unmatched_column(&mut self, line: u64, head: &str, at: usize, rows: &[Line]) {
@@ -262,4 +279,35 @@ impl Reader<'_> {
             self.notes.add_skipped(line, head, message);
         }
     }
+}
+
+/// Returns the indexes of the assignments or criteria that a column header may refer to. `titles` holds their short
+/// names and folded titles.
+///
+/// A header with a short name matches one assignment. Examples are `hw1`, and `Homework 1 (hw1)` in Lectern's own
+/// export. A header with only a title can match several assignments. Examples are `Homework 1`, Canvas's
+/// `Homework 1 (5381)` and Moodle's `Assignment: Homework 1 (Real)`.
+pub(super) fn matching(head: &str, titles: &[(&str, String)]) -> Vec<usize> {
+    let head = unescape_formula(head);
+    let (title, in_brackets) = match head.strip_suffix(')').and_then(|rest| rest.rsplit_once('(')) {
+        Some((title, in_brackets)) => (title.trim_end(), in_brackets.trim()),
+        None => (head, ""),
+    };
+    // Lectern's export heads a calculated column `NAME (calculated)`.
+    if MOODLE_SUFFIXES.contains(&&*format!("({})", in_brackets.to_lowercase())) || in_brackets == "calculated" {
+        return Vec::new();
+    }
+    let slugs = [head, in_brackets];
+    if let Some(at) = titles.iter().position(|(slug, _)| slugs.iter().any(|name| name.eq_ignore_ascii_case(slug))) {
+        return vec![at];
+    }
+    let without_type_prefix = |title: &str| title.split_once(": ").map_or(String::new(), |(_, title)| fold(title));
+    // Try to match the whole header first, then parts of it.
+    for name in [fold(head), fold(title), without_type_prefix(head), without_type_prefix(title)] {
+        let matching: Vec<usize> = (0..titles.len()).filter(|at| !name.is_empty() && titles[*at].1 == name).collect();
+        if !matching.is_empty() {
+            return matching;
+        }
+    }
+    Vec::new()
 }

@@ -4,12 +4,16 @@
 //! no ids or email addresses. Students and assignments that don't exist in the course are reported as notes.
 
 mod columns;
+mod criteria;
+mod fill;
 mod people;
 mod rows;
 
-use lectern_table::{NumberFormat, fold, to_csv_preserving_lines};
+use lectern_table::{NumberFormat, Source, fold, to_csv_preserving_lines};
 
 use crate::files::{File, FileError, Note, Notes, Sheet};
+pub use criteria::{Criterion, CriterionScores};
+pub use fill::{Filled, Score, fill_grades};
 use people::StudentIndex;
 use rows::StudentScores;
 
@@ -24,6 +28,8 @@ pub struct Assignment {
     pub possible: i64,
     /// True if grading is anonymous. Students are then identified by numbers instead of names.
     pub anonymous: bool,
+    /// The criteria of the assignment's rubric. Only used if the file is read for this assignment alone.
+    pub criteria: Vec<Criterion>,
 }
 
 /// Whether a course member can receive grades.
@@ -83,6 +89,8 @@ pub struct Grades {
     /// The scores as CSV for the server, with a `student` column and one column per assignment. Empty if the file has
     /// no usable score.
     pub csv: Vec<u8>,
+    /// The scores by criterion. These students have no score in `csv`.
+    pub by_criterion: Vec<CriterionScores>,
     /// The students and assignments that the file marks as excused.
     pub excuses: Vec<Excuse>,
     /// Warnings and remarks about the file.
@@ -92,26 +100,41 @@ pub struct Grades {
 /// Reads grades from a file. If `only` is given, reads the grades for that one assignment. Otherwise reads the grades
 /// for every assignment that has a column in the file.
 pub fn read_grades(file: &File, course: &Course, only: Option<&Assignment>) -> Result<Grades, FileError> {
-    let mut sheet = Sheet::open(file)?;
-    let lines = std::mem::take(&mut sheet.lines);
+    let sheet = open(file, course, only)?;
     let mut reader = Reader::new(&sheet, course, only);
-    let (header, rows) = reader.take_header(lines);
+    let (header, rows) = reader.take_header(sheet.lines.clone());
     let columns = reader.detect_columns(&header, &rows)?;
     let student_scores = match columns.assignment_name {
         Some(assignment_column) => reader.read_score_rows(&columns, assignment_column, &rows),
         None => reader.read_student_rows(&columns, rows),
     };
+    if matches!(sheet.table.source(), Source::Sheet { has_formats: false, .. }) {
+        reader.note_possible_percentages(&student_scores);
+    }
     Ok(reader.finish(student_scores))
+}
+
+/// Reads a table of grades. In a workbook, picks the first sheet with columns for students and scores.
+fn open(file: &File, course: &Course, only: Option<&Assignment>) -> Result<Sheet, FileError> {
+    Sheet::open_where(file, |sheet| {
+        let mut reader = Reader::new(sheet, course, only);
+        let (header, rows) = reader.take_header(sheet.lines.clone());
+        reader.detect_columns(&header, &rows).is_ok()
+    })
 }
 
 /// The state for reading one grades file.
 struct Reader<'a> {
     course: &'a Course,
     assignments: Vec<&'a Assignment>,
-    /// The [folded](fold) title of each assignment.
-    titles: Vec<String>,
+    /// The short name and [folded](fold) title of each assignment.
+    titles: Vec<(&'a str, String)>,
+    criteria: &'a [Criterion],
+    /// The key and [folded](fold) title of each criterion.
+    criterion_titles: Vec<(&'a str, String)>,
+    by_criterion: Vec<CriterionScores>,
     single_assignment: bool,
-    delimiter: u8,
+    delimiter: Option<u8>,
     numbers: NumberFormat,
     notes: Notes<'a>,
     excuses: Vec<Excuse>,
@@ -123,17 +146,33 @@ struct Reader<'a> {
 impl<'a> Reader<'a> {
     fn new(sheet: &'a Sheet, course: &'a Course, only: Option<&'a Assignment>) -> Self {
         let assignments: Vec<&Assignment> = only.map_or_else(|| course.assignments.iter().collect(), |only| vec![only]);
+        let criteria = only.map_or(&[][..], |only| &only.criteria);
         Self {
             course,
-            titles: assignments.iter().map(|assignment| fold(&assignment.title)).collect(),
+            titles: assignments.iter().map(|&assignment| (&*assignment.slug, fold(&assignment.title))).collect(),
+            criteria,
+            criterion_titles: criteria.iter().map(|criterion| (&*criterion.key, fold(&criterion.title))).collect(),
+            by_criterion: Vec::new(),
             assignments,
             single_assignment: only.is_some(),
-            delimiter: sheet.delimiter,
+            delimiter: sheet.table.delimiter(),
             numbers: NumberFormat::default(),
             notes: sheet.notes(),
             excuses: Vec::new(),
             people: StudentIndex::new(course),
             rounded: None,
+        }
+    }
+
+    /// Warns about columns that look like percentages, in a file whose number formats are unknown.
+    fn note_possible_percentages(&mut self, found: &[StudentScores]) {
+        const POINT: i64 = 10_000;
+        for (index, assignment) in self.assignments.iter().enumerate() {
+            let highest = found.iter().filter_map(|found| found.scores.get(&index)).map(|score| score.value).max();
+            if assignment.possible > POINT && highest.is_some_and(|highest| (1..=POINT).contains(&highest)) {
+                let slug = &assignment.slug;
+                self.notes.add_once(0, &format!("no score of {slug} is above 1; in .xls, 85% is read as 0.85 points"));
+            }
         }
     }
 
@@ -152,7 +191,7 @@ impl<'a> Reader<'a> {
             (found.line, [found.student_id].into_iter().chain(scores).collect())
         });
         let csv = if used.is_empty() { Vec::new() } else { to_csv_preserving_lines(&header, rows) };
-        Grades { csv, excuses: self.excuses, notes: self.notes.notes }
+        Grades { csv, by_criterion: self.by_criterion, excuses: self.excuses, notes: self.notes.notes }
     }
 }
 

@@ -109,7 +109,8 @@ fn sorted_words(name: &str) -> Vec<String> {
     words
 }
 
-fn name(columns: &Columns, row: &Line) -> String {
+/// Returns the name in a row, with the given name first.
+pub(super) fn name(columns: &Columns, row: &Line) -> String {
     let cell = |at: Option<usize>| at.map_or("", |at| unescape_formula(row.cell(at)));
     let full = given_name_first(cell(columns.full_name));
     if full.is_empty() {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_table::{Line, Lines, Number, NumberFormat, fold, unescape_formula};
 
 use super::columns::Columns;
-use super::people::label;
+use super::people::{label, name};
 use super::{Assignment, Eligibility, Excuse, Reader};
 
 /// The prefix of the numbers that replace students' names in anonymous grading.
@@ -22,13 +22,14 @@ pub(super) struct StudentScores {
 
 impl Reader<'_> {
     /// Reads a table with one row per student.
-    pub(super) fn read_student_rows(&mut self, columns: &Columns, read_student_rows: Lines) -> Vec<StudentScores> {
-        let cells = read_student_rows.iter().flat_map(|row| columns.scores.iter().map(move |(at, _)| row.cell(*at)));
+    pub(super) fn read_student_rows(&mut self, columns: &Columns, rows: Lines) -> Vec<StudentScores> {
+        let score_columns = || columns.scores.iter().chain(&columns.criteria);
+        let cells = rows.iter().flat_map(|row| score_columns().map(move |(at, _)| row.cell(*at)));
         self.numbers = NumberFormat::detect(cells, self.delimiter);
         let mut found: Vec<StudentScores> = Vec::new();
         let mut seen: BTreeMap<String, u64> = BTreeMap::new();
-        for row in read_student_rows {
-            let has_scores = columns.scores.iter().any(|(at, _)| !is_blank_score(row.cell(*at)));
+        for row in rows {
+            let has_scores = score_columns().any(|(at, _)| !is_blank_score(row.cell(*at)));
             if !has_scores || (found.is_empty() && self.is_extra_header_row(columns, &row)) {
                 continue;
             }
@@ -47,7 +48,8 @@ impl Reader<'_> {
             }
             seen.insert(student_id.clone(), row.line);
             let mut scores = BTreeMap::new();
-            for (at, assignment) in &columns.scores {
+            let totals = if self.read_criteria(columns, &row, &student_id) { &[][..] } else { &columns.scores };
+            for (at, assignment) in totals {
                 let of = columns.possible.iter().find(|(_, of)| of == assignment).map(|(at, _)| row.cell(*at));
                 if let Some(score) = self.score(&row, row.cell(*at), *assignment, of, &student_id, columns) {
                     scores.insert(*assignment, score);
@@ -121,11 +123,7 @@ impl Reader<'_> {
     /// units or posting policy. Adds a note if the row's points possible for an assignment differ from those in
     /// Lectern.
     fn is_extra_header_row(&mut self, columns: &Columns, row: &Line) -> bool {
-        let mut ids = columns.ids.iter().filter(|at| Some(**at) != columns.full_name).map(|at| row.cell(*at));
-        let name = columns.full_name.map_or("", |at| row.cell(at));
-        let is_points_row = fold(name) == "points possible";
-        let has_no_student = ids.all(str::is_empty) && (name.is_empty() || is_points_row);
-        if !has_no_student {
+        if has_student(columns, row) {
             return false;
         }
         for (at, assignment) in &columns.scores {
@@ -157,10 +155,11 @@ impl Reader<'_> {
     /// Returns the account id or anonymous number of a row's student. Adds a note and returns `None` if the row matches
     /// no student who can receive grades.
     fn resolve_student(&mut self, columns: &Columns, row: &Line) -> Option<String> {
-        if let [(_, only)] = &columns.scores[..]
-            && columns.assignment_name.is_none()
-            && self.assignments[*only].anonymous
-        {
+        let only = match columns.scores[..] {
+            [(_, only)] => Some(only),
+            _ => self.single_assignment.then_some(0),
+        };
+        if columns.assignment_name.is_none() && only.is_some_and(|only| self.assignments[only].anonymous) {
             let number = columns
                 .ids
                 .iter()
@@ -260,8 +259,14 @@ impl Reader<'_> {
     }
 }
 
+/// Returns true if a row has an id or a name. Canvas's row with the points possible has neither.
+pub(super) fn has_student(columns: &Columns, row: &Line) -> bool {
+    let mut ids = columns.ids.iter().filter(|at| Some(**at) != columns.full_name).map(|at| row.cell(*at));
+    ids.any(|id| !id.is_empty()) || !matches!(&*fold(&name(columns, row)), "" | "points possible")
+}
+
 /// Returns true if a cell has no score: it is empty, a dash (Moodle), or `N/A` (Canvas, for work not assigned to the
 /// student).
-fn is_blank_score(cell: &str) -> bool {
+pub(super) fn is_blank_score(cell: &str) -> bool {
     matches!(&*cell.to_lowercase(), "" | "-" | "–" | "—" | "n/a")
 }

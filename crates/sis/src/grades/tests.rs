@@ -19,6 +19,7 @@ fn course() -> Course {
         title: title.into(),
         possible: points * POINT,
         anonymous: slug == "exam",
+        criteria: Vec::new(),
     };
     Course {
         slug: "cs101".into(),
@@ -171,4 +172,88 @@ proptest! {
             let _ = try_read(&text, only);
         }
     }
+}
+
+#[test]
+fn matches_first_and_last_names() {
+    assert_eq!(rows("First name,Last name,hw1\nAda,Lovelace,8\n", None), ["student,hw1", "id-ada,8"]);
+}
+
+fn read_by_criterion(text: &str) -> Grades {
+    let criterion = |key: &str, title: &str| Criterion { key: key.into(), title: title.into(), possible: 10 * POINT };
+    let criteria = vec![criterion("q1", "Herons"), criterion("q2", "Otters")];
+    let exam = Assignment { criteria, ..course().assignments.remove(1) };
+    read_grades(&File { name: "exam.csv".into(), bytes: text.into() }, &course(), Some(&exam)).unwrap()
+}
+
+#[test]
+fn reads_scores_by_criterion() {
+    let grades = read_by_criterion("student;Q1;Otters;q3\nada;7,5;10;1\nzoe;11;2;\n");
+    let scores: Vec<_> =
+        grades.by_criterion.iter().map(|it| (&*it.username, it.scores.len(), it.scores[0].1)).collect();
+    assert_eq!(scores, [("ada", 2, 75_000), ("zoe", 1, 20_000)]);
+    assert_eq!(skipped(&grades), [(1, "q3"), (3, "zoe q1")]);
+}
+
+#[test]
+fn total_overrides_criteria_that_differ() {
+    let grades = read_by_criterion("SID,Total Score,1: Herons (10.0 pts),2: Otters (10.0 pts)\ns1,9,4,5\ns2,12,4,5\n");
+    assert_eq!(grades.by_criterion.iter().map(|it| &*it.username).collect::<Vec<_>>(), ["ada"]);
+    assert_eq!(grades.csv, b"student,hw2\n\nid-zoe,12\n");
+}
+
+/// Fills in 8.5 for Ada and an excuse for Zoë in hw1, and 15 for Ada in hw2.
+fn fill(text: &str, only: Option<usize>) -> (Vec<String>, Vec<String>) {
+    let scores = [
+        ("hw1", "id-ada", Score::Points(85_000)),
+        ("hw1", "id-zoe", Score::Excused),
+        ("hw2", "id-ada", Score::Points(15 * POINT)),
+    ];
+    let scores = scores.map(|(slug, user, score)| ((slug.to_owned(), user.to_owned()), score)).into();
+    let (course, file) = (course(), File { name: "like.csv".into(), bytes: text.into() });
+    let filled = fill_grades(&file, &course, only.map(|at| &course.assignments[at]), &scores).unwrap();
+    (filled.rows.iter().map(|row| row.join("|")).collect(), filled.notes.into_iter().map(|note| note.message).collect())
+}
+
+#[test]
+fn fills_canvas_export() {
+    let (rows, notes) = fill(
+        "Student;ID;SIS User ID;SIS Login ID;Section;Minutes (731);Loops: a proof (732);Lab (9);Final Score\n\
+         ;;;;;Manual Posting;;;\n    Points Possible;;;;;10,00;100,00;5,00;(read only)\n\
+         Lovelace, Ada;9001;s1;ada;A;;1,00;4,00;5,00\nAdelwart, Zoë;9002;s2;zoe;A;3,00;2,00;;\nStudent, Test;9;;x;A;1,00;;;\n",
+        None,
+    );
+    assert_eq!(
+        rows[1..],
+        [
+            "|||||Manual Posting|||",
+            "    Points Possible|||||10,00|100,00|5,00|(read only)",
+            "Lovelace, Ada|9001|s1|ada|A|8,5|75|4,00|5,00",
+            "Adelwart, Zoë|9002|s2|zoe|A|EX|2,00||",
+            "Student, Test|9||x|A|1,00|||",
+        ]
+    );
+    assert!(notes.iter().any(|note| note.contains("scaled")), "{notes:?}");
+    assert_eq!(notes.last().unwrap(), "has no row for ada2, ada3, dan");
+}
+
+/// Moodle would reject `EX`, and would read a percentage as points.
+#[test]
+fn fills_moodle_export() {
+    let (rows, notes) = fill(
+        "Vorname,Nachname,Email address,Aufgabe: Minutes (Punkte),Aufgabe: Loops: a proof (Prozentsatz)\n\
+         Ada,Lovelace,ada@example.org,-,50.00 %\nZoë,Adelwart,zoe@example.org,-,-\n",
+        None,
+    );
+    assert_eq!(rows[1..], ["Ada|Lovelace|ada@example.org|8.5|50.00 %", "Zoë|Adelwart|zoe@example.org|-|-"]);
+    assert!(notes[0].contains("percentages") && notes[1].contains("excused"), "{notes:?}");
+}
+
+#[test]
+fn fills_moodle_worksheet() {
+    let (rows, _) = fill(
+        "Identifier,Full name,Email address,Grade,Maximum Grade\nParticipant 7,Ada L,ada@example.org,,100.00\n",
+        Some(0),
+    );
+    assert_eq!(rows[1], "Participant 7|Ada L|ada@example.org|85|100.00");
 }

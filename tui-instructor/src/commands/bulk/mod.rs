@@ -17,7 +17,7 @@ mod written;
 
 pub use feedback::run as feedback;
 pub use fetch::{fetch_all, fetch_submissions};
-pub use sheet::escape_cell;
+pub use sheet::{escape_cell, unescape_cell};
 
 use std::path::Path;
 

@@ -10,7 +10,7 @@ use std::path::Path;
 use lectern_cli::mirror_dir::MirrorDir;
 use lectern_cli::{Error, Result, format, input, output};
 use lectern_proto::v1;
-use lectern_table::{Csv, EncodingWarning, Line, NumberFormat, to_csv};
+use lectern_table::{EncodingWarning, Line, NumberFormat, Table, to_csv};
 use serde_json::json;
 
 /// The accepted names of the username column, including those that other systems use.
@@ -29,7 +29,8 @@ const UTF8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
 /// The contents of `grades.csv`, as unparsed cells.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sheet {
-    delimiter: u8,
+    /// `None` if the sheet was read from a workbook.
+    delimiter: Option<u8>,
     header: Vec<String>,
     rows: Vec<Line>,
     /// A warning that the file's text encoding may have been misread.
@@ -54,7 +55,7 @@ pub struct Marks {
 impl Default for Sheet {
     fn default() -> Self {
         let header = ["username", "name", "score", "feedback"].map(str::to_owned).into();
-        Self { delimiter: b',', header, rows: Vec::new(), encoding_warning: None }
+        Self { delimiter: Some(b','), header, rows: Vec::new(), encoding_warning: None }
     }
 }
 
@@ -107,7 +108,7 @@ impl Sheet {
     }
 
     fn parse(bytes: &[u8]) -> std::result::Result<Self, String> {
-        let csv = Csv::open(bytes).map_err(|problem| format!("it {problem}"))?;
+        let csv = Table::open(bytes).map_err(|problem| format!("it {problem}"))?;
         let mut lines = csv.lines();
         let is_header = |line: &Line| line.cells.iter().any(|cell| USERNAME.contains(&&*cell.trim().to_lowercase()));
         // There may be title lines above the header.
@@ -169,7 +170,7 @@ impl Sheet {
     pub fn to_csv(&self) -> Vec<u8> {
         let rows: Vec<&[String]> =
             [&self.header[..]].into_iter().chain(self.rows.iter().map(|row| &row.cells[..])).collect();
-        let csv = to_csv(self.delimiter, &rows);
+        let csv = to_csv(self.delimiter.unwrap_or(b','), &rows);
         if csv.is_ascii() { csv } else { [UTF8_BOM, &*csv].concat() }
     }
 
@@ -239,7 +240,8 @@ pub fn escape_cell(text: &str) -> String {
     if text.starts_with(ESCAPED_PREFIXES) { format!("'{text}") } else { text.to_owned() }
 }
 
-fn unescape_cell(cell: &str) -> String {
+/// Undoes [`escape_cell`].
+pub fn unescape_cell(cell: &str) -> String {
     let bare = cell.strip_prefix('\'').filter(|rest| rest.starts_with(ESCAPED_PREFIXES));
     bare.unwrap_or(cell).to_owned()
 }

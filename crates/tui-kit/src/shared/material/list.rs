@@ -156,9 +156,15 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
     }
 }
 
+/// Returns true for a Word document. Its kind is `Other`, but the server can extract its text.
+pub(super) fn is_word_document(material: &v1::Material) -> bool {
+    material.file.as_ref().is_some_and(|file| lectern_extract::is_docx(&file.name))
+}
+
 /// Returns a one-word label for the material's kind, such as `PDF`.
 pub fn kind(material: &v1::Material) -> &'static str {
     match material.kind() {
+        _ if is_word_document(material) => "Word",
         v1::MaterialKind::Pdf => "PDF",
         v1::MaterialKind::Text => "text",
         v1::MaterialKind::Markdown => "Markdown",

@@ -86,6 +86,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
     /// Creates a reader for a material in the course with the slug `course`.
     pub fn new(course: &str, material: v1::Material) -> Self {
         let text = match material.kind() {
+            _ if super::list::is_word_document(&material) => Text::Paged(Reader::new()),
             v1::MaterialKind::Pdf | v1::MaterialKind::Text => Text::Paged(Reader::new()),
             v1::MaterialKind::Markdown => {
                 Text::Markdown { view: MarkdownView::new(""), pages: BTreeMap::new(), total: None, failure: None }

@@ -1,0 +1,124 @@
+//! Runs `gradebook export --like`, which fills Lectern's scores into an export of Canvas or Moodle.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use lectern_cli::args::{CourseArg, ForceArg};
+use lectern_cli::{Result, Session, output, text};
+use lectern_proto::v1;
+use lectern_sis::{Filled, Note, Score, fill_grades};
+use lectern_table::to_csv;
+use serde_json::json;
+
+use super::bulk::escape_cell;
+use super::grade_file::CourseInfo;
+use super::roster::{format_notes, notes_to_json};
+use super::{final_grades, registrar, table_file};
+
+const UTF8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
+
+/// A filled-in export that is ready to be saved.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct FilledExport {
+    /// The file's contents.
+    pub bytes: Vec<u8>,
+    /// The number of cells that were written.
+    pub scores: usize,
+    /// Warnings, including scores that could not be written.
+    pub notes: Vec<Note>,
+}
+
+pub async fn run(
+    course: &CourseArg,
+    (like, assignment): (&Path, &str),
+    path: Option<&Path>,
+    force: ForceArg,
+    session: &Session,
+) -> Result<()> {
+    let destination = table_file::destination(path, force)?;
+    let scope = (&*course.to_string(), assignment);
+    let FilledExport { bytes, scores, notes } = fill(scope, like, path.unwrap_or(Path::new("-")), session).await?;
+    let Some((destination, path)) = destination.zip(path) else {
+        output::bytes(&bytes);
+        if !notes.is_empty() {
+            output::note(format_notes(&notes).trim_end());
+        }
+        return Ok(());
+    };
+    destination.write(&bytes, force.force)?;
+    let value = json!({
+        "path": path.display().to_string(), "bytes": bytes.len(), "scores": scores, "notes": notes_to_json(&notes),
+    });
+    session.show(value, || {
+        format!("{}Exported {} to {}.", format_notes(&notes), text::count(scores, "score", "scores"), path.display())
+    })
+}
+
+/// Fills in the file `like`, and encodes it for a file named `path`. `scope` holds the short names of the course and
+/// the assignment; an empty assignment means all.
+pub async fn fill(scope: (&str, &str), like: &Path, path: &Path, session: &Session) -> Result<FilledExport> {
+    let file = registrar::read_file(like)?;
+    final_grades::wait(&CourseArg::new(scope.0), session).await?;
+    let info = CourseInfo::fetch(scope.0, scope.1, session).await?;
+    let (scores, unposted) = scores(&info.book);
+    let filled = fill_grades(&file, &info.course, info.named.as_ref(), &scores).map_err(registrar::bad_file)?;
+    let bytes = if table_file::is_xlsx(path)? {
+        table_file::workbook(&filled.rows, |column| filled.score_columns.contains(&column), path)?
+    } else {
+        encode_csv(&filled, file.bytes.starts_with(UTF8_BOM))
+    };
+    let Filled { written, mut notes, .. } = filled;
+    let unposted = written.intersection(&unposted).count();
+    if unposted > 0 {
+        let count = text::count(unposted, "score is", "scores are");
+        let message = format!("{count} not posted here; the other system may show them to students at once");
+        notes.push(Note { file: file.name, message, ..Note::default() });
+    }
+    Ok(FilledExport { bytes, scores: written.len(), notes })
+}
+
+/// An assignment's short name and a student's user id.
+type CellKey = (String, String);
+
+/// Returns the gradebook's scores, and the cells whose score is not posted.
+fn scores(book: &v1::GetGradebookResponse) -> (BTreeMap<CellKey, Score>, BTreeSet<CellKey>) {
+    let (mut scores, mut unposted) = (BTreeMap::new(), BTreeSet::new());
+    for row in &book.rows {
+        let Some(student) = &row.student else { continue };
+        for (column, cell) in book.columns.iter().zip(&row.cells) {
+            let key = (column.slug.clone(), student.user_id.clone());
+            if cell.excused {
+                scores.insert(key, Score::Excused);
+            } else if let Some(points) = cell.score {
+                unposted.extend((!cell.posted).then(|| key.clone()));
+                scores.insert(key, Score::Points(points));
+            }
+        }
+    }
+    (scores, unposted)
+}
+
+/// Encodes the rows as UTF-8 with the original delimiter. Canvas reads only commas and semicolons.
+fn encode_csv(filled: &Filled, with_bom: bool) -> Vec<u8> {
+    // Text from a workbook must not become a formula. A lone dash is Moodle's sign for no grade.
+    let escape = |cell: &String| match filled.delimiter {
+        None if cell != "-" && cell.parse::<f64>().is_err() && !cell.starts_with('\'') => escape_cell(cell),
+        _ => cell.clone(),
+    };
+    let rows: Vec<Vec<String>> = filled.rows.iter().map(|row| row.iter().map(escape).collect()).collect();
+    let csv = to_csv(filled.delimiter.filter(|delimiter| *delimiter == b';').unwrap_or(b','), &rows);
+    if with_bom { [UTF8_BOM, &*csv].concat() } else { csv }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn escapes_only_text_from_workbooks() {
+        let rows = vec![["=Ada", "-", "-1.5"].map(str::to_owned).to_vec()];
+        let encode = |delimiter| encode_csv(&Filled { rows: rows.clone(), delimiter, ..Filled::default() }, false);
+        assert_eq!(encode(None), b"'=Ada,-,-1.5\n");
+        assert_eq!(encode(Some(b';')), b"=Ada;-;-1.5\n");
+    }
+}
