@@ -13,7 +13,8 @@ use serde_json::json;
 use super::bulk::escape_cell;
 use super::grade_file::CourseInfo;
 use super::roster::{format_notes, notes_to_json};
-use super::{final_grades, registrar, table_file};
+use super::{registrar, table_file};
+use crate::end_of_term;
 
 const UTF8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
 
@@ -58,7 +59,7 @@ pub async fn run(
 /// the assignment; an empty assignment means all.
 pub async fn fill(scope: (&str, &str), like: &Path, path: &Path, session: &Session) -> Result<FilledExport> {
     let file = registrar::read_file(like)?;
-    final_grades::wait(&CourseArg::new(scope.0), session).await?;
+    end_of_term::wait_for_recalculation(scope.0, session, || {}).await?;
     let info = CourseInfo::fetch(scope.0, scope.1, session).await?;
     let (scores, unposted) = scores(&info.book);
     let filled = fill_grades(&file, &info.course, info.named.as_ref(), &scores).map_err(registrar::bad_file)?;
