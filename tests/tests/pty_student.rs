@@ -67,6 +67,21 @@ fn server_draft(class: &Class) -> String {
 }
 
 #[test]
+fn dashboard_shows_failover_and_lost_majority() {
+    let mut class = class(3);
+    let mut terminal = start(&class.student.full_screen().size(130, 40));
+    terminal.keys("C");
+    terminal.wait_for_all(&["3 servers up", "All 3 servers are up.", READY]);
+    let killed = class.cluster.kill_leader();
+    terminal.wait_for_all(&["2 of 3 servers", "went down", " elected "]);
+    let second = class.cluster.kill_leader();
+    terminal.wait_for("only 1 of 3 servers");
+    class.cluster.start_node(killed);
+    class.cluster.start_node(second);
+    terminal.wait_for_all(&["3 servers up", &format!("Server {killed} is back")]);
+}
+
+#[test]
 fn draft_survives_leader_crash() {
     let mut class = class(3);
     let mut terminal = start(&launch(&class));

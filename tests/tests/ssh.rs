@@ -142,7 +142,9 @@ fn student_signs_in_adds_key_and_submits() {
     let mut terminal = gate.machine.ssh_in_terminal("learn", &[]).start();
     sign_in(&mut terminal, PASSWORD);
     terminal.wait_for("hw1");
-    terminal.keys("o");
+    terminal.keys("C");
+    terminal.wait_for_all(&["1 server up", "The only server is up."]);
+    terminal.keys("C o");
     terminal.wait_for("There is no outbox over ssh");
     terminal.keys("K");
     terminal.wait_for("No keys yet");

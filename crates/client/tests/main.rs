@@ -3,5 +3,6 @@
 
 mod calls;
 mod retries;
+mod status_probe;
 mod support;
 mod transfers;

@@ -50,6 +50,10 @@ pub struct ReceivedCall {
 pub struct World {
     pub addresses: Vec<String>,
     pub leader: Option<usize>,
+    /// A node whose status reports no leader.
+    pub partitioned: Option<usize>,
+    /// The node that answered each status call.
+    pub status_calls: Vec<usize>,
     pub received: Vec<ReceivedCall>,
     /// The method path of each applied write, in order.
     pub applied: Vec<&'static str>,
@@ -415,17 +419,20 @@ impl ClusterService for Node {
     type WatchStatusStream = Stream<v1::GetStatusResponse>;
 
     async fn get_status(&self, _: Request<v1::GetStatusRequest>) -> Result<Response<v1::GetStatusResponse>, Status> {
-        let world = self.world();
+        let mut world = self.world();
+        world.status_calls.push(self.number);
+        let leader = world.leader.filter(|_| world.partitioned != Some(self.number));
         let node = |(number, address): (u64, &String)| v1::NodeStatus {
             node_id: number + 1,
             client_address: address.clone(),
+            reachable: true,
             ..Default::default()
         };
         Ok(Response::new(v1::GetStatusResponse {
             cluster_id: "C1".into(),
             predecessor_ids: vec!["C0".into()],
             self_: Some(v1::NodeStatus { node_id: self.number as u64 + 1, ..Default::default() }),
-            leader_id: world.leader.map_or(0, |leader| leader as u64 + 1),
+            leader_id: leader.map_or(0, |leader| leader as u64 + 1),
             nodes: (0..).zip(&world.addresses).map(node).collect(),
             ..Default::default()
         }))

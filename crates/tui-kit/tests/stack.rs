@@ -382,11 +382,11 @@ fn cluster_key_is_text_while_typing() {
 #[test]
 fn dialog_is_hidden_until_its_screen_is_on_top() {
     let mut app = harness();
-    app.keys("w ctrl-s C");
+    app.keys("w ctrl-s f5");
     let save = app.take(|effect| matches!(effect, Effect::Save(_))).unwrap();
     app.finish(&save, vec![Message::Loaded("Overwrite it?".into())]);
     app.assert_hides("Overwrite it?");
-    app.keys("y esc");
+    app.keys("esc y esc");
     app.assert_shows("Overwrite it?");
     app.keys("y");
     assert!(app.effects().any(|effect| *effect == Effect::Delete));

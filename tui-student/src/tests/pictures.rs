@@ -361,6 +361,7 @@ fn screenshots_in_the_guide_match_the_program() {
     check_picture(docs(), "offline", |ctx| {
         let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
         harness.size = (80, 20);
+        harness.cluster(None);
         harness.settle(|effect| match effect {
             Effect::LastHome { .. } => Some(vec![Message::LastHome(Some(Box::new(super::fixtures::home())))]),
             _ => respond(ServerMode::Failing, effect),

@@ -39,7 +39,8 @@ impl<P: Program> App<P> {
         }
         self.view_message(message, &mut canvas);
         self.view_bar(bar, &mut canvas);
-        self.view_overlay(area, body, &mut canvas);
+        // Dialogs leave a panel at the side visible, but need the rows of a panel at the bottom.
+        self.view_overlay(area, Rect { width: screen.width, ..body }, &mut canvas);
         canvas.cursor.filter(|at| area.contains(*at))
     }
 

@@ -175,6 +175,11 @@ impl<P: Program> App<P> {
         self.is_panel_open
     }
 
+    /// Returns whether the cluster's status has been polled yet.
+    pub(crate) fn has_cluster_health(&self) -> bool {
+        self.cluster.health.is_some()
+    }
+
     /// Sets the time zone in which times are displayed.
     pub fn set_zone(&mut self, zone: TimeZone) {
         self.ctx.zone = zone;

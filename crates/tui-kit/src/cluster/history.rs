@@ -88,7 +88,10 @@ impl History {
             if server.is_up() {
                 match self.down_since_ms.remove(&number) {
                     Some(since_ms) => {
-                        let span = text::span(u64::try_from((now_ms - since_ms) / 1000).unwrap_or(0));
+                        let span = match u64::try_from((now_ms - since_ms) / 1000).unwrap_or(0) {
+                            seconds @ ..120 => format!("{seconds} s"),
+                            seconds => text::span(seconds),
+                        };
                         self.log(now_ms, Tone::Good, format!("Server {number} is back after {span}."));
                     }
                     None if role_before == Some(Role::Down) => {
@@ -102,7 +105,7 @@ impl History {
                 let last_seen_up = self.polled_at_ms.filter(|_| role_before.is_some_and(|role| role != Role::Unknown));
                 let Some(since_ms) = last_contact.max(last_seen_up) else { continue };
                 self.down_since_ms.insert(number, since_ms);
-                let role = if role_before == Some(Role::Leader) { ", the leader," } else { "" };
+                let role = if role_before == Some(Role::Leader) { " (leader)" } else { "" };
                 self.log(since_ms, Tone::Bad, format!("Server {number}{role} went down."));
             }
         }
@@ -123,14 +126,14 @@ impl History {
             let took = match change.at_ms.saturating_sub(changes[previous + 1].at_ms) {
                 ms @ 1..1_000 => format!(" in {ms} ms"),
                 ms @ 1_000.. => format!(" in {} s", ms / 1000),
-                _ => String::new(),
+                _ => " leader".to_owned(),
             };
             let at_ms = now_ms.saturating_sub(status.now_ms.saturating_sub(change.at_ms).max(0));
-            self.log(at_ms, Tone::Good, format!("Server {} was elected leader{took}.", change.leader_id));
+            self.log(at_ms, Tone::Good, format!("Server {} elected{took}.", change.leader_id));
         }
         if let Some(leader) = sample.leader().filter(|_| status.term > self.elected_term) {
             if self.elected_term > 0 {
-                self.log(now_ms, Tone::Good, format!("Server {leader} was elected leader."));
+                self.log(now_ms, Tone::Good, format!("Server {leader} elected leader."));
             }
             self.elected_term = status.term;
         }

@@ -12,11 +12,11 @@ use crate::widgets::graph::{self, Graph, Unit};
 use crate::widgets::timeline;
 
 /// The panel docks at the right if the screen keeps this many columns. Otherwise it docks at the bottom.
-const MIN_SCREEN_WIDTH: u16 = 78;
+const MIN_SCREEN_WIDTH: u16 = 80;
 /// The rows that a screen has in the smallest supported terminal.
 const MIN_SCREEN_HEIGHT: u16 = 7;
 /// The smallest and largest width of the panel at the right.
-const SIDE_WIDTH: (u16, u16) = (42, 56);
+const SIDE_WIDTH: (u16, u16) = (40, 56);
 /// The panel at the right needs this many rows.
 const MIN_SIDE_HEIGHT: u16 = 20;
 /// The smallest and largest height of the panel at the bottom, if the screen can spare the rows.
@@ -75,7 +75,8 @@ impl Panel<'_> {
             intro.push(Line::default());
         }
         let graphs = self.graphs();
-        let (graph_count, graph_height) = if is_tall { (3, (area.height / 7).clamp(5, 9)) } else { (2, 4) };
+        let (graph_count, graph_height) =
+            if is_tall { (3, (area.height / 6).min(11)) } else { (2, area.height / 5 + 1) };
         let [servers, events, graph_area] = Layout::vertical([
             Constraint::Length(rows(intro.len() + health.servers.len() + 2)),
             Constraint::Fill(1),

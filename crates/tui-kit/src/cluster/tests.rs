@@ -93,11 +93,7 @@ fn lagging_server_is_catching_up() {
 
 #[test]
 fn failover_is_logged_once_in_order() {
-    let expected = [
-        "Server 1, the leader, went down.",
-        "Server 2 was elected leader in 140 ms.",
-        "Server 1 is back after 15 seconds.",
-    ];
+    let expected = ["Server 1 (leader) went down.", "Server 2 elected in 140 ms.", "Server 1 is back after 15 s."];
     assert_eq!(messages(&history_until(70)), expected);
 }
 
@@ -105,7 +101,7 @@ fn failover_is_logged_once_in_order() {
 fn earlier_election_is_listed_at_start() {
     let mut history = History::default();
     history.record(Some(&during_failover(60)), 500_000);
-    assert_eq!(messages(&history), ["Server 2 was elected leader in 140 ms."]);
+    assert_eq!(messages(&history), ["Server 2 elected in 140 ms."]);
     assert_eq!(history.events[0].at_ms, 500_000 - (60_000 - 39_640));
 }
 

@@ -31,7 +31,7 @@ pub fn check_picture<P: Program>(docs: &Path, name: &str, make: impl Fn(RenderCo
     for scheme in [&DARK, &LIGHT] {
         let theme = Theme::for_background(scheme.ground(), None);
         let mut harness = make(RenderContext { theme, ..RenderContext::new(ThemeName::Dark, false) });
-        if P::REPORTS_CONNECTION {
+        if P::REPORTS_CONNECTION && !harness.app().has_cluster_health() {
             harness.cluster(Some(cluster_status(3, 1, &[])));
         }
         check(&docs.join(format!("pictures/{name}-{}.svg", scheme.name)), harness.svg(scheme).as_bytes());

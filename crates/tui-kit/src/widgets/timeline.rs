@@ -13,14 +13,15 @@ pub const FOLLOWER: u64 = 1;
 pub const DOWN: u64 = 0;
 
 /// The timeline's symbols. They need no ASCII fallback, because plain mode lists events instead of a timeline.
-const LEADER_SYMBOL: &str = "▆";
-const FOLLOWER_SYMBOL: &str = "▁";
+const LEADER_SYMBOL: &str = "█";
+const FOLLOWER_SYMBOL: &str = "━";
 const DOWN_SYMBOL: &str = "×";
+const UNKNOWN_SYMBOL: &str = "·";
 
-/// Renders the latest roles as exactly `columns` cells, with the newest on the right. Unknown roles are blank.
+/// Renders the latest roles as exactly `columns` cells, with the newest on the right. Unknown roles are dots.
 pub fn spans(roles: &Series, columns: usize, ctx: &RenderContext) -> Vec<Span<'static>> {
     let samples: Vec<Option<u64>> = roles.latest(columns).collect();
-    let padding = Span::raw(" ".repeat(columns - samples.len()));
+    let padding = span(None, columns - samples.len(), ctx);
     let runs = samples.chunk_by(|before, after| before == after).map(|run| span(run[0], run.len(), ctx));
     std::iter::once(padding).chain(runs).collect()
 }
@@ -30,7 +31,7 @@ fn span(role: Option<u64>, length: usize, ctx: &RenderContext) -> Span<'static> 
         Some(LEADER) => Span::styled(LEADER_SYMBOL.repeat(length), ctx.theme.good),
         Some(FOLLOWER) => Span::styled(FOLLOWER_SYMBOL.repeat(length), ctx.theme.key),
         Some(_) => Span::styled(DOWN_SYMBOL.repeat(length), ctx.theme.bad),
-        None => Span::raw(" ".repeat(length)),
+        None => Span::styled(UNKNOWN_SYMBOL.repeat(length), ctx.theme.border),
     }
 }
 
@@ -65,6 +66,6 @@ mod tests {
             roles.record(bucket * BUCKET_MS, role);
         }
         let ctx = RenderContext::new(ThemeName::Mono, false);
-        assert_eq!(Line::from(spans(&roles, 8, &ctx)).to_string(), "  ▁▆▆× ▁");
+        assert_eq!(Line::from(spans(&roles, 8, &ctx)).to_string(), "··━██×·━");
     }
 }

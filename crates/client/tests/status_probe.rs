@@ -1,0 +1,40 @@
+//! Tests which nodes the status probe asks.
+
+use lectern_client::StatusProbe;
+
+use crate::support::Cluster;
+
+/// Takes a sample, and returns the nodes that were asked and the leader that was reported.
+async fn sample(cluster: &Cluster, probe: &mut StatusProbe, prefer_leader: bool) -> (Vec<usize>, Option<u64>) {
+    let leader = probe.sample(prefer_leader).await.unwrap().leader();
+    (std::mem::take(&mut cluster.world().status_calls), leader)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn asks_one_node() {
+    let cluster = Cluster::start(3);
+    cluster.world().leader = Some(2);
+    let mut probe = StatusProbe::new(cluster.client(&[0, 1, 2]));
+    assert_eq!(sample(&cluster, &mut probe, false).await, (vec![0], Some(3)));
+    assert_eq!(sample(&cluster, &mut probe, true).await, (vec![2], Some(3)));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn looks_past_partitioned_node() {
+    let cluster = Cluster::start(3);
+    cluster.world().leader = Some(2);
+    cluster.world().partitioned = Some(0);
+    let mut probe = StatusProbe::new(cluster.client(&[0, 1, 2]));
+    assert_eq!(sample(&cluster, &mut probe, false).await, (vec![0, 1], Some(3)));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn fails_only_if_no_node_answers() {
+    let cluster = Cluster::start(2);
+    cluster.world().leader = None;
+    let mut probe = StatusProbe::new(cluster.client(&[0, 1]));
+    cluster.kill(0);
+    assert_eq!(sample(&cluster, &mut probe, false).await, (vec![1], None));
+    cluster.kill(1);
+    assert!(probe.sample(false).await.is_err());
+}
