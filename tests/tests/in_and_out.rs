@@ -100,6 +100,13 @@ fn submissions_can_be_graded_in_a_local_folder() {
     let refused = class.instructor.run(&upload).refused(REFUSED, "BAD_ROWS");
     assert_eq!(refused["error"]["rows"].as_array().map(Vec::len), Some(1), "{refused}");
     assert_eq!(class.student.run(&["grade", "show", "cs101/hw1"]).json()["grade"]["score"], "9.5");
+    let skipping = [&upload[..], &["--skip-bad-rows"]].concat();
+    for (score, bad_rows) in [("1", "bob,2000"), ("2", "bob,many\nbobb,2")] {
+        fs::write(dir.join("grades.csv"), format!("username,score\nada,{score}\n{bad_rows}\n")).expect("writable");
+        let saved = class.instructor.run(&skipping);
+        assert!(saved.stderr.contains("Left out"), "{}", saved.stderr);
+        assert_eq!(saved.json()["changes"][0]["after"]["score"], score);
+    }
 
     // If a student left the course after the submissions were fetched, that student's row in `grades.csv` only causes a
     // warning.

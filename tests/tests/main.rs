@@ -11,6 +11,7 @@ mod disks;
 mod documents;
 mod failpoints;
 mod faults;
+mod formats;
 mod grades;
 mod hand_ins;
 mod in_and_out;

@@ -23,7 +23,7 @@ pub fn content(content: &v1::ItemContent) -> Value {
     let options = content
         .options
         .iter()
-        .map(|option| json!({"text": option.text, "right": option.right, "feedback": option.feedback}));
+        .map(|option| json!({"text": option.text, "right": option.right, "feedback": option.feedback, "weight": (option.weight != 0).then(|| points(option.weight))}));
     let numbers = content.numbers.iter().map(|number| json!({"value": number.value, "tolerance": number.tolerance}));
     json!({
         "kind": kind_name(content.kind()), "prompt": content.prompt, "options": options.collect::<Value>(),

@@ -11,7 +11,7 @@ use lectern_proto::v1::{ItemContent, ItemKind, ItemOption};
 use crate::gift::{find_unescaped, parse_weight, unescape, unescaped_chars};
 use crate::html::{Format, Missing, to_markdown};
 use crate::imported::quote;
-use crate::moodle::{Draft, WeightedAnswer, percent};
+use crate::moodle::{Draft, FULL_WEIGHT, WeightedAnswer, percent};
 use crate::parts::{self, OTHER_BLANK, split_points};
 use crate::{BLANK, numbers};
 
@@ -74,7 +74,17 @@ impl<'a> Gap<'a> {
                     .ok_or_else(|| format!("a question was left out: {} is not a number", quote(text)))
             }),
             "MULTICHOICE" | "MC" | "MCV" | "MCH" | "MCS" | "MCVS" | "MCHS" => draft.set_choices(given, false),
-            "MULTIRESPONSE" | "MR" | "MRH" | "MRS" | "MRHS" => draft.set_choices(given, true),
+            "MULTIRESPONSE" | "MR" | "MRH" | "MRS" | "MRHS" => {
+                draft.set_choices(given, true)?;
+                // Without explicit percentages, Moodle scores such a blank by the same rule as Lectern.
+                let options = &mut draft.item.options;
+                if options.iter().all(|option| matches!(option.weight, 0 | FULL_WEIGHT)) {
+                    for option in options {
+                        option.weight = 0;
+                    }
+                }
+                Ok(())
+            }
             other => Err(format!("a question with a blank of the type {} was left out", quote(other))),
         }
     }
@@ -114,7 +124,6 @@ pub(crate) fn cloze(mut draft: Draft, text: &str, format: Format) -> Result<Vec<
         question.item.points = i64::from(gap.weight) * POINT;
         draft.remarks.append(&mut question.remarks);
         draft.missing.append(&mut question.missing);
-        draft.is_stricter |= question.is_stricter;
         items.push(question.item);
     }
     Ok(draft.split_into(items, BLANKS))

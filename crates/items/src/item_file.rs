@@ -19,7 +19,8 @@
 //!
 //! Numeric questions have `number = [{ value = "3.14", tolerance = "0.01" }]`. Short text questions have
 //! `accepted = ["Ada Lovelace"]`. With `wildcards = true`, `accepted = ["*Lovelace*"]` accepts any answer that contains
-//! the name. An essay has only a prompt, and is graded by hand.
+//! the name. An essay has only a prompt, and is graded by hand. An option with `weight = "25"` earns 25 % of the
+//! points.
 
 use lectern_grading::points;
 use lectern_proto::v1::{ItemContent, ItemOption, NumericAnswer};
@@ -77,6 +78,9 @@ struct ChoiceOption {
     right: bool,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     feedback: String,
+    /// In percent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    weight: Option<String>,
 }
 
 #[derive(Deserialize, Serialize)]
@@ -109,13 +113,16 @@ pub fn read(text: &str) -> Result<Vec<ItemContent>, Problem> {
 }
 
 fn to_content(item: Item) -> Result<ItemContent, String> {
-    let option = |it: ChoiceOption| ItemOption { text: it.text, right: it.right, feedback: it.feedback };
+    let option = |it: ChoiceOption| {
+        let weight = it.weight.as_deref().map_or(Ok(0), points::parse).map_err(|error| format!("weight: {error}"))?;
+        Ok(ItemOption { text: it.text, right: it.right, feedback: it.feedback, weight })
+    };
     let number = |it: Number| NumericAnswer { value: it.value, tolerance: it.tolerance };
     Ok(ItemContent {
         kind: names::parse_kind(&item.kind)?.into(),
         points: points::parse(&item.points).map_err(|error| format!("points: {error}"))?,
         prompt: item.prompt,
-        options: item.options.into_iter().map(option).collect(),
+        options: item.options.into_iter().map(option).collect::<Result<_, String>>()?,
         numbers: item.numbers.into_iter().map(number).collect(),
         accepted: item.accepted,
         topics: item.topics,
@@ -130,8 +137,12 @@ fn to_content(item: Item) -> Result<ItemContent, String> {
 
 /// Serializes questions to TOML that [`read`] can parse.
 pub fn write(items: &[ItemContent]) -> String {
-    let option =
-        |it: &ItemOption| ChoiceOption { text: it.text.clone(), right: it.right, feedback: it.feedback.clone() };
+    let option = |it: &ItemOption| ChoiceOption {
+        text: it.text.clone(),
+        right: it.right,
+        feedback: it.feedback.clone(),
+        weight: (it.weight != 0).then(|| points::format(it.weight)),
+    };
     let number = |it: &NumericAnswer| Number { value: it.value.clone(), tolerance: it.tolerance.clone() };
     let item = |it: &ItemContent| Item {
         kind: names::kind_name(it.kind()).into(),

@@ -11,6 +11,11 @@ use crate::imported::{Imported, Location, Note, Passage, Question, missing_file_
 use crate::limits::Budget;
 use crate::{Problem, parts};
 
+/// The weight of an option that earns all points. Weights are percentages with four decimals, like points.
+pub(crate) const FULL_WEIGHT: i64 = 100 * POINT;
+/// How far rounded weights, such as six times 16.6667 %, may exceed all points.
+const ROUNDING: i64 = 50;
+
 /// An answer, with the percentage of the question's points that it earns.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct WeightedAnswer {
@@ -20,6 +25,11 @@ pub(crate) struct WeightedAnswer {
 }
 
 impl WeightedAnswer {
+    /// Returns the percentage as an option's weight.
+    fn weight(&self) -> i64 {
+        crate::numbers::points(&self.percent.to_string()).unwrap_or(0).clamp(-FULL_WEIGHT, FULL_WEIGHT)
+    }
+
     fn is_full_credit(&self) -> bool {
         self.percent == percent(100)
     }
@@ -39,14 +49,12 @@ pub(crate) struct Draft {
     /// Describes how the imported question differs from the original.
     pub remarks: Vec<String>,
     pub missing: Vec<Missing>,
-    /// True if a wrong option deducts more points in Lectern than it did in Moodle.
-    pub is_stricter: bool,
 }
 
 impl Default for Draft {
     fn default() -> Self {
         let item = ItemContent { points: POINT, difficulty: 1, ..ItemContent::default() };
-        Self { item, remarks: Vec::new(), missing: Vec::new(), is_stricter: false }
+        Self { item, remarks: Vec::new(), missing: Vec::new() }
     }
 }
 
@@ -57,34 +65,32 @@ impl Draft {
             text: text.into(),
             right,
             feedback: if right { right_feedback.into() } else { wrong_feedback.into() },
+            weight: 0,
         };
         self.item.options = [("True", right), ("False", !right)].map(option).to_vec();
     }
 
-    /// Makes this draft a single-choice or multiple-answer question. In a multiple-answer question, Lectern weights all
-    /// options equally: each right option adds the same share of the points, and each wrong one deducts that share.
+    /// Makes this draft a single-choice or multiple-answer question. The options get weights only if Lectern's usual
+    /// rule would score them differently.
     pub(crate) fn set_choices(&mut self, answers: Vec<WeightedAnswer>, multiple: bool) -> Result<(), String> {
-        let mut earning = answers.iter().filter(|answer| answer.earns_points()).map(|answer| answer.percent);
-        let Some(first) = earning.next() else {
+        let Some(share) = answers.iter().map(WeightedAnswer::weight).find(|weight| *weight > 0) else {
             return Err("a choice without a right answer was left out".into());
         };
-        if multiple {
-            if earning.any(|percent| percent != first) {
-                self.remarks
-                    .push("its right options gave different shares of the points; here they all give the same".into());
-            }
-            self.is_stricter = answers.iter().any(|answer| !answer.earns_points() && !answer.percent.is_negative());
-        } else if !answers.iter().any(WeightedAnswer::is_full_credit) {
+        if !multiple && !answers.iter().any(WeightedAnswer::is_full_credit) {
             return Err("a choice was left out: none of its options gives all points".into());
         }
+        // By the usual rule, each right option adds an equal share of the points, and each wrong one deducts that share.
+        let sum: i64 = answers.iter().map(|answer| answer.weight().max(0)).sum();
+        let is_usual = answers.iter().all(|answer| answer.weight().abs() == share) && sum <= FULL_WEIGHT + ROUNDING;
         self.item.set_kind(if multiple { ItemKind::Choices } else { ItemKind::Choice });
         self.item.partial_credit = multiple;
         for answer in answers {
-            let right = if multiple { answer.earns_points() } else { answer.is_full_credit() };
-            if !right && answer.earns_points() {
-                self.note_lost_partial_credit(&answer);
-            }
-            self.item.options.push(ItemOption { right, text: answer.text, feedback: answer.feedback });
+            let (right, weight) = match (multiple, answer.weight()) {
+                (true, weight) => (weight > 0, if is_usual { 0 } else { weight }),
+                (false, FULL_WEIGHT) => (true, 0),
+                (false, weight) => (false, weight.max(0)),
+            };
+            self.item.options.push(ItemOption { right, weight, text: answer.text, feedback: answer.feedback });
         }
         Ok(())
     }
@@ -98,7 +104,7 @@ impl Draft {
         let mut pending = (self.remarks, self.missing);
         let draft = |item| {
             let (remarks, missing) = std::mem::take(&mut pending);
-            Self { item, remarks, missing, is_stricter: self.is_stricter }
+            Self { item, remarks, missing }
         };
         items.into_iter().map(draft).collect()
     }
@@ -180,7 +186,6 @@ pub(crate) struct Importer {
     /// The names of the pictures embedded in the file.
     pictures: HashSet<String>,
     budget: Budget,
-    warned_about_weights: bool,
 }
 
 impl Importer {
@@ -234,11 +239,6 @@ impl Importer {
     }
 
     fn add_draft(&mut self, mut draft: Draft, tags: &[String], line: usize) {
-        if draft.is_stricter && !std::mem::replace(&mut self.warned_about_weights, true) {
-            let message = "if several options are right, a wrong one deducts as much as a right one gives; in Moodle it \
-                         deducted less";
-            self.note(line, message, 0);
-        }
         draft.remarks.extend(self.remarks_for_missing(&draft.missing));
         for remark in draft.remarks {
             self.note(line, remark, 0);

@@ -11,7 +11,7 @@ pub const RIGHT: Action =
     Action::new("right", &["l", "right"], "next column", "Go one assignment to the right.").in_bar();
 /// Exports the gradebook as a CSV file in Canvas's format.
 pub const EXPORT: Action =
-    Action::new("export", &["E"], "export", "Save the whole gradebook as a CSV file in Canvas's columns.").in_bar();
+    Action::new("export", &["E"], "export", "Save the whole gradebook as CSV or .xlsx, in Canvas's columns.").in_bar();
 
 /// Opens the assignment groups and their weights.
 pub const GROUPS: Action =
@@ -37,8 +37,12 @@ pub const FINAL_GRADE: Action =
     Action::new("final-grade", &["f"], "final grade", "Set the student's final grade by hand.");
 
 /// Imports grades from a CSV file, after a preview.
-pub const IMPORT_GRADES: Action =
-    Action::new("import-grades", &["i"], "import", "Import grades from a CSV file. You see the changes first.");
+pub const IMPORT_GRADES: Action = Action::new(
+    "import-grades",
+    &["i"],
+    "import",
+    "Import grades from a CSV file or workbook. You see the changes first.",
+);
 /// Adjusts all scores of the selected assignment by a rule.
 pub const CURVE: Action = Action::new(
     "curve",
@@ -82,6 +86,16 @@ const FINAL_GRADES_GROUP: Group =
 /// Key bindings for the final grades screen.
 pub const FINAL_GRADES_SCOPE: Scope =
     Scope { name: "final-grades", title: "Final grades", groups: &[&FINAL_GRADES_GROUP, &LIST] };
+/// Fills the scores into an export of Canvas or Moodle.
+pub const EXPORT_LIKE: Action =
+    Action::new("export-like", &["B"], "back to Canvas", "Fill the scores into a gradebook file of Canvas or Moodle.");
+/// Exports the selected assignment's scores by criterion or question.
+pub const EXPORT_SCORES: Action = Action::new(
+    "export-scores",
+    &["X"],
+    "by question",
+    "Save the selected assignment's scores by criterion or question.",
+);
 
 const GRADEBOOK: Group = Group {
     name: "gradebook",
@@ -96,6 +110,8 @@ const GRADEBOOK: Group = Group {
         OVERRIDE,
         FINAL_GRADE,
         IMPORT_GRADES,
+        EXPORT_LIKE,
+        EXPORT_SCORES,
         CURVE,
         CHANGES,
         REGISTRAR,

@@ -6,7 +6,8 @@ use super::{ADD, COURSE, DELETE, EDIT};
 
 /// Imports people from CSV files, after a preview.
 pub const IMPORT: Action =
-    Action::new("import", &["i"], "import", "Import people from CSV files. You see the changes first.").in_bar();
+    Action::new("import", &["i"], "import", "Import people from CSV files or workbooks. You see the changes first.")
+        .in_bar();
 /// Creates one-time codes for everyone who has never signed in.
 pub const CODES: Action =
     Action::new("codes", &["c"], "codes", "Create one-time codes for people who never signed in.").in_bar();
@@ -37,7 +38,8 @@ pub const MOVE_MEMBER: Action =
         .in_bar();
 /// Imports teams from a CSV file, after a preview.
 pub const IMPORT_TEAMS: Action =
-    Action::new("import", &["i"], "import", "Import teams from a CSV file. You see the changes first.").in_bar();
+    Action::new("import", &["i"], "import", "Import teams from a CSV file or workbook. You see the changes first.")
+        .in_bar();
 const TEAMS_GROUP: Group = Group {
     name: "teams",
     title: "Teams",

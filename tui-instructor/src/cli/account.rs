@@ -205,6 +205,9 @@ pub struct CreateAccountArgs {
 pub struct UpdateAccountArgs {
     /// Username or id.
     pub user: String,
+    /// A new username. The person stays signed in.
+    #[arg(long)]
+    pub username: Option<String>,
     /// The person's name.
     #[arg(long)]
     pub name: Option<String>,

@@ -29,6 +29,9 @@ pub struct UploadFeedbackArgs {
     /// Selects the nbgrader folder layout.
     #[command(flatten)]
     pub nbgrader: NbgraderArg,
+    /// Save the other students if some have mistakes. By default, nothing is saved then.
+    #[arg(long)]
+    pub skip_bad_rows: bool,
     /// Only show what would be saved.
     #[arg(long)]
     pub preview: bool,

@@ -176,6 +176,7 @@ async fn update(args: UpdateAccountArgs, session: &Session) -> Result<()> {
         reason: args.reason.reason,
         sis_user_id: args.sis_id,
         sortable_name: args.sortable_name,
+        username: args.username,
     };
     let user = session.call(request).await?.user.unwrap_or_default();
     session.show(json::user(&user), || describe(&user))

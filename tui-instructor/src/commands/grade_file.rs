@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
-use lectern_cli::{Result, Session, assignment, course, pages};
+use lectern_cli::{Error, Result, Session, assignment, course, pages};
 use lectern_client::BadRow;
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType, change_grades_request::What};
 use lectern_sis::{Assignment, Course, Eligibility, Excuse, File, Grades, Note, Student, read_grades};
@@ -36,8 +36,11 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
         let name = AssignmentRef { course: slug.to_owned(), assignment: assignment.to_owned() };
         named.criteria = criteria::importable(&name, info.is_quiz, file, session).await?;
     }
-    let Grades { csv, by_criterion, excuses, mut notes } =
+    let Grades { mut csv, by_criterion, excuses, mut notes } =
         read_grades(file, &info.course, info.named.as_ref()).map_err(registrar::bad_file)?;
+    if !all_or_nothing && !csv.is_empty() {
+        notes.extend(drop_refused_rows(&mut csv, scope, &file.name, session).await?);
+    }
     let rubric = info.named.take().unwrap_or_default().criteria;
     let criteria = criteria::plan(scope, by_criterion, &rubric, (&file.name, &mut notes), session).await?;
     let (in_effect, mut excuses): (Vec<Excuse>, Vec<Excuse>) =
@@ -65,6 +68,37 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
         already_excused: already,
         notes,
     })
+}
+
+/// Removes the rows that the server would refuse, such as an unknown anonymous number, and returns a note for each.
+/// The server refuses a whole file because of one such row.
+async fn drop_refused_rows(csv: &mut Vec<u8>, scope: (&str, &str), file: &str, session: &Session) -> Result<Vec<Note>> {
+    let (course, assignment, what) = (scope.0.into(), scope.1.into(), Some(What::Csv(csv.clone())));
+    match session.call(v1::ChangeGradesRequest { course, assignment, what, preview: true, ..Default::default() }).await
+    {
+        Err(Error::Refused { rows, .. }) => Ok(drop_rows(csv, &rows, file)),
+        result => result.map(|_| Vec::new()),
+    }
+}
+
+/// Blanks the lines that `rows` name, except the header. Empties `csv` if no row remains.
+fn drop_rows(csv: &mut Vec<u8>, rows: &[BadRow], file: &str) -> Vec<Note> {
+    let mut lines: Vec<&[u8]> = csv.split(|byte| *byte == b'\n').collect();
+    let mut notes = Vec::new();
+    for row in rows {
+        let number =
+            row.location.strip_prefix("line ").and_then(|rest| rest.split(|c: char| !c.is_ascii_digit()).next());
+        let Some(line) = number.and_then(|number| number.parse::<usize>().ok()).filter(|line| *line > 1) else {
+            continue;
+        };
+        if let Some(text) = lines.get_mut(line - 1) {
+            *text = b"";
+            let (file, message) = (file.to_owned(), row.message.clone());
+            notes.push(Note { file, line: line as u64, message, left_out: true, ..Note::default() });
+        }
+    }
+    *csv = if lines.iter().skip(1).all(|line| line.is_empty()) { Vec::new() } else { lines.join(&b'\n') };
+    notes
 }
 
 /// Excuses the students that a grade file marks as excused.
@@ -174,5 +208,20 @@ impl CourseInfo {
         let assignments = book.columns.iter().map(assignment).collect();
         let course = Course { slug: details.slug.clone(), assignments, students: students.collect() };
         Self { course, named, book, is_quiz, excused, may_excuse: details.my_type() != EnrollmentType::Ta }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn drops_refused_rows_and_keeps_line_numbers() {
+        let row = |location: &str| BadRow { location: location.into(), message: "is unknown".into() };
+        let mut csv = b"student,hw1\nanon~1,5\nanon~2,6\n".to_vec();
+        assert_eq!(drop_rows(&mut csv, &[row("line 1"), row("line 2 (anon~1)")], "a.csv").len(), 1);
+        assert_eq!(csv, b"student,hw1\n\nanon~2,6\n");
+        drop_rows(&mut csv, &[row("line 3")], "a.csv");
+        assert!(csv.is_empty());
     }
 }

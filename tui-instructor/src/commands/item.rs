@@ -130,6 +130,12 @@ pub async fn import(
         match session.call(v1::CheckItemsRequest { course: course.to_owned(), items }).await {
             Ok(checked) => {
                 for (question, content) in imported.questions.iter_mut().zip(checked.items) {
+                    let has_weights = |item: &v1::ItemContent| item.options.iter().any(|option| option.weight != 0);
+                    if has_weights(&question.content) && !has_weights(&content) {
+                        let message = "the options' weights were left out, because the server is not upgraded yet";
+                        let location = question.location.clone();
+                        imported.notes.push(Note { location, message: message.into(), left_out: 0 });
+                    }
                     question.content = content;
                 }
                 break;

@@ -11,7 +11,7 @@ use lectern_client::{BadRow, Code};
 use lectern_proto::v1::{
     self, EnrollmentState, EnrollmentType, ImportAction, ImportRosterRequest, ImportRosterResponse,
 };
-use lectern_sis::{Enrollment, File, FileError, Note, Role, Roster, read_roster};
+use lectern_sis::{Enrollment, File, FileError, Note, Person, Role, Roster, read_roster};
 
 use super::latecomers;
 
@@ -19,6 +19,8 @@ use super::latecomers;
 const RESUME_ADVICE: &str = "import again to continue: what was imported is kept";
 /// The maximum number of courses to name in the note about skipped rows.
 const MAX_COURSES_SHOWN: usize = 5;
+/// The maximum number of notes about people whose name differs in the files.
+const MAX_RENAMED_SHOWN: usize = 20;
 
 /// The totals that a summary names only if they aren't 0.
 pub const RARE_TOTALS: [&str; 2] = ["removed", "deactivated"];
@@ -449,6 +451,7 @@ async fn build_request(
     let covers_whole_file = rows.len() == roster.enrollments.len();
     let mut rows: Vec<Enrollment> = rows.into_iter().cloned().collect();
     fill_missing_roles(&mut rows, &members);
+    notes.extend(renamed_notes(&roster.people.people, &members, slug));
     let named: BTreeSet<String> =
         rows.iter().flat_map(|row| [&row.user_id, &row.login]).map(|it| it.to_lowercase()).collect();
     let missing = missing_students(&members, &named, &rows);
@@ -470,7 +473,7 @@ async fn build_request(
         notes.push(Note { file: display_name(&options.enrollments), message, ..Note::default() });
     }
     let students = rows.iter().filter(|row| row.role == Some(Role::Student)).map(|row| row.line).collect();
-    let is_named = |person: &lectern_sis::Person| {
+    let is_named = |person: &Person| {
         covers_whole_file
             || [&person.user_id, &person.login]
                 .iter()
@@ -485,6 +488,34 @@ async fn build_request(
         partial: !options.all_or_nothing,
     };
     Ok((request, students))
+}
+
+/// Returns notes about members whose name or username differs in the files. An import never changes accounts, since
+/// other courses share them.
+fn renamed_notes(people: &[Person], members: &[v1::Enrollment], slug: &str) -> Vec<Note> {
+    let with_id = members.iter().filter(|member| !member.sis_user_id.is_empty());
+    let known: BTreeMap<&str, &v1::PersonRef> =
+        with_id.filter_map(|member| Some((&*member.sis_user_id, member.person.as_ref()?))).collect();
+    let quote = |text: &str| format!("'{}'", text.replace('\'', "'\\''"));
+    let describe = |person: &Person| {
+        let account = known.get(&*person.user_id)?;
+        // A missing login defaults to the email address, and a missing name to the login.
+        let has_new_login = person.login != person.email && !person.login.eq_ignore_ascii_case(&account.username);
+        let has_new_name = person.name != person.login && person.name != account.name;
+        let login = has_new_login.then(|| format!(" --username {}", quote(&person.login)));
+        let options: String =
+            login.into_iter().chain(has_new_name.then(|| format!(" --name {}", quote(&person.name)))).collect();
+        let v1::PersonRef { name, username, .. } = account;
+        (!options.is_empty()).then(|| {
+            format!("{name} ({username}) has another name in the file. An administrator can change it: account update {username}{options}")
+        })
+    };
+    let mut messages: Vec<String> = people.iter().filter_map(describe).collect();
+    if messages.len() > MAX_RENAMED_SHOWN {
+        let more = messages.split_off(MAX_RENAMED_SHOWN).len();
+        messages.push(format!("{more} more have another name in the file"));
+    }
+    messages.into_iter().map(|message| Note { file: slug.into(), message, ..Note::default() }).collect()
 }
 
 /// Fills in the role of each row that has none. Existing members keep their current role, and new people become
@@ -701,5 +732,16 @@ mod tests {
         let rows = [Create, Create, Update, Delete, Delete].map(row).into();
         let response = ImportRosterResponse { rows, invited: 1, enrolled: 1, unchanged: 0 };
         assert_eq!(totals(&response)[3..], [("removed", 2), ("deactivated", 1)]);
+    }
+
+    #[test]
+    fn notes_changed_names() {
+        let person =
+            Some(v1::PersonRef { username: "dora".into(), name: "Dora Old".into(), ..v1::PersonRef::default() });
+        let members = [v1::Enrollment { person, sis_user_id: "s1".into(), ..v1::Enrollment::default() }];
+        let notes = |text: &str| renamed_notes(&roster(text, "").people.people, &members, "cs101");
+        let message = &notes("user_id,login_id,name\ns1,dan,Dan O'New\n")[0].message;
+        assert!(message.ends_with(r"account update dora --username 'dan' --name 'Dan O'\''New'"), "{message}");
+        assert_eq!(notes("user_id,email\ns1,dora@example.org\n"), []);
     }
 }

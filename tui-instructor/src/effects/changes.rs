@@ -83,6 +83,13 @@ macro_rules! changes {
             CopyCourse(CopyOptions),
             /// Posts the hidden grades of all assignments in the course with this slug.
             PostAll(String),
+            /// Writes a new local file, after its preview.
+            SaveFile {
+                /// The file to create.
+                path: PathBuf,
+                /// The file's contents.
+                bytes: Vec<u8>,
+            },
             /// Imports the rosters of several courses.
             ImportRosters(Vec<v1::ImportRosterRequest>),
             /// Imports grades from a file that may also excuse students.
@@ -103,6 +110,8 @@ macro_rules! changes {
             $($name(v1::$response),)*
             /// The tests were set. Contains warnings for the instructor.
             SetTests(Vec<&'static str>),
+            /// A local file was written.
+            SaveFile(PathBuf),
             /// A course was copied. Contains the new course's slug.
             CopyCourse(String),
             /// A course's hidden grades were posted.
@@ -160,6 +169,10 @@ macro_rules! changes {
                 }
                 Change::PostAll(course) => {
                     Made::PostAll(check_auth(end_of_term::post_all(&course, session).await, reply).await?)
+                }
+                Change::SaveFile { path, bytes } => {
+                    crate::private_files::write(&path, &bytes)?;
+                    Made::SaveFile(path)
                 }
                 Change::ImportRosters(rosters) => {
                     Made::ImportRoster(check_auth(registrar::import(rosters, session).await, reply).await?)

@@ -170,6 +170,17 @@ pub enum ImportFiles {
         /// The difficulty to give to all imported questions.
         difficulty: u32,
     },
+    /// An export of Canvas or Moodle to fill in. It changes nothing on the server, but is previewed like an import.
+    Like {
+        /// The course.
+        course: String,
+        /// The only assignment to fill in, or empty for all.
+        assignment: String,
+        /// The other system's export.
+        like: PathBuf,
+        /// The file to create.
+        path: PathBuf,
+    },
     /// A course copy. It needs no file, but is previewed like an import.
     Copy(CopyOptions),
     /// A bulk grade change, defined either by a file or by the request alone.

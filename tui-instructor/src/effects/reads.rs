@@ -13,7 +13,8 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
 use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, QuizResults, Work, work};
-use crate::commands::criteria::CriteriaImport;
+use crate::commands::criteria::{self, CriteriaImport};
+use crate::commands::fill::{self, FilledExport};
 use crate::commands::grade_file;
 use crate::commands::item::{self, first_line};
 use crate::commands::registrar::{self, RosterImportOptions, RosterImportPlan};
@@ -219,6 +220,11 @@ reads! {
     /// The gradebook of a course as the bytes of a CSV file.
     GradebookCsv(course: String) => Vec<u8> {
         check_auth(session.client().export_gradebook(&course).await, reply).await?
+    }
+    /// An assignment's short name, and its scores by criterion or question as CSV.
+    ScoresCsv(hw: AssignmentRef) => (String, Vec<u8>) {
+        let csv = check_auth(criteria::export(&hw, session).await, reply).await?;
+        (hw.assignment, csv)
     }
     /// A course's assignment groups and grading policy.
     Policy(course: String) of course: String => v1::GetGradingPolicyResponse {
@@ -501,6 +507,10 @@ async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor
                 change: Change::CreateItems(v1::CreateItemsRequest { course, items, drafted: false }),
             })
         }
+        ImportFiles::Like { course, assignment, like, path } => {
+            let filled = fill::fill((&course, &assignment), &like, &path, session).await;
+            Ok(filled_preview(check_auth(filled, reply).await?, path))
+        }
         ImportFiles::Copy(wanted) => {
             let due = check_auth(whole_course::preview_copy(&wanted, session).await, reply).await?;
             let counts = vec![(u32::try_from(due.len()).unwrap_or(u32::MAX), "assignments")];
@@ -508,31 +518,47 @@ async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor
             let row = |(subject, message)| v1::ImportRow { action, subject, message, ..Default::default() };
             Ok(Preview { change: Change::CopyCourse(wanted), rows: due.into_iter().map(row).collect(), counts })
         }
-        ImportFiles::Grades { request, file, mut excuses } => {
-            let mut request = v1::ChangeGradesRequest { preview: true, ..*request };
-            let (mut notes, mut criteria) = (Vec::new(), CriteriaImport::default());
-            if let Some(path) = file {
-                let scope = (request.course.clone(), request.assignment.clone());
-                let file = check_auth(registrar::read_file(&path), reply).await?;
-                let read = grade_file::read(&file, (&scope.0, &scope.1), false, session).await;
-                let read = check_auth(read, reply).await?;
-                (request.what, excuses, notes, criteria) = (read.what, read.excuses, read.notes, read.criteria);
-            }
-            let mut answer = match &request.what {
-                Some(_) => call(session, request.clone(), reply).await?,
-                None => v1::ChangeGradesResponse::default(),
-            };
-            criteria.add_to(&mut answer);
-            let request = v1::ChangeGradesRequest { preview: false, plan: answer.plan.clone(), ..request };
-            let rows = answer.changes.iter().map(grade_row).chain(excuses.iter().map(excuse_row)).collect();
-            let change = if excuses.is_empty() && criteria.requests.is_empty() && request.what.is_some() {
-                Change::ChangeGrades(request)
-            } else {
-                Change::ImportGrades { request, excuses, criteria }
-            };
-            Ok(Preview { counts: grade_counts(&answer), rows: with_notes(rows, &notes), change })
-        }
+        ImportFiles::Grades { request, file, excuses } => preview_grades(session, *request, file, excuses, reply).await,
     }
+}
+
+async fn preview_grades(
+    session: &Session,
+    request: v1::ChangeGradesRequest,
+    file: Option<PathBuf>,
+    mut excuses: Vec<Excuse>,
+    reply: &Reply<Instructor>,
+) -> Result<Preview, Failure> {
+    let mut request = v1::ChangeGradesRequest { preview: true, ..request };
+    let (mut notes, mut criteria) = (Vec::new(), CriteriaImport::default());
+    if let Some(path) = file {
+        let scope = (request.course.clone(), request.assignment.clone());
+        let file = check_auth(registrar::read_file(&path), reply).await?;
+        let read = grade_file::read(&file, (&scope.0, &scope.1), false, session).await;
+        let read = check_auth(read, reply).await?;
+        (request.what, excuses, notes, criteria) = (read.what, read.excuses, read.notes, read.criteria);
+    }
+    let mut answer = match &request.what {
+        Some(_) => call(session, request.clone(), reply).await?,
+        None => v1::ChangeGradesResponse::default(),
+    };
+    criteria.add_to(&mut answer);
+    let request = v1::ChangeGradesRequest { preview: false, plan: answer.plan.clone(), ..request };
+    let rows = answer.changes.iter().map(grade_row).chain(excuses.iter().map(excuse_row)).collect();
+    let change = if excuses.is_empty() && criteria.requests.is_empty() && request.what.is_some() {
+        Change::ChangeGrades(request)
+    } else {
+        Change::ImportGrades { request, excuses, criteria }
+    };
+    Ok(Preview { counts: grade_counts(&answer), rows: with_notes(rows, &notes), change })
+}
+
+/// Builds the preview of a filled-in export, which lists the file and its notes.
+fn filled_preview(FilledExport { bytes, scores, notes }: FilledExport, path: PathBuf) -> Preview {
+    let (subject, message) = (path.display().to_string(), "is the file to import there".into());
+    let row = v1::ImportRow { action: v1::ImportAction::Create.into(), subject, message, line: 0 };
+    let counts = vec![(u32::try_from(scores).unwrap_or(u32::MAX), "scores")];
+    Preview { change: Change::SaveFile { path, bytes }, rows: with_notes(vec![row], &notes), counts }
 }
 
 /// Appends the notes from parsing an import file to a preview's rows.

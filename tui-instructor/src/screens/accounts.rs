@@ -138,6 +138,7 @@ fn edit_form(user: &v1::User) -> FormScreen {
         Field::text("email", "E-mail").value(&user.email),
         sis_field(&user.sis_user_id),
         Field::text("zone", "Time zone").value(&user.time_zone).hint("such as Europe/Berlin"),
+        Field::text("username", "Username").required().value(&user.username),
     ];
     fields.extend(rights_fields(user.rights.unwrap_or_default()));
     fields.push(reason());
@@ -152,6 +153,7 @@ fn edit_form(user: &v1::User) -> FormScreen {
         };
         let request = v1::UpdateUserRequest {
             user: before.username.clone(),
+            username: changed(form, "username", &before.username),
             name: changed(form, "name", &before.name),
             email: changed(form, "email", &before.email),
             time_zone: changed(form, "zone", &before.time_zone),

@@ -47,6 +47,23 @@ pub fn import(course: &str) -> FormScreen {
     .note("You see the changes before they are saved. Empty cells change nothing.")
 }
 
+/// Builds the form for filling the scores into an export of Canvas or Moodle.
+pub fn export_like(course: &str) -> FormScreen {
+    let form = Form::new([
+        Field::paths("like", "Their export").required().hint("the gradebook as Canvas or Moodle exported it"),
+        Field::paths("path", "Save as").required().value(&format!("upload-{course}.csv")),
+        Field::text("assignment", "Assignment").hint("only if the file has one column of scores"),
+    ]);
+    let course = course.to_owned();
+    FormScreen::new(format!("Take the grades of {course} to Canvas or Moodle"), "this", form, move |form| {
+        let (like, path) = (one_path(form, "like")?, one_path(form, "path")?);
+        let (course, assignment) = (course.clone(), form.text("assignment"));
+        Ok(FormAction::Preview(ImportFiles::Like { course, assignment, like, path }))
+    })
+    .file_fields(&["like"])
+    .note("Columns are matched by title. Cells without a score here stay as they are.")
+}
+
 /// Describes a field in the curve form. The tuple holds the field's name, label and hint, and a function that builds
 /// the curve rule from the entered points.
 type Rule = (&'static str, &'static str, &'static str, fn(i64) -> How);

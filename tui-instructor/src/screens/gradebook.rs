@@ -23,7 +23,8 @@ use super::listing::screen_of;
 use super::statistics::StatisticsScreen;
 use super::{bulk, final_grade, form, overrides};
 use crate::actions::{
-    self, CHANGES, CURVE, EXPORT, FINAL_GRADE, FINAL_GRADES, GROUPS, IMPORT_GRADES, OVERRIDE, REGISTRAR, STATISTICS,
+    self, CHANGES, CURVE, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES, GROUPS, IMPORT_GRADES,
+    OVERRIDE, REGISTRAR, STATISTICS,
 };
 use crate::commands::table_file::Export;
 use crate::effects::{Effect, Message, Read};
@@ -167,7 +168,7 @@ impl Screen<Instructor> for GradebookSection {
             OPEN if self.is_anonymous() => {
                 Some("This is graded anonymously. Press 1 and open the assignment to grade it.".into())
             }
-            CURVE | OVERRIDE if self.selected_assignment().is_none() => {
+            CURVE | OVERRIDE | EXPORT_SCORES if self.selected_assignment().is_none() => {
                 Some("Select an assignment with l first.".into())
             }
             _ => None,
@@ -193,6 +194,13 @@ impl Screen<Instructor> for GradebookSection {
             REGISTRAR => self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone())))),
             FINAL_GRADES => cx.push(FinalGradesScreen::new(&self.course)),
             IMPORT_GRADES => cx.push(bulk::import(&self.course)),
+            EXPORT_LIKE => cx.push(bulk::export_like(&self.course)),
+            EXPORT_SCORES => {
+                if let Some(column) = self.selected_assignment() {
+                    let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
+                    cx.request(Effect::Read(Read::ScoresCsv(hw)));
+                }
+            }
             CHANGES => cx.push(ChangesScreen::new(&self.course)),
             CURVE => {
                 if let Some(column) = self.selected_assignment() {
@@ -254,6 +262,11 @@ impl Screen<Instructor> for GradebookSection {
                 }
             }
             Message::Overrides(result) => self.extension_lookup.finish(request, result, cx),
+            Message::ScoresCsv(Ok((slug, csv))) => {
+                let name = format!("{}-{slug}.csv", self.course);
+                cx.push(form::save_as(&format!("Save the scores of {slug}"), &name, Export::Scores, csv));
+            }
+            Message::ScoresCsv(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
             Message::GradebookCsv(result) if self.exporting == Some(request) => {
                 self.exporting = None;
                 match result {

@@ -59,7 +59,7 @@ pub fn roster(course: &str) -> FormScreen {
 
 /// Builds the form for importing accounts from a CSV file.
 pub fn accounts() -> FormScreen {
-    let hint = "CSV with the columns user_id, login_id, full_name, email, as in Canvas";
+    let hint = "CSV or workbook with the columns user_id, login_id, full_name, email, as in Canvas";
     let form = Form::new([Field::paths("users", "Accounts").required().hint(hint)]);
     FormScreen::new("Import accounts", "this", form, |form| {
         Ok(FormAction::Preview(ImportFiles::Accounts(one_path(form, "users")?)))
@@ -70,7 +70,7 @@ pub fn accounts() -> FormScreen {
 
 /// Builds the form that imports teams from a CSV file into a team set.
 pub fn teams(course: &str, set: &str) -> FormScreen {
-    let hint = "CSV with the columns team and user_id or login_id";
+    let hint = "CSV or workbook with the columns team and user_id or login_id";
     let form = Form::new([Field::paths("teams", "Teams").required().hint(hint)]);
     let (course, team_set) = (course.to_owned(), set.to_owned());
     FormScreen::new(format!("Import teams into {set}"), "this", form, move |form| {
@@ -157,7 +157,7 @@ impl Screen<Instructor> for PreviewScreen {
     }
 
     fn title(&self, _model: &Model) -> String {
-        "import".into()
+        if matches!(self.preview.change, Change::SaveFile { .. }) { "export" } else { "import" }.into()
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -208,6 +208,10 @@ impl Screen<Instructor> for PreviewScreen {
         if let Made::CopyCourse(slug) = &made {
             cx.pop();
             return course_form::on_copied(slug, cx);
+        }
+        if let Made::SaveFile(path) = &made {
+            cx.toast(Tone::Good, format!("Saved as {}; only you can read it.", path.display()));
+            return cx.pop();
         }
         let sums = match made {
             Made::ImportRoster(answer) => effects::roster_counts(&answer),

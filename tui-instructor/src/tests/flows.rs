@@ -361,6 +361,28 @@ fn exports_gradebook_to_csv_file() {
     program.assert_shows("Saved as gradebook-cs101.csv; only you can read it.");
 }
 
+#[test]
+fn exports_scores_as_workbook() {
+    let (mut program, _) = start_and_press("enter 6 l l l X");
+    program.keys("backspace backspace backspace");
+    program.type_text("xlsx");
+    program.keys("ctrl-s");
+    let is_workbook = |effect: &Effect| matches!(effect, Effect::WriteFile { bytes, .. } if bytes.starts_with(b"PK"));
+    assert!(program.effects().any(is_workbook));
+}
+
+#[test]
+fn export_like_previews_first() {
+    let (mut program, _) = start_and_press("enter 6 B");
+    program.type_text("canvas.csv");
+    program.keys("ctrl-s");
+    let paths = program.effects().find_map(|effect| match effect {
+        Effect::Read(Read::Preview(ImportFiles::Like { like, path, .. })) => Some((like.clone(), path.clone())),
+        _ => None,
+    });
+    assert_eq!(paths, Some(("canvas.csv".into(), "upload-cs101.csv".into())));
+}
+
 /// Answers effects until the program is idle. Returns the tokens of the gradebook pages that it requested.
 fn pages_read(program: &mut Harness<Instructor>, fake: &mut Fake) -> Vec<String> {
     let mut page_tokens = Vec::new();

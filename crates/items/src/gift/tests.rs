@@ -153,21 +153,26 @@ fn accepts_unescaped_code_when_unambiguous() {
 
 #[test]
 fn imports_unsupported_weights_with_warning() {
-    let text = "From? {\n~Jerusalem\n~%25%Bethlehem\n=Nazareth}";
-    assert_eq!(options(&single_item(text)), ["~Jerusalem", "~Bethlehem", "=Nazareth"]);
-    assert!(
-        matches!(&*notes(text), [(1, message, 0)] if message.contains("“Bethlehem” gave 25 %")),
-        "{:?}",
-        notes(text)
-    );
     let text = "From? {=Nazareth =%75%Nazereth =%0%*#Read it again.}";
     let item = single_item(text);
     assert_eq!((&*item.accepted, &*item.wrong_feedback), (&["Nazareth".to_owned()][..], "Read it again."));
     assert_eq!(notes(text).len(), 1);
     assert!(items("Which? {~a ~b}").is_empty() && items("Which? {=%50%a}").is_empty());
-    let stricter = "Which? {~%50%a ~%50%b ~c}\n\nWhich else? {~%50%a ~%50%b ~c}";
-    assert!(matches!(&*notes(stricter), [(1, message, 0)] if message.contains("deducts")), "told once");
-    assert!(notes("Which? {~%50%a ~%50%b ~%-50%c}").is_empty());
+}
+
+#[test]
+fn keeps_option_weights() {
+    for (text, weights) in [
+        ("From? {~Jerusalem ~%25%Bethlehem =Nazareth}", [0, 250_000, 0]),
+        ("Which? {~%50%a ~%50%b ~%-100%c}", [500_000, 500_000, -1_000_000]),
+        ("Which? {~%66.66667%a ~%33.33333%b ~c}", [666_667, 333_333, 0]),
+        ("Which? {~%50%a ~%50%b ~%-50%c}", [0, 0, 0]),
+    ] {
+        let item = single_item(text);
+        assert_eq!(item.options.iter().map(|option| option.weight).collect::<Vec<_>>(), weights, "{text}");
+        assert!(notes(text).is_empty(), "{text}");
+        assert_eq!(crate::item_file::read(&crate::item_file::write(std::slice::from_ref(&item))).unwrap(), [item]);
+    }
 }
 
 #[test]

@@ -245,7 +245,7 @@ impl Draft {
             }
             let own = self.feedback(item, &format!("{ident}_fb"));
             let linked = linked_feedback(item, ident).filter(|_| own.is_empty()).map(|link| self.feedback(item, link));
-            self.item.options.push(ItemOption { right: is_right, feedback: linked.unwrap_or(own), text });
+            self.item.options.push(ItemOption { right: is_right, feedback: linked.unwrap_or(own), text, weight: 0 });
         }
         if self.item.options.iter().any(|option| option.right) {
             return Ok(());

@@ -17,6 +17,7 @@ pub(crate) mod file;
 pub(crate) mod file_names;
 pub(crate) mod file_tree;
 pub(crate) mod final_grade;
+pub(crate) mod former_students;
 pub(crate) mod grade;
 pub(crate) mod gradebook_rows;
 pub(crate) mod group;

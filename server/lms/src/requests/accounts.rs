@@ -123,7 +123,7 @@ pub(crate) fn save(tx: &mut Tx<'_, '_>, record: &UserRecord) {
     tx.event(EventKind::Account, "", &id, Audience::User(id.clone()));
 }
 
-/// Updates an account's name, email address, SIS id, time zone, rights or state.
+/// Updates an account's username, name, email address, SIS id, time zone, rights or state.
 pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> Result<UpdateUserResponse> {
     if !only_changes_own_time_zone(tx, request)? {
         tx.actor.require_admin()?;
@@ -135,6 +135,9 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
         return refuse(because::account_deleted(&before.username));
     }
     let reason = validate::optional_line("reason", &request.reason)?;
+    if let Some(username) = &request.username {
+        rename(tx, &mut record, &mut user, username)?;
+    }
     if let Some(name) = &request.name {
         user.name = validate::line("name", name)?;
     }
@@ -200,6 +203,22 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
     Ok(UpdateUserResponse { user: Some(user) })
 }
 
+/// Changes an account's username. Everything else refers to the account by id, and so follows.
+fn rename(tx: &mut Tx<'_, '_>, record: &mut UserRecord, user: &mut User, username: &str) -> Result<()> {
+    let username = account::validate_username(username)?;
+    if username == user.username {
+        return Ok(());
+    }
+    if tx.store.contains(tables::UsersByName, &key1(&username))? {
+        return refuse(because::username_taken(&username));
+    }
+    tx.delete(tables::UsersByName, key1(&user.username));
+    tx.put_raw(tables::UsersByName, key1(&username), user.user_id.clone().into_bytes());
+    record.former_usernames.retain(|former| *former != username);
+    record.former_usernames.push(std::mem::replace(&mut user.username, username));
+    Ok(())
+}
+
 /// Returns true if the request only changes the caller's own time zone. Users can't change their own name, email
 /// address or SIS id, because other people rely on these details to identify a user.
 fn only_changes_own_time_zone(tx: &Tx<'_, '_>, request: &UpdateUserRequest) -> Result<bool> {
@@ -253,6 +272,7 @@ pub(crate) fn write_audit(tx: &mut Tx<'_, '_>, before: &User, after: &User, reas
     let changes = [
         ("account.rights", rights(before), rights(after)),
         ("account.state", account::state_label(before.state()), account::state_label(after.state())),
+        ("account.username", before.username.to_words(), after.username.to_words()),
         ("account.name", before.name.to_words(), after.name.to_words()),
         ("account.email", before.email.to_words(), after.email.to_words()),
         ("account.sis-id", before.sis_user_id.to_words(), after.sis_user_id.to_words()),

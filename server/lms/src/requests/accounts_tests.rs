@@ -279,3 +279,22 @@ fn user_list_is_sorted_filtered_and_paginated() {
     assert_eq!((&*first, &*second, &*list("", 2, &token).0), ("ada bert", "carl root", "zoe"));
     assert_eq!(list("NAME OF ZO", 0, "").0, "zoe");
 }
+
+#[test]
+fn admin_changes_username() {
+    let mut world = world();
+    let rename = |user: &str, to: &str| UpdateUserRequest {
+        user: user.into(),
+        username: Some(to.into()),
+        ..UpdateUserRequest::default()
+    };
+    assert_eq!(levels::required_level(&Body::UpdateUser(rename("ada", "dan"))), levels::USERNAME_CHANGES);
+    assert_eq!(run_update(&mut world, "ada", rename("ada", "dan")), Err("WRONG_ROLE".into()));
+    assert_eq!(run_update(&mut world, "root", rename("ada", "Root")), Err("DUPLICATE_NAME".into()));
+    assert_eq!(run_update(&mut world, "root", rename("ada", "d n")), Err("INVALID_ARGUMENT".into()));
+    let dan = run_update(&mut world, "root", rename("ada", "Dan")).unwrap();
+    assert_eq!(by_username(&world.store, "dan").unwrap().unwrap().user, Some(dan));
+    assert_eq!(by_username(&world.store, "ada").unwrap(), None);
+    // The old token still identifies the account.
+    assert_eq!(world.query("ada", |view| Ok(view.actor.user()?.username.clone())).unwrap(), "dan");
+}

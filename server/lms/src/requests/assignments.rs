@@ -17,6 +17,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment_settings::{accepts_type, check_settings, format_dates};
 use crate::records::dates::{self, EffectiveDates};
+use crate::records::former_students::FormerStudents;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
 use crate::records::{
@@ -187,12 +188,13 @@ pub fn list_assignments(view: &View<'_>, request: &v1::ListAssignmentsRequest) -
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let section_view = SectionView::for_caller(view.store, &access)?;
+    let former = FormerStudents::for_caller(view.store, &access)?;
     let prefix = key1(&access.course.course_id);
     let (assignments, next_page_token) =
         paging::collect(view.store, tables::Assignments, &prefix, Order::Ascending, &page, |_, bytes| {
             let assignment: AssignmentRecord = decode(Table::Assignments, bytes)?;
             let visible = assignment::is_visible(&access, &assignment);
-            visible.then(|| to_proto_with(view, &access, assignment, section_view.as_ref())).transpose()
+            visible.then(|| to_proto_with(view, &access, assignment, section_view.as_ref(), &former)).transpose()
         })?;
     Ok(v1::ListAssignmentsResponse { assignments, next_page_token, now_ms: view.now_ms })
 }
@@ -367,7 +369,8 @@ fn describe_anonymity(settings: &v1::AssignmentSettings) -> Words {
 }
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, assignment: AssignmentRecord) -> Result<v1::Assignment> {
-    to_proto_with(view, access, assignment, SectionView::for_caller(view.store, access)?.as_ref())
+    let former = FormerStudents::for_caller(view.store, access)?;
+    to_proto_with(view, access, assignment, SectionView::for_caller(view.store, access)?.as_ref(), &former)
 }
 
 /// Converts an assignment to its API form. `section_view` limits the counts to the students that the caller can see,
@@ -377,6 +380,7 @@ fn to_proto_with(
     access: &CourseAccess,
     assignment: AssignmentRecord,
     section_view: Option<&SectionView>,
+    former: &FormerStudents,
 ) -> Result<v1::Assignment> {
     let effective_dates = || dates::effective(view.store, &access.course, &assignment, view.actor.user_id());
     let dates = (!access.is_staff()).then(effective_dates).transpose()?;
@@ -387,7 +391,10 @@ fn to_proto_with(
     let counts = if access.is_staff() {
         let (students, counts) = match section_view {
             Some(section_view) => (section_view.students(), section_view.counts(assignment.number)),
-            None => (access.course.student_count, assignment_counts::of(view.store, &assignment.assignment_id)?),
+            None => {
+                let stored = assignment_counts::of(view.store, &assignment.assignment_id)?;
+                (access.course.student_count, former.subtract(stored, assignment.number))
+            }
         };
         Some(v1::AssignmentCounts {
             students,

@@ -345,3 +345,22 @@ fn assignment_without_due_date_ends_on_close() {
     class.world.now_ms += 1;
     assert!(is_over(&class));
 }
+
+#[test]
+fn counts_leave_out_former_students() {
+    let mut class = Class::new();
+    create(&mut class, "ines", "hw1", settings()).unwrap();
+    class.submit("ada", "hw1", "text", "").unwrap();
+    class.submit("bob", "hw1", "text", "").unwrap();
+    class.change_grades("hw1", v1::change_grades_request::What::Csv(b"student,score\nada,5\n".to_vec()));
+    let set_state = |class: &mut Class, state: v1::EnrollmentState| {
+        let (course, user, state) = ("cs101".into(), "ada".into(), Some(state.into()));
+        let request = v1::UpdateEnrollmentRequest { course, user, state, ..Default::default() };
+        class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
+    };
+    for (state, expected) in [(v1::EnrollmentState::Inactive, (1, 1, 0)), (v1::EnrollmentState::Active, (2, 2, 1))] {
+        set_state(&mut class, state);
+        let counts = get(&class, "ines").unwrap().counts.unwrap();
+        assert_eq!((counts.students, counts.submitted, counts.graded), expected);
+    }
+}

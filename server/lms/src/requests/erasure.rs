@@ -35,7 +35,8 @@ const ID_CHARS: usize = 10;
 const SMALL_NUMBER_DIGITS: usize = 5;
 /// Audit actions that record a user's earlier names. The erasure job can only search for current names, so it clears
 /// the values of entries with these actions entirely.
-const RENAME_ACTIONS: [&str; 4] = ["account.name", "account.email", "account.sis-id", "account.sortable-name"];
+const RENAME_ACTIONS: [&str; 5] =
+    ["account.username", "account.name", "account.email", "account.sis-id", "account.sortable-name"];
 /// Audit actions whose entries hold the user's username or permanent id (subject) at an identity provider.
 const LINKS: [&str; 2] = ["account.link", "account.unlink"];
 
@@ -78,6 +79,11 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     tx.put_raw(tables::UsersByName, key1(&user.username), user.user_id.clone().into_bytes());
     accounts::index_sis_id(tx, &before.sis_user_id, &user);
     record.user = Some(user.clone());
+    // A former username that somebody else has now must stay in that person's entries.
+    let mut names = Vec::new();
+    for former in std::mem::take(&mut record.former_usernames) {
+        names.extend(account::by_username(tx.store, &former)?.is_none().then_some(former));
+    }
     identities::unlink_all(tx, &mut record)?;
     accounts::save(tx, &record);
     // The mail record can contain an address that the mail server rejected, so delete that record too.
@@ -110,7 +116,7 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
             return Ok(v1::EraseUserResponse { user: Some(user) });
         }
     }
-    let mut names = vec![before.username, before.name, before.email, before.sis_user_id, before.sortable_name];
+    names.extend([before.username, before.name, before.email, before.sis_user_id, before.sortable_name]);
     names.retain(|name| !(name.is_empty() || is_small_number(name)));
     names.sort_by_key(|name| std::cmp::Reverse(name.len()));
     for scope in scopes {

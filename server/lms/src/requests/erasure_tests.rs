@@ -131,3 +131,17 @@ fn erasing_user_named_admin_keeps_logged_rights() {
     let carl_entry = audit_log.iter().find(|(_, entry)| entry.subject == "carl").unwrap();
     assert_eq!(audit::render(carl_entry.1.clone()).after, "invited, admin");
 }
+
+#[test]
+fn erases_former_usernames() {
+    let mut class = Class::new();
+    let rename = v1::UpdateUserRequest { user: "ada".into(), username: Some("countess".into()), ..Default::default() };
+    class.world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(rename)).unwrap();
+    erase(&mut class, "root", "countess").unwrap();
+    class.advance(1_000);
+    let rows: Vec<(_, AuditRecord)> = class.world.store.records(Table::Audit, &[], None, Order::Ascending, 99).unwrap();
+    let entries: Vec<_> = rows.into_iter().map(|(_, entry)| audit::render(entry)).collect();
+    let renamed = entries.iter().find(|entry| entry.action == "account.username").unwrap();
+    assert!(renamed.subject.starts_with("deleted-") && renamed.before.is_empty() && renamed.after.is_empty());
+    assert!(lookup::user(&class.world.store, &class.ada).unwrap().unwrap().former_usernames.is_empty());
+}

@@ -14,6 +14,7 @@ use lectern_proto::v1::{self, EventKind, MaterialKind};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
+use crate::records::former_students::FormerStudents;
 use crate::records::section_view::SectionView;
 use crate::records::{dates, file};
 use crate::requests::{files, uploads};
@@ -219,7 +220,8 @@ pub fn list_materials(view: &View<'_>, request: &v1::ListMaterialsRequest) -> Re
     }
     let (records, next_page_token) = paginate(sorted, &page);
     let sections = SectionView::for_caller(view.store, &access)?;
-    let shown = records.into_iter().map(|material| to_proto_with(view, &access, material, sections.as_ref()));
+    let former = FormerStudents::for_caller(view.store, &access)?;
+    let shown = records.into_iter().map(|material| to_proto_with(view, &access, material, sections.as_ref(), &former));
     let materials = shown.collect::<StoreResult<_>>()?;
     Ok(v1::ListMaterialsResponse { materials, next_page_token })
 }
@@ -379,7 +381,8 @@ pub fn kind_of(file_name: &str) -> MaterialKind {
 }
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, material: MaterialRecord) -> Result<v1::Material> {
-    Ok(to_proto_with(view, access, material, SectionView::for_caller(view.store, access)?.as_ref())?)
+    let former = FormerStudents::for_caller(view.store, access)?;
+    Ok(to_proto_with(view, access, material, SectionView::for_caller(view.store, access)?.as_ref(), &former)?)
 }
 
 /// Converts a material to its API form. If the caller can only see some sections, `opened_count` only counts the
@@ -389,11 +392,12 @@ fn to_proto_with(
     access: &CourseAccess,
     material: MaterialRecord,
     sections: Option<&SectionView>,
+    former: &FormerStudents,
 ) -> StoreResult<v1::Material> {
     let opened_count = match sections {
         _ if !access.is_staff() => 0,
         Some(sections) => sections.opened(view.store, &material)?,
-        None => material.opened_count,
+        None => former.others_opened(view.store, &material)?,
     };
     let opened_key = key3(&material.course_id, &material.material_id, view.actor.user_id());
     Ok(v1::Material {

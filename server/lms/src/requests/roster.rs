@@ -325,14 +325,17 @@ fn with_file_name(file: &str, problem: RowProblem) -> RowProblem {
 /// If the import would leave the course without an instructor, returns a problem for each row that removes an
 /// instructor.
 fn last_instructor_problems(store: &dyn Store, course: &CourseRecord, members: &[Member]) -> Result<Vec<RowProblem>> {
+    // A person can have several rows, of which all but one are skipped. A skipped row changes nothing.
+    let counts_skipped_rows = store.feature_level()? < levels::LAST_INSTRUCTOR;
+    let members = members.iter().filter(|member| counts_skipped_rows || member.action != ImportAction::Unchanged);
     let teaches_after =
         |member: &Member| member.kind == EnrollmentType::Instructor && member.state == EnrollmentState::Active;
     let removed: BTreeMap<&str, &Member> = members
-        .iter()
+        .clone()
         .filter(|member| member.before.as_ref().is_some_and(is_active_instructor) && !teaches_after(member))
         .filter_map(|member| Some((member.account.known_id()?, member)))
         .collect();
-    if removed.is_empty() || members.iter().any(teaches_after) {
+    if removed.is_empty() || members.clone().any(teaches_after) {
         return Ok(Vec::new());
     }
     let enrolled = enrollment::of_course(store, &course.course_id)?;

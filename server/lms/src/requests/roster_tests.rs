@@ -429,3 +429,15 @@ fn stored_row_format_depends_on_feature_level() {
         assert!(response.rows.iter().any(|row| row.message == "will be enrolled as student"), "{response:?}");
     }
 }
+
+/// Tom stays a TA, because his existing role wins. His other row must not count as a new instructor.
+#[test]
+fn skipped_row_does_not_replace_last_instructor() {
+    let rows = "user_id,role,status\nines,teacher,deleted\ntom,ta,active\ntom,teacher,active\n";
+    for (level, action) in [(9, ImportAction::Delete), (levels::LAST_INSTRUCTOR, ImportAction::Refused)] {
+        let mut world = world();
+        world.set_feature_level(level);
+        let response = import(&mut world, &ImportRosterRequest { partial: true, ..roster(rows, "") }).unwrap();
+        assert_eq!(response.rows[0].action(), action, "level {level}");
+    }
+}

@@ -3,8 +3,8 @@
 //! Every change updates the counts, so listing assignments reads one record per assignment instead of ten thousand
 //! grades. The student's gradebook row is updated at the same time.
 //!
-//! Students who left the course are still counted. However, their work doesn't count as needing grading, and stays out
-//! of the grading queue until they return.
+//! Students who left the course stay in these counts, and reads subtract them (`records/former_students.rs`). Their
+//! work doesn't count as needing grading, and stays out of the grading queue until they return.
 
 use std::collections::{BTreeMap, BTreeSet};
 

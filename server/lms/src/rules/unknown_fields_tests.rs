@@ -326,7 +326,7 @@ fn keyless_entries_are_matched_by_content_or_position() {
     let question = |options: &[&str]| {
         let options = options.iter().map(|&option| {
             let (text, feedback) = option.split_once(':').unwrap_or((option, ""));
-            ItemOption { text: text.into(), feedback: feedback.into(), right: false }
+            ItemOption { text: text.into(), feedback: feedback.into(), ..ItemOption::default() }
         });
         ItemContent { options: options.collect(), ..Default::default() }
     };

@@ -72,6 +72,14 @@ pub const PRIVATE_CASES: u32 = 10;
 pub const FINAL_LABELS: u32 = 10;
 /// From this level, runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
+/// From this level, a question's options can have weights.
+pub const OPTION_WEIGHTS: u32 = 10;
+/// From this level, administrators can change usernames.
+pub const USERNAME_CHANGES: u32 = 10;
+/// From this level, counts of submissions, grades and opened materials leave out students who left the course.
+pub const FORMER_STUDENTS: u32 = 10;
+/// From this level, a roster row that is skipped doesn't count as keeping an instructor in the course.
+pub const LAST_INSTRUCTOR: u32 = 10;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = 10;
 
@@ -90,6 +98,9 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::SetFinalGrade(request) if !request.label.is_empty() || !request.levels.is_empty() => FINAL_LABELS,
         Body::ChooseAttempt(request) if !request.user.is_empty() => ATTEMPT_LOCK,
         Body::LeaseChecks(request) if request.pause.is_some() => RUNNER_PAUSES,
+        Body::UpdateUser(request) if request.username.is_some() => USERNAME_CHANGES,
+        Body::CreateItems(request) if request.items.iter().any(has_weights) => OPTION_WEIGHTS,
+        Body::UpdateItem(request) if request.content.as_ref().is_some_and(has_weights) => OPTION_WEIGHTS,
         _ if uses_typed_answers(body) => TYPED_ANSWERS,
         _ if uses_sections(body) => SECTIONS,
         _ if has_cells_or_extra_time(body) => CELLS_AND_EXTRA_TIME,
@@ -139,6 +150,11 @@ fn uses_typed_answers(body: &Body) -> bool {
         Body::UpdateItem(request) => request.content.as_ref().is_some_and(uses_new_fields),
         _ => false,
     }
+}
+
+/// Returns true if any of a question's options has a weight.
+pub(crate) fn has_weights(content: &ItemContent) -> bool {
+    content.options.iter().any(|option| option.weight != 0)
 }
 
 /// Returns true if the command uses a field introduced with [`SECTIONS`].

@@ -1,18 +1,18 @@
 //! Runs `feedback upload`, which saves the scores, comments and files in a grading folder.
 //!
 //! Unchanged feedback is skipped. Changed feedback is first sent to the server as a preview, and nothing is saved if
-//! the server would refuse any student's feedback. Running the command again saves only the changes made since the last
-//! upload.
+//! the server would refuse any student's feedback, unless `--skip-bad-rows` is given. Running the command again saves
+//! only the changes made since the last upload.
 
 use std::collections::BTreeMap;
 
-use lectern_cli::{Error, Result, Session, json, text, transfer};
+use lectern_cli::{Error, Result, Session, json, output, text, transfer};
 use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use super::sheet::Baseline;
-use super::written::{EditedFeedback, FolderFeedback, read_feedback};
+use super::written::{EditedFeedback, FolderFeedback, NOTHING_SAVED, read_feedback};
 use super::{FetchedState, Layout};
 use crate::cli::{FeedbackCommand, UploadFeedbackArgs};
 
@@ -28,8 +28,13 @@ pub async fn run(command: FeedbackCommand, session: &Session) -> Result<()> {
     let layout = Layout::new(&args.nbgrader, &args.assignment);
     // Keep the folder locked against other runs until everything is saved and recorded.
     let mut folder = super::open_existing(&args.dir, &layout, &args.assignment)?;
-    let FolderFeedback { edited, untouched } = read_feedback(&args, &layout, folder.as_ref(), session).await?;
-    let previewed = preview(&args, &edited, session).await?;
+    let FolderFeedback { mut edited, untouched } = read_feedback(&args, &layout, folder.as_ref(), session).await?;
+    let previewed = match preview(&args, &edited, session).await {
+        Err(Error::Refused { rows, .. }) if args.skip_bad_rows && !rows.is_empty() => {
+            preview_each(&args, &mut edited, session).await?
+        }
+        previewed => previewed?,
+    };
     if args.preview {
         return show(&[previewed, untouched].concat(), true, session);
     }
@@ -107,10 +112,32 @@ async fn preview(
     Err(Error::Refused {
         code: Code::InvalidArgument,
         reason: "BAD_ROWS".into(),
-        message: format!("the feedback for {count} has mistakes; nothing was saved"),
+        message: format!("the feedback for {count} has mistakes; {NOTHING_SAVED}"),
         metadata: BTreeMap::new(),
         rows: problems,
     })
+}
+
+/// Previews one student at a time. Removes those whom the server would refuse from `edited`, with a warning.
+async fn preview_each(
+    args: &UploadFeedbackArgs,
+    edited: &mut Vec<EditedFeedback>,
+    session: &Session,
+) -> Result<Vec<v1::FeedbackChange>> {
+    let mut changes = Vec::new();
+    for student in std::mem::take(edited) {
+        match preview(args, std::slice::from_ref(&student), session).await {
+            Ok(change) => {
+                changes.extend(change);
+                edited.push(student);
+            }
+            Err(Error::Refused { rows, .. }) if !rows.is_empty() => {
+                output::note(&format!("Left out: {}: {}", student.row.user, rows[0].message));
+            }
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(changes)
 }
 
 /// Saves the feedback that the preview reported as changed. Returns each student's outcome, paired with that student's

@@ -52,6 +52,9 @@ pub struct Marks {
     pub feedback: Option<String>,
 }
 
+/// The username in a row, and what is wrong with the row.
+pub type Mistake = (String, String);
+
 impl Default for Sheet {
     fn default() -> Self {
         let header = ["username", "name", "score", "feedback"].map(str::to_owned).into();
@@ -174,11 +177,11 @@ impl Sheet {
         if csv.is_ascii() { csv } else { [UTF8_BOM, &*csv].concat() }
     }
 
-    /// Returns each student's score and comment by username, or an error that lists all the problems.
+    /// Returns each student's score and comment by username, and the rows that have mistakes.
     ///
     /// If the sheet has an assignment column, only the rows for `assignment_name` are read. `possible` is the
     /// assignment's maximum score.
-    pub fn marks(&self, assignment_name: &str, possible: i64) -> Result<BTreeMap<String, Marks>> {
+    pub fn marks(&self, assignment_name: &str, possible: i64) -> (BTreeMap<String, Marks>, Vec<Mistake>) {
         let (mut marks, mut problems) = (BTreeMap::new(), Vec::new());
         let (assignment, score) = (self.column(&[ASSIGNMENT]), self.column(&[RAW_SCORE]).or(self.column(SCORE)));
         let cells: Vec<String> = self.rows.iter().map(|row| Self::cell(row, score)).collect();
@@ -189,15 +192,15 @@ impl Sheet {
             }
             let (line, username) = (row.line, Self::cell(row, self.column(USERNAME)).to_lowercase());
             match self.parse_row(row, possible, score, numbers) {
-                _ if username.is_empty() => problems.push(format!("line {line} has no username")),
+                _ if username.is_empty() => problems.push((username, format!("line {line} has no username"))),
                 Ok(_) if marks.contains_key(&username) => {
-                    problems.push(format!("line {line}: {username} occurs twice"));
+                    problems.push((username.clone(), format!("line {line}: {username} occurs twice")));
                 }
                 Ok(parsed) => drop(marks.insert(username, parsed)),
-                Err(problem) => problems.push(format!("line {line}, {username}: {problem}")),
+                Err(problem) => problems.push((username.clone(), format!("line {line}, {username}: {problem}"))),
             }
         }
-        if problems.is_empty() { Ok(marks) } else { Err(Error::local_file(problems.join("; "))) }
+        (marks, problems)
     }
 
     fn parse_row(
@@ -265,7 +268,10 @@ mod tests {
     type ParsedRow = (String, Option<i64>, Option<String>);
 
     fn marks(text: &[u8]) -> std::result::Result<Vec<ParsedRow>, String> {
-        let marks = Sheet::parse(text)?.marks("ps1", 10 * POINT).map_err(|error| error.to_string())?;
+        let (marks, mut mistakes) = Sheet::parse(text)?.marks("ps1", 10 * POINT);
+        if let Some((_, message)) = mistakes.pop() {
+            return Err(message);
+        }
         Ok(marks.into_iter().map(|(who, marks)| (who, marks.score, marks.feedback)).collect())
     }
 
@@ -332,7 +338,7 @@ mod tests {
         let written = String::from_utf8(sheet.to_csv()).unwrap();
         assert_eq!(written, "username,score,feedback,mine\nada,9,Good.,x\nbob,7,'=1+1,y\neve,,,\n");
         let again = Sheet::parse(written.as_bytes()).unwrap();
-        assert_eq!(again.marks("", 10 * POINT).unwrap()["bob"].feedback.as_deref(), Some("=1+1"));
+        assert_eq!(again.marks("", 10 * POINT).0["bob"].feedback.as_deref(), Some("=1+1"));
     }
 
     #[test]

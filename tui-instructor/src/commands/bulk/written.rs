@@ -17,6 +17,9 @@ use crate::commands::submission::summaries;
 /// The prefix of a student's pseudonym during anonymous grading. Real usernames can't contain `~`.
 const PSEUDONYM_PREFIX: &str = "anon~";
 
+/// The end of an error about mistakes in the folder.
+pub(super) const NOTHING_SAVED: &str = "nothing was saved. Correct this, or save the others with --skip-bad-rows";
+
 /// The feedback found in a grading folder.
 pub(super) struct FolderFeedback {
     pub(super) edited: Vec<EditedFeedback>,
@@ -39,13 +42,16 @@ pub(super) async fn read_feedback(
 ) -> Result<FolderFeedback> {
     let found = assignment::get(&args.assignment, session).await?;
     let possible = found.settings.map_or(0, |settings| settings.points_possible);
-    let mut marks = read_marks(args, layout, possible)?;
+    let (mut marks, skipped) = read_marks(args, layout, possible)?;
     let rows = summaries(&args.assignment, false, session).await?;
     let named = resolve_names(args, &rows, &marks, session).await?;
     let (mut edited, mut untouched, mut student_dirs) = (Vec::new(), Vec::new(), Vec::new());
     for (username, row) in named {
         student_dirs.push(super::student_dir_name(&username));
         let marks = marks.remove(&username).unwrap_or_default();
+        if skipped.contains(&username) {
+            continue;
+        }
         let files = feedback_files(row, &args.dir.join(layout.feedback_dir(&username)), layout)?;
         if marks.is_empty() && files.is_none() {
             continue;
@@ -62,7 +68,7 @@ pub(super) async fn read_feedback(
             edited.push(EditedFeedback::new(username, fetched, marks, files).await?);
         }
     }
-    reject_unknown_students(&args.dir.join(FEEDBACK), &student_dirs, marks.keys(), folder)?;
+    reject_unknown_students(&args.dir.join(FEEDBACK), &student_dirs, marks.keys(), folder, args.skip_bad_rows)?;
     if edited.is_empty() && untouched.is_empty() {
         let dir = args.dir.display();
         return Err(Error::local_file(format!(
@@ -148,21 +154,32 @@ fn warn_if_other_attempt(row: &v1::SubmissionSummary, attempt: u32) {
     }
 }
 
-fn read_marks(args: &UploadFeedbackArgs, layout: &Layout, possible: i64) -> Result<BTreeMap<String, Marks>> {
+/// Returns the marks by username, and the usernames whose rows are skipped because of mistakes.
+fn read_marks(
+    args: &UploadFeedbackArgs,
+    layout: &Layout,
+    possible: i64,
+) -> Result<(BTreeMap<String, Marks>, BTreeSet<String>)> {
     let path = args.scores.clone().unwrap_or_else(|| args.dir.join(GRADES));
     if args.scores.is_none() && !path.exists() {
         if args.dir.join("gradebook.db").exists() {
             output::note(&format!("{} can't be read; create {GRADES} from it with `nbgrader export`", "gradebook.db"));
         }
-        return Ok(BTreeMap::new());
+        return Ok((BTreeMap::new(), BTreeSet::new()));
     }
     let assignment_name = match layout {
         Layout::Plain => &args.assignment.assignment,
         Layout::Nbgrader(name) => name,
     };
-    Sheet::read(&path)?
-        .marks(assignment_name, possible)
-        .map_err(|error| Error::local_file(format!("{}: {error}; nothing was saved", path.display())))
+    let (marks, mistakes) = Sheet::read(&path)?.marks(assignment_name, possible);
+    let (skipped, messages): (BTreeSet<String>, Vec<String>) = mistakes.into_iter().unzip();
+    if !messages.is_empty() && !args.skip_bad_rows {
+        return Err(Error::local_file(format!("{}: {}; {NOTHING_SAVED}", path.display(), messages.join("; "))));
+    }
+    for message in messages {
+        output::note(&format!("Left out: {message}"));
+    }
+    Ok((marks, skipped))
 }
 
 /// Returns a student's feedback files, or `None` if the files on the server should stay unchanged.
@@ -193,6 +210,7 @@ fn reject_unknown_students<'a>(
     known: &[String],
     unknown: impl Iterator<Item = &'a String>,
     folder: Option<&MirrorDir>,
+    skip: bool,
 ) -> Result<()> {
     let in_sheet = unknown.map(|username| (username.clone(), format!("`{username}` in {GRADES}")));
     let entries = std::fs::read_dir(feedback).into_iter().flatten().flatten();
@@ -211,7 +229,11 @@ fn reject_unknown_students<'a>(
         return Ok(());
     }
     let names = non_students.into_values().collect::<Vec<_>>().join(", ");
-    Err(Error::local_file(format!("not students in this course: {names}; correct the names. Nothing was saved")))
+    if skip {
+        output::note(&format!("Left out, as they are not students in this course: {names}"));
+        return Ok(());
+    }
+    Err(Error::local_file(format!("not students in this course: {names}; {NOTHING_SAVED}")))
 }
 
 #[cfg(test)]

@@ -185,6 +185,7 @@ impl Fake {
             } else {
                 v1::GetGradebookResponse::default()
             })),
+            Read::ScoresCsv(hw) => Message::ScoresCsv(Ok((hw.assignment.clone(), b"student,score\n".to_vec()))),
             Read::GradebookCsv(_) => Message::GradebookCsv(Ok(b"Student,ID\n".to_vec())),
             Read::Policy(course) => Message::Policy(
                 course.clone(),
@@ -392,6 +393,7 @@ fn change_result(change: &Change) -> Made {
                 .filter(|_| request.settings.is_some() || request.stopped.is_some())
                 .map(|checker| v1::Checker { stopped: request.stopped == Some(true), ..checker }),
         }),
+        Change::SaveFile { path, .. } => Made::SaveFile(path.clone()),
         Change::SetTests { .. } => Made::SetTests(Vec::new()),
         Change::SetRubric(_) => {
             Made::SetRubric(v1::SetRubricResponse { rubric: Some(rubrics::rubric()), changed: 2, more: false })

@@ -9,6 +9,9 @@
 //! | ordering | every option in the right position | options in the right position / all options |
 //! | essay | graded by a person (`written.rs`) | – |
 //!
+//! If a question's options have weights, an answer earns the sum of the chosen weights, from nothing to all points.
+//! This is Moodle's rule (`grade_response` in `question/type/multichoice/question.php`).
+//!
 //! Scores are in ten-thousandths of a point, rounded half up.
 
 use std::collections::BTreeSet;
@@ -17,6 +20,11 @@ use lectern_grading::decimal::Decimal;
 use lectern_proto::internal::v1::{AttemptQuestionRecord, QuizAttemptRecord};
 use lectern_proto::v1::{Answer, ItemContent, ItemKind, ItemRegrade, RegradeRule};
 use unicode_normalization::UnicodeNormalization;
+
+use crate::store::levels::has_weights;
+
+/// The weight of an option that earns all points.
+pub(crate) const FULL_WEIGHT: i64 = 1_000_000;
 
 /// The score of a question.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -101,7 +109,7 @@ pub(crate) fn mark(
         earned_fraction(item, options, typed, &also_right.copied().collect::<Vec<_>>())
     };
     let right = part == whole;
-    let score = if right || item.partial_credit { round_half_up(points, part, whole) } else { 0 };
+    let score = if right || item.partial_credit || has_weights(item) { round_half_up(points, part, whole) } else { 0 };
     Mark { score, right, dropped: false }
 }
 
@@ -115,15 +123,21 @@ fn earned_fraction(
     let chosen: BTreeSet<u32> = options.iter().copied().collect();
     let is_right = |position: u32| option_at(item, position).is_some_and(|option| option.right);
     let is_also_right = |position: &u32| also_right.iter().any(|it| it.options.contains(position));
+    let weight = |position: &u32| option_at(item, *position).map_or(0, |option| option.weight);
     let all_or_nothing = |right: bool| (i64::from(right), 1);
     match item.kind() {
-        ItemKind::Choice => all_or_nothing(
-            chosen.len() == 1 && chosen.iter().all(|position| is_right(*position) || is_also_right(position)),
-        ),
+        ItemKind::Choice if chosen.len() != 1 => (0, 1),
+        ItemKind::Choice if chosen.iter().all(|position| is_right(*position) || is_also_right(position)) => (1, 1),
+        ItemKind::Choice => (chosen.iter().map(weight).sum(), FULL_WEIGHT),
         ItemKind::Choices => {
             // An option that a regrade also accepts as right is ignored. The score is the same whether or not the
             // student chose that option.
             let counted = chosen.iter().filter(|position| !is_also_right(position) || is_right(**position));
+            if has_weights(item) {
+                // Three weights of 33.3333 % must earn all points.
+                let whole = item.options.iter().map(|option| option.weight.max(0)).sum::<i64>().clamp(1, FULL_WEIGHT);
+                return (counted.map(weight).sum::<i64>().clamp(0, whole), whole);
+            }
             let (good, bad): (Vec<u32>, Vec<u32>) = counted.copied().partition(|position| is_right(*position));
             let all = item.options.iter().filter(|option| option.right).count();
             (to_i64(good.len()).saturating_sub(to_i64(bad.len())).max(0), to_i64(all).max(1))

@@ -186,3 +186,22 @@ mod properties {
         }
     }
 }
+
+fn weighted(kind: ItemKind, weights: [i64; 4]) -> ItemContent {
+    let mut content = item(kind);
+    content.options.iter_mut().zip(weights).for_each(|(option, weight)| option.weight = weight);
+    content
+}
+
+#[test]
+fn weights_add_up() {
+    let score = |content: &ItemContent, answer: &[u32]| mark(content, answer, typed_answer(""), POINT, &[]).score;
+    let choices = weighted(ItemKind::Choices, [750_000, -1_000_000, 250_000, 0]);
+    for (answer, expected) in [(&[1_u32][..], 7_500), (&[1, 3, 4], POINT), (&[1, 2, 3], 0), (&[2], 0)] {
+        assert_eq!(score(&choices, answer), expected, "{answer:?}");
+    }
+    let choice = weighted(ItemKind::Choice, [250_000, 0, 0, 0]);
+    assert_eq!([1, 2, 3].map(|option| score(&choice, &[option])), [2_500, POINT, 0]);
+    let rounded = weighted(ItemKind::Choices, [666_666, 0, 333_333, 0]);
+    assert!(mark(&rounded, &[1, 3], typed_answer(""), POINT, &[]).right);
+}

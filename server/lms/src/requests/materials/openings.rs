@@ -4,6 +4,7 @@ use lectern_proto::v1::{self, EventKind};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx, View};
+use crate::records::former_students::is_former;
 use crate::requests::materials::open;
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
@@ -36,7 +37,7 @@ pub fn list_openings(view: &View<'_>, request: &v1::ListOpeningsRequest) -> Resu
     let prefix = key2(&material.course_id, &material.material_id);
     let pick = |key: &[u8], opened_at: &[u8]| {
         let user_id = String::from_utf8_lossy(&key[prefix.len()..]);
-        if !access.sees_user(view.store, &user_id)? {
+        if !access.sees_user(view.store, &user_id)? || is_former(view.store, &material.course_id, &user_id)? {
             return Ok(None);
         }
         let opened_at = opened_at.try_into().map_or(0, u64::from_be_bytes);

@@ -15,7 +15,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Failure, Reason, Refusal, Result, bad_row, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{because, trail};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits};
 
 /// Adds questions to the question bank. If any question is invalid, none is added.
 pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest) -> Result<v1::CreateItemsResponse> {
@@ -50,7 +50,12 @@ pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest
 pub fn check_items(view: &View<'_>, request: &v1::CheckItemsRequest) -> Result<v1::CheckItemsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
-    Ok(v1::CheckItemsResponse { items: validate_items(&access.course, &request.items)? })
+    let mut items = validate_items(&access.course, &request.items)?;
+    if view.store.feature_level()? < levels::OPTION_WEIGHTS {
+        // Drop the weights as an older node would, so that the questions can still be imported.
+        items.iter_mut().flat_map(|item| &mut item.options).for_each(|option| option.weight = 0);
+    }
+    Ok(v1::CheckItemsResponse { items })
 }
 
 /// Saves a new version of a question.

@@ -132,3 +132,17 @@ fn students_cannot_access_question_bank() {
     let request = v1::ListItemsRequest { course: "cs101".into(), ..Default::default() };
     assert_eq!(class.world.query("ada", |view| list_items(view, &request)), Err("WRONG_ROLE".into()));
 }
+
+#[test]
+fn rejects_contradictory_weights() {
+    use v1::ItemKind::{Choice, Choices, Ordering};
+    let is_valid = |kind, weights: [i64; 4]| {
+        let mut weighted = crate::requests::quizzes::fixture::item(kind);
+        weighted.options.iter_mut().zip(weights).for_each(|(option, weight)| option.weight = weight);
+        content::check(&weighted).is_ok()
+    };
+    assert!(is_valid(Choices, [750_000, -1_000_000, 250_000, 0]));
+    assert!(!is_valid(Choices, [750_000, 250_000, 0, 0]));
+    assert!(!is_valid(Choice, [i64::MAX, 0, 0, 0]));
+    assert!(!is_valid(Ordering, [1, 0, 0, 0]));
+}

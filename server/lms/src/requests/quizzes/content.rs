@@ -5,8 +5,8 @@ use lectern_proto::v1::{ItemContent, ItemKind, NumericAnswer};
 
 use crate::records::quizzes::score;
 use crate::store::refusal::{Result, refuse};
-use crate::store::validate;
 use crate::store::words::{because, names};
+use crate::store::{levels, validate};
 
 /// The maximum size of a question's prompt.
 const MAX_PROMPT_BYTES: usize = 16 * 1024;
@@ -41,6 +41,7 @@ pub(crate) fn check(content: &ItemContent) -> Result<ItemContent> {
     content.topics = check_topics(&content.topics)?;
     check_kind(&content)?;
     check_options(&mut content)?;
+    check_weights(&content)?;
     check_numbers(&mut content.numbers)?;
     check_accepted(&mut content)?;
     Ok(content)
@@ -116,6 +117,27 @@ fn check_options(content: &mut ItemContent) -> Result<()> {
     texts.sort_unstable();
     if let Some((duplicate, _)) = texts.iter().zip(texts.iter().skip(1)).find(|(one, next)| one == next) {
         return refuse(because::option_twice(&duplicate));
+    }
+    Ok(())
+}
+
+/// Checks that the options' weights agree with which options are right.
+fn check_weights(content: &ItemContent) -> Result<()> {
+    const FULL: i64 = score::FULL_WEIGHT;
+    if !levels::has_weights(content) {
+        return Ok(());
+    }
+    for option in &content.options {
+        let (is_valid, allowed) = match (content.kind(), option.right) {
+            (ItemKind::Choice, true) => (matches!(option.weight, 0 | FULL), "100"),
+            (ItemKind::Choice, false) => ((0..FULL).contains(&option.weight), "0 to 99.9999"),
+            (ItemKind::Choices, true) => ((1..=FULL).contains(&option.weight), "0.0001 to 100"),
+            (ItemKind::Choices, false) => ((-FULL..=0).contains(&option.weight), "-100 to 0"),
+            _ => return refuse(because::only_choices_have_weights()),
+        };
+        if !is_valid {
+            return refuse(because::bad_option_weight(&option.text, &allowed));
+        }
     }
     Ok(())
 }

@@ -28,6 +28,7 @@ pub(crate) const LIMIT_MS: i64 = HOUR_MS / 2;
 pub(crate) fn item(kind: ItemKind) -> ItemContent {
     let options = |right: &[usize]| -> Vec<ItemOption> {
         let option = |at: usize| ItemOption {
+            weight: 0,
             text: format!("{} {}", ["one", "two", "three", "four"][at], kind.as_str_name()),
             right: right.contains(&at),
             feedback: format!("about option {}", at + 1),

@@ -21,6 +21,7 @@ use lectern_proto::v1;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment;
+use crate::records::former_students::is_former;
 use crate::records::quizzes::{attempt, bank, quiz, score, written};
 use crate::store::keys::key1;
 use crate::store::refusal::Result;
@@ -43,7 +44,10 @@ pub fn get_item_statistics(
     let prefix = key1(&assignment.assignment_id);
     paging::each(view.store, tables::QuizAttempts, &prefix, limits::STUDENTS_COUNTED, |attempt| {
         let is_counted = attempt.attempt == 1 && !attempt::is_in_progress(&attempt);
-        if is_counted && access.sees_user(view.store, &attempt.user_id)? {
+        if is_counted
+            && access.sees_user(view.store, &attempt.user_id)?
+            && !is_former(view.store, &assignment.course_id, &attempt.user_id)?
+        {
             if written::unmarked_count(&attempt) == 0 {
                 (count, sum) = (count + 1, sum + attempt.score);
             } else {

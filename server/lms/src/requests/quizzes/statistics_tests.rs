@@ -53,3 +53,24 @@ fn students_cannot_read_statistics() {
     let request = v1::GetItemStatisticsRequest { course: "cs101".into(), assignment: "q1".into() };
     assert_eq!(exam.class.world.query("ada", |view| get_item_statistics(view, &request)), Err("WRONG_ROLE".into()));
 }
+
+#[test]
+fn statistics_leave_out_former_students() {
+    let mut exam = Exam::new();
+    exam.take("ada", &[chosen(&[2])]);
+    exam.take("bob", &[chosen(&[1])]);
+    let state = Some(v1::EnrollmentState::Deleted.into());
+    let request =
+        v1::UpdateEnrollmentRequest { course: "cs101".into(), user: "ada".into(), state, ..Default::default() };
+    let remove = lectern_proto::internal::v1::command::Body::UpdateEnrollment(request);
+    exam.class.world.run::<v1::UpdateEnrollmentResponse>("ines", remove).unwrap();
+    assert_eq!((statistics(&exam).attempts, statistics(&exam).items[0].right), (1, 0));
+    let request = v1::GetTopicMapRequest { course: "cs101".into() };
+    let topics = exam
+        .class
+        .world
+        .query("ines", |view| crate::requests::quizzes::practice::views::get_topic_map(view, &request))
+        .unwrap()
+        .topics;
+    assert!(topics.iter().all(|topic| topic.right == 0), "{topics:?}");
+}

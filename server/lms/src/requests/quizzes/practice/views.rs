@@ -7,6 +7,7 @@ use lectern_proto::v1::{self, ExplanationStyle, TopicMastery, TopicStanding};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
+use crate::records::former_students::FormerStudents;
 use crate::records::mastery::Style;
 use crate::records::section_view::SectionView;
 use crate::records::submission::resolve_user;
@@ -66,7 +67,7 @@ pub fn get_topic_map(view: &View<'_>, request: &v1::GetTopicMapRequest) -> Resul
     access.require_staff()?;
     let records = match SectionView::for_caller(view.store, &access)? {
         Some(section_view) => topic_totals_for_students(view.store, &access.course.course_id, section_view.user_ids())?,
-        None => course_topic_totals(view.store, &access.course.course_id)?,
+        None => course_topic_totals(view.store, &access)?,
     };
     let summarize = |topic: TopicRecord| {
         let students = i64::from(topic.students);
@@ -89,13 +90,24 @@ pub fn get_topic_map(view: &View<'_>, request: &v1::GetTopicMapRequest) -> Resul
     Ok(v1::GetTopicMapResponse { topics })
 }
 
-fn course_topic_totals(store: &dyn Store, course_id: &str) -> Result<Vec<TopicRecord>> {
-    let mut topics = Vec::new();
+/// Returns the stored topic totals, without the students who left.
+fn course_topic_totals(store: &dyn Store, access: &CourseAccess) -> Result<Vec<TopicRecord>> {
+    let (mut topics, course_id) = (BTreeMap::new(), &access.course.course_id);
     paging::each(store, tables::Topics, &key1(course_id), MAX_TOPICS_SCANNED, |topic| {
-        topics.push(topic);
+        topics.insert(topic.topic.clone(), topic);
         Ok(())
     })?;
-    Ok(topics)
+    for user_id in FormerStudents::for_caller(store, access)?.user_ids() {
+        paging::each(store, tables::Skills, &key2(course_id, user_id), MAX_TOPICS_SCANNED, |skill| {
+            if let Some(topic) = topics.get_mut(&skill.topic) {
+                topic.answers = topic.answers.saturating_sub(skill.answers);
+                topic.right = topic.right.saturating_sub(skill.right);
+                adjust_topic_stats(topic, skill.mastery, -1);
+            }
+            Ok(())
+        })?;
+    }
+    Ok(topics.into_values().collect())
 }
 
 /// Computes topic totals over the given students, for a teaching assistant who can only see those students.

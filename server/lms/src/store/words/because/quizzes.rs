@@ -98,6 +98,8 @@ refusals! {
     no_written_answers(slug) WrongState: "this attempt at `{slug}` has no written answers to mark",
         "set its grade as a whole";
     only_text_has_wildcards() InvalidArgument: "only questions with a short text have wildcards";
+    only_choices_have_weights() InvalidArgument: "only the options of choice questions have weights";
+    bad_option_weight(option, allowed) InvalidArgument: "the weight of the option `{option}` must be {allowed} percent", "change the weight, or whether the option is right";
     no_partial_credit() InvalidArgument: "only questions with several choices and orderings give part of the points";
     one_right_order() InvalidArgument: "an ordering can't be right in two ways",
         "give all points, or drop the question";

@@ -1,0 +1,67 @@
+//! Students who left a course, whose work is kept but isn't counted.
+//!
+//! Stored counts include everybody, so that leaving and returning needn't update them. Reads subtract these students.
+
+use lectern_proto::internal::v1::{AssignmentCountsRecord, MaterialRecord};
+
+use crate::access::actor::CourseAccess;
+use crate::access::enrollment;
+use crate::records::gradebook_rows::Row;
+use crate::store::keys::{key1, key3};
+use crate::store::refusal::Result;
+use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
+
+/// The people in a course who get no grades: removed and inactive students, and staff, who may have been students.
+#[derive(Default)]
+pub(crate) struct FormerStudents {
+    /// Each person's user id and gradebook row.
+    people: Vec<(String, Row)>,
+}
+
+impl FormerStudents {
+    /// Reads the course's former students. Returns none if the caller doesn't see the course's stored counts.
+    pub(crate) fn for_caller(store: &dyn Store, access: &CourseAccess) -> Result<Self> {
+        let mut people = Vec::new();
+        if access.is_staff() && !access.is_limited() && store.feature_level()? >= levels::FORMER_STUDENTS {
+            let course_id = &access.course.course_id;
+            paging::each(store, tables::Enrollments, &key1(course_id), usize::MAX, |member| {
+                if !enrollment::is_graded_student(&member) {
+                    people.push((member.user_id.clone(), Row::read(store, course_id, &member.user_id)?));
+                }
+                Ok(())
+            })?;
+        }
+        Ok(Self { people })
+    }
+
+    /// Returns the user ids.
+    pub(crate) fn user_ids(&self) -> impl Iterator<Item = &str> {
+        self.people.iter().map(|(user_id, _)| &**user_id)
+    }
+
+    /// Subtracts the former students' work from the stored counts of the assignment with this number.
+    pub(crate) fn subtract(&self, mut counts: AssignmentCountsRecord, number: u32) -> AssignmentCountsRecord {
+        for (_, row) in &self.people {
+            let cell = row.cell(number);
+            counts.submitted = counts.submitted.saturating_sub(u32::from(cell.attempts > 0));
+            counts.graded = counts.graded.saturating_sub(u32::from(cell.score.is_some()));
+            counts.posted = counts.posted.saturating_sub(u32::from(cell.posted));
+        }
+        counts
+    }
+
+    /// Returns how many of the course's remaining students have opened a material.
+    pub(crate) fn others_opened(&self, store: &dyn Store, material: &MaterialRecord) -> StoreResult<u32> {
+        let mut opened = material.opened_count;
+        for user_id in self.user_ids() {
+            let key = key3(&material.course_id, &material.material_id, user_id);
+            opened = opened.saturating_sub(u32::from(store.contains(tables::MaterialsOpened, &key)?));
+        }
+        Ok(opened)
+    }
+}
+
+/// Returns true if the user gets no grades in the course.
+pub(crate) fn is_former(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<bool> {
+    Ok(!enrollment::find(store, course_id, user_id)?.as_ref().is_some_and(enrollment::is_graded_student))
+}

@@ -1,0 +1,64 @@
+//! Tests workbooks, Word documents and other systems' gradebooks with the real programs.
+
+use std::fs;
+use std::io::{Cursor, Write as _};
+
+use lectern_tests::cluster::TIMEOUT;
+use lectern_tests::{Class, wait};
+use zip::ZipWriter;
+use zip::write::SimpleFileOptions;
+
+const RUBRIC: &str = r#"
+criterion = [{ key = "q1", title = "Herons", points = "10" }, { key = "q2", title = "Otters", points = "15" }]
+"#;
+const DOCX: [(&str, &str); 3] = [
+    (
+        "[Content_Types].xml",
+        r#"<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types"><Override PartName="/word/document.xml" ContentType="application/vnd.openxmlformats-officedocument.wordprocessingml.document.main+xml"/></Types>"#,
+    ),
+    (
+        "_rels/.rels",
+        r#"<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships"><Relationship Id="r1" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/officeDocument" Target="word/document.xml"/></Relationships>"#,
+    ),
+    (
+        "word/document.xml",
+        r#"<w:document xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main"><w:body><w:p><w:r><w:t>Axolotls regrow limbs.</w:t></w:r></w:p></w:body></w:document>"#,
+    ),
+];
+
+#[test]
+fn scores_by_criterion_go_back_to_canvas() {
+    let class = Class::shared();
+    let run = |arguments: &[&str]| class.instructor.run(arguments).json();
+    class.assignment("by-criterion", &["--points", "25"]);
+    run(&["rubric", "set", "cs101/by-criterion", &class.file("by-criterion/rubric.toml", RUBRIC)]);
+    let scores = class.file("by-criterion/scores.csv", "student,q1,Otters\nada,7,12\n");
+    assert_eq!(run(&["grade", "import", "cs101/by-criterion", &scores])["changed"], 2);
+
+    let workbook = class.file("by-criterion/scores.xlsx", "");
+    run(&["grade", "export", "cs101/by-criterion", "--output", &workbook, "--force"]);
+    assert!(fs::read(&workbook).expect("it was written").starts_with(b"PK"));
+    assert_eq!(run(&["grade", "import", "cs101/by-criterion", &workbook])["unchanged"], 2);
+
+    let head = "Student,ID,SIS Login ID,Section,by-criterion (731)\nPoints Possible,,,,25.00\n";
+    let canvas = class.file("by-criterion/canvas.csv", format!("{head}Ada,9001,ada,A,\n"));
+    run(&["gradebook", "export", "cs101", "--like", &canvas, "--output", &canvas, "--force"]);
+    assert_eq!(fs::read_to_string(&canvas).expect("it was written"), format!("{head}Ada,9001,ada,A,19\n"));
+}
+
+#[test]
+fn word_document_is_read_and_found() {
+    let class = Class::shared();
+    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
+    for (name, content) in DOCX {
+        zip.start_file(name, SimpleFileOptions::default()).expect("memory takes every file");
+        zip.write_all(content.as_bytes()).expect("memory takes every file");
+    }
+    let file = class.file("salamanders.docx", zip.finish().expect("memory takes every file").into_inner());
+    class.instructor.run(&["material", "add", "cs101", &file]).ok();
+    let pages = class.student.run(&["material", "read", "cs101/salamanders"]).ok().stdout;
+    assert!(pages.contains("Axolotls regrow limbs."), "{pages}");
+    wait::until("the document is indexed", TIMEOUT, || {
+        class.student.run(&["search", "axolotls"]).ok().stdout.contains("salamanders").then_some(())
+    });
+}
