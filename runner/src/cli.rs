@@ -8,6 +8,7 @@ use lectern_cli::args::{GLOBAL_OPTIONS, duration};
 use lectern_client::ClusterAddress;
 use lectern_manual::ManualCommand;
 use lectern_runner::{Limits, System};
+use lectern_setup::InstallArgs;
 
 const EXTRA_HELP: &str = "\
 Environment:
@@ -20,7 +21,7 @@ Exit codes:
   2  wrong use, or a setup.sh that was not approved";
 
 const CONFIG_HELP: &str = "\
-Keys of runner.toml, which `connect` writes:
+Keys of runner.toml, which `join` and `connect` write:
   nodes            addresses of the cluster's nodes, [\"HOST:PORT\", …] or
                    with a fingerprint: lectern://HOST:PORT#sha256:…
   ca               PEM of the cluster's authorities, where it has
@@ -65,7 +66,18 @@ pub enum Command {
     Verify(VerifyArgs),
     /// Check whether this machine can run students' programs, and list anything missing.
     Check,
-    /// Connect this runner to a cluster. Reads the account's one-time code from standard input or a prompt.
+    /// Set up this machine as a cluster's runner, with a token from `lectern-monitor add runner`.
+    ///
+    /// Gets the runner's account, writes runner.toml, and starts the runner. You can repeat the command if it is
+    /// interrupted. The account's token lasts a year: join with a new token to renew it.
+    Join {
+        /// The token. @FILE reads it from a file.
+        token: String,
+        /// Where to write, and whether to start the runner.
+        #[command(flatten)]
+        install: InstallArgs,
+    },
+    /// Connect this runner to a cluster with an existing account. Reads the account's one-time code from standard input or a prompt.
     Connect {
         /// The address of a node, such as lectern://HOST:PORT#sha256:…
         address: ClusterAddress,

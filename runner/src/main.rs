@@ -33,6 +33,10 @@ fn main() -> ExitCode {
         Command::Try(args) => try_bundle(&cli, args, &state),
         Command::Verify(args) => verify_bundle(&cli, args, &state),
         Command::Check => Ok(check_machine(&cli, &state)),
+        Command::Join { token, install } => {
+            let check = || require_sandbox(&state, &cli.system());
+            serve::join(token, install, cli.json, &check).map(|()| ExitCode::SUCCESS)
+        }
         Command::Connect { address, username, config } => connect(&cli, address, username, config),
         Command::Serve { jobs, config } => serve(&cli, *jobs, config, &state),
         Command::Manual(manual) => {
@@ -125,14 +129,18 @@ fn connect(cli: &Cli, address: &ClusterAddress, username: &str, path: &ConfigArg
 fn serve(cli: &Cli, jobs: Option<u16>, path: &ConfigArg, state: &Path) -> Result<ExitCode> {
     serve::run(&config(path)?, jobs.map(usize::from), |config| {
         let system = cli.system.clone().or_else(|| config.system.clone()).map_or(System::Host, System::Folder);
-        if let Some(unmet) =
-            check_requirements(state, &system).into_iter().find(|finding| finding.is_required && !finding.is_met)
-        {
-            return Err(Error::local_file(format!("{}: {}. {}", unmet.name, unmet.description, unmet.advice)));
-        }
+        require_sandbox(state, &system)?;
         Runner::new(Machine::find()?, state, system)
     })?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Fails if this machine can't run sandboxes.
+fn require_sandbox(state: &Path, system: &System) -> Result<()> {
+    match check_requirements(state, system).into_iter().find(|finding| finding.is_required && !finding.is_met) {
+        Some(unmet) => Err(Error::local_file(format!("{}: {}. {}", unmet.name, unmet.description, unmet.advice))),
+        None => Ok(()),
+    }
 }
 
 /// Shows `setup.sh` and asks the user to approve it, unless `--allow-setup` was given.

@@ -9,15 +9,16 @@ use lectern_tls::Name;
 use crate::init::Genesis;
 use crate::subcommand::CliError;
 
-const CA_DAYS: u32 = 3_650;
-const NODE_DAYS: u32 = 365;
-const OPERATOR_DAYS: u32 = 90;
+pub(crate) const CA_DAYS: u32 = 3_650;
+pub(crate) const NODE_DAYS: u32 = 365;
+pub(crate) const OPERATOR_DAYS: u32 = 90;
 
 pub(crate) const HELP: &str = "Create and renew the certificates of a cluster.
 
 One folder contains the certificate authority (CA). Anyone with its ca.key can
-pose as any node and any operator. Keep the folder on a machine that is not a
-node, and copy only the certificates and keys that you create there.
+pose as any node and any operator. `lectern-server setup` keeps the folder on
+every node, in /var/lib/lectern/tls. To keep it on another machine instead, run
+these commands there, and copy the certificates and keys that they create.
 
   lectern-server certs ca --dir certs --genesis genesis.json
   lectern-server certs node --dir certs --node 1 --host n1.example.org \\

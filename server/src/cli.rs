@@ -26,6 +26,7 @@ use crate::join::{self, Invitation};
 use crate::mail::{self, MailCommand};
 use crate::recover::Survivor;
 use crate::services::{self, ServeOptions};
+use crate::setup::{self, JoinMachine, Setup};
 use crate::sign_in::SignIn;
 use crate::store::{DataDir, DataDirError, SCRATCH, SEARCH};
 use crate::subcommand::{CliError, UnconfirmedBackup, UsageError, print_line};
@@ -44,6 +45,9 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(80);
 
 /// How often to check whether a backup or another reader has released the data directory.
 const READER_POLL_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The help heading for the options of `join` that leave configuration and certificates to the operator.
+const OWN_CONFIG: &str = "With your own server.toml";
 
 /// One node of a Lectern cluster.
 #[derive(Debug, Parser)]
@@ -64,7 +68,10 @@ pub struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Create a cluster, or one node of it
+    /// Set up this machine as the first node of a new cluster
+    #[command(long_about = help::SETUP)]
+    Setup(Setup),
+    /// Create a cluster, or one node of it, without certificates and configuration
     #[command(long_about = help::INIT)]
     Init(Init),
     /// Run the node
@@ -153,23 +160,42 @@ struct Run {
 
 #[derive(Debug, Args)]
 struct Join {
+    /// The token from `lectern-monitor add node` (@FILE reads it from a file)
+    #[arg(
+        value_name = "TOKEN",
+        requires = "host",
+        required_unless_present = "token",
+        conflicts_with_all = ["token", "config", "data", "client_listen", "peer_listen"]
+    )]
+    machine_token: Option<String>,
+    /// This machine's host name or IP address, at which people and other nodes reach it
+    #[arg(long, value_name = "NAME", value_parser = setup::parse_host)]
+    host: Option<String>,
+    #[command(flatten)]
+    options: setup::Options,
     /// The join token from an operator (@FILE reads it from a file)
-    #[arg(long, value_name = "TOKEN")]
-    token: String,
+    #[arg(
+        long,
+        value_name = "TOKEN",
+        requires = "contact",
+        conflicts_with_all = ["host", "listen", "port", "trust_clock", "json", "dry_run", "no_start", "root"],
+        help_heading = OWN_CONFIG
+    )]
+    token: Option<String>,
     /// The client address of a node in the cluster; can be repeated
-    #[arg(long, value_name = "HOST:PORT", required = true)]
+    #[arg(long, value_name = "HOST:PORT", help_heading = OWN_CONFIG)]
     contact: Vec<String>,
     /// The node's server.toml
-    #[arg(long, value_name = "FILE", required_unless_present_all = ["data", "client_listen", "peer_listen"])]
+    #[arg(long, help_heading = OWN_CONFIG, value_name = "FILE", required_unless_present = "machine_token", required_unless_present_all = ["data", "client_listen", "peer_listen"])]
     config: Option<PathBuf>,
     /// Overrides `data_dir`
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, help_heading = OWN_CONFIG, value_name = "DIR")]
     data: Option<PathBuf>,
     /// Overrides `client_listen`
-    #[arg(long, value_name = "HOST:PORT")]
+    #[arg(long, help_heading = OWN_CONFIG, value_name = "HOST:PORT")]
     client_listen: Option<String>,
     /// Overrides `peer_listen`
-    #[arg(long, value_name = "HOST:PORT")]
+    #[arg(long, help_heading = OWN_CONFIG, value_name = "HOST:PORT")]
     peer_listen: Option<String>,
 }
 
@@ -205,6 +231,7 @@ impl Cli {
     /// Runs the given subcommand, or runs the node if there is none.
     pub fn run(self) -> Result<(), CliError> {
         match self.command.unwrap_or(Command::Run(self.run)) {
+            Command::Setup(setup) => setup.run(),
             Command::Init(init) => init.run(),
             Command::Run(run) => run.run(),
             Command::Join(join) => join.run(),
@@ -277,8 +304,11 @@ impl Init {
 
 impl Join {
     fn run(self) -> Result<(), CliError> {
-        let Self { token, contact, config, data, client_listen, peer_listen } = self;
-        let invitation = Invitation { token, contacts: contact };
+        let Self { machine_token, host, options, token, contact, config, data, client_listen, peer_listen } = self;
+        if let Some((token, host)) = machine_token.zip(host) {
+            return JoinMachine::new(&token, contact, host, options)?.run();
+        }
+        let invitation = Invitation { token: token.unwrap_or_default(), contacts: contact };
         let run =
             Run { config, data, client_listen, peer_listen, metrics_listen: None, join: None, contact: Vec::new() };
         let config = run.config()?;
@@ -538,6 +568,10 @@ mod tests {
         assert!(cli.command.is_none() && cli.run.join.as_deref() == Some("T") && cli.run.contact == ["a:1", "b:1"]);
         assert!(parse(&["run", "--config", "s", "--join", "T", "--contact", "a:1"]).is_ok());
         assert!(parse(&["join", "--token", "T", "--contact", "a:1", "--config", "s"]).is_ok());
+        assert!(parse(&["join", "T", "--host", "n2", "--root", "r"]).is_ok());
+        assert!(parse(&["join", "T"]).is_err());
+        assert!(parse(&["join", "--token", "T", "--config", "s"]).is_err());
+        assert!(parse(&["join", "--token", "T", "--contact", "a:1", "--config", "s", "--dry-run"]).is_err());
         for invalid_args in
             [&["--config", "s", "--join", "T"][..], &["--config", "s", "--contact", "a:1"], &["join"], &[]]
         {

@@ -76,6 +76,8 @@ pub struct TlsFiles {
     pub key: PathBuf,
     /// One or more PEM files with the trusted certificate authorities.
     pub ca: OneOrMany,
+    /// The folder with the CA's key. With it, the node renews its own certificate, and machines can join with a token.
+    pub ca_dir: Option<PathBuf>,
 }
 
 /// A path, or a list of paths.
@@ -334,7 +336,8 @@ impl Config {
             resolve_path("mail.password_file", path, folder, Path::is_file)?;
         }
         self.sign_in.files().try_for_each(|(key, path)| resolve_path(key, path, folder, Path::is_file))?;
-        let Some(TlsFiles { cert, key, ca }) = &mut self.tls else { return Ok(()) };
+        let Some(TlsFiles { cert, key, ca, ca_dir }) = &mut self.tls else { return Ok(()) };
+        ca_dir.iter_mut().try_for_each(|path| resolve_path("tls.ca_dir", path, folder, Path::is_dir))?;
         resolve_path("tls.cert", cert, folder, Path::is_file)?;
         resolve_path("tls.key", key, folder, Path::is_file)?;
         let authorities = match ca {
@@ -344,7 +347,7 @@ impl Config {
         authorities.iter_mut().try_for_each(|path| resolve_path("tls.ca", path, folder, Path::is_file))
     }
 
-    fn parse(text: &str) -> Result<Self, toml::de::Error> {
+    pub(crate) fn parse(text: &str) -> Result<Self, toml::de::Error> {
         toml::from_str(text)
     }
 

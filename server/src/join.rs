@@ -12,20 +12,21 @@ use std::net::ToSocketAddrs;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use lectern_proto::v1::{JoinRequest, JoinResponse};
+use lectern_proto::v1::{CertificateAuthority, JoinRequest, JoinResponse};
 use lectern_raft::{Identity, OpenError};
 use lectern_rpc::v1::membership_service_client::MembershipServiceClient;
+use lectern_setup::{InvalidJoinToken, JoinTokenText, files};
 use lectern_tls::{Connector, ProgramTls, Trust};
 use tonic::transport::Endpoint;
 use tonic::{Code, Status};
 
 use crate::cluster_identity::{Joined, JoinedMember};
 use crate::config::Config;
-use crate::join_token::{InvalidJoinToken, JoinTokenText};
 use crate::node::features;
 use crate::peer;
 use crate::store::{Caches, DataDir, DiskProblem, NodeDisk};
-use crate::tls::Tls;
+use crate::subcommand::CliError;
+use crate::tls::{Tls, renewal};
 
 const CONNECT_DEADLINE: Duration = Duration::from_secs(5);
 const CALL_DEADLINE: Duration = Duration::from_secs(30);
@@ -70,6 +71,9 @@ pub enum JoinError {
     /// The node's configuration is incomplete or does not match the token.
     #[error("{0}")]
     Configuration(String),
+    /// The CA's files or the node's certificate could not be written.
+    #[error("{0}")]
+    Certificates(CliError),
     /// The system's random number generator failed.
     #[error(transparent)]
     Random(#[from] crate::services::secrets::NoRandomness),
@@ -92,7 +96,9 @@ pub async fn join(config: &Config, invitation: &Invitation) -> Result<Identity, 
     }
     let token = invitation.token()?;
     check_security(config, &token, &invitation.contacts)?;
+    let ca_dir = config.tls.as_ref().and_then(|tls| tls.ca_dir.as_deref());
     let request = JoinRequest {
+        wants_authority: ca_dir.is_some(),
         token: token.to_string(),
         incarnation: incarnation(&disk.data)?,
         client_address: config.client_address().into(),
@@ -100,19 +106,38 @@ pub async fn join(config: &Config, invitation: &Invitation) -> Result<Identity, 
         version: env!("CARGO_PKG_VERSION").into(),
         max_feature_level: features::newest(),
     };
-    let response = request_join(&invitation.contacts, &token, &request).await?;
+    files::step_done("incarnation");
+    let mut response = request_join(&invitation.contacts, &token, &request).await?;
+    files::step_done("admitted");
+    if let Some(dir) = ca_dir {
+        save_authority(dir, response.authority.take()).map_err(JoinError::Certificates)?;
+    }
     let identity = init_data_dir(&disk, request.incarnation, response)?;
     tracing::info!(node = identity.node, cluster = identity.cluster_id, "joined a cluster");
     Ok(identity)
 }
 
+/// Writes the files of the CA that the cluster sent.
+fn save_authority(dir: &Path, authority: Option<CertificateAuthority>) -> Result<(), CliError> {
+    let authority =
+        authority.ok_or("the cluster sent no certificate authority; upgrade all its nodes to release 0.3.0")?;
+    files::create_folder(dir)?;
+    files::write(&dir.join("ca.key"), &authority.key)?;
+    if !authority.succession.is_empty() {
+        files::write(&dir.join("succession.pem"), &authority.succession)?;
+    }
+    files::write(&dir.join("ca.pem"), &authority.certificates)
+}
+
 /// If TLS is configured, checks that the node has a certificate for its node id. The id is assigned when the node
-/// joins, so the certificate can only be issued after the join.
+/// joins, so the certificate can only be issued after the join. A node that has the CA's key signs it here.
 pub fn require_certificate(config: &Config, identity: &Identity) -> Result<(), JoinError> {
     let Some(files) = &config.tls else { return Ok(()) };
     let node = identity.node;
+    let renewed = renewal::renew(config, &identity.cluster_id, node);
     let loaded = Tls::load(files.paths());
     let Err(problem) = loaded.and_then(|tls| tls.require_owner(&identity.cluster_id, node)) else { return Ok(()) };
+    renewed.map_err(JoinError::Certificates)?;
     let host = config.peer_address().rsplit_once(':').map_or("HOST", |(host, _)| host.trim_matches(['[', ']']));
     Err(JoinError::Configuration(format!(
         "this is now node {node} of cluster {}, and needs a certificate before it can start ({problem}). On the \
@@ -239,6 +264,7 @@ fn init_data_dir(disk: &NodeDisk, incarnation: String, response: JoinResponse) -
     });
     let joined = Joined::new(cluster_id.clone(), node, members.collect(), &cluster_secret);
     disk.data.write_file(&disk.data.joined(), joined.to_json().as_bytes())?;
+    files::step_done("joined.json");
     let identity = Identity { cluster_id, epoch, node, incarnation };
     match lectern_raft::bootstrap_log(&disk.log, &identity, &[]) {
         Ok(()) => {}

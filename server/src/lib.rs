@@ -5,6 +5,7 @@
 //! main modules are:
 //!
 //! * `cli` parses the command line, loads the configuration and starts the node.
+//! * `setup` turns a machine into the first node of a cluster, or into a further one.
 //! * [`store`] keeps the Raft log and the state in RocksDB.
 //! * [`peer`] sends and receives messages between nodes.
 //! * [`tls`] and `listener` decide which connections are accepted, and `limits` caps the number of connections.
@@ -23,7 +24,6 @@ mod faults;
 pub mod init;
 mod inspect;
 pub mod join;
-pub mod join_token;
 mod limits;
 mod listener;
 pub mod logging;
@@ -33,6 +33,7 @@ pub mod node;
 pub mod peer;
 pub mod recover;
 pub mod services;
+mod setup;
 mod sign_in;
 pub mod store;
 pub mod subcommand;

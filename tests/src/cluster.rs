@@ -401,7 +401,7 @@ impl Cluster {
 
 /// Finds an unused loopback subnet. Returns the subnet's prefix, and a listener that reserves the subnet until it is
 /// dropped. The search starts at a subnet derived from the PID, so that different processes try different subnets.
-fn free_net() -> (String, TcpListener) {
+pub fn free_net() -> (String, TcpListener) {
     static NEXT: AtomicU32 = AtomicU32::new(1);
     let pid = std::process::id();
     wait::until("a loopback net that nobody uses", TIMEOUT, || {

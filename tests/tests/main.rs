@@ -41,6 +41,7 @@ mod scripts;
 mod scrub;
 mod search;
 mod secrets;
+mod setup;
 mod sign_in;
 mod single_sign_on;
 mod situations;

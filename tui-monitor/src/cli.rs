@@ -16,9 +16,12 @@ by commas), else at the address that `lectern-student connect` or
 `lectern-instructor connect` saved, else at 127.0.0.1:7600. One node that
 answers is enough to find the others.
 
+With sudo on a node that `lectern-server setup` or `join` created, the monitor
+is an operator of that node's cluster, unless you name a cluster or credentials.
+
 Environment:
   LECTERN_ENDPOINTS, LECTERN_PROFILE, LECTERN_CA     which cluster
-  LECTERN_CERT, LECTERN_KEY                          the options with these names
+  LECTERN_CERT, LECTERN_KEY, LECTERN_NODE_DIR        the options with these names
   LECTERN_OPERATOR_KEY, LECTERN_OPERATOR             the options with these names
   LECTERN_CONFIG_DIR, LECTERN_STATE_DIR              settings, saved connections
   NO_COLOR                                           no colours
@@ -68,12 +71,15 @@ pub struct OperatorArgs {
     /// The name to record in the change history if you have no certificate. Defaults to your local user name.
     #[arg(long, global = true, value_name = "NAME", env = "LECTERN_OPERATOR", hide_env = true)]
     pub operator: Option<String>,
+    /// The data directory of a node whose cluster and credentials to use. Defaults to /var/lib/lectern.
+    #[arg(long, global = true, value_name = "DIR", env = "LECTERN_NODE_DIR", hide_env = true)]
+    pub node_dir: Option<PathBuf>,
 }
 
 impl Cli {
     /// Returns true if the command, or full-screen mode, also works without operator credentials.
     pub fn works_without_credentials(&self) -> bool {
-        self.command.is_none() || !self.uses_credentials()
+        matches!(self.command, None | Some(Command::Doctor)) || !self.uses_credentials()
     }
 
     /// Returns true if the command can use operator credentials. Full-screen mode uses credentials for node commands,
@@ -196,6 +202,15 @@ pub enum Command {
         #[arg(long, value_name = "TIME", value_parser = duration)]
         wait_leader: Option<Duration>,
     },
+    /// Check nodes, clocks, certificates, disks, backups, versions, runners and tutors.
+    ///
+    /// Each finding names its remedy. The exit code is 1 if there is a problem, and 0 if there are only warnings.
+    /// Checking runners and tutors needs an operator's credentials.
+    Doctor,
+    /// Print the command with which a new machine joins as a node, a tutor or a runner.
+    ///
+    /// The command holds a join token, which works once. `members token` lists and revokes tokens.
+    Add(crate::add::AddArgs),
     /// Print the state of the cluster when it changes, until interrupted.
     Watch {
         /// How often to ask the nodes.
@@ -287,7 +302,7 @@ fn parse_timestamp(text: &str) -> Result<i64, String> {
 }
 
 /// Parses a token's lifetime. Rejects zero, which the leader would treat as the default lifetime.
-fn parse_lifetime(text: &str) -> Result<Duration, String> {
+pub fn parse_lifetime(text: &str) -> Result<Duration, String> {
     let length = duration(text)?;
     if length.is_zero() {
         Err("a token needs some time to be used; write a time such as 1h".into())

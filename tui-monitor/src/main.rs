@@ -6,10 +6,13 @@
 //! event log.
 
 mod actions;
+mod add;
 mod admin_code;
 mod cli;
+mod doctor;
 mod effects;
 mod events;
+mod local_node;
 mod members;
 mod model;
 mod node_command;
@@ -36,6 +39,9 @@ fn main() -> ExitCode {
         Ok(cli) => cli,
         Err(code) => return code,
     };
+    if let Err(error) = local_node::apply(&mut cli) {
+        return lectern_cli::output::fail(&error, cli.global.json);
+    }
     cli.global.certificate = cli.operator.certificate_files();
     // An invalid certificate must not break commands that work without credentials.
     if let Some(error) = cli.operator.certificate_error().filter(|_| cli.works_without_credentials()) {

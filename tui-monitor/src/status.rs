@@ -9,7 +9,7 @@ use lectern_tui_kit::guide;
 
 use crate::cli::{Cli, Command, MembersCommand, WaitArg};
 use crate::node_command::NodeCommand;
-use crate::{admin_code, members, orders, purge, screens, time, tokens};
+use crate::{add, admin_code, doctor, members, orders, purge, screens, time, tokens};
 
 /// The polling interval while waiting for a leader.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -18,6 +18,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 pub async fn run(command: Command, session: Session) -> Result<()> {
     match command {
         Command::Status { wait_leader } => status(wait_leader, &session).await,
+        Command::Doctor => doctor::run(&session).await,
+        Command::Add(args) => add::run(args, &session).await,
         Command::Watch { every } => watch(every, &session).await,
         Command::Members { command: None } => members::list(&session).await,
         Command::Members { command: Some(MembersCommand::History) } => members::history(&session).await,

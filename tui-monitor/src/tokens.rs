@@ -30,13 +30,20 @@ pub async fn run(command: TokenCommand, session: &Session) -> Result<()> {
             )
             .await?;
             session.show(json!({"token_id": token, "revoked": true}), || {
-                format!("Token {token} revoked. Nodes that joined with it stay.")
+                format!("Token {token} revoked. Machines that joined with it stay.")
             })
         }
     }
 }
 
-async fn create(label: String, uses: u32, expires: Duration, only_token: bool, session: &Session) -> Result<()> {
+/// Creates a token. If an earlier run of the same command lost its answer, revokes the token from that run.
+pub async fn issue(
+    label: String,
+    uses: u32,
+    expires: Duration,
+    worker: Option<v1::Worker>,
+    session: &Session,
+) -> Result<CreatedSecret<v1::CreateJoinTokenResponse>> {
     let lifetime_ms = i64::try_from(expires.as_millis()).unwrap_or(i64::MAX);
     let list = async || {
         let tokens = session.client().call(v1::ListJoinTokensRequest {}).await?.tokens;
@@ -51,9 +58,12 @@ async fn create(label: String, uses: u32, expires: Duration, only_token: bool, s
         let request = v1::RevokeJoinTokenRequest { token_id: id.into() };
         session.client().call(request).await.map(drop)
     };
-    let request = v1::CreateJoinTokenRequest { label: label.clone(), lifetime_ms, uses };
-    let made = session.make_secret(request, list, revoke).await;
-    let CreatedSecret { response: made, revoked } = explain_no_leader(made, session).await?;
+    let request = v1::CreateJoinTokenRequest { label: label.clone(), lifetime_ms, uses, worker };
+    explain_no_leader(session.make_secret(request, list, revoke).await, session).await
+}
+
+async fn create(label: String, uses: u32, expires: Duration, only_token: bool, session: &Session) -> Result<()> {
+    let CreatedSecret { response: made, revoked } = issue(label, uses, expires, None, session).await?;
     if only_token && !session.is_json() {
         output::verbatim(&made.token);
         return Ok(());
@@ -123,7 +133,8 @@ fn resolve_id(tokens: &[v1::JoinToken], prefix: &str) -> Result<String> {
     }
 }
 
-fn describe(token: &v1::JoinToken) -> Value {
+/// Returns a token's details as JSON.
+pub fn describe(token: &v1::JoinToken) -> Value {
     json!({
         "token_id": token.token_id, "label": token.label, "created_by": token.created_by,
         "created_at": rfc3339(token.created_at_ms), "expires_at": rfc3339(token.expires_at_ms),

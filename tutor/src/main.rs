@@ -10,7 +10,7 @@ use std::process::ExitCode;
 use clap::{Args, CommandFactory as _, Parser, Subcommand};
 use lectern_manual::ManualCommand;
 use lectern_tutor::service::config::Config;
-use lectern_tutor::service::{self, doctor};
+use lectern_tutor::service::{self, doctor, join};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing_subscriber::EnvFilter;
 
@@ -24,6 +24,12 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
+    /// Set up this machine as a cluster's tutor, with a token from `lectern-monitor add tutor`
+    ///
+    /// Creates the tutor's key, gets its certificate and its account, writes tutor.toml, and starts the tutor. You can
+    /// repeat the command if it is interrupted. Certificate and account last a year: join with a new token to renew
+    /// them.
+    Join(join::JoinArgs),
     /// Run the tutor
     #[command(after_long_help = CONFIG_KEYS_HELP)]
     Run(File),
@@ -87,8 +93,8 @@ const CONFIG_KEYS_HELP: &str = "Keys of tutor.toml, with their defaults in brack
     idle_seconds       time between two parts of an answer [20]
     total_seconds      time for a whole answer [300]
 
-Paths are relative to the file's folder. An administrator creates the tutor's
-account, which can do nothing else:
+Paths are relative to the file's folder. `lectern-tutor join` writes the file.
+To write it yourself, an administrator creates the tutor's account:
   lectern-instructor account create tutor --name Tutor --tutor
 Activate it like any other account. `token create` then creates the token for
 token_file.";
@@ -109,6 +115,7 @@ fn main() -> ExitCode {
 fn run(cli: Cli) -> Result<ExitCode, BoxError> {
     let runtime = tokio::runtime::Runtime::new()?;
     match cli.command {
+        Command::Join(args) => join::run(args).map(|()| ExitCode::SUCCESS),
         Command::Manual(manual) => {
             std::io::stdout().write_all(&manual.run(Cli::command(), &[])?)?;
             Ok(ExitCode::SUCCESS)

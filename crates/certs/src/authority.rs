@@ -44,6 +44,25 @@ impl ValidityPeriod {
     }
 }
 
+/// The contents of a CA's files, in PEM. There is no `Debug`, because of the key.
+pub struct AuthorityFiles {
+    /// The contents of `ca.pem`.
+    pub certificates: String,
+    /// The contents of `ca.key`.
+    pub key: String,
+    /// The contents of `succession.pem`. Empty if the CA has no predecessor.
+    pub succession: String,
+}
+
+impl AuthorityFiles {
+    /// Generates a cluster's first CA, without writing anything.
+    pub fn generate(cluster: &str, validity: ValidityPeriod) -> Result<Self, CertsError> {
+        let key = KeyPair::generate()?;
+        let certificates = params(cluster, 1, validity).self_signed(&key)?.pem();
+        Ok(Self { certificates, key: key.serialize_pem(), succession: String::new() })
+    }
+}
+
 /// A certificate authority (CA), loaded from its directory and ready to sign certificates.
 #[derive(Debug)]
 pub struct Authority {
@@ -62,12 +81,8 @@ impl Authority {
     /// Creates a new CA for a cluster. Fails if the directory already contains a CA.
     pub fn create(dir: &Path, cluster: &str, validity: ValidityPeriod) -> Result<Self, CertsError> {
         files::create_private_dir(dir)?;
-        let key = KeyPair::generate()?;
-        let certificate = params(cluster, 1, validity).self_signed(&key)?;
-        files::create(&[
-            (dir.join("ca.key"), key.serialize_pem(), SECRET),
-            (dir.join("ca.pem"), certificate.pem(), PUBLIC),
-        ])?;
+        let AuthorityFiles { certificates, key, .. } = AuthorityFiles::generate(cluster, validity)?;
+        files::create(&[(dir.join("ca.key"), key, SECRET), (dir.join("ca.pem"), certificates, PUBLIC)])?;
         Self::open(dir)
     }
 
@@ -93,6 +108,12 @@ impl Authority {
         };
         let issuer = Issuer::from_ca_cert_der(&trusted[0], key)?;
         Ok(Self { dir: dir.to_owned(), cluster, generation, not_after, trusted, succession, issuer })
+    }
+
+    /// Returns the contents of the CA's files, including its key.
+    pub fn files(&self) -> Result<AuthorityFiles, CertsError> {
+        let (certificates, key) = (files::read(&self.dir.join("ca.pem"))?, self.issuer.key().serialize_pem());
+        Ok(AuthorityFiles { certificates, key, succession: self.succession.clone() })
     }
 
     /// Returns the id of the CA's cluster.
@@ -168,10 +189,14 @@ impl Authority {
         self.dir.join(format!("{stem}.pem"))
     }
 
-    /// Writes a certificate and its key. The certificate file includes the chain to this CA and to all earlier CAs.
-    pub(crate) fn write(&self, stem: &str, certificate: &str, key: &str, renew: bool) -> Result<Issued, CertsError> {
+    /// Appends the chain to this CA and to all earlier CAs to a certificate.
+    pub(crate) fn chain(&self, certificate: &str) -> Result<String, CertsError> {
         let ca = files::read(&self.dir.join("ca.pem"))?;
-        let chain = format!("{certificate}{}{}", first_certificate(&ca), self.succession);
+        Ok(format!("{certificate}{}{}", first_certificate(&ca), self.succession))
+    }
+
+    /// Writes a certificate chain and its key.
+    pub(crate) fn write(&self, stem: &str, chain: String, key: &str, renew: bool) -> Result<Issued, CertsError> {
         let issued = Issued { certificate: self.certificate_path(stem), key: self.dir.join(format!("{stem}.key")) };
         if !renew {
             files::create(&[(issued.key.clone(), key.into(), SECRET), (issued.certificate.clone(), chain, PUBLIC)])?;

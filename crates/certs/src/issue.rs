@@ -4,13 +4,14 @@ use std::net::IpAddr;
 use std::path::Path;
 
 use lectern_tls::{Name, is_operator_name, read_certificates};
-use rcgen::{CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, KeyPair, KeyUsagePurpose, SanType};
+use rcgen::ExtendedKeyUsagePurpose::{ClientAuth, ServerAuth};
+use rcgen::{CertificateParams, DistinguishedName, DnType, KeyPair, KeyUsagePurpose, PublicKeyData, SanType};
 use x509_parser::prelude::{FromDer as _, GeneralName, X509Certificate};
 
-use crate::{Authority, CertsError, Issued, ValidityPeriod};
+use crate::{Authority, CertsError, Issued, SigningRequest, ValidityPeriod};
 
 /// Returns true if the text is an IP address or a well-formed DNS name.
-fn is_host(text: &str) -> bool {
+pub fn is_host(text: &str) -> bool {
     let label =
         |label: &str| !label.is_empty() && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
     text.parse::<IpAddr>().is_ok() || text.split('.').all(label)
@@ -58,12 +59,8 @@ impl Authority {
         if node == 0 {
             return Err(CertsError::Request("0 is not a node's number".into()));
         }
-        if let Some(host) = hosts.iter().find(|host| !is_host(host)) {
-            return Err(CertsError::Request(format!("{host:?} is neither a host name nor an IP address")));
-        }
         let name = Name::Node { cluster: self.cluster().to_owned(), node };
-        let uses = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
-        self.issue(&name, &format!("node-{node}"), hosts, uses, validity, renew)
+        self.issue(&name, &format!("node-{node}"), hosts, validity, renew)
     }
 
     /// Issues a client certificate for an operator.
@@ -71,7 +68,7 @@ impl Authority {
         require_name(name, "an operator")?;
         let stem = format!("operator-{name}");
         let name = Name::Operator { cluster: self.cluster().to_owned(), name: name.to_owned() };
-        self.issue(&name, &stem, &[], vec![ExtendedKeyUsagePurpose::ClientAuth], validity, renew)
+        self.issue(&name, &stem, &[], validity, renew)
     }
 
     /// Issues a server certificate for a tutor. The certificate can't be used to authenticate a client.
@@ -83,12 +80,9 @@ impl Authority {
         renew: bool,
     ) -> Result<Issued, CertsError> {
         require_name(name, "a tutor")?;
-        if let Some(host) = hosts.iter().find(|host| !is_host(host)) {
-            return Err(CertsError::Request(format!("{host:?} is neither a host name nor an IP address")));
-        }
         let stem = format!("tutor-{name}");
         let name = Name::Tutor { cluster: self.cluster().to_owned(), name: name.to_owned() };
-        self.issue(&name, &stem, hosts, vec![ExtendedKeyUsagePurpose::ServerAuth], validity, renew)
+        self.issue(&name, &stem, hosts, validity, renew)
     }
 
     /// Issues a client certificate for a metrics collector. The certificate only grants access to metrics.
@@ -96,7 +90,19 @@ impl Authority {
         require_name(name, "a collector")?;
         let stem = format!("collector-{name}");
         let name = Name::Collector { cluster: self.cluster().to_owned(), name: name.to_owned() };
-        self.issue(&name, &stem, &[], vec![ExtendedKeyUsagePurpose::ClientAuth], validity, renew)
+        self.issue(&name, &stem, &[], validity, renew)
+    }
+
+    /// Signs the public key in a request, and returns the certificate chain in PEM. The rest of the request is ignored,
+    /// so its sender has no say in what the certificate allows.
+    pub fn sign(
+        &self,
+        request: &SigningRequest,
+        name: &Name,
+        hosts: &[String],
+        validity: ValidityPeriod,
+    ) -> Result<String, CertsError> {
+        self.certify(&request.0, name, hosts.to_vec(), validity)
     }
 
     fn issue(
@@ -104,13 +110,25 @@ impl Authority {
         name: &Name,
         stem: &str,
         hosts: &[String],
-        uses: Vec<ExtendedKeyUsagePurpose>,
         validity: ValidityPeriod,
         renew: bool,
     ) -> Result<Issued, CertsError> {
-        let validity = self.clamp_validity(validity);
         let key = KeyPair::generate()?;
         let hosts = if renew && hosts.is_empty() { hosts_of(&self.certificate_path(stem)) } else { hosts.to_vec() };
+        self.write(stem, self.certify(&key, name, hosts, validity)?, &key.serialize_pem(), renew)
+    }
+
+    fn certify(
+        &self,
+        key: &impl PublicKeyData,
+        name: &Name,
+        hosts: Vec<String>,
+        validity: ValidityPeriod,
+    ) -> Result<String, CertsError> {
+        if let Some(host) = hosts.iter().find(|host| !is_host(host)) {
+            return Err(CertsError::Request(format!("{host:?} is neither a host name nor an IP address")));
+        }
+        let validity = self.clamp_validity(validity);
         let mut params = CertificateParams::new(hosts)?;
         params.subject_alt_names.push(SanType::URI(name.to_string().try_into()?));
         params.distinguished_name = DistinguishedName::new();
@@ -119,9 +137,12 @@ impl Authority {
         params.not_before = validity.not_before;
         params.not_after = validity.not_after;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-        params.extended_key_usages = uses;
+        params.extended_key_usages = match name {
+            Name::Node { .. } => vec![ServerAuth, ClientAuth],
+            Name::Tutor { .. } => vec![ServerAuth],
+            Name::Operator { .. } | Name::Collector { .. } => vec![ClientAuth],
+        };
         params.use_authority_key_identifier_extension = true;
-        let certificate = params.signed_by(&key, &self.issuer)?;
-        self.write(stem, &certificate.pem(), &key.serialize_pem(), renew)
+        self.chain(&params.signed_by(key, &self.issuer)?.pem())
     }
 }

@@ -1,12 +1,12 @@
 //! Creates a cluster's certificate authority (CA) and issues TLS certificates, for `lectern-server certs`. Start with
 //! `Authority`.
 //!
-//! A CA is a directory on an operator's machine:
+//! A CA is a directory on each node that `lectern-server setup` or `join` created, or on an operator's machine:
 //!
 //! | file | contents | needed by |
 //! |---|---|---|
 //! | `ca.pem` | the CA certificate, and earlier ones that are still trusted | every node (`[tls] ca`), `--ca` |
-//! | `ca.key` | the CA's private key | only the operator who signs |
+//! | `ca.key` | the CA's private key | whoever signs |
 //! | `succession.pem` | earlier CAs and their cross-signatures | nobody: it is copied into each new chain |
 //! | `node-N.pem`, `node-N.key` | node N's certificate chain and key | node N |
 //! | `operator-NAME.pem`, `.key` | an operator's certificate chain and key | that operator |
@@ -24,6 +24,9 @@ mod authority;
 mod error;
 mod files;
 mod issue;
+mod request;
 
-pub use authority::{Authority, Issued, ValidityPeriod};
+pub use authority::{Authority, AuthorityFiles, Issued, ValidityPeriod};
 pub use error::CertsError;
+pub use issue::is_host;
+pub use request::{SigningRequest, generate_key};

@@ -47,7 +47,7 @@ pub use certificate::{CertificateDer, Chain, Validity, read_certificates};
 pub use connector::Connector;
 pub use fingerprint::Fingerprint;
 pub use material::{Accepts, Material, MaterialError, Paths};
-pub use name::{Name, is_operator_name};
+pub use name::{MAX_NAME_LEN, Name, is_operator_name};
 pub use rustls::{ClientConfig, ServerConfig};
 pub use stream::{ClientStream, Io, Problem};
 pub use trust::{OwnCertificate, ProgramTls, Trust};

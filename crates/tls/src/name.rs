@@ -9,7 +9,7 @@ use crate::Untrusted;
 
 const SCHEME: &str = "lectern://";
 /// The maximum length of an operator, tutor or collector name. Names must fit in file names and log lines.
-const MAX_NAME_LEN: usize = 40;
+pub const MAX_NAME_LEN: usize = 40;
 
 /// The identity that a certificate was issued for.
 ///

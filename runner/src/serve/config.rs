@@ -50,7 +50,7 @@ impl Config {
     pub fn load(path: &Path) -> Result<Self> {
         if !path.exists() {
             return Err(Error::local_file(format!(
-                "{} is missing; `lectern-runner connect ADDRESS USERNAME` makes it",
+                "{} is missing; `lectern-runner join` or `lectern-runner connect` writes it",
                 path.display()
             )));
         }

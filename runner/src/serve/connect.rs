@@ -54,7 +54,7 @@ pub async fn connect(address: &ClusterAddress, username: &str, config: &Path, as
     Ok(())
 }
 
-fn config_text(nodes: &[String]) -> String {
+pub(super) fn config_text(nodes: &[String]) -> String {
     let nodes = nodes.iter().map(|node| format!("{node:?}")).collect::<Vec<_>>().join(", ");
     format!("# `lectern-runner serve --help` describes every key.\nnodes = [{nodes}]\ntoken_file = \"token\"\n")
 }

@@ -172,6 +172,7 @@ fn find_actor(context: &Context, command: &Command, body: &Body, store: &Overlay
         // When the leader sends this command, it has no token. If there is a token, an administrator sent the command.
         Body::SetReceiptKey(_) if command.token_id.is_empty() => Ok(Actor::System),
         Body::SetAdminCode(it) => Ok(Actor::Operator(it.operator.clone())),
+        Body::AdmitWorker(it) => Ok(Actor::Operator(it.operator.clone())),
         Body::CorrectTime(it) => Ok(Actor::Operator(it.operator.clone())),
         Body::PurgeDisks(it) => Ok(Actor::Operator(it.operator.clone())),
         Body::ActivateAccount(_)

@@ -21,5 +21,5 @@ pub use crate::requests::{
     identities::*, invitations::*, join_codes::*, links::*, mail::*, materials::*, notifications::*, outages::*,
     overrides::*, own_records::*, quizzes::*, receipts::*, registrar::*, regrades::*, retention::*, roster::*,
     rubrics::*, sections::*, ssh_keys::*, statistics::*, submissions::*, teams::*, terms::*, threads::*,
-    time_correction::*, tutors::*, uploads::*,
+    time_correction::*, tutors::*, uploads::*, workers::*,
 };

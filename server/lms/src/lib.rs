@@ -72,7 +72,7 @@ pub use requests::{
     courses, drafts, enrollments, extensions, feedback, files, gates, gradebook, graders, grades, grading_policy, home,
     identities, join_codes, links, mail, materials, notifications, outages, overrides, own_records, quizzes, receipts,
     registrar, regrades, retention, roster, rubrics, search, sections, ssh_keys, statistics, teams, terms, threads,
-    tutors, uploads,
+    tutors, uploads, workers,
 };
 pub use rules::disk_purge;
 pub use store::hex::{from_hex, to_hex};

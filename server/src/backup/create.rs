@@ -49,7 +49,7 @@ pub(super) fn create(data_dir: &Path, root: &Path, passphrase: &[u8], reread: bo
     let max_open_files = Descriptors::claim().map_or(0, |descriptors| descriptors.allowed);
     let created = PendingBackup::start(&repository, data_dir, reread, max_open_files)?.finish()?;
     if created.manifest.confirmed
-        && let Err(problem) = age::record(data_dir, created.manifest.created_at_ms)
+        && let Err(problem) = age::record(data_dir, root, created.manifest.created_at_ms)
     {
         let _ignored =
             writeln!(io::stderr(), "lectern-server: the node's metrics will not show this backup: {problem}");

@@ -19,6 +19,7 @@
 //! * `control.rs` and `serve.rs` let a backup request a checkpoint from a running node.
 //! * `source.rs` provides the files to back up, from a checkpoint or from a stopped node's directory.
 //! * `create.rs`, `verify.rs` and `restore.rs` implement the main operations, and `cli.rs` defines their subcommands.
+//! * `first.rs` creates the repository and the first backup for `lectern-server setup`.
 //! * `scratch.rs` provides the temporary directory that a backup is decrypted into for verification.
 //!
 //! Invariants:
@@ -36,6 +37,7 @@ mod control;
 mod create;
 mod encrypt;
 mod error;
+pub(crate) mod first;
 mod keys;
 mod manifest;
 mod progress;
@@ -47,7 +49,7 @@ mod serve;
 mod source;
 mod verify;
 
-pub(crate) use age::last_ms as last_backup_ms;
+pub(crate) use age::{LastBackup, last as last_backup};
 pub(crate) use cli::{Backup, HELP, RESTORE_HELP, Restore};
 pub use error::BackupError;
 pub(crate) use serve::serve;

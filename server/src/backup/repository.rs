@@ -88,6 +88,28 @@ impl Repository {
         Ok(repository_id)
     }
 
+    /// Returns true if `root` holds a repository.
+    pub(super) fn exists(root: &Path) -> bool {
+        root.join(HEADER_FILE).exists()
+    }
+
+    /// Removes what an interrupted `init` left in `root`. Removes nothing if the directory holds anything else.
+    pub(super) fn undo_init(root: &Path) {
+        let names = |dir: &Path| fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.file_name());
+        let is_ours =
+            |name: std::ffi::OsString| [OBJECTS, BACKUPS, PARTIAL, LOCK, "lost+found"].iter().any(|it| name == *it);
+        if !names(root).all(is_ours) || names(&root.join(OBJECTS)).chain(names(&root.join(BACKUPS))).next().is_some() {
+            return;
+        }
+        // If something remains, `init` reports that the directory isn't empty.
+        for file in [root.join(PARTIAL).join(HEADER_FILE), root.join(LOCK)] {
+            let _ = fs::remove_file(file);
+        }
+        for dir in [OBJECTS, BACKUPS, PARTIAL] {
+            let _ = fs::remove_dir(root.join(dir));
+        }
+    }
+
     /// Opens and locks a repository. When opening for writing, also deletes partial files left by an interrupted
     /// backup.
     pub(super) fn open(root: &Path, passphrase: &[u8], access: Access) -> Result<Self, BackupError> {

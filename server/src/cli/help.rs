@@ -16,21 +16,36 @@ The genesis file contains the cluster's secret: give it only to the operators of
 its nodes. The first admin's one-time code is printed only once, and saved
 nowhere. The admin sets a password with it.";
 
+pub(super) const SETUP: &str = "Set up this machine as the first node of a new cluster.
+
+  sudo lectern-server setup --host cs.example.org
+
+Creates the cluster, its certificates, server.toml and nightly backups, and starts the node. Prints the address that \
+people connect to, and the first administrator's one-time code.
+
+You can repeat the command: it only writes what is missing. It also sets up a node that `lectern-server restore` has \
+written to /var/lib/lectern. With --backup-to, it sets up backups on any node, or moves them.
+
+To add machines, run `sudo lectern-monitor add` on a node.";
+
 pub(super) const JOIN: &str = "Join a cluster with an empty data directory.
 
-An operator creates a join token with `lectern-monitor members token create`.
-The node needs the token and the address of any node of the cluster:
+On a node of the cluster, `sudo lectern-monitor add node HOST` prints the command for the new machine:
+  sudo lectern-server join TOKEN --host HOST
+
+It creates the node's key, certificate and server.toml, and starts the node.
+
+With a server.toml of your own, use a token from `lectern-monitor members token create`, and the address of any node:
   lectern-server join --config server.toml --token TOKEN \\
     --contact 127.0.5.1:7600
   lectern-server run --config server.toml
 
-One command can do both. It joins when it runs first, and only starts the node
-later:
+One command can do both. It joins when it runs first, and only starts the node later:
   lectern-server --config server.toml --join TOKEN --contact 127.0.5.1:7600
 
-If joining is interrupted, run the command again: the node gets the same number.
-If the cluster uses TLS, the node needs a certificate with its number before it
-can start. The command says which one.";
+With TLS but without `ca_dir`, the node then needs a certificate with its number. The command says which one.
+
+If joining is interrupted, run the command again: the node gets the same number.";
 
 pub(super) const RECOVER: &str = "Recover the cluster from this stopped node, if a majority is lost for good.
 
@@ -73,6 +88,8 @@ Paths are relative to its folder.
     key                PEM file with its key
     ca                 PEM file with the trusted certificate authorities, or a
                        list of such files
+    ca_dir             the folder with ca.pem and ca.key. With it, the node
+                       renews its certificate and admits other machines [none]
   [sign_in.ldap]       your institution's directory, so that people sign in with
                        its passwords; the same on all nodes. `lectern-server
                        sign-in check` tests it; docs/sign-in.md has examples

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 
 use lectern_proto::internal::v1::{
     ClusterChange, CreateJoinToken, Describe, Enrol, Enrolled, JoinTokenRecord, MemberCard, MembersRecord,
-    MembershipEventRecord, Outcome, Refusal, cluster_change::Kind, outcome,
+    MembershipEventRecord, Outcome, RedeemJoinToken, Refusal, cluster_change::Kind, outcome,
 };
-use lectern_proto::v1::JoinToken;
+use lectern_proto::v1::{JoinToken, WorkerKind};
 use lectern_raft::eraftpb::ConfState;
 use lectern_raft::membership::{Record, Roster, RosterError, Stage};
 use lectern_raft::{NodeId, OpenError, decode_conf_state};
@@ -152,6 +152,7 @@ impl Members {
             }
             Some(Kind::CreateJoinToken(token)) => self.create_token(ctx, &operator, token),
             Some(Kind::RevokeJoinToken(id)) => self.revoke_token(ctx, &operator, &id),
+            Some(Kind::RedeemJoinToken(redeem)) => self.redeem_token(ctx, redeem),
             None => Err(refusal(Code::InvalidArgument, reasons::MEMBERSHIP, "the change says nothing".into())),
         };
         let result = match applied {
@@ -188,6 +189,7 @@ impl Members {
         Err(refusal(Code::PermissionDenied, reasons::JOIN_TOKEN, message.into()))
     }
 
+    /// Returns the position of a token that can admit another node.
     fn usable_token(&self, token_id: &[u8], now_ms: i64) -> Result<usize, Refusal> {
         let deny = |why: &str| {
             let message = format!("{why}; ask an operator for another one (lectern-monitor members token create)");
@@ -196,6 +198,9 @@ impl Members {
         let found = self.tokens.iter().position(|token| token.token_id == token_id);
         let position = found.ok_or_else(|| deny("this cluster does not know the join token"))?;
         let token = &self.tokens[position];
+        if token.worker.is_some() {
+            return Err(wrong_machine(token));
+        }
         if token.uses_left == 0 {
             return Err(deny("the join token has been used up"));
         }
@@ -203,6 +208,43 @@ impl Members {
             return Err(deny("the join token has expired"));
         }
         Ok(position)
+    }
+
+    /// Checks that a worker may redeem a token, and returns the token's position. The worker that redeemed a token may
+    /// do so again until the token expires. Runs before the entry is proposed, and again when it is applied.
+    pub(crate) fn may_redeem(&self, redeem: &RedeemJoinToken, now_ms: i64) -> Result<usize, Refusal> {
+        let deny = |why: &str| {
+            let message = format!("{why}; ask an operator for another one (lectern-monitor add)");
+            refusal(Code::PermissionDenied, reasons::JOIN_TOKEN, message)
+        };
+        let found = self.tokens.iter().position(|token| token.token_id == redeem.token_id);
+        let position = found.ok_or_else(|| deny("this cluster does not know the join token"))?;
+        let token = &self.tokens[position];
+        if token.worker.as_ref().is_none_or(|worker| worker.kind != redeem.kind) {
+            return Err(wrong_machine(token));
+        }
+        if token.uses_left == 0 && token.claim != redeem.claim {
+            return Err(deny("the join token has been used up"));
+        }
+        if token.expires_at_ms <= now_ms {
+            return Err(deny("the join token has expired"));
+        }
+        Ok(position)
+    }
+
+    fn redeem_token(&mut self, ctx: EntryContext, redeem: RedeemJoinToken) -> Result<Vec<u8>, Refusal> {
+        let position = self.may_redeem(&redeem, ctx.now_ms)?;
+        let token = &mut self.tokens[position];
+        let is_retry = token.uses_left == 0;
+        (token.uses_left, token.claim) = (0, redeem.claim);
+        let response = token_to_proto(token).encode_to_vec();
+        if !is_retry {
+            let host = token.worker.as_ref().map_or("", |worker| &worker.host);
+            let (kind, creator) = (machine_kind(token), creator_name(&token.created_by));
+            let text = format!("the {kind} at {host} joins, with {creator}'s token");
+            self.record_event(ctx, "", text);
+        }
+        Ok(response)
     }
 
     fn enrol(&mut self, ctx: EntryContext, enrol: Enrol) -> Result<Vec<u8>, Refusal> {
@@ -267,9 +309,11 @@ impl Members {
             expires_at_ms: ctx.now_ms.saturating_add(token.lifetime_ms.max(0)),
             uses,
             uses_left: uses,
+            worker: token.worker,
+            claim: Vec::new(),
         };
         let response = token_to_proto(&record).encode_to_vec();
-        let times = if uses == 1 { "one node".to_owned() } else { format!("{uses} nodes") };
+        let times = if uses == 1 { format!("one {}", machine_kind(&record)) } else { format!("{uses} nodes") };
         let label = if record.label.is_empty() { String::new() } else { format!(" ({})", record.label) };
         self.record_event(ctx, operator, format!("a token{label} for {times} to join with"));
         self.tokens.push(record);
@@ -305,6 +349,7 @@ pub(crate) fn token_to_proto(token: &JoinTokenRecord) -> JoinToken {
         expires_at_ms: token.expires_at_ms,
         uses: token.uses,
         uses_left: token.uses_left,
+        worker: token.worker.clone(),
     }
 }
 
@@ -331,6 +376,22 @@ fn member_from_card(card: &MemberCard) -> Member {
         version: card.version.clone(),
         max_feature_level: card.max_feature_level,
     }
+}
+
+/// Returns the kind of machine that a token admits.
+fn machine_kind(token: &JoinTokenRecord) -> &'static str {
+    match &token.worker {
+        None => "node",
+        Some(worker) if worker.kind() == WorkerKind::Tutor => "tutor",
+        Some(_) => "runner",
+    }
+}
+
+fn wrong_machine(token: &JoinTokenRecord) -> Refusal {
+    let kind = machine_kind(token);
+    let program = if token.worker.is_some() { kind } else { "server" };
+    let message = format!("the join token is for a {kind}; use it with `lectern-{program} join`");
+    refusal(Code::PermissionDenied, reasons::JOIN_TOKEN, message)
 }
 
 fn creator_name(name: &str) -> &str {
@@ -394,7 +455,7 @@ mod tests {
 
     fn token(id: u8, uses: u32) -> ClusterChange {
         let (token_id, label) = (vec![id; 32], "rack 4".to_owned());
-        by_ada(Kind::CreateJoinToken(CreateJoinToken { token_id, label, lifetime_ms: HOUR_MS, uses }))
+        by_ada(Kind::CreateJoinToken(CreateJoinToken { token_id, label, lifetime_ms: HOUR_MS, uses, worker: None }))
     }
 
     fn enrol(incarnation: &str, token: u8) -> ClusterChange {
@@ -449,6 +510,43 @@ mod tests {
         members.apply(at(8, 3), token(8, 1));
         assert_eq!(members.may_join("d4", &[8; 32], 4), Ok(()), "with another token it goes on");
         assert_eq!(enrolled_id(members.apply(at(9, 4), enrol("d4", 8))), Ok(4));
+    }
+
+    /// Returns a cluster with token 7 for a runner, and token 8 for a node.
+    fn with_runner_token() -> Members {
+        let mut members = three_voters();
+        let worker = Some(lectern_proto::v1::Worker { kind: WorkerKind::Runner.into(), host: "r1".into() });
+        let create = CreateJoinToken { token_id: vec![7; 32], lifetime_ms: HOUR_MS, worker, ..Default::default() };
+        members.apply(at(5, 0), by_ada(Kind::CreateJoinToken(create)));
+        members.apply(at(6, 0), token(8, 1));
+        members
+    }
+
+    /// Returns the refusal's message, or an empty string if the token was redeemed.
+    fn redeem(members: &mut Members, token: u8, kind: WorkerKind, claim: u8, now_ms: i64) -> String {
+        let redeem = RedeemJoinToken { token_id: vec![token; 32], kind: kind.into(), claim: vec![claim] };
+        match members.apply(at(7, now_ms), by_ada(Kind::RedeemJoinToken(redeem))).result.unwrap() {
+            outcome::Result::Response(_) => String::new(),
+            outcome::Result::Refusal(refusal) => refusal.message,
+        }
+    }
+
+    #[test]
+    fn worker_token_works_once() {
+        let mut members = with_runner_token();
+        assert_eq!(redeem(&mut members, 7, WorkerKind::Runner, 1, 1), "");
+        assert!(redeem(&mut members, 7, WorkerKind::Runner, 2, 2).contains("used up"));
+        assert_eq!(redeem(&mut members, 7, WorkerKind::Runner, 1, 3), "", "a retry");
+        assert!(redeem(&mut members, 7, WorkerKind::Runner, 1, HOUR_MS).contains("expired"));
+    }
+
+    #[test]
+    fn token_admits_only_its_kind() {
+        let mut members = with_runner_token();
+        assert!(enrolled_id(members.apply(at(7, 1), enrol("d4", 7))).unwrap_err().contains("lectern-runner join"));
+        assert!(redeem(&mut members, 7, WorkerKind::Tutor, 1, 1).contains("for a runner"));
+        assert!(redeem(&mut members, 8, WorkerKind::Runner, 1, 1).contains("lectern-server join"));
+        assert!(members.tokens().iter().all(|token| token.uses_left == 1));
     }
 
     #[test]

@@ -501,7 +501,12 @@ impl Node {
         let purge = shared.purge_notice.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let notices = [shared.time_notice(), shared.clock.notice(), tls, damage, Some(mail), Some(purge)];
         let time = ClusterTime { unconfirmed: !shared.is_time_confirmed(), ahead_ms: shared.time_ahead_ms() };
-        shared.board.status(self.now_ms(), time, notices.into_iter().flatten())
+        let mut status = shared.board.status(self.now_ms(), time, notices.into_iter().flatten());
+        if let Some(tls) = &shared.tls {
+            let own = status.nodes.iter_mut().chain(&mut status.self_).filter_map(|node| node.maintenance.as_mut());
+            own.for_each(|maintenance| tls.fill_status(maintenance));
+        }
+        status
     }
 
     /// Records that a read found corrupt data in the state.

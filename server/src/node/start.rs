@@ -34,7 +34,7 @@ use super::{
     CHUNK_BYTES_IN_FLIGHT, COMMAND_BYTES_IN_FLIGHT, Events, Inbox, MAX_COMMAND_BYTES, MAX_WAITING_CALLS, Member,
     Members, Node, Pending, Readers, Shared, StateHandle, StatusBoard, disk_monitor, features, leader_tasks,
 };
-use crate::backup::last_backup_ms;
+use crate::backup::last_backup;
 use crate::cluster_identity::{self, ClusterIdentity};
 use crate::config::{Config, ConfigError};
 use crate::descriptors::Descriptors;
@@ -122,6 +122,7 @@ pub fn start(config: &Config, peer_listener: TcpListener) -> Result<Running, Sta
     runtime.spawn(serve_peers(hub.clone(), peer_listener));
     runtime.spawn(leader_tasks::run(node.clone(), opened.cluster_identity.genesis()));
     runtime.spawn(leader_tasks::report_reachability(node.clone()));
+    runtime.spawn(tls::renewal::run(node.clone(), config.clone()));
     if let Some(settings) = &config.mail {
         runtime.spawn(mail::run(node.clone(), settings.clone()));
     }
@@ -222,7 +223,11 @@ pub(crate) fn open_state(
 /// Loads the TLS certificates, if configured, and spawns a task that keeps them up to date.
 fn load_tls(config: &Config, opened: &Opened, runtime: &Handle) -> Result<Option<Tls>, StartError> {
     let Some(files) = &config.tls else { return Ok(None) };
-    let tls = Tls::load(files.paths())?;
+    // A certificate may have expired while the node was stopped. A failure only matters if the loading fails, too.
+    if let Err(error) = tls::renewal::renew(config, &opened.identity.cluster_id, opened.identity.node) {
+        tracing::warn!(%error, "this node cannot renew its certificates");
+    }
+    let tls = Tls::with_authority(files.paths(), files.ca_dir.clone())?;
     tls.require_owner(&opened.identity.cluster_id, opened.identity.node)?;
     runtime.spawn(tls::watch_certificates(tls.clone(), signal(SignalKind::hangup())?));
     Ok(Some(tls))
@@ -408,9 +413,10 @@ async fn measure_sizes(node: Node, data: Arc<DataDir>, log: LogDb) {
             }
             state.tune_blob_gc(free_if_low);
             state.caches().export_metrics();
-            (Sizes::measure(&log, &state), last_backup_ms(data.root()))
+            (Sizes::measure(&log, &state), last_backup(data.root()))
         });
-        let Ok((sizes, last_backup_ms)) = measuring.await else { return };
+        let Ok((sizes, backup)) = measuring.await else { return };
+        node.shared.board.stats().set_last_backup(backup);
         node.shared.board.stats().set_sizes(sizes);
         ::metrics::gauge!("lectern_log_bytes").set(sizes.log as f64);
         ::metrics::gauge!("lectern_state_bytes").set(sizes.state as f64);
@@ -418,6 +424,7 @@ async fn measure_sizes(node: Node, data: Arc<DataDir>, log: LogDb) {
         ::metrics::gauge!("lectern_reads_waiting").set(node.shared.reads.len() as f64);
         ::metrics::gauge!("lectern_feature_level").set(f64::from(node.shared.board.feature_level()));
         ::metrics::gauge!("lectern_cluster_time_seconds").set(node.now_ms() as f64 / 1_000.0);
-        ::metrics::gauge!("lectern_backup_finished_seconds").set(last_backup_ms.unwrap_or(0) as f64 / 1_000.0);
+        ::metrics::gauge!("lectern_backup_finished_seconds")
+            .set(backup.map_or(0, |backup| backup.at_ms) as f64 / 1_000.0);
     }
 }

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use lectern_proto::v1::{LeadershipChange, NodeStatus, PurgeStatus, ScrubStatus, SnapshotTransfer};
 
 use super::disk_monitor::DiskSpace;
+use crate::backup::LastBackup;
 use crate::store::{LogDb, StateDb};
 use crate::wall_clock;
 
@@ -28,6 +29,7 @@ pub(crate) struct Stats {
     configuration_changes: AtomicU64,
     elections: AtomicU64,
     sizes: Mutex<Sizes>,
+    last_backup: Mutex<Option<LastBackup>>,
     disk_space: Mutex<DiskSpace>,
     commits: Mutex<LatencyWindow>,
     log_syncs: Mutex<LatencyWindow>,
@@ -94,6 +96,11 @@ impl Stats {
             changes.pop_front();
         }
         changes.push_back(change);
+    }
+
+    /// Records the node's last confirmed backup.
+    pub(crate) fn set_last_backup(&self, backup: Option<LastBackup>) {
+        *lock(&self.last_backup) = backup;
     }
 
     /// Records the node's memory and disk usage.
@@ -165,6 +172,12 @@ impl Stats {
         status.disk_total_bytes = space.total;
         status.disk_reserve_bytes = space.reserve;
         status.scrub = Some(*lock(&self.scrub));
+        let backup = *lock(&self.last_backup);
+        status.maintenance = Some(lectern_proto::v1::MaintenanceStatus {
+            last_backup_at_ms: backup.map(|backup| backup.at_ms),
+            backup_shares_disk: backup.is_some_and(|backup| backup.shares_disk),
+            ..Default::default()
+        });
         status.purge.clone_from(&lock(&self.purge));
         status.snapshots = lock(&self.transfers).values().map(|transfer| transfer.status()).collect();
     }

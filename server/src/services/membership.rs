@@ -8,15 +8,17 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{
     CorrectTimeRequest, CorrectTimeResponse, CreateJoinTokenRequest, CreateJoinTokenResponse, DrainNodeRequest,
-    DrainNodeResponse, JoinRequest, JoinResponse, JoinToken, ListJoinTokensRequest, ListJoinTokensResponse,
-    ListMembershipEventsRequest, ListMembershipEventsResponse, MemberAddress, MembershipEvent, PurgeDisksRequest,
-    PurgeDisksResponse, RemoveNodeRequest, RemoveNodeResponse, RestoreNodeRequest, RestoreNodeResponse,
-    RevokeJoinTokenRequest, RevokeJoinTokenResponse, TransferLeaderRequest, TransferLeaderResponse,
+    DrainNodeResponse, JoinRequest, JoinResponse, JoinToken, JoinWorkerRequest, JoinWorkerResponse,
+    ListJoinTokensRequest, ListJoinTokensResponse, ListMembershipEventsRequest, ListMembershipEventsResponse,
+    ListWorkersRequest, ListWorkersResponse, MemberAddress, MembershipEvent, PurgeDisksRequest, PurgeDisksResponse,
+    RemoveNodeRequest, RemoveNodeResponse, RestoreNodeRequest, RestoreNodeResponse, RevokeJoinTokenRequest,
+    RevokeJoinTokenResponse, TransferLeaderRequest, TransferLeaderResponse,
 };
 use lectern_raft::NodeId;
 use lectern_raft::membership::{DesiredState, Request as Ask};
 use lectern_rpc::Call;
 use lectern_rpc::v1::membership_service_server::MembershipService;
+use lectern_setup::JoinTokenText;
 use prost::Message;
 use tonic::{Code, Request, Response, Status};
 
@@ -25,7 +27,6 @@ use super::errors::{self, reasons};
 use super::metadata::Caller;
 use super::operator::Operator;
 use crate::config::is_address;
-use crate::join_token::JoinTokenText;
 use crate::listener::Origin;
 use crate::node;
 
@@ -79,7 +80,7 @@ impl Api {
     }
 
     /// Proposes a membership change and returns the decoded response once it is applied.
-    async fn commit_change<R: Message + Default>(&self, operator: &str, kind: Kind) -> Result<R, Status> {
+    pub(super) async fn commit_change<R: Message + Default>(&self, operator: &str, kind: Kind) -> Result<R, Status> {
         let change = ClusterChange { operator: operator.into(), kind: Some(kind) };
         let outcome = self.node.propose_change(change).await.map_err(|error| errors::from_node(&error))?;
         match outcome.result {
@@ -134,7 +135,10 @@ impl Api {
         operator: &Operator,
         request: CreateJoinTokenRequest,
     ) -> Result<CreateJoinTokenResponse, Status> {
-        let CreateJoinTokenRequest { label, lifetime_ms, uses } = request;
+        let CreateJoinTokenRequest { label, lifetime_ms, uses, worker } = request;
+        if let Some(worker) = &worker {
+            self.check_worker(worker, uses)?;
+        }
         let lifetime_ms = if lifetime_ms == 0 { DEFAULT_LIFETIME_MS } else { lifetime_ms };
         if !(1..=MAX_LIFETIME_MS).contains(&lifetime_ms) || uses > MAX_USES {
             let message = format!("a join token is valid for at most 30 days and {MAX_USES} nodes");
@@ -147,7 +151,7 @@ impl Api {
         let authority = self.node.tls().and_then(crate::tls::Tls::authority);
         let token = JoinTokenText::new(self.node.cluster_id(), authority)
             .map_err(|error| errors::internal(&error.to_string()))?;
-        let create = CreateJoinToken { token_id: token.id().to_vec(), label, lifetime_ms, uses: uses.max(1) };
+        let create = CreateJoinToken { token_id: token.id().to_vec(), label, lifetime_ms, uses: uses.max(1), worker };
         let info: JoinToken = self.commit_change(&operator.name, Kind::CreateJoinToken(create)).await?;
         tracing::info!(operator = operator.name, id = info.token_id, uses = info.uses, "created a join token");
         Ok(CreateJoinTokenResponse { token: token.to_string(), info: Some(info) })
@@ -158,12 +162,15 @@ impl Api {
         self.require_membership_support()?;
         let token = self.check_join(&request)?;
         let members = self.node.members();
-        let JoinRequest { incarnation, client_address, peer_address, version, max_feature_level, .. } = request;
+        let JoinRequest {
+            incarnation, client_address, peer_address, version, max_feature_level, wants_authority, ..
+        } = request;
         let id = token.id();
         members.may_join(&incarnation, &id, self.node.now_ms()).map_err(errors::from_refusal)?;
         self.require_feature_level(&version, max_feature_level)?;
         let enrolled = members.enrolled_as(&incarnation).map(|(node, _)| node);
         self.require_unused_addresses(enrolled, &client_address, &peer_address)?;
+        let authority = wants_authority.then(|| self.authority_for(&incarnation)).transpose()?;
         let again = enrolled.is_some();
         let text = if again {
             "it has its number already, and joins when it is connected".to_owned()
@@ -189,13 +196,14 @@ impl Api {
             members: members.collect(),
             cluster_secret: self.node.keys().secret().to_vec(),
             text,
+            authority,
         })
     }
 
-    fn check_join(&self, request: &JoinRequest) -> Result<JoinTokenText, Status> {
-        let token: JoinTokenText = request.token.parse().map_err(|error: crate::join_token::InvalidJoinToken| {
-            errors::invalid(reasons::JOIN_TOKEN, error.to_string())
-        })?;
+    /// Parses a join token, and checks that it is for this cluster.
+    pub(super) fn parse_join_token(&self, text: &str) -> Result<JoinTokenText, Status> {
+        let token =
+            text.parse::<JoinTokenText>().map_err(|error| errors::invalid(reasons::JOIN_TOKEN, error.to_string()))?;
         let cluster_id = self.node.cluster_id();
         if token.cluster_id != cluster_id {
             let message = format!(
@@ -204,6 +212,11 @@ impl Api {
             );
             return Err(errors::status(Code::PermissionDenied, reasons::JOIN_TOKEN, message));
         }
+        Ok(token)
+    }
+
+    fn check_join(&self, request: &JoinRequest) -> Result<JoinTokenText, Status> {
+        let token = self.parse_join_token(&request.token)?;
         for (which, address) in [("client", &request.client_address), ("peer", &request.peer_address)] {
             if !is_address(address) {
                 return Err(errors::invalid(reasons::MEMBERSHIP, format!("the {which} address is not HOST:PORT")));
@@ -282,7 +295,7 @@ impl NodeChange {
     }
 }
 
-fn refused(text: String) -> Status {
+pub(super) fn refused(text: String) -> Status {
     errors::status(Code::FailedPrecondition, reasons::MEMBERSHIP, text)
 }
 
@@ -317,6 +330,18 @@ impl MembershipService for Api {
     async fn join(&self, request: Request<JoinRequest>) -> Result<Response<JoinResponse>, Status> {
         require_private_connection(&Origin::of(&request), self.node.tls().is_some())?;
         self.at_leader(request, async |_, request| self.admit(request).await).await
+    }
+
+    async fn join_worker(&self, request: Request<JoinWorkerRequest>) -> Result<Response<JoinWorkerResponse>, Status> {
+        self.at_leader(request, async |_, request| self.admit_worker(request).await).await
+    }
+
+    async fn list_workers(
+        &self,
+        request: Request<ListWorkersRequest>,
+    ) -> Result<Response<ListWorkersResponse>, Status> {
+        self.for_operator(request, async |_, _| self.read_unauthenticated(lectern_lms::workers::worker_statuses).await)
+            .await
     }
 
     async fn create_join_token(

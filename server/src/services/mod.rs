@@ -38,6 +38,7 @@ mod forward;
 mod generated;
 mod grades;
 mod health;
+mod joining;
 mod links;
 mod login_throttle;
 mod materials;

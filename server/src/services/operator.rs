@@ -54,7 +54,8 @@ impl Operator {
         }
         Self::of(request).or(signed.map(|(operator, _)| operator)).ok_or_else(|| {
             let how = if has_tls {
-                "use an operator's certificate (`lectern-server certs operator --name YOU` creates one)"
+                "run this with sudo on a node that `setup` or `join` created, or use an operator's certificate \
+                 (`lectern-server certs operator --name YOU` creates one)"
             } else {
                 "this cluster has no TLS, so an operator needs the file operator.key in a node's data directory; run \
                  this as a user who can read it"

@@ -5,11 +5,18 @@
 //! with the next connection. Open connections are not affected.
 
 mod expiry;
+pub(crate) mod renewal;
 mod watch;
 
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
+use lectern_certs::Authority;
+use lectern_proto::v1::MaintenanceStatus;
 use lectern_tls::{Accepts, ClientConfig, Connector, Fingerprint, Material, MaterialError, Name, Paths, ServerConfig};
+
+use crate::subcommand::CliError;
 
 pub(crate) use watch::watch_certificates;
 
@@ -21,6 +28,10 @@ pub struct Tls(Arc<Inner>);
 struct Inner {
     paths: Paths,
     owner: Name,
+    /// The folder with the CA's key, if the node has one.
+    ca_dir: Option<PathBuf>,
+    /// Whether the CA in `ca_dir` was usable when it was last opened.
+    has_ca_key: AtomicBool,
     current: RwLock<Arc<Current>>,
 }
 
@@ -45,9 +56,16 @@ impl Current {
 impl Tls {
     /// Loads the certificates and the key from `paths`.
     pub fn load(paths: Paths) -> Result<Self, MaterialError> {
+        Self::with_authority(paths, None)
+    }
+
+    /// Loads the certificates and the key of a node that may also have the CA's key, in `ca_dir`.
+    pub(crate) fn with_authority(paths: Paths, ca_dir: Option<PathBuf>) -> Result<Self, MaterialError> {
         let material = Material::load(&paths)?;
+        let has_ca_key = AtomicBool::new(ca_dir.is_some());
         let owner = material.name().clone();
-        let tls = Self(Arc::new(Inner { paths, owner, current: RwLock::new(Current::new(material)) }));
+        let tls =
+            Self(Arc::new(Inner { paths, owner, ca_dir, has_ca_key, current: RwLock::new(Current::new(material)) }));
         expiry::export(&tls);
         Ok(tls)
     }
@@ -61,6 +79,22 @@ impl Tls {
         let path = self.0.paths.certificate.clone();
         let own = format!("node {node} of cluster {cluster}");
         Err(MaterialError::WrongName { path, found: self.0.owner.clone(), own })
+    }
+
+    /// Opens the CA, to sign with it. Returns `None` if the node isn't configured to have its key.
+    pub(crate) fn open_authority(&self) -> Option<Result<Authority, CliError>> {
+        let opened = renewal::open_authority(self.0.ca_dir.as_ref()?, self.0.owner.cluster());
+        self.0.has_ca_key.store(opened.is_ok(), Ordering::Relaxed);
+        Some(opened)
+    }
+
+    /// Adds the certificates' expiry times to a status.
+    pub(crate) fn fill_status(&self, status: &mut MaintenanceStatus) {
+        let current = self.current();
+        let mut expiries = current.material.expiries().iter().map(|(_, seconds)| seconds.saturating_mul(1_000));
+        status.certificate_expires_at_ms = expiries.next();
+        status.ca_expires_at_ms = expiries.min();
+        status.has_ca_key = self.0.has_ca_key.load(Ordering::Relaxed);
     }
 
     /// Reloads the files. On error, the current certificates stay in use.

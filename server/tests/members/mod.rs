@@ -27,6 +27,7 @@ fn join_request(token: &str, incarnation: &str) -> JoinRequest {
         peer_address: "127.0.0.1:2".into(),
         version: "9".into(),
         max_feature_level: features::newest(),
+        wants_authority: false,
     }
 }
 

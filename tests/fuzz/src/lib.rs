@@ -16,7 +16,7 @@ mod texts;
 pub type Target = fn(&[u8]);
 
 /// All fuzz targets, sorted by name.
-pub const TARGETS: [(&str, Target); 27] = [
+pub const TARGETS: [(&str, Target); 28] = [
     ("answer", texts::answer),
     ("apply", domain::apply),
     ("code", texts::code),
@@ -27,6 +27,7 @@ pub const TARGETS: [(&str, Target); 27] = [
     ("gift", files::gift),
     ("grades", domain::grades),
     ("items", files::items),
+    ("join_token", texts::join_token),
     ("listing", files::listing),
     ("markdown", texts::markdown),
     ("model_stream", texts::model_stream),

@@ -138,3 +138,10 @@ pub(crate) fn pages(bytes: &[u8]) {
     let whole: String = pages.iter().map(|page| &*page.text).collect();
     assert_eq!(whole, sanitise(text));
 }
+
+/// Parses a join token. Checks that an accepted token survives being printed.
+pub(crate) fn join_token(bytes: &[u8]) {
+    if let Ok(token) = String::from_utf8_lossy(bytes).parse::<lectern_setup::JoinTokenText>() {
+        assert_eq!(token.to_string().parse(), Ok(token));
+    }
+}

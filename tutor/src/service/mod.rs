@@ -28,6 +28,7 @@ pub mod doctor;
 mod drafter;
 mod explanation_style;
 mod guarded;
+pub mod join;
 mod listen;
 mod material_index;
 mod metrics;

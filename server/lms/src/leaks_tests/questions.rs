@@ -21,13 +21,14 @@ pub(crate) const ASSIGNMENTS: [&str; 9] =
 pub(crate) type Question<'a> = (&'static str, Box<dyn Fn(&View<'_>) -> refusal::Result<Vec<u8>> + 'a>);
 
 /// Read methods that the leak tests don't have to cover, because they aren't about a course.
-const EXEMPT_METHODS: [&str; 11] = [
+const EXEMPT_METHODS: [&str; 12] = [
     "CheckGate",
     "GetStatus",
     "ListJoinTokens",
     "ListMembershipEvents",
     "ListReceiptKeys",
     "ListTutors",
+    "ListWorkers",
     "CheckItems",
     "CheckCourse",
     "ReadFilePages",

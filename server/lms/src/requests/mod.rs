@@ -57,3 +57,4 @@ pub mod threads;
 pub(crate) mod time_correction;
 pub mod tutors;
 pub mod uploads;
+pub mod workers;

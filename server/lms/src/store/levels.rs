@@ -70,6 +70,8 @@ pub const EXTRA_TIME_ADDS_UP: u32 = 10;
 pub const PRIVATE_CASES: u32 = 10;
 /// From this level, a final grade can be a label such as Incomplete, or come from the student's own scheme.
 pub const FINAL_LABELS: u32 = 10;
+/// From this level, tutors and runners can join with a token.
+pub const WORKER_TOKENS: u32 = 10;
 /// From this level, runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
 /// From this level, a question's options can have weights.

@@ -52,6 +52,8 @@ refusals! {
     no_token() NotFound: "you have no such token", "list your tokens for their ids";
     no_administrator(username) NotFound: "`{username}` is not an administrator",
         "check the spelling, or create a new administrator with `--new`";
+    worker_account_unusable(username) WrongState: "the account `{username}` is suspended, deleted or somebody else's",
+        "have an administrator reactivate it, or add the machine under another host name";
     bad_code_hash() InvalidArgument: "a code's hash must have 32 bytes";
     codes_for_nobody() InvalidArgument: "nobody is named", "name people, or a course whose invited members get codes";
     codes_by_administrators() WrongRole:

@@ -1,17 +1,14 @@
-//! The text format of join tokens. A token contains a secret and identifies the cluster. A joining node can therefore
+//! The text format of join tokens. A token contains a secret and identifies the cluster. A joining machine can therefore
 //! check that it is sending the secret to the right cluster.
 //!
 //! The format is `lcj_SECRET.CLUSTER`, or `lcj_SECRET.CLUSTER.FINGERPRINT` if the cluster uses TLS. The cluster stores
 //! only the BLAKE3 hash of the secret. The fingerprint identifies the certificate authority (CA), which nodes present
-//! in their certificate chain.
+//! in their certificate chain. `lectern-monitor add` appends `@HOST:PORT,…`, the client addresses of some nodes.
 
 use std::fmt;
 use std::str::FromStr;
 
-use lectern_lms::{from_hex, to_hex};
-use lectern_tls::Fingerprint;
-
-use crate::services::secrets::NoRandomness;
+use lectern_client::{ClusterAddress, Fingerprint};
 
 /// A fixed prefix, so that secret scanners can recognize leaked tokens.
 const PREFIX: &str = "lcj_";
@@ -25,19 +22,21 @@ pub struct JoinTokenText {
     pub cluster_id: String,
     /// The fingerprint of the cluster's CA, if the cluster uses TLS.
     pub authority: Option<Fingerprint>,
+    /// The client addresses of nodes to call, as `HOST:PORT`. May be empty.
+    pub contacts: Vec<String>,
 }
 
 /// The text is not a valid join token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("this is not a join token; a token has `lcj_` and about eighty characters, so copy all of it")]
+#[error("this is not a join token; a token is one long word that begins with `lcj_`, so copy all of it")]
 pub struct InvalidJoinToken;
 
 impl JoinTokenText {
     /// Generates a token with a random secret.
-    pub fn new(cluster_id: &str, authority: Option<Fingerprint>) -> Result<Self, NoRandomness> {
+    pub fn new(cluster_id: &str, authority: Option<Fingerprint>) -> Result<Self, getrandom::Error> {
         let mut secret = [0; SECRET_BYTES];
         getrandom::fill(&mut secret)?;
-        Ok(Self { secret, cluster_id: cluster_id.into(), authority })
+        Ok(Self { secret, cluster_id: cluster_id.into(), authority, contacts: Vec::new() })
     }
 
     /// Returns the BLAKE3 hash of the secret, which the cluster uses as the token's id.
@@ -48,8 +47,11 @@ impl JoinTokenText {
 
 impl fmt::Display for JoinTokenText {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{PREFIX}{}.{}", to_hex(self.secret), self.cluster_id)?;
-        self.authority.as_ref().map_or(Ok(()), |authority| write!(f, ".{}", authority.digits()))
+        write!(f, "{PREFIX}{}.{}", hex::encode(self.secret), self.cluster_id)?;
+        if let Some(authority) = &self.authority {
+            write!(f, ".{}", authority.digits())?;
+        }
+        if self.contacts.is_empty() { Ok(()) } else { write!(f, "@{}", self.contacts.join(",")) }
     }
 }
 
@@ -63,16 +65,28 @@ impl FromStr for JoinTokenText {
     type Err = InvalidJoinToken;
 
     fn from_str(text: &str) -> Result<Self, InvalidJoinToken> {
-        let mut parts = text.trim().strip_prefix(PREFIX).ok_or(InvalidJoinToken)?.split('.');
-        let secret =
-            parts.next().and_then(from_hex).and_then(|secret| secret.try_into().ok()).ok_or(InvalidJoinToken)?;
-        let cluster_id = parts.next().filter(|id| lectern_lms::ids::is_id(id)).ok_or(InvalidJoinToken)?.to_owned();
+        let text = text.trim().strip_prefix(PREFIX).ok_or(InvalidJoinToken)?;
+        let (text, contacts) = match text.split_once('@') {
+            Some((text, contacts)) => (text, contacts.split(',').map(parse_contact).collect::<Result<_, _>>()?),
+            None => (text, Vec::new()),
+        };
+        let mut parts = text.split('.');
+        let mut secret = [0; SECRET_BYTES];
+        hex::decode_to_slice(parts.next().unwrap_or_default(), &mut secret).map_err(|_| InvalidJoinToken)?;
+        let is_id = |id: &&str| ulid::Ulid::from_string(id).is_ok();
+        let cluster_id = parts.next().filter(is_id).ok_or(InvalidJoinToken)?.to_owned();
         let authority = parts.next().map(str::parse).transpose().map_err(|_| InvalidJoinToken)?;
         if parts.next().is_some() {
             return Err(InvalidJoinToken);
         }
-        Ok(Self { secret, cluster_id, authority })
+        Ok(Self { secret, cluster_id, authority, contacts })
     }
+}
+
+/// Accepts only a complete `HOST:PORT`, so that most truncated tokens are noticed.
+fn parse_contact(text: &str) -> Result<String, InvalidJoinToken> {
+    let endpoint = text.parse::<ClusterAddress>().map_err(|_| InvalidJoinToken)?.endpoint();
+    if endpoint == text { Ok(endpoint) } else { Err(InvalidJoinToken) }
 }
 
 #[cfg(test)]
@@ -87,9 +101,16 @@ mod tests {
             let token = JoinTokenText::new(&cluster, authority).unwrap();
             let copied: JoinTokenText = format!(" {token}\n").parse().unwrap();
             assert_eq!((&copied, copied.id()), (&token, token.id()));
-            assert!(!format!("{token:?}").contains(&to_hex(token.secret)));
+            assert!(!format!("{token:?}").contains(&hex::encode(token.secret)));
         }
         assert_ne!(JoinTokenText::new(&cluster, None).unwrap().id(), JoinTokenText::new(&cluster, None).unwrap().id());
+    }
+
+    #[test]
+    fn contacts_round_trip() {
+        let mut token = JoinTokenText::new(&ulid::Ulid::generate().to_string(), None).unwrap();
+        token.contacts = vec!["n1.example.org:7600".into(), "[2001:db8::2]:7600".into()];
+        assert_eq!(token.to_string().parse(), Ok(token));
     }
 
     #[test]
@@ -105,6 +126,8 @@ mod tests {
             &token[..75],
             &token[..token.len() - 1],
             &format!("{token}.x"),
+            &format!("{token}@"),
+            &format!("{token}@n1.example"),
         ] {
             assert_eq!(text.parse::<JoinTokenText>(), Err(InvalidJoinToken), "{text}");
         }

@@ -1,0 +1,57 @@
+//! Writes the files of an installation, so that an interruption leaves each one complete or absent.
+
+use std::fs::{self, File};
+use std::io;
+use std::os::unix::fs::DirBuilderExt as _;
+use std::path::Path;
+
+use crate::{Error, Result};
+
+/// Names a step or a file, after which the process exits as if it had been killed. For tests.
+const FAULT: &str = "LECTERN_FAULT_SETUP_AFTER";
+
+/// Marks the end of a step, at which a test can interrupt the installation.
+pub fn step_done(step: &str) {
+    if std::env::var(FAULT).is_ok_and(|chosen| chosen == step) {
+        std::process::exit(137);
+    }
+}
+
+/// Creates a folder that only its owner can open, unless it exists.
+pub fn create_folder(path: &Path) -> Result<()> {
+    fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(|error| failed("create", path, &error))
+}
+
+/// Reads a text file.
+pub fn read(path: &Path) -> Result<String> {
+    fs::read_to_string(path).map_err(|error| failed("read", path, &error))
+}
+
+/// Replaces a file atomically and durably. Only its owner can read it.
+pub fn write(path: &Path, text: &str) -> Result<()> {
+    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let written =
+        lectern_atomic_file::write(path, text.as_bytes(), 0o600).and_then(|()| File::open(folder)?.sync_all());
+    written.map_err(|error| failed("write", path, &error))?;
+    step_done(&path.file_name().unwrap_or_default().to_string_lossy());
+    Ok(())
+}
+
+/// Reads a file. If it doesn't exist, first writes the text that `create` returns.
+pub fn read_or_create(path: &Path, create: impl FnOnce() -> Result<String>) -> Result<String> {
+    if !path.try_exists().map_err(|error| failed("read", path, &error))? {
+        write(path, &create()?)?;
+    }
+    read(path)
+}
+
+/// Returns 32 random bytes in hexadecimal, as a line.
+pub fn random_line() -> Result<String> {
+    let mut bytes = [0; 32];
+    getrandom::fill(&mut bytes).map_err(|error| format!("the system's random source failed: {error}"))?;
+    Ok(format!("{}\n", hex::encode(bytes)))
+}
+
+pub(crate) fn failed(verb: &str, path: &Path, error: &io::Error) -> Error {
+    format!("cannot {verb} {}: {error}", path.display()).into()
+}

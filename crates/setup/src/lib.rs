@@ -1,0 +1,54 @@
+//! The code that `lectern-server setup` and the `join` subcommands of nodes, tutors and runners share.
+//!
+//! Start with [`install`], which runs an [`Installer`]. [`JoinTokenText`] is the token that a new machine joins with,
+//! and [`WorkerJoin`] redeems it for a tutor or a runner.
+//!
+//! Invariants:
+//! * An installation can be interrupted anywhere and repeated. Files are replaced atomically, and a secret is on disk
+//!   before the cluster learns of it.
+//! * An existing configuration file is never replaced.
+//! * Root only creates folders and starts units. The service's user writes the files.
+
+pub mod files;
+mod install;
+mod token;
+mod worker;
+
+pub use install::{InstallArgs, Installer, Plan, install, read_token};
+pub use token::{InvalidJoinToken, JoinTokenText};
+pub use worker::WorkerJoin;
+
+/// An error whose message tells the operator what to do.
+pub type Error = Box<dyn std::error::Error + Send + Sync>;
+
+/// The result of a step of an installation.
+pub type Result<T> = std::result::Result<T, Error>;
+
+/// Joins a host and a port. An IPv6 address gets brackets.
+pub fn host_and_port(host: &str, port: u16) -> String {
+    if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
+}
+
+/// Returns the address to listen on by default: all addresses of the family that `host` is written in.
+pub fn any_address(host: &str) -> std::net::IpAddr {
+    if host.contains(':') { std::net::Ipv6Addr::UNSPECIFIED.into() } else { std::net::Ipv4Addr::UNSPECIFIED.into() }
+}
+
+/// Quotes a value for a TOML file. The value must not contain control characters.
+pub fn toml_string(value: impl std::fmt::Display) -> String {
+    format!("\"{}\"", value.to_string().replace('\\', "\\\\").replace('"', "\\\""))
+}
+
+/// The files with which `lectern-monitor` works on a node's machine. The node keeps them beside its CA.
+pub mod local_operator {
+    /// The data directory of a node that `setup` or `join` created.
+    pub const DATA_DIR: &str = "/var/lib/lectern";
+    /// The CA's folder, in the data directory.
+    pub const FOLDER: &str = "tls";
+    /// An operator's certificate.
+    pub const CERTIFICATE: &str = "monitor.pem";
+    /// The certificate's key.
+    pub const KEY: &str = "monitor.key";
+    /// The members' client addresses, one on each line.
+    pub const NODES: &str = "nodes";
+}

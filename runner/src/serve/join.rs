@@ -1,0 +1,100 @@
+//! `lectern-runner join`: sets up this machine as a cluster's runner.
+
+use std::path::PathBuf;
+
+use lectern_cli::{Error, output};
+use lectern_client::{ClusterAddress, Fingerprint, Trust, v1};
+use lectern_setup::{InstallArgs, Installer, JoinTokenText, Plan, Result, WorkerJoin, files};
+use serde_json::json;
+
+use super::Config;
+use super::connect::config_text;
+
+/// Joins the cluster and starts the runner. Calls `check_machine` first if the runner is to be started, so that a
+/// machine without a sandbox doesn't use up the token.
+pub fn join(
+    token: &str,
+    install: &InstallArgs,
+    as_json: bool,
+    check_machine: &dyn Fn() -> lectern_cli::Result<()>,
+) -> lectern_cli::Result<()> {
+    let token = lectern_setup::read_token(token).map_err(|error| Error::usage(error.to_string()))?;
+    let config = install.path("/etc/lectern-runner/runner.toml");
+    let join = Join { token, config, as_json, check_machine: install.starts_units().then_some(check_machine) };
+    // An error from the cluster keeps its reason and its exit code.
+    lectern_setup::install(install, &join).map_err(|error| {
+        error.downcast::<Error>().map_or_else(|other| Error::local_file(other.to_string()), |own| *own)
+    })
+}
+
+struct Join<'a> {
+    token: JoinTokenText,
+    config: PathBuf,
+    as_json: bool,
+    check_machine: Option<&'a dyn Fn() -> lectern_cli::Result<()>>,
+}
+
+impl Join<'_> {
+    fn existing_config(&self) -> Result<Option<Config>> {
+        Ok(self.config.exists().then(|| Config::load(&self.config)).transpose()?)
+    }
+
+    fn token_file(&self) -> Result<PathBuf> {
+        Ok(self.existing_config()?.map_or_else(|| self.config.with_file_name("token"), |config| config.token_file))
+    }
+
+    async fn redeem(&self) -> Result<()> {
+        let join = WorkerJoin::new(&self.token, &self.token_file()?)?;
+        if join.is_done() && self.config.exists() {
+            return Ok(());
+        }
+        let (nodes, fingerprint) = (join.nodes().await?, self.token.authority);
+        if self.existing_config()?.is_some_and(|config| !config.has_any_node(&nodes) || !trusts(&config, fingerprint)) {
+            return Err(format!("{} names another cluster; delete it first", self.config.display()).into());
+        }
+        join.redeem(v1::WorkerKind::Runner, Vec::new()).await?;
+        let nodes = nodes.iter().filter_map(|node| node.parse::<ClusterAddress>().ok());
+        let nodes: Vec<_> = nodes.map(|node| ClusterAddress { fingerprint, ..node }.to_string()).collect();
+        files::read_or_create(&self.config, || Ok(config_text(&nodes)))?;
+        join.finish()
+    }
+}
+
+/// Returns true if a configuration trusts the CA with this fingerprint. A restored cluster has a new CA.
+fn trusts(config: &Config, fingerprint: Option<Fingerprint>) -> bool {
+    let pinned = config.nodes.iter().find_map(|node| node.parse::<ClusterAddress>().ok()?.fingerprint);
+    let from_file = || config.ca.as_ref().and_then(|path| Trust::from_file(path).ok());
+    let trust = pinned.map(Trust::Fingerprint).or_else(from_file).unwrap_or_default();
+    trust.agrees_with(&fingerprint.map_or(Trust::Loopback, Trust::Fingerprint))
+}
+
+impl Installer for Join<'_> {
+    fn token(&self) -> Option<&JoinTokenText> {
+        Some(&self.token)
+    }
+
+    fn plan(&self) -> Result<Plan> {
+        Ok(Plan {
+            user: None,
+            folders: self.config.parent().map(PathBuf::from).into_iter().collect(),
+            paths: vec![
+                (self.config.clone(), "the configuration"),
+                (self.token_file()?, "the token of the runner's account"),
+            ],
+            units: vec!["lectern-runner.service"],
+            restart: true,
+            command: format!("lectern-runner serve --config {}", self.config.display()),
+        })
+    }
+
+    fn write(&self) -> Result<()> {
+        self.check_machine.map_or(Ok(()), |check| check())?;
+        tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(self.redeem())
+    }
+
+    fn finish(&self, is_started: bool) -> Result<()> {
+        let value = json!({"config": self.config.display().to_string(), "started": is_started});
+        output::show(self.as_json, value, || "The runner has joined.".into());
+        Ok(())
+    }
+}

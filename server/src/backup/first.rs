@@ -1,0 +1,62 @@
+//! Creates the repository and the first backup for `lectern-server setup`. Both can be interrupted and repeated.
+
+use std::path::Path;
+
+use lectern_setup::files;
+
+use super::repository::{Access, Repository};
+use super::{age, create, keys};
+use crate::subcommand::CliError;
+
+/// Creates a repository and its passphrase, unless they exist. Checks that the passphrase opens an existing repository.
+pub(crate) fn ensure_repository(root: &Path, passphrase_file: &Path) -> Result<(), CliError> {
+    if !Repository::exists(root) {
+        files::read_or_create(passphrase_file, files::random_line)?;
+        Repository::undo_init(root);
+        Repository::init(root, &keys::read_passphrase(passphrase_file)?)?;
+    } else if passphrase_file.exists() {
+        Repository::open(root, &keys::read_passphrase(passphrase_file)?, Access::Read)?;
+    } else {
+        let (root, file) = (root.display(), passphrase_file.display());
+        return Err(
+            format!("{root} holds backups; put their passphrase into {file}, or choose another --backup-to").into()
+        );
+    }
+    Ok(())
+}
+
+/// Backs up the node, unless it has been backed up before and the repository has a backup.
+pub(crate) fn ensure_backup(data_dir: &Path, root: &Path, passphrase_file: &Path) -> Result<(), CliError> {
+    let passphrase = keys::read_passphrase(passphrase_file)?;
+    let is_empty = Repository::open(root, &passphrase, Access::Read)?.backups()?.is_empty();
+    if is_empty || age::last(data_dir).is_none() {
+        create::create(data_dir, root, &passphrase, false)?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn interrupted_init_is_completed() {
+        let temp = tempfile::tempdir().unwrap();
+        let (root, passphrase) = (temp.path().join("backups"), temp.path().join("passphrase"));
+        for dir in ["objects", "backups", "partial"] {
+            fs::create_dir_all(root.join(dir)).unwrap();
+        }
+        for file in ["lock", "partial/repository.json", "notes.txt"] {
+            fs::write(root.join(file), "").unwrap();
+        }
+        assert!(ensure_repository(&root, &passphrase).is_err() && root.join("lock").exists());
+        fs::remove_file(root.join("notes.txt")).unwrap();
+        ensure_repository(&root, &passphrase).unwrap();
+
+        fs::remove_file(&passphrase).unwrap();
+        assert!(ensure_repository(&root, &passphrase).unwrap_err().to_string().contains("put their passphrase"));
+        assert!(!passphrase.exists());
+    }
+}

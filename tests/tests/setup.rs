@@ -1,0 +1,296 @@
+//! Sets up machines with `setup` and `join`. Each machine is a folder (`--root`) and a loopback address.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::net::TcpListener;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::PathBuf;
+use std::process::{Child, Command, Stdio};
+
+use lectern_tests::cluster::free_net;
+use lectern_tests::program::bin;
+use lectern_tests::wait::{self, TIMEOUT};
+use lectern_tests::{Person, RunResult};
+use serde_json::Value;
+
+/// The exit code of an installation that a test interrupted.
+const INTERRUPTED: i32 = 137;
+
+/// A site's machines, numbered from 1.
+struct Site {
+    folder: tempfile::TempDir,
+    net: String,
+    _claim: TcpListener,
+    running: BTreeMap<u8, Child>,
+}
+
+impl Site {
+    fn new() -> Self {
+        let (net, claim) = free_net();
+        Self { folder: tempfile::tempdir().unwrap(), net, _claim: claim, running: BTreeMap::new() }
+    }
+
+    /// Returns a site whose first machine is a running cluster, and the result of its `setup`.
+    fn with_cluster() -> (Self, Value) {
+        let mut site = Self::new();
+        let result = site.run(&site.setup(1)).json();
+        site.start_node(1);
+        (site, result)
+    }
+
+    fn host(&self, machine: u8) -> String {
+        format!("{}.{machine}", self.net)
+    }
+
+    fn path(&self, machine: u8, path: &str) -> PathBuf {
+        self.folder.path().join(machine.to_string()).join(path)
+    }
+
+    fn read(&self, machine: u8, path: &str) -> String {
+        fs::read_to_string(self.path(machine, path)).unwrap()
+    }
+
+    fn command(&self, line: &str) -> Command {
+        let (program, args) = line.split_once(' ').unwrap();
+        let mut command = Command::new(bin(program));
+        command.args(args.split(' ')).env_clear().env("HOME", self.folder.path());
+        command.current_dir(self.folder.path()).stdin(Stdio::null());
+        command
+    }
+
+    fn run(&self, line: &str) -> RunResult {
+        RunResult::new(line.into(), self.command(line).output().unwrap())
+    }
+
+    /// Runs a command once for each step, and interrupts it after that step. Returns what the runs printed.
+    fn interrupt(&self, line: &str, steps: &str) -> String {
+        let mut printed = String::new();
+        for step in steps.split_whitespace() {
+            let output = self.command(line).env("LECTERN_FAULT_SETUP_AFTER", step).output().unwrap();
+            let result = RunResult::new(line.into(), output);
+            assert_eq!(result.code, INTERRUPTED, "{step}: {result:?}");
+            printed += &result.stdout;
+        }
+        printed
+    }
+
+    fn node_options(&self, machine: u8) -> String {
+        format!("--host {0} --listen {0} --root {machine} --trust-clock --json", self.host(machine))
+    }
+
+    fn setup(&self, machine: u8) -> String {
+        format!("lectern-server setup {}", self.node_options(machine))
+    }
+
+    fn join(&self, machine: u8, token: &str) -> String {
+        format!("lectern-server join {token} {}", self.node_options(machine))
+    }
+
+    /// Runs the monitor on a node's machine.
+    fn monitor(&self, machine: u8, args: &str) -> RunResult {
+        self.run(&format!("lectern-monitor --node-dir {machine}/var/lib/lectern --json {args}"))
+    }
+
+    /// Creates a token on the node `from`, for a new machine.
+    fn add(&self, from: u8, kind: &str, machine: u8) -> String {
+        wait::until_ok("a token", TIMEOUT, || {
+            let result = self.monitor(from, &format!("add {kind} {}", self.host(machine)));
+            if result.code == 0 { Ok(result.json()["token"].as_str().unwrap().to_owned()) } else { Err(result.stderr) }
+        })
+    }
+
+    fn start(&mut self, machine: u8, line: &str) {
+        let child = self.command(line).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+        self.running.insert(machine, child);
+    }
+
+    fn start_node(&mut self, machine: u8) {
+        self.start(machine, &format!("lectern-server run --config {machine}/etc/lectern/server.toml"));
+        self.monitor(machine, "status --wait-leader 5m").ok();
+    }
+
+    fn kill(&mut self, machine: u8) {
+        if let Some(mut child) = self.running.remove(&machine) {
+            let _ = child.kill();
+            let _ = child.wait();
+        }
+    }
+
+    /// Waits until the doctor's first finding for `check` has this level. Returns its message.
+    fn await_finding(&self, check: &str, level: &str) -> String {
+        wait::until_ok("a finding", TIMEOUT, || {
+            let result = self.monitor(1, "doctor");
+            let report: Value = serde_json::from_str(&result.stdout).map_err(|_| result.stderr.clone())?;
+            assert_eq!(result.code, i32::from(report["problems"] != 0), "{result:?}");
+            let finding = report["findings"].as_array().unwrap().iter().find(|it| it["check"] == check).unwrap();
+            if finding["level"] == level { Ok(finding["message"].to_string()) } else { Err(finding.to_string()) }
+        })
+    }
+
+    /// Returns the username that a worker's token signs in as, or `None` if the cluster refuses the token.
+    fn whoami(&self, cluster: &Value, token_file: &str) -> Option<String> {
+        let address = cluster["address"].as_str().unwrap();
+        let result = self.run(&format!("lectern-student --endpoint {address} --token-file {token_file} whoami --json"));
+        (result.code == 0).then_some(result.stdout)
+    }
+}
+
+impl Drop for Site {
+    fn drop(&mut self) {
+        for machine in self.running.keys().copied().collect::<Vec<_>>() {
+            self.kill(machine);
+        }
+    }
+}
+
+#[track_caller]
+fn assert_refused(result: &RunResult, message: &str) {
+    assert!(result.code != 0 && result.stderr.contains(message), "{result:?}");
+}
+
+#[test]
+fn interrupted_setup_resumes() {
+    let mut site = Site::new();
+    let setup = site.setup(1);
+    assert!(site.run(&format!("{setup} --dry-run")).ok().stderr.contains("etc/lectern/server.toml"));
+    assert!(!site.path(1, "").exists());
+
+    let steps = "folders admin-code genesis.json log ca.key ca.pem node.key node.pem monitor.key monitor.pem nodes \
+                 server.toml backup-passphrase repository backup.env printed";
+    let printed: Value = serde_json::from_str(&site.interrupt(&setup, steps)).unwrap();
+    let cluster = site.run(&setup).json();
+    assert_eq!(cluster, printed);
+    for secret in ["var/lib/lectern/tls/ca.key", "var/lib/lectern/tls/node.key", "etc/lectern/backup-passphrase"] {
+        assert_eq!(fs::metadata(site.path(1, secret)).unwrap().permissions().mode() & 0o077, 0, "{secret}");
+    }
+
+    // On a running node, the command makes the first backup. It doesn't show the code again.
+    site.start_node(1);
+    site.await_finding("backups", "problem");
+    site.interrupt(&setup, "backup");
+    let again = site.run(&setup).json();
+    assert!(again["admin_code"].is_null() && again["address"] == cluster["address"], "{again}");
+    assert!(site.await_finding("backups", "warning").contains("same disk"));
+
+    let admin = Person::new("lectern-instructor", &site.path(9, ""), cluster["address"].as_str().unwrap());
+    let input = format!("{}\ncorrect horse battery\n", cluster["admin_code"].as_str().unwrap());
+    admin.run_with_input(&["activate", "admin", "--code-stdin", "--password-stdin"], &input).ok();
+}
+
+#[test]
+fn setup_keeps_what_it_finds() {
+    let (mut site, _) = Site::with_cluster();
+    assert_refused(&site.run("lectern-server setup --host other.example.org --root 1"), "differs from --host");
+    assert_refused(&site.run(&site.setup(1).replace("--root 1", "--root 2")), "cannot listen");
+
+    // A new CA would lock everybody out.
+    site.kill(1);
+    fs::remove_dir_all(site.path(1, "var/lib/lectern/tls")).unwrap();
+    assert_refused(&site.run(&site.setup(1)), "but not the cluster's CA");
+
+    let by_hand = include_str!("../../data/ops/examples/server.toml");
+    fs::write(site.path(1, "etc/lectern/server.toml"), by_hand).unwrap();
+    assert_refused(&site.run(&site.setup(1)), "was not written by this command");
+    assert_eq!(site.read(1, "etc/lectern/server.toml"), by_hand);
+}
+
+#[test]
+fn restored_node_is_set_up() {
+    let (mut site, old) = Site::with_cluster();
+    site.run(&site.setup(1)).ok();
+    site.kill(1);
+    let passphrase = "1/etc/lectern/backup-passphrase";
+    site.run(&format!(
+        "lectern-server restore --from 1/var/backups/lectern --passphrase-file {passphrase} --data 2/var/lib/lectern \
+         --member 1={0}:7601,{0}:7600",
+        site.host(2)
+    ))
+    .ok();
+    let new = site.run(&site.setup(2)).json();
+    assert!(new["cluster_id"] != old["cluster_id"] && new["admin_code"].is_null(), "{new}");
+    site.start_node(2);
+    site.run(&site.join(3, &site.add(2, "node", 3))).ok();
+}
+
+#[test]
+fn interrupted_join_resumes() {
+    let (mut site, _) = Site::with_cluster();
+    let token = site.add(1, "node", 2);
+    let join = site.join(2, &token);
+    site.interrupt(&join, "folders incarnation admitted ca.key");
+    assert_refused(&site.run(&site.setup(2)), "has begun to join");
+    site.interrupt(&join, "ca.pem joined.json log node.key node.pem monitor.key monitor.pem nodes server.toml");
+    assert_eq!(site.run(&join).json()["node"], 2);
+    assert_ne!(site.read(2, "var/lib/lectern/tls/node.key"), site.read(1, "var/lib/lectern/tls/node.key"));
+    site.start_node(2);
+    assert_eq!(site.run(&join).json()["node"], 2);
+    assert_refused(&site.run(&site.join(3, &token)), "used up");
+}
+
+#[test]
+fn nodes_join_without_first_machine() {
+    let (mut site, _) = Site::with_cluster();
+    for machine in [2, 3] {
+        site.run(&site.join(machine, &site.add(1, "node", machine))).ok();
+        site.start_node(machine);
+    }
+    for node in [2, 3] {
+        site.monitor(1, &format!("members await {node} --as voter")).ok();
+    }
+    site.kill(1);
+    fs::remove_dir_all(site.path(1, "")).unwrap();
+    assert_eq!(site.run(&site.join(4, &site.add(2, "node", 4))).json()["node"], 4);
+    site.start_node(4);
+    site.monitor(4, "members await 4").ok();
+}
+
+#[test]
+fn join_checks_token() {
+    let (site, _) = Site::with_cluster();
+    let token = site.add(1, "node", 2);
+    let (secret, contacts) = token.split_once('@').unwrap();
+    let other_ca = format!("{}{}@{contacts}", &secret[..secret.len() - 64], "ab".repeat(32));
+    assert_refused(&site.run(&site.join(2, &other_ca)), "fingerprint");
+    assert_refused(&site.run(&site.join(2, &token[..100])), "not a join token");
+    assert_refused(&site.run(&format!("lectern-runner join {token} --root 2")), "is for a node");
+    assert_refused(&site.run(&site.join(2, &site.add(1, "runner", 2))), "is for a runner");
+
+    let expired = site.monitor(1, &format!("add node {} --expires 1ms", site.host(2))).json();
+    assert_refused(&site.run(&site.join(2, expired["token"].as_str().unwrap())), "has expired");
+    assert!(!site.path(2, "var/lib/lectern/tls").exists() && !site.path(2, "etc/lectern/server.toml").exists());
+    site.run(&site.join(2, &token)).ok();
+}
+
+#[test]
+fn interrupted_tutor_join_resumes() {
+    let (mut site, _) = Site::with_cluster();
+    let (token, host) = (site.add(1, "tutor", 2), site.host(2));
+    let join = format!("lectern-tutor join {token} --listen {host} --root 2");
+    site.interrupt(&join, "folders join-seed tutor.key admitted ca.pem tutor.pem tutor.toml token");
+    site.run(&join).ok();
+    assert_refused(&site.run(&format!("lectern-tutor join {token} --root 3")), "used up");
+    assert!(site.await_finding("tutors", "problem").contains("is not running"));
+
+    let path = "etc/lectern-tutor/tutor.toml";
+    fs::write(site.path(2, path), format!("{}[ollama]\nurl = 'http://{host}:11434'\n", site.read(2, path))).unwrap();
+    site.start(2, &format!("lectern-tutor run --config 2/{path}"));
+    site.await_finding("tutors", "ok");
+    site.kill(2);
+    assert!(site.await_finding("tutors", "problem").contains("can't be reached"));
+}
+
+#[test]
+fn interrupted_runner_join_resumes() {
+    let (site, cluster) = Site::with_cluster();
+    let join = |machine: u8, token: &str| format!("lectern-runner join {token} --root {machine}");
+    let token = site.add(1, "runner", 2);
+    site.interrupt(&join(2, &token), "folders join-seed admitted runner.toml token");
+    site.run(&join(2, &token)).ok();
+    let whoami = |machine: u8| site.whoami(&cluster, &format!("{machine}/etc/lectern-runner/token"));
+    assert!(whoami(2).unwrap().contains(&format!("runner-{}", site.host(2))));
+    assert_refused(&site.run(&join(3, &token)), "used up");
+
+    // A machine that joins under the same host name replaces the earlier one.
+    site.run(&join(3, &site.add(1, "runner", 2))).ok();
+    assert!(whoami(2).is_none() && whoami(3).is_some());
+}

@@ -1,0 +1,128 @@
+//! The `add` subcommand, which prints the command that a new machine joins with.
+
+use std::time::Duration;
+
+use clap::{Args, ValueEnum};
+use lectern_cli::cluster::Cluster;
+use lectern_cli::shared::revoked_note;
+use lectern_cli::{Error, Result, Session, output, text};
+use lectern_client::{ClusterAddress, Code, CreatedSecret};
+use lectern_proto::v1::{Worker, WorkerKind};
+use lectern_setup::{JoinTokenText, host_and_port};
+use serde_json::json;
+
+use crate::cli::parse_lifetime;
+use crate::{orders, tokens};
+
+/// The first feature level at which every node knows workers' tokens. An older leader would issue a node's token
+/// instead.
+const MIN_FEATURE_LEVEL: u32 = 10;
+/// The maximum number of nodes that a token names.
+const MAX_CONTACTS: usize = 3;
+
+/// The arguments of `add`.
+#[derive(Args, Debug)]
+pub struct AddArgs {
+    /// What the machine will be.
+    kind: Kind,
+    /// The machine's host name or IP address.
+    #[arg(value_parser = parse_host)]
+    host: String,
+    /// How long the token is valid, at most 30 days.
+    #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_lifetime)]
+    expires: Duration,
+    /// Print only the token.
+    #[arg(long)]
+    print_token_only: bool,
+}
+
+#[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    /// Holds a copy of all data, and the key of the certificate authority.
+    Node,
+    /// Answers students' questions.
+    Tutor,
+    /// Runs automatic tests.
+    Runner,
+}
+
+fn parse_host(text: &str) -> std::result::Result<String, String> {
+    let address = host_and_port(text, 1).parse::<ClusterAddress>();
+    if address.is_ok_and(|address| address.host == text) && !text.contains(['_', '%']) {
+        return Ok(text.to_ascii_lowercase());
+    }
+    Err("write a host name or an IP address, without a port, such as n2.example.org".into())
+}
+
+/// Creates a join token, and prints the command that uses it.
+pub async fn run(AddArgs { kind, host, expires, print_token_only }: AddArgs, session: &Session) -> Result<()> {
+    let cluster = Cluster::fetch(session.client()).await?;
+    check(&cluster, kind)?;
+    let (name, program, worker_kind) = match kind {
+        Kind::Node => ("node", "server", None),
+        Kind::Tutor => ("tutor", "tutor", Some(WorkerKind::Tutor)),
+        Kind::Runner => ("runner", "runner", Some(WorkerKind::Runner)),
+    };
+    let worker = worker_kind.map(|kind| Worker { kind: kind.into(), host: host.clone() });
+    let CreatedSecret { response, revoked } =
+        tokens::issue(format!("{name} {host}"), 1, expires, worker, session).await?;
+    let mut token = response.token.parse::<JoinTokenText>().map_err(|error| Error::usage(error.to_string()))?;
+    let reachable = cluster.nodes.values().filter(|node| node.reachable);
+    token.contacts = reachable.map(|node| node.status.client_address.clone()).take(MAX_CONTACTS).collect();
+    let token = token.to_string();
+    if print_token_only && !session.is_json() {
+        output::verbatim(&token);
+        return Ok(());
+    }
+
+    // Shells expand the brackets around an IPv6 address.
+    let quote = if token.contains('[') { "'" } else { "" };
+    let host_option = if kind == Kind::Node { format!(" --host {host}") } else { String::new() };
+    let command = format!("sudo lectern-{program} join {quote}{token}{quote}{host_option}");
+    let info = response.info.unwrap_or_default();
+    if session.is_json() {
+        let value = json!({"token": token, "command": command, "info": tokens::describe(&info), "revoked": revoked});
+        return session.show(value, String::new);
+    }
+    let until = text::time_to_the_second(info.expires_at_ms);
+    output::note(&format!(
+        "Install lectern-{program} on {host}, and run this there. It works once, until {until}.{}",
+        revoked_note(&revoked)
+    ));
+    output::verbatim(&command);
+    Ok(())
+}
+
+/// Refuses to create a token that the machine could not use.
+fn check(cluster: &Cluster, kind: Kind) -> Result<()> {
+    let leader = cluster.leader.and_then(|leader| cluster.nodes.get(&leader));
+    let leader = &leader.ok_or_else(|| orders::no_leader_error(cluster))?.status;
+    let refuse = |message: String, advice| {
+        Err(Error::refused(Code::FailedPrecondition, "MEMBERSHIP", message).with_advice(advice))
+    };
+    if cluster.feature_level < MIN_FEATURE_LEVEL {
+        let message =
+            format!("the cluster is at feature level {}, and `add` needs {MIN_FEATURE_LEVEL}", cluster.feature_level);
+        return refuse(message, "upgrade all nodes, or see \"Setting up by hand\" in server.md");
+    }
+    if kind != Kind::Runner && !leader.maintenance.is_some_and(|maintenance| maintenance.has_ca_key) {
+        let message = format!("node {}, the leader, has no CA key, so it can't give out certificates", leader.node_id);
+        return refuse(message, "see \"Certificates\" in operator.md, or \"Setting up by hand\" in server.md");
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn host_is_one_shell_word() {
+        for host in ["n2.example.org", "10.0.0.2", "2001:db8::2"] {
+            assert_eq!(parse_host(host).as_deref(), Ok(host));
+        }
+        for host in ["", "n2:7600", "a b", "n2;ls", "lectern://n2", "[::1]"] {
+            assert!(parse_host(host).is_err(), "{host}");
+        }
+    }
+}

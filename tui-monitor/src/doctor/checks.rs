@@ -1,0 +1,400 @@
+//! The doctor's checks. Each reports its warnings and problems, or else one line that says what it found.
+
+use std::collections::BTreeSet;
+
+use lectern_cli::text;
+use lectern_proto::v1::{MaintenanceStatus, MemberStanding, NodeStatus, WorkerKind, WorkerStatus};
+
+use super::{Facts, Finding, Level};
+
+const HOUR_MS: i64 = 60 * 60 * 1000;
+const DAY_MS: i64 = 24 * HOUR_MS;
+/// How long before its expiry a certificate or token is reported.
+const EXPIRY_WARNING_MS: i64 = 30 * DAY_MS;
+/// Replacing the CA takes planning, so its expiry is reported earlier.
+const CA_WARNING_MS: i64 = 180 * DAY_MS;
+/// The age at which a nightly backup has been missed.
+const MAX_BACKUP_AGE_MS: i64 = 26 * HOUR_MS;
+/// A node whose clock is further than this from the others' can't lead.
+const MAX_CLOCK_OFFSET_SECONDS: f64 = 1.0;
+/// A difference between cluster time and the leader's clock that waiting doesn't soon correct.
+const MAX_TIME_AHEAD_MS: i64 = 60_000;
+
+/// Runs all checks.
+pub(super) fn all(facts: &Facts) -> Vec<Finding> {
+    type Check = fn(&Facts, &mut Report) -> String;
+    let checks: [(&str, Check); 8] = [
+        ("nodes", nodes),
+        ("clocks", clocks),
+        ("certificates", certificates),
+        ("disks", disks),
+        ("backups", backups),
+        ("versions", versions),
+        ("runners", |facts, report| workers(facts, WorkerKind::Runner, report)),
+        ("tutors", |facts, report| workers(facts, WorkerKind::Tutor, report)),
+    ];
+    let mut report = Report { check: "", findings: Vec::new() };
+    for (name, check) in checks {
+        report.check = name;
+        let before = report.findings.len();
+        let summary = check(facts, &mut report);
+        if report.findings.len() == before {
+            report.add(Level::Ok, summary, "");
+        }
+    }
+    report.findings
+}
+
+struct Report {
+    /// The name of the running check.
+    check: &'static str,
+    findings: Vec<Finding>,
+}
+
+impl Report {
+    fn add(&mut self, level: Level, message: impl Into<String>, remedy: impl Into<String>) {
+        self.findings.push(Finding { check: self.check, level, message: message.into(), remedy: remedy.into() });
+    }
+
+    /// Reports `subject` if it has expired, or expires within `warning_ms`.
+    fn expiry(&mut self, subject: &str, left_ms: i64, warning_ms: i64, remedy: &str) {
+        if left_ms <= 0 {
+            self.add(Level::Problem, format!("{subject} has expired."), remedy);
+        } else if left_ms < warning_ms {
+            self.add(Level::Warning, format!("{subject} expires in {}.", days(left_ms)), remedy);
+        }
+    }
+}
+
+impl Facts {
+    /// Returns the statuses of the nodes that answered.
+    fn answers(&self) -> impl Iterator<Item = &NodeStatus> {
+        self.cluster.nodes.values().filter(|node| node.reachable).map(|node| &node.status)
+    }
+
+    /// Returns the certificates and backups of the nodes that report them.
+    fn maintenance(&self) -> impl Iterator<Item = (u64, MaintenanceStatus)> {
+        self.answers().filter_map(|node| Some((node.node_id, node.maintenance?)))
+    }
+}
+
+fn days(ms: i64) -> String {
+    text::count(ms / DAY_MS, "day", "days")
+}
+
+fn nodes(facts: &Facts, report: &mut Report) -> String {
+    let cluster = &facts.cluster;
+    let (voters, up) = cluster.voter_counts();
+    if cluster.leader.is_none() {
+        let remedy = if up * 2 > voters {
+            "An election takes a second, so check again. If it lasts, see the other findings."
+        } else {
+            "Start the other nodes. If they are gone for good, see `lectern-server recover --help`."
+        };
+        report.add(Level::Problem, format!("There is no leader; {up} of {voters} voters can be reached."), remedy);
+    }
+    for (number, node) in &cluster.nodes {
+        let NodeStatus { client_address, notice, .. } = &node.status;
+        if !node.reachable {
+            let is_joining = cluster.member_status(*number) == Some(MemberStanding::Joining);
+            let (level, state) = if is_joining {
+                (Level::Warning, "has not finished joining")
+            } else {
+                (Level::Problem, "does not answer")
+            };
+            let remedy = format!(
+                "Start it and open its ports; `journalctl -u lectern` shows errors. If it is gone for good: \
+                 `lectern-monitor remove {number}`."
+            );
+            report.add(level, format!("Node {number} ({client_address}) {state}."), remedy);
+        } else if !notice.is_empty() {
+            let remedy = format!("`journalctl -u lectern` on node {number} has the details.");
+            report.add(Level::Warning, format!("Node {number} reports: {notice}."), remedy);
+        }
+    }
+    for (number, address) in &cluster.outside {
+        report.add(Level::Warning, format!("Node {number} ({address}) runs, but is no member."), "Stop it.");
+    }
+    if cluster.nodes.len() == 2 && voters == 1 {
+        let remedy = "Add a third: `lectern-monitor add node HOST`.";
+        report.add(Level::Warning, "Two nodes can't replace each other: only one of them votes.", remedy);
+    }
+    let leader = cluster.leader.unwrap_or_default();
+    match cluster.nodes.len() {
+        1 => format!("Node {leader} is the only one."),
+        count => format!("{count} answer, node {leader} leads, and {} may fail.", cluster.failure_tolerance()),
+    }
+}
+
+fn clocks(facts: &Facts, report: &mut Report) -> String {
+    for node in facts.answers() {
+        let offset = node.clock_offset_seconds.unwrap_or_default().abs();
+        if offset > MAX_CLOCK_OFFSET_SECONDS {
+            let message = format!("The clock of node {} is {offset:.1} s away from the others.", node.node_id);
+            report.add(Level::Problem, message, "Run NTP there: `timedatectl set-ntp true`.");
+        }
+    }
+    match facts.cluster.time {
+        None => report.add(Level::Warning, "Cluster time is unknown without a leader.", "See the nodes' findings."),
+        Some(time) if time.unconfirmed => report.add(
+            Level::Problem,
+            "Cluster time is unconfirmed, so nothing opens and nothing is late.",
+            "Run NTP on every node: `timedatectl set-ntp true`. Without a time server, set `trust_clock = true` in \
+             server.toml, and restart.",
+        ),
+        Some(time) if time.ahead_ms > MAX_TIME_AHEAD_MS => report.add(
+            Level::Problem,
+            format!(
+                "Cluster time is {} ahead of the leader's clock.",
+                text::span(time.ahead_ms.unsigned_abs() / 1_000)
+            ),
+            "Check the nodes' clocks, then run `lectern-monitor correct-time`.",
+        ),
+        Some(_) => {}
+    }
+    "Cluster time is confirmed.".into()
+}
+
+fn certificates(facts: &Facts, report: &mut Report) -> String {
+    let has_any_key = facts.maintenance().any(|(_, it)| it.has_ca_key);
+    for (node, status) in facts.maintenance() {
+        let Some(expires_at_ms) = status.certificate_expires_at_ms else { continue };
+        let remedy = if status.has_ca_key {
+            format!("The node failed to renew it; `journalctl -u lectern` on node {node} says why.")
+        } else {
+            format!("Run `lectern-server certs node --node {node} --renew`, and copy both files to the node.")
+        };
+        report.expiry(
+            &format!("The certificate of node {node}"),
+            expires_at_ms - facts.now_ms,
+            EXPIRY_WARNING_MS,
+            &remedy,
+        );
+        if has_any_key && !status.has_ca_key {
+            let message = format!("Node {node} lacks the CA's key. No node or tutor can join while it leads.");
+            report.add(Level::Warning, message, "See \"Certificates\" in operator.md.");
+        }
+    }
+    if let Some(expires_at_ms) = facts.maintenance().filter_map(|(_, it)| it.ca_expires_at_ms).min() {
+        let remedy = "Replace it: see \"Setting up by hand\" in server.md.";
+        report.expiry("The certificate authority", expires_at_ms - facts.now_ms, CA_WARNING_MS, remedy);
+    }
+    match facts.maintenance().filter_map(|(_, it)| it.certificate_expires_at_ms).min() {
+        Some(at_ms) if has_any_key => format!("Valid for {}. The nodes renew them.", days(at_ms - facts.now_ms)),
+        Some(at_ms) => format!("Valid for {}.", days(at_ms - facts.now_ms)),
+        None if facts.maintenance().next().is_none() => not_reported(report),
+        None => "None: the cluster only listens on this machine.".into(),
+    }
+}
+
+fn not_reported(report: &mut Report) -> String {
+    report.add(Level::Warning, "Not checked: the nodes run an older release.", "Upgrade them.");
+    String::new()
+}
+
+fn disks(facts: &Facts, report: &mut Report) -> String {
+    let measured = || facts.answers().filter(|node| node.disk_total_bytes > 0);
+    for node in measured() {
+        let NodeStatus { node_id, disk_free_bytes: free, disk_reserve_bytes: reserve, disk_total_bytes: total, .. } =
+            *node;
+        let message = format!("Node {node_id} has {} of {} free", text::size(free), text::size(total));
+        let remedy = "Free some space, enlarge the disk, or delete old courses.";
+        if free < reserve {
+            report.add(Level::Problem, format!("{message}, too little for uploads."), remedy);
+        } else if free < reserve.saturating_mul(2).max(total / 10) {
+            report.add(Level::Warning, format!("{message}."), remedy);
+        }
+    }
+    let least = measured().map(|node| node.disk_free_bytes).min();
+    least.map_or_else(|| "Not measured yet.".into(), |free| format!("At least {} free.", text::size(free)))
+}
+
+fn backups(facts: &Facts, report: &mut Report) -> String {
+    let set_up = "On a node: `sudo lectern-server setup --host NAME --backup-to DIR`";
+    let made = facts.maintenance().filter_map(|(node, it)| Some((it.last_backup_at_ms?, node, it.backup_shares_disk)));
+    let Some((at_ms, node, shares_disk)) = made.max() else {
+        if facts.maintenance().next().is_none() {
+            return not_reported(report);
+        }
+        let remedy = format!("{set_up}. If backups are set up: `systemctl start lectern-backup`.");
+        report.add(Level::Problem, "No node that answers has a backup.", remedy);
+        return String::new();
+    };
+    let age_ms = (facts.now_ms - at_ms).max(0);
+    let summary = format!("The last one, of node {node}, is {} old.", text::span(age_ms.unsigned_abs() / 1_000));
+    if age_ms > MAX_BACKUP_AGE_MS {
+        let remedy = format!(
+            "On node {node}, read `journalctl -u lectern-backup`, and run `systemctl enable --now lectern-backup.timer`."
+        );
+        report.add(Level::Problem, summary.clone(), remedy);
+    }
+    if shares_disk {
+        let message = format!("They are on the same disk as the data of node {node}.");
+        report.add(Level::Warning, message, format!("{set_up}, with DIR on another disk."));
+    }
+    summary
+}
+
+fn versions(facts: &Facts, report: &mut Report) -> String {
+    let versions: BTreeSet<&str> = facts.answers().map(|node| node.version.as_str()).collect();
+    if versions.len() > 1 {
+        let list: Vec<_> = facts.answers().map(|node| format!("node {} runs {}", node.node_id, node.version)).collect();
+        let remedy = "Install the newest release on the others, and restart them one at a time.";
+        report.add(Level::Warning, format!("They differ: {}.", list.join(", ")), remedy);
+    }
+    format!("Release {}, feature level {}.", versions.first().unwrap_or(&"?"), facts.cluster.feature_level)
+}
+
+fn workers(facts: &Facts, kind: WorkerKind, report: &mut Report) -> String {
+    let list = match &facts.workers {
+        Ok(list) => list,
+        Err(why) => {
+            let remedy = "Run this with sudo on a node, once the other findings are solved.";
+            report.add(Level::Warning, format!("Not checked: {why}."), remedy);
+            return String::new();
+        }
+    };
+    let name = if kind == WorkerKind::Tutor { "tutor" } else { "runner" };
+    let add = format!("`lectern-monitor add {name} HOST`");
+    let accounts: Vec<&WorkerStatus> = list.workers.iter().filter(|worker| worker.kind() == kind).collect();
+    for WorkerStatus { username, token_expires_at_ms, running, address, pause_reason, .. } in accounts.iter().copied() {
+        let suspend = format!("If it is gone for good: `lectern-instructor account suspend {username}`.");
+        let left_ms = token_expires_at_ms.map_or(0, |at_ms| at_ms - facts.now_ms);
+        let renew = format!("Join again: {add}. {suspend}");
+        report.expiry(&format!("The token of {username}"), left_ms, EXPIRY_WARNING_MS, &renew);
+        let restart = format!("On its machine, see `systemctl status lectern-{name}`");
+        if !running && left_ms > 0 {
+            report.add(Level::Problem, format!("{username} is not running."), format!("{restart}. {suspend}"));
+        } else if let Some(why) = facts.unreachable_tutors.get(username) {
+            let message = format!("{username} can't be reached at {address}: {why}.");
+            report.add(Level::Problem, message, format!("{restart}, and open the port. For a new certificate: {add}."));
+        } else if !pause_reason.is_empty() {
+            let message = format!("{username} is paused: {}.", pause_reason.trim_end_matches('.'));
+            report.add(Level::Problem, message, "Run `sudo lectern-runner check` on its machine.");
+        }
+    }
+    if kind == WorkerKind::Runner && accounts.is_empty() && list.checks_waiting {
+        report.add(
+            Level::Problem,
+            "Submissions wait for their tests, but there is no runner.",
+            format!("Add one: {add}."),
+        );
+    }
+    match accounts.len() {
+        0 => format!("None. To add one: {add}."),
+        count => format!("{count} running."),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use lectern_cli::cluster::{Cluster, Member};
+    use lectern_proto::v1::{ClusterTime, ListWorkersResponse};
+
+    use super::*;
+
+    const NOW: i64 = 1_800_000_000_000;
+
+    /// Returns three nodes, a runner and a tutor, all in good order.
+    fn healthy() -> Facts {
+        let node = |node_id| {
+            let maintenance = Some(MaintenanceStatus {
+                certificate_expires_at_ms: Some(NOW + 300 * DAY_MS),
+                ca_expires_at_ms: Some(NOW + 3_000 * DAY_MS),
+                has_ca_key: true,
+                last_backup_at_ms: (node_id == 1).then_some(NOW - HOUR_MS),
+                backup_shares_disk: false,
+            });
+            let (disk_free_bytes, disk_total_bytes, disk_reserve_bytes) = (50 << 30, 100 << 30, 1 << 30);
+            let version = "0.3.0".into();
+            let status = NodeStatus {
+                node_id,
+                version,
+                disk_free_bytes,
+                disk_total_bytes,
+                disk_reserve_bytes,
+                maintenance,
+                ..NodeStatus::default()
+            };
+            (node_id, Member { status, reachable: true })
+        };
+        let worker = |kind: WorkerKind, username: &str| WorkerStatus {
+            kind: kind.into(),
+            username: username.into(),
+            token_expires_at_ms: Some(NOW + 300 * DAY_MS),
+            running: true,
+            ..WorkerStatus::default()
+        };
+        let time = Some(ClusterTime::default());
+        let workers = vec![worker(WorkerKind::Runner, "r"), worker(WorkerKind::Tutor, "t")];
+        Facts {
+            cluster: Cluster { leader: Some(1), nodes: (1..=3).map(node).collect(), time, ..Cluster::default() },
+            workers: Ok(ListWorkersResponse { workers, checks_waiting: true }),
+            unreachable_tutors: BTreeMap::new(),
+            now_ms: NOW,
+        }
+    }
+
+    fn node(facts: &mut Facts) -> &mut NodeStatus {
+        &mut facts.cluster.nodes.get_mut(&1).unwrap().status
+    }
+
+    fn maintenance(facts: &mut Facts) -> &mut MaintenanceStatus {
+        node(facts).maintenance.as_mut().unwrap()
+    }
+
+    fn accounts(facts: &mut Facts) -> &mut Vec<WorkerStatus> {
+        &mut facts.workers.as_mut().unwrap().workers
+    }
+
+    #[test]
+    fn healthy_cluster_passes_every_check() {
+        let findings = all(&healthy());
+        assert!(findings.len() == 8 && findings.iter().all(|finding| finding.level == Level::Ok), "{findings:?}");
+    }
+
+    #[test]
+    fn each_fault_has_one_finding() {
+        use Level::{Problem, Warning};
+        type Fault = fn(&mut Facts);
+        let faults: [(Fault, &str, Level, &str); 19] = [
+            (|it| it.cluster.nodes.get_mut(&3).unwrap().reachable = false, "nodes", Problem, "remove 3"),
+            (|it| it.cluster.leader = None, "nodes", Problem, "election"),
+            (|it| node(it).clock_offset_seconds = Some(-2.0), "clocks", Problem, "NTP"),
+            (|it| it.cluster.time.as_mut().unwrap().unconfirmed = true, "clocks", Problem, "trust_clock"),
+            (|it| it.cluster.time.as_mut().unwrap().ahead_ms = HOUR_MS, "clocks", Problem, "correct-time"),
+            (|it| maintenance(it).certificate_expires_at_ms = Some(NOW + DAY_MS), "certificates", Warning, "renew"),
+            (|it| maintenance(it).ca_expires_at_ms = Some(NOW), "certificates", Problem, "Replace"),
+            (|it| maintenance(it).has_ca_key = false, "certificates", Warning, "operator.md"),
+            (|it| node(it).disk_free_bytes = 5 << 30, "disks", Warning, "Free"),
+            (|it| node(it).disk_free_bytes = 5 << 20, "disks", Problem, "Free"),
+            (|it| maintenance(it).last_backup_at_ms = None, "backups", Problem, "--backup-to"),
+            (|it| maintenance(it).last_backup_at_ms = Some(NOW - 2 * DAY_MS), "backups", Problem, "timer"),
+            (|it| maintenance(it).backup_shares_disk = true, "backups", Warning, "another disk"),
+            (|it| node(it).version = "0.2.0".into(), "versions", Warning, "newest"),
+            (|it| accounts(it)[0].running = false, "runners", Problem, "systemctl"),
+            (|it| accounts(it)[0].pause_reason = "no sandbox".into(), "runners", Problem, "lectern-runner check"),
+            (|it| drop(accounts(it).remove(0)), "runners", Problem, "add runner"),
+            (|it| accounts(it)[1].token_expires_at_ms = Some(NOW + DAY_MS), "tutors", Warning, "add tutor"),
+            (|it| drop(it.unreachable_tutors.insert("t".into(), "refused".into())), "tutors", Problem, "port"),
+        ];
+        for (fault, check, level, remedy) in faults {
+            let mut facts = healthy();
+            fault(&mut facts);
+            let found: Vec<_> = all(&facts).into_iter().filter(|finding| finding.level != Level::Ok).collect();
+            let [finding] = &found[..] else { panic!("{check}, {remedy}: {found:?}") };
+            assert!((finding.check, finding.level) == (check, level) && finding.remedy.contains(remedy), "{finding:?}");
+            assert!(finding.text().lines().all(|line| line.chars().count() <= 80), "{}", finding.text());
+        }
+    }
+
+    #[test]
+    fn unknown_facts_are_not_ok() {
+        let mut facts = Facts { workers: Err("only operators can see them".into()), ..healthy() };
+        facts.cluster.nodes.values_mut().for_each(|node| node.status.maintenance = None);
+        let unchecked = all(&facts).into_iter().filter(|finding| finding.message.starts_with("Not checked"));
+        assert_eq!(unchecked.map(|it| it.check).collect::<Vec<_>>(), ["certificates", "backups", "runners", "tutors"]);
+    }
+}

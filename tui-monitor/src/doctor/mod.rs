@@ -1,0 +1,124 @@
+//! The `doctor` subcommand, which checks a cluster and names a remedy for each finding.
+//!
+//! This file gathers the facts and prints the report. `checks` judges the facts, without I/O.
+
+mod checks;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use lectern_cli::cluster::Cluster;
+use lectern_cli::{Error, Result, Session, text};
+use lectern_client::{ClusterAddress, Code, Trust};
+use lectern_proto::v1::{ListWorkersRequest, ListWorkersResponse, WorkerKind, WorkerStatus};
+use lectern_tls::{Connector, ProgramTls};
+use serde_json::{Value, json};
+
+/// How long a tutor may take to accept a connection.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
+/// The width that the report is wrapped to, and the indent of its texts.
+const WIDTH: usize = 80;
+const INDENT: usize = 22;
+
+/// What the doctor knows about a cluster.
+struct Facts {
+    cluster: Cluster,
+    /// The tutors and runners, or the reason why they are unknown.
+    workers: std::result::Result<ListWorkersResponse, String>,
+    /// Why connecting to a tutor failed, by username.
+    unreachable_tutors: BTreeMap<String, String>,
+    now_ms: i64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Level {
+    Ok,
+    /// Needs attention, but nothing is failing yet.
+    Warning,
+    /// Something fails now, or data is at risk.
+    Problem,
+}
+
+impl Level {
+    fn name(self) -> &'static str {
+        match self {
+            Self::Ok => "ok",
+            Self::Warning => "warning",
+            Self::Problem => "problem",
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+struct Finding {
+    check: &'static str,
+    level: Level,
+    message: String,
+    /// Empty if the level is `Ok`.
+    remedy: String,
+}
+
+/// Checks the cluster and prints the findings. Fails if any of them is a problem.
+pub async fn run(session: &Session) -> Result<()> {
+    let cluster = Cluster::fetch(session.client()).await.map_err(|error| {
+        let advice = "on a node, `systemctl status lectern` shows whether it runs, and `journalctl -u lectern` why not";
+        if error.reason() == lectern_client::UNREACHABLE { error.with_advice(advice) } else { error }
+    })?;
+    let workers = match cluster.leader {
+        None => Err("the cluster has no leader".into()),
+        Some(_) => session.client().call(ListWorkersRequest {}).await.map_err(|error| match error.reason() {
+            "NOT_AN_OPERATOR" => "only operators can see them".to_owned(),
+            _ if cluster.feature_level < 10 => "the nodes run an older release".to_owned(),
+            _ => error.to_string(),
+        }),
+    };
+    let mut unreachable_tutors = BTreeMap::new();
+    for tutor in workers.iter().flat_map(|list| &list.workers).filter(|it| it.kind() == WorkerKind::Tutor && it.running)
+    {
+        if let Err(problem) = probe(tutor, &session.client().trust()).await {
+            unreachable_tutors.insert(tutor.username.clone(), problem);
+        }
+    }
+
+    let findings = checks::all(&Facts { cluster, workers, unreachable_tutors, now_ms: text::now_ms() });
+    let count = |level| findings.iter().filter(|finding| finding.level == level).count();
+    let (problems, warnings) = (count(Level::Problem), count(Level::Warning));
+    let rows: Vec<Value> = findings.iter().map(Finding::json).collect();
+    session.show(json!({"problems": problems, "warnings": warnings, "findings": rows}), || {
+        findings.iter().map(Finding::text).collect::<Vec<_>>().join("\n")
+    })?;
+    if problems == 0 {
+        return Ok(());
+    }
+    let message = format!("the cluster has {}", text::count(problems, "problem", "problems"));
+    Err(Error::refused(Code::FailedPrecondition, "UNHEALTHY", message)
+        .with_advice("follow the remedies, then check again"))
+}
+
+/// Connects to a tutor as a student's program would, which also verifies its certificate.
+async fn probe(tutor: &WorkerStatus, trust: &Trust) -> std::result::Result<(), String> {
+    let address = tutor.address.parse::<ClusterAddress>().map_err(|error| error.to_string())?;
+    let connector = match ProgramTls::for_tutors(trust).filter(|_| tutor.secure) {
+        Some(tls) => Connector::tls(move || tls.config()),
+        None => Connector::plaintext(),
+    };
+    match tokio::time::timeout(PROBE_TIMEOUT, connector.connect(&address.host, address.port)).await {
+        Ok(connected) => connected.map(drop).map_err(|error| error.to_string()),
+        Err(_) => Err("it timed out".into()),
+    }
+}
+
+impl Finding {
+    fn json(&self) -> Value {
+        let remedy = Some(&self.remedy).filter(|remedy| !remedy.is_empty());
+        json!({"check": self.check, "level": self.level.name(), "message": self.message, "remedy": remedy})
+    }
+
+    fn text(&self) -> String {
+        let remedy = Some(format!("Remedy: {}", self.remedy)).filter(|_| !self.remedy.is_empty());
+        let wrap = |part: &String| text::wrapped(&text::clean(part), Some(WIDTH - INDENT));
+        let body = [&self.message].into_iter().chain(&remedy).map(wrap).collect::<Vec<_>>().join("\n");
+        let body = body.replace('\n', &format!("\n{:INDENT$}", ""));
+        format!("{:8}{:14}{body}", self.level.name(), self.check)
+    }
+}

@@ -1,0 +1,40 @@
+//! Makes the monitor an operator on a node's machine, with the files that the node keeps for it.
+
+use std::path::Path;
+
+use lectern_cli::{Error, Result};
+use lectern_setup::local_operator::{CERTIFICATE, DATA_DIR, FOLDER, KEY, NODES};
+
+use crate::cli::Cli;
+
+/// Fills in the addresses, the CA and the certificate of the node in `--node-dir`, unless the user gave them.
+///
+/// Without `--node-dir`, uses the default directory if it is readable and the user named no cluster or credentials.
+pub fn apply(cli: &mut Cli) -> Result<()> {
+    let is_set = |name: &str| std::env::var_os(name).is_some_and(|value| !value.is_empty());
+    let (global, operator) = (&mut cli.global, &mut cli.operator);
+    let has_endpoints = !global.endpoints.is_empty() || is_set("LECTERN_ENDPOINTS");
+    let has_ca = global.ca.is_some() || is_set("LECTERN_CA");
+    let has_profile = global.profile.is_some() || is_set("LECTERN_PROFILE");
+    let has_credentials = operator.cert.is_some() || operator.operator_key.is_some();
+    let is_chosen = operator.node_dir.is_some();
+    if !is_chosen && (has_endpoints || has_ca || has_profile || has_credentials) {
+        return Ok(());
+    }
+    let folder = operator.node_dir.as_deref().unwrap_or(Path::new(DATA_DIR)).join(FOLDER);
+    let nodes = match std::fs::read_to_string(folder.join(NODES)) {
+        Ok(nodes) => nodes,
+        Err(error) if is_chosen => return Err(Error::io(folder.join(NODES), error)),
+        Err(_) => return Ok(()),
+    };
+    if !has_endpoints {
+        global.endpoints = nodes.lines().map(str::to_owned).collect();
+    }
+    if !has_ca {
+        global.ca = Some(folder.join("ca.pem"));
+    }
+    if !has_credentials {
+        (operator.cert, operator.key) = (Some(folder.join(CERTIFICATE)), Some(folder.join(KEY)));
+    }
+    Ok(())
+}
