@@ -116,6 +116,7 @@ impl Assignment {
             tutor_ceiling: short_enum_name(ceiling.as_str_name(), TUTOR_CEILING_PREFIX),
             topics: settings.topics,
             anonymous_grading: settings.anonymous_grading,
+            points_for_submitting: settings.points_for_submitting,
             regrades_until: settings.regrades_until_ms,
             team_set: Some(assignment.team_set.clone()).filter(|name| !name.is_empty()),
         }
@@ -145,6 +146,7 @@ impl Assignment {
             retake: None,
             anonymous_grading: self.anonymous_grading,
             regrades_until_ms: self.regrades_until,
+            points_for_submitting: self.points_for_submitting,
         })
     }
 

@@ -217,6 +217,9 @@ kind! {
         /// Whether students' names are hidden from graders until grades are posted.
         #[serde(default, skip_serializing_if = "is_default")]
         anonymous_grading: bool,
+        /// Whether submitting earns all points.
+        #[serde(default, skip_serializing_if = "is_default")]
+        points_for_submitting: bool,
         /// The deadline for regrade requests. `None` means until the course ends.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         regrades_until: Option<i64>,

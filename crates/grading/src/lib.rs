@@ -35,6 +35,7 @@ pub mod contract;
 pub mod course;
 pub mod curve;
 pub mod decimal;
+pub mod derive;
 pub mod drops;
 pub mod late;
 pub mod late_rule;

@@ -13,12 +13,12 @@ use crate::access::gate;
 use crate::handlers;
 use crate::requests::checks;
 use crate::rules::recorded_texts::Encoded;
-use crate::rules::{idempotency, mail};
+use crate::rules::{idempotency, mail, settle};
 use crate::store::ids::IdSource;
 use crate::store::overlay::Overlay;
 use crate::store::refusal::{Failure, Refusal, Result};
 use crate::store::words::because;
-use crate::store::{Store, StoreError, levels, lookup};
+use crate::store::{Store, StoreError, consent, levels, lookup};
 
 /// The result of applying a command.
 #[derive(Clone, Debug, PartialEq)]
@@ -136,9 +136,11 @@ fn run(context: &Context, command: &Command, body: &Body, store: &mut Overlay<'_
         chunk_is_checked: command.chunk_is_checked,
         gate: command.gate.clone(),
         unknown_fields: command.unknown_fields.clone(),
+        recalculations: Vec::new(),
         store: &mut *store,
     };
     let handled = handle(&mut tx, body).and_then(|response| {
+        settle::batches::start(&mut tx, consent::allows_lowering(body))?;
         mail::mark(&mut tx)?;
         Ok(response)
     });

@@ -109,7 +109,8 @@ impl Class {
         let set = v1::CreateTeamSetRequest { course: course.clone(), name: team_set.clone(), ..Default::default() };
         self.world.run::<v1::CreateTeamSetResponse>("ines", Body::CreateTeamSet(set)).unwrap();
         let members = vec!["ada".into(), "bob".into()];
-        let team = v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None };
+        let team =
+            v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None, lower: false };
         self.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
     }
 

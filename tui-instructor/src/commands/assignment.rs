@@ -102,6 +102,7 @@ async fn update(
         attachments_upload_id,
         reason,
         revision: current.revision,
+        lower: false,
     };
     let changed = session.call(request).await?.assignment.unwrap_or_default();
     let due = changed.settings.as_ref().and_then(|settings| settings.due_at_ms);

@@ -66,6 +66,7 @@ async fn update(args: UpdateCourseArgs, session: &Session) -> Result<()> {
         base_revision: args.base,
         sis_course_id: args.sis_id,
         with_work: false,
+        lower: false,
     };
     let changed = session.call(request).await?.course.unwrap_or_default();
     session.show(json::course(&changed), || course::describe(&changed))

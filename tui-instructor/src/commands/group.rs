@@ -148,6 +148,7 @@ async fn update(group: &AssignmentRef, args: &GroupArgs, reason: String, session
         settings: Some(apply_args(args, current.settings.unwrap_or_default())),
         revision: current.revision,
         reason,
+        lower: false,
     };
     let changed = session.call(request).await?.group.unwrap_or_default();
     show(group, &changed, session)?;

@@ -162,6 +162,7 @@ pub async fn put(
         settings: Some(settings),
         base_revision: current.map_or(0, |current| current.revision),
         reason,
+        lower: false,
     };
     Ok(session.call(request).await?.r#override.unwrap_or_default())
 }

@@ -23,6 +23,7 @@ pub async fn run(command: PolicyCommand, session: &Session) -> Result<()> {
                 policy: Some(changed),
                 revision: current.revision,
                 reason: reason.reason,
+                lower: false,
             };
             let set = session.call(request).await?;
             show(&set.policy.unwrap_or_default(), &current.groups, session)

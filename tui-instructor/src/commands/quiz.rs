@@ -308,6 +308,7 @@ async fn regrade(quiz: &AssignmentRef, item: u32, args: &RegradeArgs, reason: St
         assignment: quiz.assignment.clone(),
         regrade: Some(regrade),
         reason,
+        lower: false,
     };
     let response = session.call(request).await?;
     session.show(json!({ "changed": response.changed, "more": response.more }), || {

@@ -25,7 +25,14 @@ async fn decide(request: &NumberedArg, grant: bool, score: Option<i64>, body: St
     let (course, number) = (request.course.clone(), request.number);
     let get = v1::GetThreadRequest { course: course.clone(), number, ..Default::default() };
     let current = session.call(get).await?.thread.and_then(|thread| thread.regrade).unwrap_or_default();
-    let request =
-        v1::DecideRegradeRequest { course, number, grant, body, score, grade_revision: current.grade_revision };
+    let request = v1::DecideRegradeRequest {
+        course,
+        number,
+        grant,
+        body,
+        score,
+        grade_revision: current.grade_revision,
+        entered_score: None,
+    };
     regrade::show(&session.call(request).await?.thread.unwrap_or_default(), regrade::INSTRUCTORS, session)
 }

@@ -68,6 +68,7 @@ async fn set(
         criteria,
         base_revision,
         reason,
+        lower: false,
     };
     let before = lectern_cli::assignment::get(assignment, session).await?.settings.unwrap_or_default().points_possible;
     let set = session.call(request).await?;

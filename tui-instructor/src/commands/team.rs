@@ -30,6 +30,7 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
                 team,
                 members,
                 base_revision: None,
+                lower: false,
             };
             let set = session.call(request).await?.team.unwrap_or_default();
             team::show(&set, session)?;

@@ -75,6 +75,7 @@ pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
             attachments_upload_id: None,
             reason: form.text("reason"),
             revision: assignment.revision,
+            lower: false,
         };
         Ok(match (starter(form)?, form.paths("attachments")) {
             (None, files) if files.is_empty() => Change::UpdateAssignment(request),
@@ -106,6 +107,7 @@ pub fn publish(assignment: &v1::Assignment, published: bool) -> Change {
         attachments_upload_id: None,
         reason: String::new(),
         revision: assignment.revision,
+        lower: false,
     })
 }
 

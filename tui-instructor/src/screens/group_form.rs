@@ -47,6 +47,7 @@ pub fn edit(course: &str, group: &v1::AssignmentGroup, assignments: &[v1::Assign
             settings: Some(parse_settings(form, before.settings.clone().unwrap_or_default())?),
             revision: before.revision,
             reason: form.text("reason"),
+            lower: false,
         };
         Ok(Change::UpdateAssignmentGroup(request).into())
     })
@@ -108,6 +109,7 @@ pub fn policy(course: &str, response: &v1::GetGradingPolicyResponse) -> FormScre
             policy: Some(changed),
             revision,
             reason: form.text("reason"),
+            lower: false,
         };
         Ok(Change::UpdateGradingPolicy(request).into())
     })

@@ -196,6 +196,7 @@ fn clear_request(hw: &AssignmentRef, extension: &v1::Override) -> v1::SetOverrid
         settings: Some(v1::OverrideSettings::default()),
         base_revision: extension.revision,
         reason: String::new(),
+        lower: false,
     }
 }
 

@@ -209,6 +209,7 @@ fn change_form(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
             more_sections,
             only_sections: Some(section_limit(form)).filter(|limit| limit.sections != before.only_sections),
             extra_time_percent: None,
+            lower: false,
         };
         Ok(Change::UpdateEnrollment(request).into())
     })

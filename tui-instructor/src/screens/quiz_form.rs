@@ -167,6 +167,7 @@ pub fn regrade(hw: &AssignmentRef, item: &v1::ItemStatistics) -> FormScreen {
             assignment: hw.assignment.clone(),
             regrade: Some(regrade),
             reason: form.text("reason"),
+            lower: false,
         };
         Ok(Change::RegradeItem(request).into())
     })

@@ -172,7 +172,15 @@ fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> For
             None
         };
         let (course, body) = (course.clone(), form.text("body"));
-        let request = v1::DecideRegradeRequest { course, number, grant, body, score, grade_revision: revision };
+        let request = v1::DecideRegradeRequest {
+            course,
+            number,
+            grant,
+            body,
+            score,
+            grade_revision: revision,
+            entered_score: None,
+        };
         Ok(FormAction::from(Change::DecideRegrade(request)))
     })
     .on_conflict(Read::Regrades(thread.course_slug.clone()), move |message, _, _| {

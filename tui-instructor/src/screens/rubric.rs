@@ -60,6 +60,7 @@ impl RubricScreen {
             criteria,
             base_revision,
             reason: String::new(),
+            lower: false,
         })
     }
 

@@ -233,6 +233,7 @@ impl Teams {
             team: team.name.clone(),
             members,
             base_revision: Some(team.revision),
+            lower: false,
         })
     }
 

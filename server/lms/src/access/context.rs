@@ -1,6 +1,6 @@
 //! The context that command handlers (`Tx`) and queries (`View`) run in.
 
-use lectern_proto::internal::v1::{GateConnection, ImportedRow};
+use lectern_proto::internal::v1::{GateConnection, ImportedRow, ScheduledRecalculation};
 use lectern_proto::v1::EventKind;
 use prost::Message;
 
@@ -91,6 +91,8 @@ pub struct Tx<'o, 'b> {
     pub gate: Option<GateConnection>,
     /// The request fields that the sending client doesn't know about. See `rules/unknown_fields.rs`.
     pub unknown_fields: Vec<String>,
+    /// The recalculations that start when the command ends. See `rules/settle/batches.rs`.
+    pub recalculations: Vec<ScheduledRecalculation>,
     /// The tables with the changes made so far. Use [`Tx::put`] and [`Tx::delete`] to change them.
     pub store: &'o mut Overlay<'b>,
 }

@@ -84,6 +84,8 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Kept, Kept, Unneeded, &[AssignmentCounts, AssignmentGroups, GradingPolicies, Rubrics, TeamAssignments]),
     (Kept, Kept, Unneeded, &[Items, ItemVersions, ItemBeliefs, PracticeItems, Quizzes, Checkers, CheckerVersions]),
     (Kept, Kept, Unneeded, &[JoinCodes, JoinCodesByHash, Terms, TermsByName]),
+    // A recalculation deletes its own row.
+    (Kept, Kept, Unneeded, &[Recalculations]),
     // The installation.
     (Kept, Kept, Unneeded, &[Cluster, Outages, ReceiptKeys, Tutors, OutcomeRounds, CheckRunners, Retention]),
     (Kept, Kept, Unneeded, &[Mailing, Gates, DiskPurge]),
@@ -167,7 +169,8 @@ fn class_with_late_team(level: u32) -> Class {
     save_draft(&mut class, "ada", "lab", "draft-of-ada-alone");
     class.submit("ada", "lab", "words-of-ada-alone", "").unwrap();
     let (course, team_set, members) = (COURSE.into(), "labs".into(), vec!["ada".into(), "bob".into()]);
-    let team = v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None };
+    let team =
+        v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None, lower: false };
     class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
     save_draft(&mut class, "ada", "lab", "draft-of-the-team");
     class.submit("ada", "lab", "words-of-the-team", "").unwrap();
@@ -235,7 +238,8 @@ fn erasure_deletes_attempts_made_before_joining_team() {
 fn erasure_deletes_draft_of_solo_team() {
     let mut class = class_with_late_team(levels::NEWEST);
     let (course, team_set, members) = (COURSE.into(), "labs".into(), vec!["ada".into()]);
-    let team = v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None };
+    let team =
+        v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None, lower: false };
     class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
     erase(&mut class, "ada", true);
     class.advance(0);
@@ -455,7 +459,8 @@ fn erasure_keeps_draft_of_former_teammate() {
     let mut class = class_with_late_team(levels::NEWEST);
     save_draft(&mut class, "bob", "lab", "draft-of-bob");
     let (course, team_set, members) = (COURSE.into(), "labs".into(), vec!["ada".into()]);
-    let team = v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None };
+    let team =
+        v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None, lower: false };
     class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
     erase(&mut class, "ada", true);
     class.advance(0);

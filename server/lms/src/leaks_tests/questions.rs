@@ -9,8 +9,9 @@ use crate::leaks_tests::scene::Scene;
 use crate::requests::{
     accesses, accounts, announcements, assignments, attempts, audit, auth, bulk, calendar, checks, codes, comments,
     courses, drafts, enrollments, extensions, feedback, files, gates, gradebook, graders, grades, grading_policy, home,
-    join_codes, links, mail, materials, notifications, outages, overrides, own_records, quizzes, receipts, registrar,
-    regrades, retention, rubrics, search, sections, ssh_keys, statistics, teams, terms, threads, tutors, uploads,
+    join_codes, links, mail, materials, notifications, outages, overrides, own_records, quizzes, recalculation,
+    receipts, registrar, regrades, retention, rubrics, search, sections, ssh_keys, statistics, teams, terms, threads,
+    tutors, uploads,
 };
 use crate::store::refusal;
 
@@ -92,6 +93,12 @@ impl Scene {
         ask!(materials::list_materials, ListMaterialsRequest { course: course() });
         ask!(gradebook::get_gradebook, GetGradebookRequest { course: course() });
         ask!(grades::list_my_grades, ListMyGradesRequest { course: course() });
+        for user in ["", "ada", "bob"].map(str::to_owned) {
+            ask!(recalculation::explain_scores, ExplainScoresRequest { course: course(), user: user });
+        }
+        let recalculate = v1::RecalculateGradesRequest { course: course(), lower: true, ..Default::default() };
+        let changes = vec![v1::RuleChange { request: Some(v1::rule_change::Request::RecalculateGrades(recalculate)) }];
+        ask!(recalculation::preview_rule_changes, PreviewRuleChangesRequest { course: course(), changes: changes });
         ask!(grading_policy::get_grading_policy, GetGradingPolicyRequest { course: course() });
         ask!(statistics::get_statistics, GetStatisticsRequest { course: course() });
         ask!(comments::list_comments, ListCommentsRequest { course: course() });
@@ -192,6 +199,8 @@ impl Scene {
             ask!(attempts::get_submission, GetSubmissionRequest, |it: v1::GetSubmissionResponse| it.encode_to_vec());
             ask!(attempts::list_attempts, ListAttemptsRequest, |it: v1::ListAttemptsResponse| it.encode_to_vec());
             ask!(quizzes::get_quiz_attempt, GetQuizAttemptRequest, |it: v1::GetQuizAttemptResponse| it.encode_to_vec());
+            ask!(recalculation::explain_scores, ExplainScoresRequest, |it: v1::ExplainScoresResponse| it
+                .encode_to_vec());
             ask!(rubrics::get_marking, GetMarkingRequest, |it: v1::GetMarkingResponse| it.encode_to_vec());
             ask!(checks::get_check, GetCheckRequest, |it: v1::GetCheckResponse| it.encode_to_vec());
             ask!(receipts::get_receipt, GetReceiptRequest, |it: receipts::ReceiptData| it.submission.encode_to_vec());

@@ -397,6 +397,7 @@ fn redacts_former_teammates_from_file_names() {
         team: "Alpha".into(),
         members: vec!["ada".into()],
         base_revision: None,
+        lower: false,
     };
     class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(alone)).unwrap();
     let rows = list_submissions(&class, "tom");

@@ -22,7 +22,7 @@ use crate::records::quizzes::{quiz, results};
 use crate::records::{grade, lateness, submission};
 use crate::store::keys::{key2, key3};
 use crate::store::refusal::Result;
-use crate::store::words::trail;
+use crate::store::words::{self, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 /// A summary of a student's attempts at an assignment.
@@ -151,6 +151,13 @@ pub(crate) fn describe(counted: &Counted) -> Words {
         CountsBecause::Latest | CountsBecause::Unspecified => trail::latest_counts,
     };
     counts(&counted.attempt)
+}
+
+/// Describes the counted attempt for the audit trail, such as `attempt 2 counts: the latest; late by 30 hours, 2 late
+/// days`.
+pub(crate) fn describe_lateness(effective: &EffectiveAttempt) -> Words {
+    let lateness = effective.submission.as_ref().map(lateness::describe).unwrap_or_default();
+    words::joined("; ", vec![describe(&effective.counted), lateness])
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 
 use crate::access::sections;
 use crate::records::quizzes::quiz;
-use crate::records::team_dates;
+use crate::records::{dates, team_dates};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
@@ -73,16 +73,74 @@ pub(crate) fn inherited(
     user_id: &str,
 ) -> StoreResult<OverrideSettings> {
     let enrollment = store.record(tables::Enrollments, &key2(&assignment.course_id, user_id))?;
-    let mut sections = Vec::new();
-    for id in enrollment.iter().flat_map(sections::ids) {
-        sections.push(read_settings(store, assignment, id)?);
+    let Some(enrollment) = enrollment else { return Ok(OverrideSettings::default()) };
+    let mut current = of_sections(store, assignment, sections::ids(&enrollment))?;
+    // Changing section never makes open work overdue. In that case, the former section's deadlines stay.
+    for former in enrollment.former_sections.iter().rev() {
+        let theirs = of_sections(store, assignment, former.section_ids.iter())?;
+        let is_overdue = |it: &OverrideSettings| {
+            dates::configured_due_and_lock(assignment, it).0.is_some_and(|due| due < former.until_ms)
+        };
+        if is_overdue(&current) && !is_overdue(&theirs) {
+            current = OverrideSettings { due: theirs.due, lock: theirs.lock, ..current };
+        }
     }
-    Ok(merge_sections(sections))
+    Ok(current)
+}
+
+fn of_sections<'a>(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    ids: impl Iterator<Item = &'a String>,
+) -> StoreResult<OverrideSettings> {
+    Ok(merge_sections(ids.map(|id| read_settings(store, assignment, id)).collect::<StoreResult<Vec<_>>>()?))
+}
+
+/// Returns whether the due date and the closing date in `settings` are later than the class's. A date that hasn't
+/// changed since `before` keeps its answer.
+pub(crate) fn gives_more_time(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    before: Option<&OverrideRecord>,
+    settings: &OverrideSettings,
+) -> StoreResult<[bool; 2]> {
+    if store.feature_level()? < levels::DERIVED_GRADES {
+        return Ok([false; 2]);
+    }
+    let (due, lock) = class_dates(assignment);
+    let old = before.and_then(|before| before.settings).unwrap_or_default();
+    let due_was_later = before.is_some_and(|before| before.due_is_later) && old.due == settings.due;
+    let lock_was_later = before.is_some_and(|before| before.lock_is_later) && old.lock == settings.lock;
+    let is_later = |own: Option<OverriddenDate>, class| own.is_some_and(|own| deadline_ms(own) > deadline_ms(class));
+    Ok([due_was_later || is_later(settings.due, due), lock_was_later || is_later(settings.lock, lock)])
+}
+
+/// Returns an extension's settings. An extension that gave more time never leaves less than the class has.
+fn applied(assignment: &AssignmentRecord, record: &OverrideRecord) -> OverrideSettings {
+    let (settings, (due, lock)) = (record.settings.unwrap_or_default(), class_dates(assignment));
+    let later = |own: Option<OverriddenDate>, is_later: bool, class| {
+        own.map(|own| if is_later && deadline_ms(class) > deadline_ms(own) { class } else { own })
+    };
+    OverrideSettings {
+        due: later(settings.due, record.due_is_later, due),
+        lock: later(settings.lock, record.lock_is_later, lock),
+        ..settings
+    }
+}
+
+/// Returns the class's due date and closing date.
+fn class_dates(assignment: &AssignmentRecord) -> (OverriddenDate, OverriddenDate) {
+    let (due, lock) = assignment.settings.as_ref().map_or((None, None), |it| (it.due_at_ms, it.lock_at_ms));
+    (OverriddenDate { at_ms: due }, OverriddenDate { at_ms: lock })
+}
+
+fn deadline_ms(date: OverriddenDate) -> i64 {
+    date.at_ms.unwrap_or(i64::MAX)
 }
 
 fn read_settings(store: &dyn Store, assignment: &AssignmentRecord, id: &str) -> StoreResult<OverrideSettings> {
     let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
-    Ok(record.and_then(|record| record.settings).unwrap_or_default())
+    Ok(record.map(|record| applied(assignment, &record)).unwrap_or_default())
 }
 
 /// Returns the last time that the dates changed in a student's extension or in their sections' extensions.
@@ -121,8 +179,9 @@ pub(crate) fn of_assignment(
     if assignment.overrides > 0 {
         let (prefix, limit) = (key1(&assignment.assignment_id), assignment.overrides as usize);
         paging::each(store, tables::Overrides, &prefix, limit, |record| {
+            let settings = applied(assignment, &record);
             let id = if record.user_id.is_empty() { record.section_id } else { record.user_id };
-            overrides.insert(id, record.settings.unwrap_or_default());
+            overrides.insert(id, settings);
             Ok(())
         })?;
     }

@@ -78,6 +78,7 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
         by_checker: is_by_checker(record),
         late_waived: record.late_waived,
         own: record.own,
+        frozen: record.frozen.is_some(),
         feedback_files: file::file_refs(store, &record.feedback_file_ids)?,
         ..marking::of_grade(store, assignment, record)?
     })
@@ -99,6 +100,16 @@ pub(crate) fn is_by_checker(record: &GradeRecord) -> bool {
 /// Returns whether a grade was set without a person's involvement. A checker result may replace such a grade.
 pub(crate) fn is_machine_graded(record: &GradeRecord) -> bool {
     record.automatic || is_by_checker(record)
+}
+
+/// Returns whether a person typed the score as a number, so that it doesn't follow the assignment's points.
+pub(crate) fn is_typed(record: &GradeRecord) -> bool {
+    !is_machine_graded(record) && !record.by_rubric
+}
+
+/// Returns whether a grade follows the current rules. A frozen grade doesn't, nor does one from below feature level 10.
+pub(crate) fn follows_rules(record: &GradeRecord) -> bool {
+    record.points_possible.is_some() && record.frozen.is_none()
 }
 
 /// Returns whether a grade is unchanged since `revision`, apart from its late deduction. Revision 0 stands for no
@@ -158,7 +169,7 @@ pub(crate) fn next_revision(
     Ok(removed.and_then(|bytes| Some(u64::from_be_bytes(bytes.try_into().ok()?))).unwrap_or(0) + 1)
 }
 
-/// Returns the late deduction for a score that is being entered for an attempt.
+/// Below feature level 10, returns the late deduction for a score that is being entered for an attempt.
 pub(crate) fn late_deduction(
     store: &dyn Store,
     assignment: &AssignmentRecord,

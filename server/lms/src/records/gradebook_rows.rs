@@ -18,6 +18,10 @@ const LATE: u32 = 4;
 const NEEDS_GRADING: u32 = 8;
 const EXCUSED: u32 = 16;
 const LATE_WAIVED: u32 = 32;
+const FROZEN: u32 = 64;
+const WANTS_LATE_DAYS: u32 = 128;
+const PAID_ON_TIME: u32 = 256;
+const MISSING: u32 = 512;
 
 /// A student's status for one assignment.
 #[allow(clippy::struct_excessive_bools, reason = "each is a fact of its own, one bit of what is stored")]
@@ -32,6 +36,14 @@ pub(crate) struct Cell {
     pub excused: bool,
     /// Whether the late deduction for the graded attempt is waived.
     pub late_waived: bool,
+    /// Whether the grade is marked as frozen.
+    pub frozen: bool,
+    /// Whether an attempt that can count would spend late days.
+    pub wants_late_days: bool,
+    /// Whether the work is late, but its late days make it count as on time.
+    pub paid_on_time: bool,
+    /// Whether the score is for missing work. Never set for a grade from below feature level 10.
+    pub missing: bool,
     pub attempts: u32,
     pub graded_attempt: u32,
     pub grade_revision: u64,
@@ -45,12 +57,15 @@ impl Cell {
         self.score = Some(grade::score(grade));
         self.posted = grade.posted;
         self.late_waived = grade.late_waived;
+        self.frozen = grade.frozen.is_some();
+        self.missing = grade.points_possible.is_some() && grade.automatic && grade.attempt == 0;
         self.graded_attempt = grade.attempt;
         self.grade_revision = grade.revision;
     }
 
     pub(crate) fn clear_grade(&mut self) {
         *self = Self { score: None, posted: false, late_waived: false, graded_attempt: 0, grade_revision: 0, ..*self };
+        (self.frozen, self.missing) = (false, false);
     }
 
     /// Updates the cell from the attempt that counts.
@@ -87,6 +102,10 @@ impl Row {
             needs_grading: flags[at] & NEEDS_GRADING != 0,
             excused: flags[at] & EXCUSED != 0,
             late_waived: flags[at] & LATE_WAIVED != 0,
+            frozen: flags[at] & FROZEN != 0,
+            wants_late_days: flags[at] & WANTS_LATE_DAYS != 0,
+            paid_on_time: flags[at] & PAID_ON_TIME != 0,
+            missing: flags[at] & MISSING != 0,
             attempts: attempts[at],
             graded_attempt: graded_attempts[at],
             grade_revision: grade_revisions[at],
@@ -105,6 +124,10 @@ impl Row {
                 (cell.needs_grading, NEEDS_GRADING),
                 (cell.excused, EXCUSED),
                 (cell.late_waived, LATE_WAIVED),
+                (cell.frozen, FROZEN),
+                (cell.wants_late_days, WANTS_LATE_DAYS),
+                (cell.paid_on_time, PAID_ON_TIME),
+                (cell.missing, MISSING),
             ];
             record.numbers.push(*number);
             record.flags.push(bits.into_iter().filter(|(set, _)| *set).map(|(_, bit)| bit).sum());

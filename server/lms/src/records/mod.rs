@@ -32,6 +32,7 @@ pub mod mastery;
 pub(crate) mod policy;
 pub(crate) mod queue;
 pub(crate) mod quizzes;
+pub(crate) mod recalculation;
 pub mod receipt_key;
 pub(crate) mod retention;
 pub(crate) mod rubric;

@@ -5,8 +5,8 @@
 //! docs/decisions/0005).
 //!
 //! Changes to dates or points are audited. Each submission records the due date that applied at the time of submission.
-//! Postponing the due date makes existing submissions less late (see `rules/lateness_recalc.rs`). Moving the due date
-//! earlier doesn't affect existing submissions. An assignment with submissions or grades can't be deleted or
+//! Postponing the due date makes existing submissions less late (see `rules/settle.rs`). No submission gets later than
+//! its receipt says. An assignment with submissions or grades can't be deleted or
 //! unpublished.
 
 use lectern_grading::points;
@@ -26,7 +26,7 @@ use crate::records::{
 };
 use crate::requests::{drafts, teams, uploads};
 use crate::rules::quizzes::closing;
-use crate::rules::{anonymity, audit, checks, deadline_sweep, missing, schedule, stored_files, unknown_fields};
+use crate::rules::{anonymity, audit, checks, deadline_sweep, missing, schedule, settle, stored_files, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -137,8 +137,27 @@ pub(crate) fn update_assignment(
     if due_of(&before) != due_of(&assignment) || accepts_submissions(&before) != accepts_submissions(&assignment) {
         deadline_sweep::sweep_assignment(tx, &assignment, None)?;
     }
+    recalculate(tx, &before, &assignment)?;
     closing::reschedule(tx, &access.course, &assignment, None)?;
     Ok(v1::UpdateAssignmentResponse { assignment: Some(to_proto(&tx.view(), &access, assignment)?) })
+}
+
+/// Queues a recalculation if a setting other than a date has changed that scores depend on.
+fn recalculate(tx: &mut Tx<'_, '_>, before: &AssignmentRecord, after: &AssignmentRecord) -> StoreResult<()> {
+    let (Some(old), Some(new)) = (&before.settings, &after.settings) else { return Ok(()) };
+    if old.points_possible != new.points_possible {
+        // This recalculation covers any other that the update has queued.
+        tx.recalculations.clear();
+        settle::points_changed(tx, after, old.points_possible)?;
+    } else if (&old.late_rule, &old.group, old.points_for_submitting, old.published)
+        != (&new.late_rule, &new.group, new.points_for_submitting, new.published)
+    {
+        settle::rules_changed(tx, &after.course_id, vec![after.assignment_id.clone()], None)?;
+    }
+    if old.retake != new.retake {
+        settle::late_rules_changed(tx, &after.course_id, None)?;
+    }
+    Ok(())
 }
 
 /// Deletes an assignment that has no submissions or grades. Its slug can then be reused.

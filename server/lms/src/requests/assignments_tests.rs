@@ -43,6 +43,7 @@ fn update(
         attachments_upload_id,
         reason: "snow".into(),
         revision,
+        lower: false,
     };
     let updated: v1::UpdateAssignmentResponse = class.world.run("ines", Body::UpdateAssignment(request))?;
     Ok(updated.assignment.unwrap())

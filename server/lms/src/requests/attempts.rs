@@ -10,7 +10,7 @@ use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, grade, queue, submission, team};
 use crate::requests::rubrics;
-use crate::rules::{anonymity, audit, grading, what_counts};
+use crate::rules::{anonymity, audit, level9, settle, what_counts};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::Result;
@@ -174,8 +174,10 @@ fn choose(
     choice: &Choice,
 ) -> Result<Counted> {
     let record = choice_record(tx, assignment, user_id, choice)?;
-    let (before, after) = what_counts::set_counted(tx, assignment, user_id, record)?;
-    recalculate_late_deduction(tx, access, assignment, user_id, &after)?;
+    let (before, after) = what_counts::choose(tx, assignment, user_id, record)?;
+    if !settle::is_active(&*tx.store)? {
+        recalculate_late_deduction(tx, access, assignment, user_id, &after)?;
+    }
     let username = lookup::person(&*tx.store, user_id)?.username;
     let entry = audit::Entry {
         course_id: &access.course.course_id,
@@ -191,7 +193,7 @@ fn choose(
     Ok(after.counted)
 }
 
-/// Recalculates the late deduction when a previously graded attempt counts again.
+/// Below feature level 10, recalculates the late deduction when a previously graded attempt counts again.
 ///
 /// `as_graded` holds the number of late days that the attempt used when it was graded. The student's available late
 /// days may have changed since then, so the grade is updated to match the late days that the attempt uses now.
@@ -210,7 +212,7 @@ fn recalculate_late_deduction(
     match grade.filter(|grade| grade.attempt == current.counted.attempt && !grade.late_waived) {
         Some(grade) => {
             let reason = trail::by_the_late_days_left();
-            grading::enter_again(tx, &access.course, assignment, &grade, ("grade.late-days", &reason))
+            level9::grading::enter_again(tx, &access.course, assignment, &grade, ("grade.late-days", &reason))
         }
         None => Ok(()),
     }

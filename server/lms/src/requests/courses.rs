@@ -23,7 +23,7 @@ use crate::requests::enrollments;
 use crate::rules::audit::{self, Entry};
 use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
-use crate::rules::{deadline_sweep, preview, purge, retention, usage};
+use crate::rules::{deadline_sweep, preview, purge, retention, settle, usage};
 use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -163,8 +163,11 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
         }
         tx.event(EventKind::Course, &course.course_id, &course.course_id, Audience::Course);
         write_audit(tx, &before, &course);
-        if course.grace_seconds > before.grace_seconds {
+        let is_stricter = course.grace_seconds < before.grace_seconds && settle::is_active(&*tx.store)?;
+        if course.grace_seconds > before.grace_seconds || is_stricter {
             deadline_sweep::sweep_assignments(tx, &course.course_id, None, |_| true)?;
+        } else if course.time_zone != before.time_zone {
+            settle::late_rules_changed(tx, &course.course_id, None)?;
         }
         if course.state() == CourseState::Completed {
             closing::reschedule_completed_course(tx, &course)?;

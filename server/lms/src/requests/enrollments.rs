@@ -10,7 +10,9 @@
 
 use std::collections::BTreeSet;
 
-use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, SectionRecord, UserRecord, Words};
+use lectern_proto::internal::v1::{
+    CourseRecord, EnrollmentRecord, FormerSectionsRecord, SectionRecord, UserRecord, Words,
+};
 use lectern_proto::v1::{
     EnrollRequest, EnrollResponse, Enrollment, EnrollmentState, EnrollmentType, EventKind, ListEnrollmentsRequest,
     ListEnrollmentsResponse, UpdateEnrollmentRequest, UpdateEnrollmentResponse,
@@ -30,7 +32,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, trail};
-use crate::store::{Order, Store, StoreError, StoreExt, decode, limits, lookup, validate};
+use crate::store::{Order, Store, StoreError, StoreExt, decode, levels, limits, lookup, validate};
 
 /// Enrols a user in a course, or re-enrols a user who has left it.
 pub(crate) fn enroll(tx: &mut Tx<'_, '_>, request: &EnrollRequest) -> Result<EnrollResponse> {
@@ -220,7 +222,8 @@ pub(crate) fn write_record(
     if before == Some(after) {
         return Ok(());
     }
-    let after = &EnrollmentRecord { back_at_ms: returned_at_ms(tx, before, after), ..after.clone() };
+    let (back_at_ms, former_sections) = (returned_at_ms(tx, before, after), former_sections(tx, before, after));
+    let after = &EnrollmentRecord { back_at_ms, former_sections, ..after.clone() };
     let course_key = key1(&after.course_id);
     let mut course: CourseRecord =
         tx.store.record(tables::Courses, &course_key)?.ok_or_else(|| StoreError::Damaged {
@@ -238,6 +241,23 @@ pub(crate) fn write_record(
     let audience = Audience::UserAndStaff(after.user_id.clone());
     tx.event(EventKind::Enrollment, &after.course_id, &after.user_id, audience);
     write_audit(tx, &course, before, after, reason)
+}
+
+/// Returns a student's latest changes of section, including this one.
+fn former_sections(
+    tx: &Tx<'_, '_>,
+    before: Option<&EnrollmentRecord>,
+    after: &EnrollmentRecord,
+) -> Vec<FormerSectionsRecord> {
+    const KEPT: usize = 8;
+    let Some(before) = before else { return Vec::new() };
+    let mut changes = before.former_sections.clone();
+    let is_moved = enrollment::is_current_student(before) && sections_differ(before, after);
+    if is_moved && tx.context.feature_level >= levels::DERIVED_GRADES {
+        let section_ids = [&before.section_id].into_iter().chain(&before.more_section_ids).cloned().collect();
+        changes.push(FormerSectionsRecord { section_ids, until_ms: tx.now_ms() });
+    }
+    changes.split_off(changes.len().saturating_sub(KEPT))
 }
 
 /// Returns when the user last returned to being a student, after having left the course or held another role.

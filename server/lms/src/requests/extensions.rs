@@ -9,7 +9,7 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::{anonymous, assignment, effective_attempt, lateness, submission, team_dates};
 use crate::requests::submissions;
 use crate::rules::new_attempt::Work;
-use crate::rules::{anonymity, audit, counts, missing, stored_files, team_work, usage};
+use crate::rules::{anonymity, audit, counts, level9, stored_files, team_work, usage};
 use crate::store::keys::{ID_BYTES, key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
@@ -232,7 +232,8 @@ fn accept(
     let (submission, counted) = team_work::submit_for_recorded_team(tx, assignment, submission)?;
     let members = submission.member_user_ids.iter().map(String::as_str).filter(|member| *member != user_id);
     let user_ids: Vec<&str> = members.chain([user_id]).collect();
-    missing::remove_scores(tx, &access.course, assignment, &user_ids, &trail::late_work_accepted())?;
+    // From feature level 10, the submission itself has removed them.
+    level9::missing::remove_scores(tx, &access.course, assignment, &user_ids, &trail::late_work_accepted())?;
     Ok((submission, counted))
 }
 

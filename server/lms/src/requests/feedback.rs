@@ -13,8 +13,8 @@ use crate::access::context::{Tx, View};
 use crate::records::section_view::SectionView;
 use crate::records::{anonymous, file, grade};
 use crate::requests::{grades, uploads};
-use crate::rules::{preview, stored_files};
-use crate::store::keys::{key1, key2};
+use crate::rules::{preview, settle, stored_files};
+use crate::store::keys::key1;
 use crate::store::refusal::{Failure, Refusal, Result, bad_row, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::because;
@@ -148,7 +148,6 @@ fn replace_files(
     user_id: &str,
     row: &v1::StudentFeedback,
 ) -> Result<Vec<FileRef>> {
-    let key = key2(&assignment.assignment_id, user_id);
     let Some(record) = grade::grade(tx.store, &assignment.assignment_id, user_id)? else {
         let problem = "a grade that was just set".into();
         return Err(StoreError::Damaged { table: Table::Grades, problem }.into());
@@ -167,7 +166,7 @@ fn replace_files(
     }
     let feedback_file_ids: Vec<String> = new_files.into_iter().map(|file| file.file_id).collect();
     let refs = file::file_refs(tx.store, &feedback_file_ids)?;
-    tx.put(tables::Grades, key, &GradeRecord { feedback_file_ids, ..record });
+    settle::put_grade(tx, assignment, Some(&record), &GradeRecord { feedback_file_ids, ..record.clone() })?;
     Ok(refs)
 }
 

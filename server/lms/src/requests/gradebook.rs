@@ -40,7 +40,7 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::gradebook_rows::Row;
-use crate::records::{anonymous, assignment_counts, extension, final_grade, submission};
+use crate::records::{anonymous, assignment_counts, extension, final_grade, recalculation, submission};
 use crate::store::hex::from_hex;
 use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
@@ -72,7 +72,7 @@ pub fn get_gradebook(view: &View<'_>, request: &v1::GetGradebookRequest) -> Resu
         columns: gradebook.columns(),
         rows,
         next_page_token,
-        recalculating: false,
+        recalculating: recalculation::is_pending(view.store, &gradebook.access.course.course_id, view.now_ms)?,
         groups: gradebook.ledger.groups,
     })
 }
@@ -113,7 +113,7 @@ pub(crate) fn student_total(view: &View<'_>, access: &CourseAccess, user_id: &st
 
 /// Returns a student's posted and unposted scores, for calculating totals. Anonymously graded work counts as ungraded,
 /// because the total would otherwise reveal the student's score for that work.
-fn marks(ledger: &Ledger, row: &Row) -> Vec<Mark> {
+pub(crate) fn marks(ledger: &Ledger, row: &Row) -> Vec<Mark> {
     let mark = |assignment: &AssignmentRecord| {
         let cell = row.cell(assignment.number);
         Mark { score: cell.score.filter(|_| !anonymous::is_active(assignment)), excused: cell.excused }
@@ -269,6 +269,7 @@ impl<'a> Gradebook<'a> {
                 dropped: totals.dropped[index],
                 dropped_in_final: totals.dropped_in_final[index],
                 hidden: false,
+                frozen: cell.frozen,
             });
         }
         let (current_score, current_possible, final_score, final_possible) = course_totals::sums(&totals);
@@ -337,7 +338,8 @@ impl<'a> Gradebook<'a> {
         if column.overrides.is_empty() {
             return Ok(column.dates);
         }
-        if assignment.settings.as_ref().is_some_and(|settings| !settings.team_set.is_empty()) {
+        let is_team_work = assignment.settings.as_ref().is_some_and(|settings| !settings.team_set.is_empty());
+        if is_team_work || !enrollment.former_sections.is_empty() {
             return Ok(dates::effective(self.view.store, &self.access.course, assignment, &enrollment.user_id)?);
         }
         let extension_for = |id: &str| column.overrides.get(id).copied();

@@ -25,7 +25,7 @@ use crate::access::context::{Tx, View};
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
 use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, group, late_work, lateness};
-use crate::rules::{grading, team_work};
+use crate::rules::{grading, settle, team_work};
 use crate::store::hex::to_hex;
 use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
@@ -52,7 +52,12 @@ pub(crate) fn set_grade_with_reason(
     } else {
         team_work::grade_teammates(tx, &access, &assignment, &record, request, reason)?
     };
-    Ok(v1::SetGradeResponse { grade: Some(grade::to_proto(tx.store, &assignment, &record)?), also })
+    let (also, mut also_scores): (Vec<_>, Vec<_>) = also.into_iter().unzip();
+    if !settle::is_active(&*tx.store)? {
+        // Responses are part of the state.
+        also_scores.clear();
+    }
+    Ok(v1::SetGradeResponse { grade: Some(grade::to_proto(tx.store, &assignment, &record)?), also, also_scores })
 }
 
 /// Returns the caller's own grades in a course, with one row per published assignment. Only posted scores are included.

@@ -8,7 +8,7 @@ use lectern_proto::v1::{self, EventKind, GradingPolicy};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::{assignment, group, lateness, policy};
-use crate::rules::{audit, missing, unknown_fields};
+use crate::rules::{audit, missing, settle, unknown_fields};
 use crate::store::keys::key1;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{self, because, trail};
@@ -47,6 +47,14 @@ pub(crate) fn update_grading_policy(
     let policy = unknown_fields::keep(tx, policy, before.policy.as_ref())?;
     check_scheme(&policy)?;
     lateness::check(&policy)?;
+    let old = before.policy.clone().unwrap_or_default();
+    let is_missing_changed = old.missing_percent != policy.missing_percent;
+    if is_missing_changed
+        || (old.late, old.late_days, &old.late_rule) != (policy.late, policy.late_days, &policy.late_rule)
+        || (&old.allowances, &old.days_off) != (&policy.allowances, &policy.days_off)
+    {
+        settle::late_rules_changed(tx, course_id, None)?;
+    }
     let after = GradingPolicyRecord { policy: Some(policy), revision: before.revision + 1 };
     let subject = access.course.slug.clone();
     let (before, after_text) = (
@@ -65,7 +73,9 @@ pub(crate) fn update_grading_policy(
         },
     );
     tx.put(tables::GradingPolicies, key1(course_id), &after);
-    missing::schedule_all_sweeps(tx, course_id)?;
+    if is_missing_changed || !settle::is_active(&*tx.store)? {
+        missing::schedule_all_sweeps(tx, course_id)?;
+    }
     tx.event(EventKind::Grading, course_id, course_id, Audience::Course);
     Ok(v1::UpdateGradingPolicyResponse { policy: after.policy, revision: after.revision })
 }

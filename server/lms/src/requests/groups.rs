@@ -8,8 +8,8 @@ use lectern_proto::v1::{self, AssignmentGroup, AssignmentGroupSettings, EventKin
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx};
-use crate::records::group;
-use crate::rules::{audit, unknown_fields};
+use crate::records::{assignment, group};
+use crate::rules::{audit, settle, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{self, because, trail};
@@ -60,6 +60,12 @@ pub(crate) fn update_assignment_group(
     let settings = unknown_fields::keep_optional(tx, request.settings.as_ref(), before.settings.as_ref())?;
     let settings = validate_settings(&*tx.store, course_id, settings.as_ref())?;
     let group = AssignmentGroup { settings: Some(settings), revision: before.revision + 1, ..before.clone() };
+    let late_rule = |group: &AssignmentGroup| group.settings.as_ref().and_then(|settings| settings.late_rule.clone());
+    if late_rule(&before) != late_rule(&group) {
+        let members = assignment::published_assignments(&*tx.store, course_id)?.into_iter();
+        let members = members.filter(|it| assignment::group_id(it) == group.group_id).map(|it| it.assignment_id);
+        settle::rules_changed(tx, course_id, members.collect(), None)?;
+    }
     write_audit(tx, &access, "group.update", &reason, Some(&before), Some(&group));
     put(tx, course_id, &group);
     Ok(v1::UpdateAssignmentGroupResponse { group: Some(group) })

@@ -61,6 +61,7 @@ fn only_instructors_manage_groups() {
         settings: Some(AssignmentGroupSettings { weight, ..named("Home work") }),
         revision,
         reason: "the syllabus says so".into(),
+        lower: false,
     };
     let run = |class: &mut Class, who: &str, request| -> RunResult<v1::UpdateAssignmentGroupResponse> {
         class.world.run(who, Body::UpdateAssignmentGroup(request))

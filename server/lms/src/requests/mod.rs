@@ -38,6 +38,7 @@ pub mod outages;
 pub mod overrides;
 pub mod own_records;
 pub mod quizzes;
+pub mod recalculation;
 pub mod receipts;
 pub mod registrar;
 pub mod regrades;

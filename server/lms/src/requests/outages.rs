@@ -350,6 +350,7 @@ impl DateChange {
             settings: Some(settings),
             base_revision: it.revision,
             reason,
+            lower: false,
         };
         overrides::set_override(tx, &request).map(|_| ())
     }

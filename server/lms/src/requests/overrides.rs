@@ -52,7 +52,11 @@ pub(crate) fn set_override(tx: &mut Tx<'_, '_>, request: &v1::SetOverrideRequest
     let dates_changed = dates_of(&old) != dates_of(&settings);
     let extends =
         attempt_lock::override_extends(&*tx.store, &assignment, target.user_id(), old, settings, tx.now_ms())?;
+    let [due_is_later, lock_is_later] =
+        extension::gives_more_time(&*tx.store, &assignment, before.as_ref(), &settings)?;
     let record = OverrideRecord {
+        due_is_later,
+        lock_is_later,
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
         user_id: target.user_id().into(),
@@ -262,6 +266,7 @@ fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: OverrideRe
         student,
         section: section.unwrap_or_default().name,
         time_limit_seconds: time_limit_seconds(store, assignment, &record.user_id)?,
+        gives_more_time: record.due_is_later,
         settings: record.settings,
         revision: record.revision,
     })

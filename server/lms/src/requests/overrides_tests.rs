@@ -21,6 +21,7 @@ fn request(user: &str, section: &str, base_revision: u64, settings: OverrideSett
         settings: Some(settings),
         base_revision,
         reason: "illness".into(),
+        lower: false,
     }
 }
 

@@ -27,14 +27,14 @@ use lectern_proto::v1::{
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::access::sections;
-use crate::records::{assignment, dates, grade, team};
+use crate::records::{anonymous, assignment, dates, grade, team};
 use crate::requests::{grades, rubrics, threads};
-use crate::rules::audit;
 use crate::rules::quizzes::exams;
+use crate::rules::{audit, grading, settle};
 use crate::store::keys::{key2, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{Value, because, names, trail};
-use crate::store::{Order, Store, StoreExt, lookup, tables, validate};
+use crate::store::{Order, Store, StoreExt, levels, lookup, tables, validate};
 
 pub use queries::list_regrades;
 pub(crate) use queries::{counts, to_proto};
@@ -184,11 +184,11 @@ pub(crate) fn decide_regrade(
     }
     threads::check_message(&request.body)?;
     let assignment = assignment::open(&*tx.store, &access, &thread.assignment_id)?;
-    if let Some(score) = request.score {
-        if !request.grant {
-            return refuse(because::denied_with_score());
-        }
-        set_score(tx, &access, &assignment, &thread, score, request)?;
+    match (request.score, request.entered_score) {
+        (None, None) => {}
+        _ if !request.grant => return refuse(because::denied_with_score()),
+        (Some(_), Some(_)) => return refuse(because::two_regrade_scores()),
+        (Some(score), None) | (None, Some(score)) => set_score(tx, &access, &assignment, &thread, score, request)?,
     }
     let current_grade = grade::grade(&*tx.store, &assignment.assignment_id, &thread.author_user_id)?;
     let score_after = current_grade.as_ref().map_or(regrade.score_before, grade::score);
@@ -213,7 +213,7 @@ pub(crate) fn decide_regrade(
 
 /// Sets the regraded score through the normal grading path, keeping the feedback and the attempt.
 ///
-/// `score` already includes the late deduction, as the disputed score did. So the deduction isn't applied again.
+/// The request's `score` is what remains after the late deduction, and its `entered_score` is what a grader would type.
 fn set_score(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -222,9 +222,13 @@ fn set_score(
     score: i64,
     request: &v1::DecideRegradeRequest,
 ) -> Result<()> {
-    let grade: GradeRecord =
-        grade::grade(&*tx.store, &assignment.assignment_id, &thread.author_user_id)?.unwrap_or_default();
-    let (score, waive_late) = score_before_deduction(tx, assignment, &grade, score)?;
+    let grade = grade::grade(&*tx.store, &assignment.assignment_id, &thread.author_user_id)?;
+    let grade = GradeRecord { user_id: thread.author_user_id.clone(), ..grade.unwrap_or_default() };
+    let after_deduction = request.score;
+    let (score, waive_late) = match after_deduction {
+        Some(score) => score_before_deduction(tx, access, assignment, &grade, score)?,
+        None => (score, grade.late_waived),
+    };
     let request = v1::SetGradeRequest {
         course: access.course.course_id.clone(),
         assignment: assignment.assignment_id.clone(),
@@ -239,7 +243,24 @@ fn set_score(
         only_this_student: grade.own,
     };
     let reason = trail::regrade(&access.course.slug, &thread.number);
-    grades::set_grade_with_reason(tx, &request, Some(&reason)).map(drop)
+    let Some(limit) = after_deduction.filter(|_| !grade.own && tx.context.feature_level >= levels::DERIVED_GRADES)
+    else {
+        return grades::set_grade_with_reason(tx, &request, Some(&reason)).map(drop);
+    };
+    // A teammate with a smaller deduction must not end above the score that the grader named.
+    let student = anonymous::student_by_name(&tx.view(), access, assignment, &request.user)?;
+    grading::set_one_grade(tx, access, assignment, &student, &request, Some(&reason))?;
+    for user_id in team::graded_with(&*tx.store, access, assignment, &student.user_id, request.attempt)? {
+        let base_revision = grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.map_or(0, |it| it.revision);
+        let (attempt, late_waived) = (request.attempt, request.waive_late);
+        let theirs = GradeRecord { user_id: user_id.clone(), attempt, late_waived, ..GradeRecord::default() };
+        let highest = settle::score_before_deduction(&tx.view(), &access.course, assignment, &theirs, limit)?;
+        let request =
+            v1::SetGradeRequest { score: score.min(highest.unwrap_or(score)), base_revision, ..request.clone() };
+        let teammate = anonymous::student_by_id(&tx.view(), access, assignment, &user_id)?;
+        grading::set_one_grade(tx, access, assignment, &teammate, &request, Some(&reason))?;
+    }
+    Ok(())
 }
 
 /// Returns the raw score to enter so that the result after the late deduction equals `score`. Also returns whether to
@@ -248,11 +269,16 @@ fn set_score(
 /// An existing waiver is kept. A new waiver is only added if the raw score would otherwise exceed the maximum.
 fn score_before_deduction(
     tx: &Tx<'_, '_>,
+    access: &CourseAccess,
     assignment: &AssignmentRecord,
     grade: &GradeRecord,
     score: i64,
 ) -> Result<(i64, bool)> {
     grade::check_score(assignment, score)?;
+    if settle::is_active(&*tx.store)? {
+        let entered = settle::score_before_deduction(&tx.view(), &access.course, assignment, grade, score)?;
+        return Ok(entered.map_or((score, true), |entered| (entered, grade.late_waived)));
+    }
     let deduction = |entered| {
         grade::late_deduction(&*tx.store, assignment, &grade.user_id, grade.attempt, grade.late_waived, entered)
     };

@@ -66,6 +66,7 @@ fn decide_with(
         body: "I looked again.".into(),
         score: score.map(|score| score * POINT),
         grade_revision,
+        entered_score: None,
     };
     let response: v1::DecideRegradeResponse = class.world.run(who, Body::DecideRegrade(request))?;
     Ok(response.thread.unwrap().regrade.unwrap())

@@ -13,7 +13,8 @@ use lectern_proto::internal::v1::{
 use crate::access::context::Tx;
 use crate::records::{assignment, dates, submission};
 use crate::rules::checks::leases;
-use crate::rules::{audit, deadline_sweep, lateness_recalc, missing, outage, schedule, what_counts};
+use crate::rules::level9::{lateness_recalc, what_counts};
+use crate::rules::{audit, deadline_sweep, missing, outage, schedule, settle};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::trail;
@@ -80,7 +81,10 @@ fn correct_submissions(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result
     for (course_id, assignment_id, user_id) in students {
         let course = tx.store.record(tables::Courses, &key1(&course_id))?;
         let assignment = tx.store.record(tables::Assignments, &key2(&course_id, &assignment_id))?;
-        if let (Some(course), Some(assignment)) = (course, assignment) {
+        let (Some(course), Some(assignment)) = (course, assignment) else { continue };
+        if settle::is_active(&*tx.store)? {
+            settle::times_changed(tx, &course, &assignment, &user_id)?;
+        } else {
             lateness_recalc::reduce_lateness(tx, &course, &assignment, &user_id)?;
             what_counts::reevaluate(tx, &assignment, &user_id)?;
         }

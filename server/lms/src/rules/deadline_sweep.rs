@@ -2,37 +2,38 @@
 //! missing, or less late.
 //!
 //! Every operation that changes dates calls this module with the affected students. Examples are an extension, a new
-//! due date, a longer grace period, and a move to another section or team. A scheduled job (a sweep) then visits these
-//! students, or the whole course, in bounded batches, and applies `lateness_recalc.rs` and `missing.rs` to each
-//! student. A sweep is also scheduled for the moment when work can first be missing.
+//! due date, a longer grace period, and a move to another section or team. These students then get a
+//! recalculation (`settle/batches.rs`), or a sweep below feature level 10.
+//!
+//! A *sweep* is a scheduled job that visits an assignment's students in bounded batches. One is scheduled for the moment
+//! when work can first be missing.
 
 use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CourseRecord, EnrollmentRecord, ScheduleRecord, ScheduledRecheck, schedule_record::What,
+    AssignmentRecord, ScheduleRecord, ScheduledRecalculation, ScheduledRecheck, schedule_record::What,
 };
 use lectern_proto::v1::CourseState;
 
 use crate::access::context::Tx;
-use crate::access::enrollment;
 use crate::records::{assignment, assignment_counts, policy, team};
-use crate::rules::{lateness_recalc, missing, schedule};
+use crate::rules::settle::{self, batches};
+use crate::rules::{level9, schedule};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
-use crate::store::words::trail;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
+use crate::store::{StoreExt, StoreResult, tables};
 
 /// The maximum number of students per batch.
 pub(crate) const BATCH: usize = 250;
 /// The maximum number of students plus attempts visited per batch. A batch may exceed this limit to finish its last
 /// student.
-const MAX_WORK: usize = 1_000;
+pub(crate) const MAX_WORK: usize = 1_000;
 /// If a date change affects more students than this, the whole course is swept. The limit is high enough for two full
 /// teams.
 const MAX_LISTED_STUDENTS: usize = 100;
 
-/// Schedules an immediate sweep of students whose dates may have changed, and of their teammates. If `affected` is
-/// `None`, sweeps all students.
+/// Rechecks the students whose dates may have changed, and their teammates. If `affected` is `None`, rechecks all
+/// students.
 pub(crate) fn sweep_assignment(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -41,13 +42,20 @@ pub(crate) fn sweep_assignment(
     let counts = assignment_counts::of(&*tx.store, &assignment.assignment_id)?;
     let has_scores = counts.graded > 0;
     let has_work = counts.submitted > 0;
-    if !has_scores && !has_work {
+    let is_derived = settle::is_active(&*tx.store)?;
+    // A preview must also show the work that becomes missing.
+    let policy = policy::read(&*tx.store, &assignment.course_id)?.policy.unwrap_or_default();
+    if !(has_scores || has_work || (is_derived && policy.missing_percent.is_some())) {
         return Ok(());
     }
     let listed = affected.filter(|students| students.len() <= MAX_LISTED_STUDENTS);
     let mut user_ids = BTreeSet::new();
     for user_id in listed.into_iter().flatten() {
         user_ids.extend(team::member_ids(&*tx.store, &assignment.assignment_id, user_id)?);
+    }
+    if is_derived {
+        let assignment_ids = vec![assignment.assignment_id.clone()];
+        return settle::rules_changed(tx, &assignment.course_id, assignment_ids, listed.map(|_| &user_ids));
     }
     if listed.is_none() || !user_ids.is_empty() {
         schedule_batch(tx, assignment, tx.now_ms(), user_ids.into_iter().collect(), String::new());
@@ -102,7 +110,6 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, entry: &ScheduledRecheck)
     let assignment = tx.store.record(tables::Assignments, &key)?;
     let course = tx.store.record(tables::Courses, &key1(&entry.course_id))?;
     let (Some(assignment), Some(course)) = (assignment, course) else { return Ok(0) };
-    let missing_percent = policy::read(&*tx.store, &entry.course_id)?.policy.and_then(|policy| policy.missing_percent);
     let open = match course.state() {
         CourseState::Available | CourseState::Unpublished => true,
         // Finish a sweep if it had already started or become due by the time the course was completed.
@@ -114,57 +121,25 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, entry: &ScheduledRecheck)
     if !open || assignment.deleted || !assignment::is_published(&assignment) {
         return Ok(0);
     }
-    let mut batch = next_batch(&*tx.store, entry)?;
-    let (visited, work) = recalculate_lateness(tx, &course, &assignment, &batch)?;
+    let mut batch = batches::next_students(&*tx.store, &entry.course_id, &entry.user_ids, &entry.after_user_id, BATCH)?;
+    let (visited, work) = if settle::is_active(&*tx.store)? {
+        let assignment_ids = vec![entry.assignment_id.clone()];
+        let job = ScheduledRecalculation {
+            assignment_ids,
+            scores_only: true,
+            skip_on_time: true,
+            ..batches::job(&entry.course_id)
+        };
+        batches::settle_students(tx, &job, &batch, MAX_WORK)?
+    } else {
+        level9::deadline_sweep::run(tx, &course, &assignment, &batch)?
+    };
     let more = batch.len() == BATCH || visited < batch.len();
     batch.truncate(visited);
-    let students = batch.iter().filter(|enrollment| enrollment::is_current_student(enrollment));
-    let students: Vec<&str> = students.map(|enrollment| &*enrollment.user_id).collect();
-    let not_missing = missing::no_longer_missing(tx, &course, &assignment, &students)?;
-    missing::remove_scores(tx, &course, &assignment, &not_missing, &trail::not_missing_now())?;
-    if let Some(percent) = missing_percent {
-        missing::apply_policy(tx, &course, &assignment, &students, percent)?;
-    }
     if let Some(last) = batch.last().filter(|_| more) {
         schedule_batch(tx, &assignment, tx.now_ms(), entry.user_ids.clone(), last.user_id.clone());
     }
     Ok(work)
-}
-
-/// Returns the next batch of enrollments for a sweep.
-fn next_batch(store: &dyn Store, entry: &ScheduledRecheck) -> StoreResult<Vec<EnrollmentRecord>> {
-    let ScheduledRecheck { course_id, after_user_id, user_ids, .. } = entry;
-    let mut batch = Vec::new();
-    if user_ids.is_empty() {
-        let after = (!after_user_id.is_empty()).then(|| key2(course_id, after_user_id));
-        let rows = store.records(tables::Enrollments, &key1(course_id), after.as_deref(), Order::Ascending, BATCH)?;
-        batch.extend(rows.into_iter().map(|(_, enrollment)| enrollment));
-    }
-    for user_id in user_ids.iter().filter(|user_id| *user_id > after_user_id) {
-        batch.extend(enrollment::find(store, course_id, user_id)?);
-    }
-    Ok(batch)
-}
-
-/// Recalculates lateness for the students in `batch`, until `MAX_WORK` is reached. Returns the number of students
-/// visited and the amount of work done.
-fn recalculate_lateness(
-    tx: &mut Tx<'_, '_>,
-    course: &CourseRecord,
-    assignment: &AssignmentRecord,
-    batch: &[EnrollmentRecord],
-) -> Result<(usize, usize)> {
-    let mut work = 0;
-    for (visited, enrollment) in batch.iter().enumerate() {
-        if work >= MAX_WORK {
-            return Ok((visited, work));
-        }
-        work += 1;
-        if enrollment::is_graded_student(enrollment) {
-            work += lateness_recalc::reduce_lateness(tx, course, assignment, &enrollment.user_id)?;
-        }
-    }
-    Ok((batch.len(), work))
 }
 
 #[cfg(test)]

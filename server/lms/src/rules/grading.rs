@@ -1,4 +1,4 @@
-//! Sets and removes single grades, including all side effects.
+//! Sets single grades, including all side effects.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, Words};
 use lectern_proto::v1::{self, EventKind};
@@ -7,11 +7,10 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx};
 use crate::records::{effective_attempt, grade};
 use crate::rules::rubrics::marking;
-use crate::rules::{anonymity, audit, counts, usage};
-use crate::store::keys::key2;
+use crate::rules::{anonymity, audit, counts, level9, settle, usage};
 use crate::store::refusal::Result;
 use crate::store::words::Value;
-use crate::store::{limits, lookup, tables, validate};
+use crate::store::{limits, validate};
 
 /// Applies a `SetGrade` request to `student` only. Ignores the user named in the request, and doesn't grade teammates.
 pub(crate) fn set_one_grade(
@@ -87,8 +86,11 @@ pub(crate) fn enter(
     let record = build_record(tx, assignment, student, new_grade, before)?;
     usage::free_text(tx, &assignment.course_id, None, before.map_or(0, |grade| grade.feedback.len()))?;
     usage::add_text(tx, &assignment.course_id, None, record.feedback.len())?;
-    tx.put(tables::Grades, key2(&assignment.assignment_id, &student.user_id), &record);
-    counts::grade_changed(tx, assignment, before, &record)?;
+    let record = if settle::is_active(&*tx.store)? {
+        settle::enter(tx, course, assignment, record)?
+    } else {
+        level9::grading::store(tx, assignment, record, before)?
+    };
     let entry = audit::Entry {
         course_id: &course.course_id,
         action,
@@ -105,32 +107,7 @@ pub(crate) fn enter(
     Ok(record)
 }
 
-/// Enters an existing grade again, recalculating its late deduction.
-pub(crate) fn enter_again(
-    tx: &mut Tx<'_, '_>,
-    course: &CourseRecord,
-    assignment: &AssignmentRecord,
-    before: &GradeRecord,
-    (action, reason): (&str, &dyn Value),
-) -> Result<()> {
-    let student = lookup::person(&*tx.store, &before.user_id)?;
-    let new_grade = NewGrade {
-        score: before.entered_score,
-        feedback: before.feedback.clone(),
-        attempt: before.attempt,
-        waive_late: before.late_waived,
-        grader_user_id: before.grader_user_id.clone(),
-        adjusted_by_user_id: before.adjusted_by_user_id.clone(),
-        by_rubric: before.by_rubric,
-        is_individual: before.own,
-        may_post: false,
-        action,
-        reason,
-    };
-    enter(tx, course, assignment, &student, new_grade, Some(before)).map(drop)
-}
-
-/// Builds the record to store for a new grade.
+/// Builds the record to store for a new grade, without its late deduction.
 fn build_record(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -145,20 +122,11 @@ fn build_record(
         Some(before) => (before.posted, before.posted_at_ms),
         None => grade::posting_state(grade::posts_manual_grades(&*tx.store, assignment)?, before, tx.now_ms()),
     };
-    let points_deducted = grade::late_deduction(
-        &*tx.store,
-        assignment,
-        &student.user_id,
-        new_grade.attempt,
-        new_grade.waive_late,
-        new_grade.score,
-    )?;
     Ok(GradeRecord {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
         user_id: student.user_id.clone(),
         entered_score: new_grade.score,
-        points_deducted,
         feedback: new_grade.feedback,
         grader_user_id: new_grade.grader_user_id,
         graded_at_ms: tx.now_ms(),
@@ -166,7 +134,6 @@ fn build_record(
         posted_at_ms,
         attempt: new_grade.attempt,
         revision: grade::next_revision(&*tx.store, &assignment.assignment_id, &student.user_id, before)?,
-        automatic: false,
         late_waived: new_grade.waive_late,
         adjusted_by_user_id: new_grade.adjusted_by_user_id,
         given_revision: original.map(|before| before.given_revision.unwrap_or(before.revision)),
@@ -175,22 +142,6 @@ fn build_record(
         by_rubric: new_grade.by_rubric,
         own: new_grade.is_individual,
         feedback_file_ids: before.map(|grade| grade.feedback_file_ids.clone()).unwrap_or_default(),
+        ..GradeRecord::default()
     })
-}
-
-/// Removes a grade but keeps its revision number. A grader who loaded the removed grade therefore can't overwrite a
-/// later grade.
-pub(crate) fn remove(
-    tx: &mut Tx<'_, '_>,
-    assignment: &AssignmentRecord,
-    user_id: &str,
-    before: Option<&GradeRecord>,
-) -> Result<()> {
-    let assignment_id = &*assignment.assignment_id;
-    let revision = grade::next_revision(&*tx.store, assignment_id, user_id, before)?;
-    tx.delete(tables::Grades, key2(assignment_id, user_id));
-    tx.put_raw(tables::RemovedGrades, key2(assignment_id, user_id), revision.to_be_bytes().into());
-    counts::grade_removed(tx, assignment, user_id, before)?;
-    let has_work = effective_attempt::attempt(&*tx.store, assignment_id, user_id)? > 0;
-    Ok(counts::set_needs_grading(tx, assignment, user_id, has_work)?)
 }

@@ -1,5 +1,5 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::{Advance, command::Body};
+use lectern_proto::internal::v1::{Advance, GradeRecord, command::Body};
 use lectern_proto::v1::{
     self, AccountRights, EnrollmentType, GradingPolicy, change_grades_request::What, grade_rule::How,
 };
@@ -7,8 +7,11 @@ use lectern_proto::v1::{
 use crate::fixture::{Class, HOUR_MS};
 use crate::jobs;
 use crate::records::assignment_counts;
+use crate::records::gradebook_rows::Row;
 use crate::requests::audit;
 use crate::rules::deadline_sweep::BATCH;
+use crate::store::Order;
+use crate::store::keys::key2;
 use crate::store::tables::Table;
 
 use super::*;

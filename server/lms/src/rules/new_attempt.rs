@@ -1,14 +1,16 @@
 //! Stores a new attempt, and updates the counts, the gradebook and the check queue.
 
 use lectern_proto::internal::v1::{AssignmentRecord, SubmissionRecord, UploadRecord};
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1::{Counted, EventKind};
 
 use crate::access::context::{Audience, Tx};
-use crate::records::effective_attempt::EffectiveAttempt;
+use crate::records::effective_attempt::{self, EffectiveAttempt};
+use crate::records::quizzes::quiz;
 use crate::records::{lateness, submission};
-use crate::rules::{anonymity, checks, counts, gradebook_cells, what_counts};
+use crate::rules::{anonymity, checks, counts, gradebook_cells, settle, what_counts};
 use crate::store::keys::key3;
-use crate::store::{StoreResult, tables};
+use crate::store::refusal::Result;
+use crate::store::{StoreExt, tables};
 
 /// A student's validated work: text, files or both.
 pub(crate) struct Work {
@@ -34,7 +36,7 @@ pub(crate) fn add_attempt(
     assignment: &AssignmentRecord,
     before: &EffectiveAttempt,
     mut submission: SubmissionRecord,
-) -> StoreResult<(SubmissionRecord, v1::Counted)> {
+) -> Result<(SubmissionRecord, Counted)> {
     let user_id = submission::user_of(submission.submitter.as_ref()).to_owned();
     let assignment_id = submission.assignment_id.clone();
     anonymity::assign_number(tx, assignment, &user_id)?;
@@ -47,23 +49,41 @@ pub(crate) fn add_attempt(
         None => what_counts::decide_for_new_attempt(tx, &user_id, before, &submission),
     };
     let is_counted = counted.attempt == submission.attempt;
-    if is_counted {
+    let is_derived = settle::is_active(&*tx.store)?;
+    if is_counted && !is_derived {
         submission.late_days = lateness::days_spent(&*tx.store, assignment, &user_id, &submission)?;
     }
     tx.put(tables::Submissions, key3(&assignment_id, &user_id, submission.attempt), &submission);
     if before.attempts == 0 {
         counts::first_attempt(tx, &assignment_id)?;
     }
+    let mut needs_settling = submission.late || !is_counted || depends_on_attempts(assignment);
     gradebook_cells::change(tx, assignment, &user_id, |cell| {
         cell.attempts = submission.attempt;
-        if is_counted {
+        needs_settling |= cell.late || cell.wants_late_days || cell.score.is_some();
+        if is_counted && !is_derived {
             cell.set_counted_attempt(&submission);
         }
     })?;
     if is_counted {
         counts::set_needs_grading(tx, assignment, &user_id, true)?;
     }
-    let counted = checks::arrival::queue_check(tx, assignment, &submission, counted)?;
+    let mut counted = checks::arrival::queue_check(tx, assignment, &submission, counted)?;
+    // Most work is on time and has no grade yet, so there is nothing to derive. A quiz is settled with its score.
+    if is_derived && needs_settling && !quiz::is_quiz(assignment) {
+        settle::work_changed(tx, assignment, &user_id, true)?;
+        let settled = effective_attempt::of(&*tx.store, &assignment_id, &user_id)?.counted;
+        counted = Counted { locked: counted.locked, ..settled };
+        submission = tx
+            .store
+            .record(tables::Submissions, &key3(&assignment_id, &user_id, submission.attempt))?
+            .unwrap_or(submission);
+    }
     tx.event(EventKind::Submission, &submission.course_id, &assignment_id, Audience::UserAndStaff(user_id));
     Ok((submission, counted))
+}
+
+/// Returns true if even an attempt that is on time can change a score, an allowance or which attempt counts.
+fn depends_on_attempts(assignment: &AssignmentRecord) -> bool {
+    assignment.checker || assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting || it.retake.is_some())
 }

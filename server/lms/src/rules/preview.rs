@@ -25,6 +25,7 @@ pub(crate) fn run<T>(view: &View<'_>, command: impl FnOnce(&mut Tx<'_, '_>) -> R
         chunk_is_checked: false,
         gate: None,
         unknown_fields: Vec::new(),
+        recalculations: Vec::new(),
         store: &mut tables,
     })
 }

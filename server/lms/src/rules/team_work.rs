@@ -22,7 +22,7 @@ pub(crate) fn submit(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     submission: SubmissionRecord,
-) -> StoreResult<(SubmissionRecord, Counted)> {
+) -> Result<(SubmissionRecord, Counted)> {
     let submitter_id = submission::user_of(submission.submitter.as_ref());
     let (team_id, member_user_ids) = start_team_of(tx, &assignment.assignment_id, submitter_id)?;
     submit_for_recorded_team(tx, assignment, SubmissionRecord { team_id, member_user_ids, ..submission })
@@ -33,7 +33,7 @@ pub(crate) fn submit_for_recorded_team(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     submission: SubmissionRecord,
-) -> StoreResult<(SubmissionRecord, Counted)> {
+) -> Result<(SubmissionRecord, Counted)> {
     let (id, submitter_id) = (&assignment.assignment_id, submission::user_of(submission.submitter.as_ref()).to_owned());
     if submission.team_id.is_empty() {
         let before = effective_attempt::of(&*tx.store, id, &submitter_id)?;
@@ -96,7 +96,7 @@ pub(crate) fn mark_started(tx: &mut Tx<'_, '_>, assignment_id: &str, team: &Team
 
 /// Copies a student's grade to their teammates, applying each teammate's own late deduction.
 ///
-/// Returns the teammates who were graded.
+/// Returns the teammates who were graded, with their scores after the deduction.
 pub(crate) fn grade_teammates(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -104,15 +104,15 @@ pub(crate) fn grade_teammates(
     grade: &GradeRecord,
     request: &v1::SetGradeRequest,
     reason: Option<&Words>,
-) -> Result<Vec<v1::PersonRef>> {
+) -> Result<Vec<(v1::PersonRef, i64)>> {
     let mut graded = Vec::new();
     for teammate in team::graded_with(&*tx.store, access, assignment, &grade.user_id, grade.attempt)? {
         let before = grade::grade(&*tx.store, &grade.assignment_id, &teammate)?;
         let teammate_request =
             v1::SetGradeRequest { base_revision: before.map_or(0, |before| before.revision), ..request.clone() };
         let student = anonymous::student_by_id(&tx.view(), access, assignment, &teammate)?;
-        grading::set_one_grade(tx, access, assignment, &student, &teammate_request, reason)?;
-        graded.push(anonymous::person(&tx.view(), assignment, &teammate)?);
+        let record = grading::set_one_grade(tx, access, assignment, &student, &teammate_request, reason)?;
+        graded.push((anonymous::person(&tx.view(), assignment, &teammate)?, grade::score(&record)));
     }
     Ok(graded)
 }

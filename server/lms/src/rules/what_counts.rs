@@ -1,14 +1,15 @@
-//! Decides which of a student's attempts counts towards their grade.
+//! Records choices of the attempt that counts, and ends them when a new attempt arrives. `settle.rs` decides in all
+//! other cases.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, SubmissionRecord};
 use lectern_proto::v1::{ChosenBy, Counted, CountsBecause};
 
 use crate::access::context::Tx;
+use crate::records::attempt_lock;
 use crate::records::effective_attempt::{self, EffectiveAttempt};
-use crate::records::quizzes::quiz;
-use crate::records::{attempt_lock, lateness, submission};
-use crate::rules::{checks, counts, gradebook_cells};
-use crate::store::keys::{key2, key3};
+use crate::rules::{checks, counts, level9, settle};
+use crate::store::keys::key2;
+use crate::store::refusal::Result;
 use crate::store::{StoreExt, StoreResult, tables};
 
 /// Checks whether the counted attempt has a posted grade that the `new` attempt must not replace. If so, the graded
@@ -39,7 +40,7 @@ pub(crate) fn hold_new(
 }
 
 /// Returns when a person chose the attempt, or None if nobody did.
-fn chosen_at_ms(counted: &Counted) -> Option<i64> {
+pub(crate) fn chosen_at_ms(counted: &Counted) -> Option<i64> {
     counted.chosen_at_ms.filter(|_| counted.chosen_by() != ChosenBy::Posting)
 }
 
@@ -71,95 +72,33 @@ pub(crate) fn decide_for_new_attempt(
 
 /// Deletes the record of which attempt counts, if `before` has such a record. Without a record, the latest attempt
 /// counts.
-fn clear_counted(tx: &mut Tx<'_, '_>, key: Vec<u8>, before: &EffectiveAttempt) {
+pub(crate) fn clear_counted(tx: &mut Tx<'_, '_>, key: Vec<u8>, before: &EffectiveAttempt) {
     if effective_attempt::is_stored(before) {
         tx.delete(tables::Counted, key);
     }
 }
 
-/// Stores which attempt counts, and updates late days, the gradebook and the grading queue to match.
-///
-/// A `record` of `None` selects the latest attempt. Returns the effective attempt before and after the change.
-pub(crate) fn set_counted(
+/// Stores a choice and settles the work. Returns the effective attempt before and after the change.
+pub(crate) fn choose(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &str,
     record: Option<CountedRecord>,
-) -> StoreResult<(EffectiveAttempt, EffectiveAttempt)> {
+) -> Result<(EffectiveAttempt, EffectiveAttempt)> {
+    if !settle::is_active(&*tx.store)? {
+        return Ok(level9::what_counts::set_counted(tx, assignment, user_id, record)?);
+    }
     let key = key2(&assignment.assignment_id, user_id);
     let before = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
-    match &record {
-        Some(record) => tx.put(tables::Counted, key, record),
-        None => clear_counted(tx, key, &before),
+    // Without a choice, the attempt stays until settling selects another.
+    let unchosen = CountedRecord { attempt: before.counted.attempt, ..CountedRecord::default() };
+    let record = record.filter(|record| record.chosen_at_ms.is_some()).unwrap_or(unchosen);
+    tx.put(tables::Counted, key.clone(), &record);
+    if record.attempt != before.counted.attempt {
+        let is_graded = tx.store.record(tables::Grades, &key)?.is_some_and(|grade| grade.attempt == record.attempt);
+        counts::set_needs_grading(tx, assignment, user_id, !is_graded)?;
+        checks::outcome::redeliver(tx, assignment, user_id, record.attempt)?;
     }
-    let after = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
-    if after.counted.attempt != before.counted.attempt {
-        switch_counted_attempt(tx, assignment, user_id, &before, &after)?;
-    }
-    Ok((before, after))
-}
-
-/// Decides again which attempt counts, after the student's attempts have become less late.
-///
-/// Never overrides a student's own choice. Doesn't affect quizzes either, because they select the attempt by score.
-pub(crate) fn reevaluate(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<()> {
-    let current = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
-    if chosen_at_ms(&current.counted).is_none() && !quiz::is_quiz(assignment) {
-        // An extension can make a newer attempt count, but must not bring back an older one that the student replaced.
-        let since_ms = current.submission.as_ref().map_or(0, |counted| counted.submitted_at_ms);
-        let record = effective_attempt::select_automatically(
-            &*tx.store,
-            &assignment.assignment_id,
-            user_id,
-            &current,
-            since_ms,
-        )?;
-        set_counted(tx, assignment, user_id, record)?;
-    }
-    if let Some(counted) = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?.submission {
-        gradebook_cells::change(tx, assignment, user_id, |cell| cell.set_counted_attempt(&counted))?;
-    }
-    Ok(())
-}
-
-/// Updates dependent records after a different attempt starts to count.
-///
-/// The newly counted attempt spends the late days. It needs grading, unless the current grade already belongs to that
-/// attempt.
-fn switch_counted_attempt(
-    tx: &mut Tx<'_, '_>,
-    assignment: &AssignmentRecord,
-    user_id: &str,
-    before: &EffectiveAttempt,
-    after: &EffectiveAttempt,
-) -> StoreResult<()> {
-    let submission_key = |attempt: u32| key3(&assignment.assignment_id, user_id, attempt);
-    let grade = tx.store.record(tables::Grades, &key2(&assignment.assignment_id, user_id))?;
-    // If a person graded the previous attempt, that attempt keeps its late days, because it may be chosen again.
-    let has_manual_grade = |previous: &SubmissionRecord| {
-        grade.as_ref().is_some_and(|grade| !grade.automatic && grade.attempt == previous.attempt)
-    };
-    if let Some(previous) = before.submission.as_ref().filter(|previous| !has_manual_grade(previous)) {
-        let previous = SubmissionRecord { late_days: 0, ..previous.clone() };
-        tx.put(tables::Submissions, submission_key(previous.attempt), &previous);
-    }
-    let Some(mut counted) = after.submission.clone() else { return Ok(()) };
-    counted.late_days = lateness::days_spent(&*tx.store, assignment, user_id, &counted)?;
-    tx.put(tables::Submissions, submission_key(counted.attempt), &counted);
-    gradebook_cells::change(tx, assignment, user_id, |cell| cell.set_counted_attempt(&counted))?;
-    let is_graded = grade.is_some_and(|grade| grade.attempt == counted.attempt);
-    checks::outcome::redeliver(tx, assignment, user_id, counted.attempt)?;
-    counts::set_needs_grading(tx, assignment, user_id, !is_graded)
-}
-
-/// Makes `attempt` count, because the quiz uses this attempt's score as the grade.
-pub(crate) fn keep_quiz_attempt(
-    tx: &mut Tx<'_, '_>,
-    assignment: &AssignmentRecord,
-    user_id: &str,
-    attempt: u32,
-) -> StoreResult<()> {
-    let attempts = submission::attempts_used(&*tx.store, &assignment.assignment_id, user_id)?;
-    let record = (attempt != attempts).then_some(CountedRecord { attempt, kept: true, ..CountedRecord::default() });
-    set_counted(tx, assignment, user_id, record).map(drop)
+    settle::work_changed(tx, assignment, user_id, true)?;
+    Ok((before, effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?))
 }

@@ -10,10 +10,13 @@
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord};
-use lectern_proto::v1::{CourseState, EnrollmentState, EnrollmentType, ItemContent, ItemKind};
+use lectern_proto::v1::{
+    AssignmentSettings, CourseState, EnrollmentState, EnrollmentType, GradeRule, ItemContent, ItemKind, RegradeRule,
+    change_grades_request::What, grade_rule::How,
+};
 
 use crate::store::tables::Table;
-use crate::store::{Order, Store, StoreResult, decode};
+use crate::store::{Order, Store, StoreResult, consent, decode};
 
 /// The level of the first release. New clusters start at this level.
 pub const FLOOR: u32 = 8;
@@ -82,6 +85,8 @@ pub const USERNAME_CHANGES: u32 = 10;
 pub const FORMER_STUDENTS: u32 = 10;
 /// From this level, a roster row that is skipped doesn't count as keeping an instructor in the course.
 pub const LAST_INSTRUCTOR: u32 = 10;
+/// From this level, grades are derived from facts and the current rules, and can be frozen.
+pub const DERIVED_GRADES: u32 = 10;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = 10;
 
@@ -103,6 +108,7 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::UpdateUser(request) if request.username.is_some() => USERNAME_CHANGES,
         Body::CreateItems(request) if request.items.iter().any(has_weights) => OPTION_WEIGHTS,
         Body::UpdateItem(request) if request.content.as_ref().is_some_and(has_weights) => OPTION_WEIGHTS,
+        _ if uses_derived_grades(body) => DERIVED_GRADES,
         _ if uses_typed_answers(body) => TYPED_ANSWERS,
         _ if uses_sections(body) => SECTIONS,
         _ if has_cells_or_extra_time(body) => CELLS_AND_EXTRA_TIME,
@@ -157,6 +163,22 @@ fn uses_typed_answers(body: &Body) -> bool {
 /// Returns true if any of a question's options has a weight.
 pub(crate) fn has_weights(content: &ItemContent) -> bool {
     content.options.iter().any(|option| option.weight != 0)
+}
+
+/// Returns true if the command uses a field introduced with [`DERIVED_GRADES`].
+fn uses_derived_grades(body: &Body) -> bool {
+    let gives_points = |settings: Option<&AssignmentSettings>| settings.is_some_and(|it| it.points_for_submitting);
+    consent::allows_lowering(body)
+        || match body {
+            Body::CreateAssignment(request) => gives_points(request.settings.as_ref()),
+            Body::UpdateAssignment(request) => gives_points(request.settings.as_ref()),
+            Body::DecideRegrade(request) => request.entered_score.is_some(),
+            Body::RegradeItem(request) => request.regrade.as_ref().is_some_and(|it| it.rule() == RegradeRule::NewKey),
+            Body::ChangeGrades(request) => {
+                matches!(request.what, Some(What::Rule(GradeRule { how: Some(How::ScaleFrom(_)), .. })))
+            }
+            _ => false,
+        }
 }
 
 /// Returns true if the command uses a field introduced with [`SECTIONS`].

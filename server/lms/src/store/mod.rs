@@ -1,6 +1,7 @@
 //! The `Store` trait, which holds the state as ordered key/value tables. Also provides typed access to the records in
 //! those tables.
 
+pub(crate) mod consent;
 pub(crate) mod hex;
 pub mod ids;
 pub mod keys;

@@ -160,6 +160,8 @@ tables! {
     /// Exam attempts in progress. The value is the course id.
     RunningExams = 65: [USER, ASSIGNMENT] => Raw(Text),
     StudentAllowances = 70: [COURSE, USER] => StudentAllowancesRecord,
+    /// Recalculations that have batches left.
+    Recalculations = 66: [COURSE, Id("recalculation_id")] => RecalculationRecord,
     JoinCodes = 150: [COURSE, U32("number")] => JoinCodeRecord,
     JoinCodesByHash = 151: [Secret("code_hash")] => Raw(Key JoinCodes),
     Terms = 152: [Id("term_id")] => TermRecord,

@@ -286,6 +286,7 @@ impl CourseCreator<'_> {
             policy: Some(missing.to_message()),
             revision: self.current_policy().await?.revision,
             reason: String::new(),
+            lower: false,
         };
         self.session.call(request).await.map(drop)
     }

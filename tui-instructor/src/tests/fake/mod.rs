@@ -411,7 +411,9 @@ fn change_result(change: &Change) -> Made {
             first_number: 4,
             count: u32::try_from(request.items.len()).unwrap_or(0),
         }),
-        Change::UpdateItem(request) => Made::UpdateItem(v1::UpdateItemResponse { version: request.version + 1 }),
+        Change::UpdateItem(request) => {
+            Made::UpdateItem(v1::UpdateItemResponse { version: request.version + 1, old_key_quizzes: Vec::new() })
+        }
         Change::ArchiveItem(_) => Made::ArchiveItem(v1::ArchiveItemResponse {}),
         Change::ReleaseItems(request) => Made::ReleaseItems(v1::ReleaseItemsResponse {
             released: u32::try_from(request.items.len()).unwrap_or(0),

@@ -3,6 +3,7 @@
 pub(crate) mod best;
 pub(crate) mod checker;
 pub(crate) mod queue;
+pub(crate) mod share;
 pub(crate) mod shown;
 pub(crate) mod total;
 pub(crate) mod work;

@@ -1,10 +1,46 @@
 //! Regrades: corrections to questions and their right answers, made after students took a quiz.
 
 use lectern_proto::internal::v1::{AttemptQuestionRecord, QuizRecord};
-use lectern_proto::v1::{ItemContent, ItemRegrade};
+use lectern_proto::v1::{ItemContent, ItemKind, ItemOption, ItemRegrade, RegradeRule};
 
 use crate::records::quizzes::{bank, quiz};
 use crate::store::{Store, StoreResult};
+
+/// Returns the version of a question whose answer key scores it. Also returns the question as if that version had been
+/// asked. An option that the version doesn't have gets position 0, which is never right.
+pub(crate) fn answer_key(
+    store: &dyn Store,
+    quiz: &QuizRecord,
+    question: &AttemptQuestionRecord,
+) -> StoreResult<(ItemContent, AttemptQuestionRecord)> {
+    let asked = bank::version(store, &question.item_id, question.version)?;
+    let is_newer_key = |it: &&ItemRegrade| it.rule() == RegradeRule::NewKey && it.version > question.version;
+    if let Some(regrade) = quiz::regrades_of(quiz, question.item).into_iter().find(is_newer_key) {
+        let key = bank::version(store, &question.item_id, regrade.version)?;
+        if key.kind == asked.kind {
+            let order = question.order.iter().map(|position| translate_position(&key, &asked, *position).unwrap_or(0));
+            let keyed = AttemptQuestionRecord { version: regrade.version, order: order.collect(), ..question.clone() };
+            return Ok((key, keyed));
+        }
+    }
+    Ok((asked, question.clone()))
+}
+
+/// Returns true if two versions of a question are of the same kind, but score some answer differently.
+pub(crate) fn is_other_key(old: &ItemContent, new: &ItemContent) -> bool {
+    let is_changed = |(option, position): (&ItemOption, u32)| match translate_position(new, old, position) {
+        Some(moved) if new.kind() == ItemKind::Ordering => moved != position,
+        Some(moved) => {
+            let moved = &new.options[moved as usize - 1];
+            (moved.right, moved.weight) != (option.right, option.weight)
+        }
+        None => option.right,
+    };
+    old.kind == new.kind
+        && (old.options.iter().zip(1..).any(is_changed)
+            || (&old.numbers, &old.accepted) != (&new.numbers, &new.accepted)
+            || (old.wildcards, old.partial_credit) != (new.wildcards, new.partial_credit))
+}
 
 /// Returns the regrades that apply to a question in an attempt. The option positions in each regrade are translated to
 /// match the question version that the student saw.

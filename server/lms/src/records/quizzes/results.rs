@@ -16,7 +16,7 @@ use lectern_proto::v1::{self, ItemContent, ItemKind, QuestionResult, ResultsWhen
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::records::quizzes::{attempt, bank, quiz, score, time, written};
+use crate::records::quizzes::{attempt, bank, quiz, regrade, score, time, written};
 use crate::records::{assignment, grade};
 use crate::store::lookup;
 use crate::store::refusal::Result;
@@ -81,10 +81,10 @@ pub(crate) fn with_questions(
         let marking = written::marking(view.store, attempt)?;
         for (question, number) in attempt.questions.iter().zip(1..) {
             let item = bank::version(view.store, &question.item_id, question.version)?;
+            let (key, keyed) = regrade::answer_key(view.store, &quiz, question)?;
             let comment = || written::mark_of(&marking, question).map(|mark| mark.comment.clone()).unwrap_or_default();
-            let result = visible
-                .scores
-                .then(|| QuestionResult { comment: comment(), ..result(&item, question, visible.answers) });
+            let result =
+                visible.scores.then(|| QuestionResult { comment: comment(), ..result(&key, &keyed, visible.answers) });
             response.questions.push(v1::Question {
                 number,
                 kind: item.kind,

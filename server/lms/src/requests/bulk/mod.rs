@@ -13,15 +13,21 @@ pub(crate) mod rule;
 pub(crate) mod teams;
 pub(crate) mod undo;
 
+use std::collections::BTreeSet;
+
 use lectern_grading::points;
-use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, BulkGradeRecord, GradeRecord, Words};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, BulkChangeRecord, BulkGradeRecord, FrozenRecord, GradeRecord, ScheduledRecalculation, Words,
+};
 use lectern_proto::v1::{self, EventKind, PersonRef, change_grades_request::What};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx, View};
-use crate::records::{anonymous, effective_attempt, grade};
+use crate::records::gradebook_rows::Row;
+use crate::records::{anonymous, assignment, effective_attempt, grade};
 use crate::requests::rubrics;
-use crate::rules::{anonymity, audit, counts, deadline_sweep, grading};
+use crate::rules::settle::batches;
+use crate::rules::{anonymity, audit, counts, deadline_sweep, settle};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
@@ -254,6 +260,10 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
     let course_id = plan.access.course.course_id.clone();
     let (prior_event_count, mut to_notify) = (tx.events.len(), Vec::new());
     let grades = count(plan.changes.len());
+    let is_derived = settle::is_active(&*tx.store)?;
+    if is_derived {
+        queue_recalculation(tx, &plan)?;
+    }
     for change in plan.changes {
         let assignment = &plan.assignments[change.assignment];
         let after = write_grade(tx, assignment, &change)?;
@@ -282,7 +292,7 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
     }
     tx.event(EventKind::Audit, &course_id, "", Audience::Staff);
     if let Some(undone) = plan.undoes {
-        for assignment in &plan.assignments {
+        for assignment in plan.assignments.iter().filter(|_| !is_derived) {
             // The undo may have restored an automatic score for work that is no longer missing.
             deadline_sweep::sweep_assignment(tx, assignment, None)?;
         }
@@ -307,12 +317,13 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
 /// Writes or removes one grade. Returns the new grade, or `None` if it was removed.
 fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Change) -> Result<Option<GradeRecord>> {
     let (assignment_id, user_id) = (&*assignment.assignment_id, &*change.user_id);
-    let key = key2(assignment_id, user_id);
     let counted = effective_attempt::attempt(&*tx.store, assignment_id, user_id)?;
     let revision = grade::next_revision(&*tx.store, assignment_id, user_id, change.before.as_ref())?;
     let me = tx.actor.user_id().to_owned();
-    let grade = match &change.after {
-        NewGrade::Removed => return grading::remove(tx, assignment, user_id, change.before.as_ref()).map(|()| None),
+    let mut grade = match &change.after {
+        NewGrade::Removed => {
+            return settle::remove_grade(tx, assignment, user_id, change.before.as_ref()).map(|()| None);
+        }
         NewGrade::Restored(grade) => GradeRecord {
             revision,
             adjusted_by_user_id: me,
@@ -347,11 +358,57 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
             }
         }
     };
+    if settle::is_active(&*tx.store)? {
+        mark_as_derived(&*tx.store, assignment, change, &mut grade)?;
+    }
     let is_graded = rubrics::adjust_to_grade(tx, assignment, &grade)? && grade.attempt == counted;
-    tx.put(tables::Grades, key, &grade);
-    counts::grade_changed(tx, assignment, change.before.as_ref(), &grade)?;
+    settle::put_grade(tx, assignment, change.before.as_ref(), &grade)?;
     counts::set_needs_grading(tx, assignment, user_id, counted > 0 && !is_graded)?;
     Ok(Some(grade))
+}
+
+/// Updates the marks that `settle.rs` reads. A rule changes a frozen grade without unfreezing it, so its result is the
+/// previewed one.
+fn mark_as_derived(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    change: &Change,
+    grade: &mut GradeRecord,
+) -> StoreResult<()> {
+    if let NewGrade::Restored(saved) = &change.after {
+        if grade.automatic {
+            // A name would mean that a person set this score for missing work.
+            grade.adjusted_by_user_id.clone_from(&saved.adjusted_by_user_id);
+        }
+        return Ok(());
+    }
+    let graded = store.record(tables::Submissions, &key3(&assignment.assignment_id, &grade.user_id, grade.attempt))?;
+    let is_priced = graded.is_some_and(|graded| graded.late) && !grade.late_waived;
+    if !is_priced || change.before.is_none() || grade.points_possible.is_some() {
+        grade.points_possible = Some(assignment::points_possible(assignment));
+    }
+    grade.frozen = grade.frozen.filter(|_| is_priced).map(|frozen| FrozenRecord { rubric_score: None, ..frozen });
+    Ok(())
+}
+
+/// Queues a recalculation for the students whose other grades the plan may affect.
+fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
+    let is_undo = plan.undoes.is_some();
+    let mut students = BTreeSet::new();
+    for change in &plan.changes {
+        let assignment = &plan.assignments[change.assignment];
+        let cell = Row::read(&*tx.store, &assignment.course_id, &change.user_id)?.cell(assignment.number);
+        let is_retake = assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some());
+        if is_undo || is_retake || cell.late || cell.wants_late_days {
+            students.insert(change.user_id.clone());
+        }
+    }
+    let job = ScheduledRecalculation {
+        assignment_ids: plan.assignments.iter().map(|assignment| assignment.assignment_id.clone()).collect(),
+        scores_only: !is_undo,
+        ..batches::job(&plan.access.course.course_id)
+    };
+    batches::queue(tx, job, Some(&students))
 }
 
 /// Saves the previous grade, so that the change can be undone. Feedback is omitted, since bulk changes never modify it.

@@ -4,7 +4,7 @@ use lectern_grading::{
     curve::{CENT, Curve, Rule},
     points,
 };
-use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord, GradeRecord, Words};
+use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord, FrozenRecord, GradeRecord, Words};
 use lectern_proto::v1::{GradeRule, grade_rule::How};
 
 use crate::access::actor::CourseAccess;
@@ -14,10 +14,11 @@ use crate::records::assignment::points_possible;
 use crate::records::gradebook_rows::Row;
 use crate::records::{anonymous, grade};
 use crate::requests::bulk::{Change, NewGrade, Plan, find_assignment};
-use crate::store::keys::key1;
+use crate::rules::settle;
+use crate::store::keys::{key1, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{self, Value, because, names, trail};
-use crate::store::{levels, limits, paging, tables, validate};
+use crate::store::{StoreExt, levels, limits, paging, tables, validate};
 
 /// A student that the rule applies to, with their current grade.
 struct Student {
@@ -32,11 +33,12 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, rule
         return refuse(because::no_rule());
     };
     check(&assignment, how, rule)?;
-    let students = students(view, &access, &assignment, &rule.users)?;
+    let students = students(view, &access, &assignment, &rule.users, matches!(how, How::ScaleFrom(_)))?;
     let description = words::joined(": ", vec![assignment.slug.to_words(), describe_rule(how, rule)]);
     let mut plan = Plan::new(access, vec![assignment], "grade.adjust", description);
     match how {
         How::Missing(score) => score_missing_work(view, &mut plan, students, score)?,
+        How::ScaleFrom(former) => scale(view, &mut plan, students, former)?,
         How::Add(by) => curve(view, &mut plan, students, Rule::Add(by), rule)?,
         How::Highest(target) => curve(view, &mut plan, students, Rule::Highest(target), rule)?,
         How::Mean(target) => curve(view, &mut plan, students, Rule::Mean(target), rule)?,
@@ -50,12 +52,16 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, rule
 fn check(assignment: &AssignmentRecord, how: How, rule: &GradeRule) -> Result<()> {
     match how {
         How::Add(by) => validate::points(&names::added_points(), by.saturating_abs())?,
+        How::ScaleFrom(former) => validate::points("scale_from", former)?,
         How::Highest(score) | How::Mean(score) | How::AtLeast(score) | How::Missing(score) => {
             grade::check_score(assignment, score)?;
         }
     }
     if how == How::Highest(0) || how == How::Mean(0) {
         return refuse(because::scaled_to_nothing());
+    }
+    if how == How::ScaleFrom(0) {
+        return refuse(because::scaled_from_nothing());
     }
     validate::points("round_to", rule.round_to)
 }
@@ -66,12 +72,16 @@ fn students(
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     named: &[String],
+    with_excused: bool,
 ) -> Result<Vec<Student>> {
     let mut user_ids: Vec<String> = Vec::new();
     if named.is_empty() {
         let prefix = key1(&access.course.course_id);
         paging::each(view.store, tables::Enrollments, &prefix, limits::STUDENTS_COUNTED, |it| {
-            if enrollment::is_graded_student(&it) && access.sees(&it) && !is_left_out(view, assignment, &it)? {
+            if enrollment::is_graded_student(&it)
+                && access.sees(&it)
+                && (with_excused || !is_left_out(view, assignment, &it)?)
+            {
                 user_ids.push(it.user_id);
             }
             Ok(())
@@ -138,8 +148,47 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         // The rule applies to the final score, so the late deduction is preserved. An automatic score for missing work
         // stays marked as automatic, so that the score is removed if the work is no longer missing.
         let automatic = before.automatic && before.attempt == 0;
-        let grade = GradeRecord { entered_score: score + before.points_deducted, automatic, ..before.clone() };
+        let (mut entered_score, mut frozen) = (score + before.points_deducted, before.frozen);
+        if grade::follows_rules(&before) && before.attempt > 0 && is_late(view, &before)? {
+            // The deduction may depend on the score. If no score leaves enough, the grade keeps the deduction.
+            let found = settle::score_before_deduction(view, &plan.access.course, &assignment, &before, score)?;
+            frozen = found.is_none().then(FrozenRecord::default);
+            entered_score = found.unwrap_or(entered_score);
+        }
+        let grade =
+            GradeRecord { entered_score, points_deducted: entered_score - score, automatic, frozen, ..before.clone() };
         add_change(view, plan, user_id, Some(before), grade)?;
+    }
+    Ok(())
+}
+
+/// Returns true if the receipt of the graded attempt says late.
+fn is_late(view: &View<'_>, grade: &GradeRecord) -> Result<bool> {
+    let key = key3(&grade.assignment_id, &grade.user_id, grade.attempt);
+    Ok(view.store.record(tables::Submissions, &key)?.is_some_and(|submission| submission.late))
+}
+
+/// Scales the typed scores from `former` points to the assignment's points.
+fn scale(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, former: i64) -> Result<()> {
+    let assignment = plan.assignments[0].clone();
+    let scale = |score| points::share(score, former, points_possible(&assignment)).unwrap_or(i64::MAX);
+    for Student { user_id, grade } in students {
+        let Some(before) = grade.filter(grade::is_typed) else { continue };
+        let entered_score = scale(before.entered_score);
+        if entered_score == before.entered_score {
+            plan.unchanged += 1;
+            continue;
+        }
+        grade::check_score(&assignment, entered_score)?;
+        let mut after = GradeRecord { entered_score, points_deducted: 0, ..before.clone() };
+        if is_late(view, &before)? {
+            let priced = settle::derived(view, &plan.access.course, &assignment, after.clone())?;
+            after.points_deducted = priced.map_or(0, |priced| priced.points_deducted);
+            if !grade::follows_rules(&before) {
+                after.points_deducted = after.points_deducted.min(scale(before.points_deducted));
+            }
+        }
+        add_change(view, plan, user_id, Some(before), after)?;
     }
     Ok(())
 }
@@ -188,6 +237,7 @@ fn describe_rule(how: How, rule: &GradeRule) -> Words {
         How::Add(by) => trail::points_more(&points(by)),
         How::Highest(target) => trail::scaled_to_highest(&points(target)),
         How::Mean(target) => trail::scaled_to_mean(&points(target)),
+        How::ScaleFrom(former) => trail::scaled_from(&points(former)),
         How::AtLeast(least) => trail::at_least(&points(least)),
         How::Missing(score) => trail::points_for_missing_work(&points(score)),
     };

@@ -9,7 +9,8 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{anonymous, grade, lateness};
 use crate::requests::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade};
-use crate::rules::quizzes::completion;
+use crate::rules::level9::quiz_grade;
+use crate::rules::settle;
 use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
@@ -69,20 +70,17 @@ fn plan_restore(
         plan.skipped.push(SkippedGrade { student, assignment: assignment_index, score, reason });
         return Ok(());
     }
-    let after = match saved.before {
+    let (course, assignment) = (&plan.access.course, &plan.assignments[assignment_index]);
+    let restored = match saved.before {
+        Some(before) if before.points_possible.is_none() => {
+            Some(refresh_old_grade(view, assignment, before, current.as_ref())?)
+        }
+        Some(before) if before.frozen.is_none() => settle::derived(view, course, assignment, before)?,
+        other => other,
+    };
+    let after = match restored {
         None => NewGrade::Removed,
-        Some(mut before) => {
-            if before.automatic && before.attempt > 0 {
-                before = completion::refreshed_grade(view.store, &plan.assignments[assignment_index], before)?;
-            }
-            before.points_deducted =
-                lateness::recalculated_deduction(view.store, &plan.assignments[assignment_index], &before)?;
-            // Late days may have reduced the late deduction since the bulk change. Keep the smaller of the old and the
-            // current deduction. The smaller deduction must also survive if an earlier bulk change is undone next.
-            if let Some(now) = current.as_ref().filter(|now| now.given_revision.is_some()) {
-                before.points_deducted = before.points_deducted.min(now.points_deducted);
-                before.given_revision = before.given_revision.or(Some(before.revision));
-            }
+        Some(before) => {
             // Keep the current feedback and posting status, since neither was part of the change.
             NewGrade::Restored(Box::new(match &current {
                 Some(now) => GradeRecord {
@@ -105,4 +103,24 @@ fn plan_restore(
         after,
     });
     Ok(())
+}
+
+/// Brings a saved grade from below feature level 10 up to date with its quiz and its due date.
+fn refresh_old_grade(
+    view: &View<'_>,
+    assignment: &AssignmentRecord,
+    mut before: GradeRecord,
+    current: Option<&GradeRecord>,
+) -> Result<GradeRecord> {
+    if before.automatic && before.attempt > 0 {
+        before = quiz_grade::refreshed_grade(view.store, assignment, before)?;
+    }
+    before.points_deducted = lateness::recalculated_deduction(view.store, assignment, &before)?;
+    // Late days may have reduced the late deduction since the bulk change. Keep the smaller of the old and the current
+    // deduction. The smaller deduction must also survive if an earlier bulk change is undone next.
+    if let Some(now) = current.filter(|now| now.given_revision.is_some()) {
+        before.points_deducted = before.points_deducted.min(now.points_deducted);
+        before.given_revision = before.given_revision.or(Some(before.revision));
+    }
+    Ok(before)
 }

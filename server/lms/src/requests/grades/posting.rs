@@ -9,8 +9,8 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::anonymous;
 use crate::records::grade::{self, gradable_assignment};
-use crate::rules::{anonymity, audit, counts};
-use crate::store::keys::{key1, key2};
+use crate::rules::{anonymity, audit, settle};
+use crate::store::keys::key1;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{because, trail};
 use crate::store::{Order, Store, StoreExt, limits, tables};
@@ -39,8 +39,7 @@ pub(crate) fn post_grades(tx: &mut Tx<'_, '_>, request: &v1::PostGradesRequest) 
         if grade.posted {
             grade.posted_at_ms = Some(tx.now_ms());
         }
-        tx.put(tables::Grades, key2(&assignment.assignment_id, &grade.user_id), &grade);
-        counts::grade_changed(tx, &assignment, Some(before), &grade)?;
+        settle::put_grade(tx, &assignment, Some(before), &grade)?;
         tx.event(EventKind::Grade, course_id, &assignment.assignment_id, Audience::User(grade.user_id));
     }
     tx.event(EventKind::Grade, course_id, &assignment.assignment_id, Audience::Staff);

@@ -7,9 +7,10 @@ use prost::Message;
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
-use crate::records::quizzes::bank;
+use crate::records::assignment;
+use crate::records::quizzes::{bank, regrade};
 use crate::requests::quizzes::content;
-use crate::rules::{audit, unknown_fields, usage};
+use crate::rules::{audit, settle, unknown_fields, usage};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Failure, Reason, Refusal, Result, bad_row, refuse};
@@ -80,7 +81,24 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
     };
     audit::write(tx, entry);
     tx.event(EventKind::Quiz, &item.course_id, &item.item_id, Audience::Staff);
-    Ok(v1::UpdateItemResponse { version: put_version(tx, item, content) })
+    let is_corrected = settle::is_active(&*tx.store)? && regrade::is_other_key(&stored, &content);
+    let old_key_quizzes = if is_corrected { quizzes_that_asked(&*tx.store, &item)? } else { Vec::new() };
+    Ok(v1::UpdateItemResponse { version: put_version(tx, item, content), old_key_quizzes })
+}
+
+/// Returns the slugs of the quizzes that have asked a question. Samples each quiz's attempts, which finds all but very
+/// rarely drawn questions.
+fn quizzes_that_asked(store: &dyn Store, item: &ItemRecord) -> Result<Vec<String>> {
+    const SAMPLE: usize = 300;
+    let mut slugs = Vec::new();
+    for quiz in assignment::published_assignments(store, &item.course_id)? {
+        let attempts =
+            store.records(tables::QuizAttempts, &key1(&quiz.assignment_id), None, Order::Ascending, SAMPLE)?;
+        if attempts.iter().flat_map(|(_, attempt)| &attempt.questions).any(|asked| asked.item_id == item.item_id) {
+            slugs.push(quiz.slug);
+        }
+    }
+    Ok(slugs)
 }
 
 /// Archives or restores a question. If a language model drafted the question, archiving declines the draft and

@@ -59,6 +59,7 @@ pub(crate) fn regrade_item(tx: &mut Tx<'_, '_>, request: &v1::RegradeItemRequest
         after_key: Vec::new(),
         actor_user_id: tx.actor.user_id().into(),
         item: regrade.item,
+        lower: request.lower,
         reason,
     };
     let BatchResult { changed, more, .. } = score_batch(tx, &access.course, &assignment, &quiz, &batch)?;
@@ -109,7 +110,7 @@ fn score_batch(
         }
     }
     for user_id in users {
-        completion::update_grade(tx, assignment, quiz, &user_id)?;
+        completion::update_grade(tx, assignment, quiz, &user_id, batch.lower)?;
         let grade = grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?;
         if grade.is_some_and(|grade| !grade.automatic) {
             // The regrade doesn't change a manually set grade, so a grader needs to review that grade.
@@ -155,6 +156,13 @@ fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade
         return Err(because::no_question_to_regrade(&course.slug, &regrade.item).into());
     };
     let rule = regrade.rule();
+    if rule == RegradeRule::NewKey && regrade.options.is_empty() && regrade.text.is_empty() {
+        let version = if regrade.version > 0 { regrade.version } else { item.version };
+        if !(2..=item.version).contains(&version) {
+            return refuse(because::no_new_key(&regrade.item));
+        }
+        return Ok(ItemRegrade { version, ..regrade });
+    }
     if rule != RegradeRule::AlsoRight {
         let has_no_answers = regrade.options.is_empty() && regrade.text.is_empty();
         return match rule {
@@ -184,10 +192,12 @@ fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade
 }
 
 /// Adds a regrade to the quiz, replacing earlier regrades of the same question. `AlsoRight` regrades accumulate instead
-/// of replacing each other.
+/// of replacing each other or a new key.
 fn record_regrade(quiz: &mut QuizRecord, regrade: ItemRegrade) {
     let adds = regrade.rule() == RegradeRule::AlsoRight;
-    quiz.regrades.retain(|it| it.item != regrade.item || (adds && it.rule() == RegradeRule::AlsoRight));
+    quiz.regrades.retain(|it| {
+        it.item != regrade.item || (adds && matches!(it.rule(), RegradeRule::AlsoRight | RegradeRule::NewKey))
+    });
     if regrade.rule() != RegradeRule::None && !quiz.regrades.contains(&regrade) {
         quiz.regrades.push(regrade);
     }
@@ -202,6 +212,7 @@ fn audit_text(regrades: &[&ItemRegrade]) -> Words {
         }
         RegradeRule::AlsoRight => trail::text_also_right(&it.text),
         RegradeRule::FullPoints => trail::everyone_gets_all_points(),
+        RegradeRule::NewKey => trail::key_of_version(&it.version),
         RegradeRule::Drop => trail::counts_nowhere(),
         RegradeRule::None | RegradeRule::Unspecified => Words::default(),
     };

@@ -107,6 +107,7 @@ fn blank_or_regraded_essay_needs_no_grading() {
             assignment: "q1".into(),
             regrade: Some(regrade),
             reason: "it was unclear".into(),
+            lower: false,
         };
         exam.class.world.run("ines", Body::RegradeItem(request))
     };

@@ -77,6 +77,7 @@ impl RubricFixture {
             criteria,
             base_revision,
             reason: "as we agreed".into(),
+            lower: false,
         };
         self.class.world.run(who, Body::SetRubric(request))
     }

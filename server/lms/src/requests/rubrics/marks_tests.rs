@@ -253,6 +253,7 @@ fn regrade_request_is_sent_to_grader_of_criterion() {
         body: "You are right.".into(),
         score: Some(8 * POINT),
         grade_revision: 3,
+        entered_score: None,
     };
     fixture.class.world.run::<v1::DecideRegradeResponse>("ines", Body::DecideRegrade(decide)).unwrap();
     assert_eq!(grade_summary(&fixture, "ada"), (8, 1, 3));

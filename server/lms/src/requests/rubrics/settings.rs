@@ -12,7 +12,7 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::quizzes::quiz;
 use crate::records::rubric;
 use crate::rules::rubrics::rescoring;
-use crate::rules::{audit, unknown_fields};
+use crate::rules::{audit, settle, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{because, names};
@@ -61,6 +61,7 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
         actor_user_id: tx.actor.user_id().into(),
         reason,
         revision: rubric.revision,
+        lower: request.lower,
     };
     let rescored = rescoring::rescore_batch(tx, &access.course, &assignment, &rubric, &rescore)?;
     let rubric = Some(rubric::to_proto(&access, &assignment, rubric));
@@ -74,6 +75,7 @@ fn sync_assignment(tx: &mut Tx<'_, '_>, assignment: &mut AssignmentRecord, rubri
         if has_rubric { lectern_grading::rubric::possible(&rubric.criteria) } else { points_possible(assignment) };
     validate::points(&names::points_of_all_criteria(), possible)?;
     if assignment.rubric != has_rubric || points_possible(assignment) != possible {
+        settle::points_changed(tx, assignment, points_possible(assignment))?;
         assignment.rubric = has_rubric;
         assignment.settings.get_or_insert_default().points_possible = possible;
         assignment.revision += 1;

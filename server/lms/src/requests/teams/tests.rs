@@ -65,6 +65,7 @@ fn set_team_at_revision(
         team: team.into(),
         members: members.iter().map(|name| (*name).to_owned()).collect(),
         base_revision,
+        lower: false,
     };
     Ok(class.world.run::<v1::SetTeamResponse>(who, Body::SetTeam(request))?.team.unwrap())
 }

@@ -8,14 +8,15 @@ use crate::records::checks::{best, check, checker, has_ended, queue};
 use crate::records::quizzes::quiz;
 use crate::records::{effective_attempt, submission};
 use crate::rules::checks::{outcome, storage};
-use crate::rules::what_counts;
+use crate::rules::level9::what_counts;
+use crate::rules::settle;
 use crate::store::keys::{key2, key3};
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// Queues a check for a newly stored attempt, if the assignment has a checker.
 ///
-/// Returns the attempt that now counts, which can differ from `counted`. If the checker is set to count the best
-/// result, an earlier attempt with a result keeps counting while the new attempt has no result.
+/// Returns `counted`. Below feature level 10, returns the attempt with the best result instead, if the checker is set to
+/// count that one.
 pub(crate) fn queue_check(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -40,7 +41,7 @@ pub(crate) fn queue_check(
     if has_ended(&check) {
         outcome::deliver(tx, &check.check_id, user_id);
     }
-    if counted.because() == CountsBecause::Chosen {
+    if counted.because() == CountsBecause::Chosen || settle::is_active(&*tx.store)? {
         return Ok(counted);
     }
     match best::attempt(&*tx.store, assignment_id, user_id)? {

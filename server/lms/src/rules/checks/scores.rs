@@ -15,7 +15,7 @@ use crate::records::checks::{best, check, checker, of_attempt, total};
 use crate::records::{effective_attempt, grade, rubric};
 use crate::rules::checks::marks;
 use crate::rules::grading::{self, NewGrade};
-use crate::rules::{anonymity, audit, counts, what_counts};
+use crate::rules::{anonymity, audit, counts, level9, settle};
 use crate::store::keys::key1;
 use crate::store::refusal::Result;
 use crate::store::words::trail;
@@ -77,8 +77,12 @@ pub(crate) fn update_grade(
 
 /// Returns the attempt that counts. If the checker counts the best result, or did so until now, this function first
 /// reselects the attempt and stores the selection.
-fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
+fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<u32> {
     let assignment_id = &*assignment.assignment_id;
+    if settle::is_active(&*tx.store)? {
+        settle::work_changed(tx, assignment, user_id, false)?;
+        return Ok(effective_attempt::attempt(&*tx.store, assignment_id, user_id)?);
+    }
     let current = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
     let is_best = best::attempt(&*tx.store, assignment_id, user_id)?.is_some();
     let should_reselect = match current.counted.because() {
@@ -90,7 +94,7 @@ fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: 
         return Ok(current.counted.attempt);
     }
     let record = effective_attempt::select_automatically(&*tx.store, assignment_id, user_id, &current, 0)?;
-    Ok(what_counts::set_counted(tx, assignment, user_id, record)?.1.counted.attempt)
+    Ok(level9::what_counts::set_counted(tx, assignment, user_id, record)?.1.counted.attempt)
 }
 
 /// Returns the points for each rubric criterion that is scored by tests. If a criterion's tests are missing from the
@@ -177,10 +181,13 @@ pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
         reason,
     };
     anonymity::write_audit(tx, assignment, &student.user_id, entry)?;
-    grading::remove(tx, assignment, &student.user_id, before.as_ref())?;
+    settle::remove_grade(tx, assignment, &student.user_id, before.as_ref())?;
     let was_posted = before.is_some_and(|before| before.posted);
     let student_id = student.user_id.clone();
     let audience = if was_posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
     tx.event(EventKind::Grade, &course.course_id, &assignment.assignment_id, audience);
+    if settle::is_active(&*tx.store)? {
+        settle::work_changed(tx, assignment, &student.user_id, false)?;
+    }
     Ok(())
 }

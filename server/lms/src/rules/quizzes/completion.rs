@@ -10,20 +10,20 @@
 //! queue instead.
 
 use lectern_proto::internal::v1::{
-    AssignmentRecord, AttemptQuestionRecord, CourseRecord, GradeRecord, QuizAttemptRecord, QuizRecord, SubmissionRecord,
+    AssignmentRecord, AttemptQuestionRecord, CourseRecord, QuizAttemptRecord, QuizRecord, SubmissionRecord,
 };
-use lectern_proto::v1::{EventKind, ItemKind, KeepScore, QuizAttemptState, ResultsWhen};
+use lectern_proto::v1::{ItemKind, KeepScore, QuizAttemptState};
 
-use crate::access::context::{Audience, Tx};
-use crate::records::quizzes::{attempt, bank, quiz, regrade, score, time, written};
+use crate::access::context::Tx;
+use crate::records::quizzes::{attempt, quiz, regrade, score, time, written};
 use crate::records::submission::{by_user, text_digest};
-use crate::records::{effective_attempt, grade, lateness};
+use crate::records::{effective_attempt, grade};
+use crate::rules::level9::quiz_grade;
 use crate::rules::new_attempt::add_attempt;
 use crate::rules::quizzes::{attempt_record, exams, quiz_evidence};
-use crate::rules::{counts, usage, what_counts};
-use crate::store::keys::{key2, key3};
+use crate::rules::{settle, usage};
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
+use crate::store::{Store, StoreResult, levels, tables};
 
 /// Completes an attempt. The completion time is `ends_at_ms` or the current time, whichever is earlier.
 pub(crate) fn complete(
@@ -43,7 +43,9 @@ pub(crate) fn complete(
     tx.delete(tables::OpenQuizAttempts, attempt::open_attempt_key(&attempt));
     exams::end(tx, &attempt);
     submit(tx, course, assignment, &attempt, ended)?;
-    update_grade(tx, assignment, &quiz, &attempt.user_id)?;
+    // If the highest score counts, another attempt must not lower a posted grade.
+    let lower = quiz.settings.as_ref().is_some_and(|it| matches!(it.keep(), KeepScore::Latest | KeepScore::Average));
+    update_grade(tx, assignment, &quiz, &attempt.user_id, lower)?;
     quiz_evidence::record_attempt(tx, course, assignment, &attempt)?;
     attempt_record::notify(tx, &attempt);
     Ok(attempt)
@@ -53,12 +55,12 @@ pub(crate) fn complete(
 pub(crate) fn score_attempt(store: &dyn Store, quiz: &QuizRecord, attempt: &mut QuizAttemptRecord) -> StoreResult<()> {
     let with_lookalikes = levels::has_typed_answers(store)?;
     for question in &mut attempt.questions {
-        let item = bank::version(store, &question.item_id, question.version)?;
+        let (item, keyed) = regrade::answer_key(store, quiz, question)?;
         let text = question.answer.as_ref().map_or("", |answer| &answer.text);
-        let regrades = regrade::of_question(store, quiz, question, &item)?;
+        let regrades = regrade::of_question(store, quiz, &keyed, &item)?;
         let regrades: Vec<_> = regrades.iter().collect();
         let typed = score::TypedAnswer { text, with_lookalikes };
-        let mark = score::mark(&item, &score::chosen_positions(question), typed, question.points, &regrades);
+        let mark = score::mark(&item, &score::chosen_positions(&keyed), typed, question.points, &regrades);
         (question.score, question.right, question.dropped) = (mark.score, mark.right, mark.dropped);
         // An essay needs no manual scoring if a regrade dropped the question or marked it as right.
         let needs_manual_score = item.kind() == ItemKind::Essay && !mark.dropped && !mark.right;
@@ -87,7 +89,11 @@ pub(crate) fn rescore_attempt(
     score_attempt(&*tx.store, &quiz, &mut attempt)?;
     grade::check_score(assignment, attempt.score)?;
     attempt_record::put(tx, &attempt);
-    enter(tx, assignment, &quiz, &attempt.user_id, true)?;
+    if settle::is_active(&*tx.store)? {
+        settle::answers_scored(tx, assignment, &attempt.user_id)?;
+    } else {
+        quiz_grade::enter(tx, assignment, &quiz, &attempt.user_id, true)?;
+    }
     attempt_record::notify(tx, &attempt);
     Ok(attempt)
 }
@@ -100,7 +106,7 @@ fn submit(
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
     ended: i64,
-) -> StoreResult<()> {
+) -> Result<()> {
     let dates = time::dates_for_lateness(&*tx.store, course, assignment, attempt, ended)?;
     let text = format_answers(&attempt.questions);
     let submission = SubmissionRecord {
@@ -136,196 +142,19 @@ fn format_answers(questions: &[AttemptQuestionRecord]) -> String {
     lines
 }
 
-/// The parts of a completed attempt that determine the grade.
-struct CompletedAttempt {
-    attempt: u32,
-    score: i64,
-    /// The late deduction that applies if this attempt counts, after spending any available late days.
-    deducted: i64,
-    /// Whether the attempt has written answers that a person must still score.
-    needs_grading: bool,
-    /// The grader's feedback for the student.
-    feedback: String,
-    /// Whether the late deduction is waived.
-    waived: bool,
-}
-
-/// Updates a student's grade from their completed attempts, unless the grade was set by hand.
+/// Updates a student's grade from their completed attempts, unless the grade was set by hand. A posted grade falls only
+/// if `lower` is set.
 pub(crate) fn update_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
     user_id: &str,
+    lower: bool,
 ) -> Result<()> {
-    enter(tx, assignment, quiz, user_id, false)
-}
-
-/// Enters the highest, latest or average score as the grade, depending on the quiz's settings. A grade that was set by
-/// hand is only replaced if `scored_manually` is true, i.e. a person has just scored written answers.
-fn enter(
-    tx: &mut Tx<'_, '_>,
-    assignment: &AssignmentRecord,
-    quiz: &QuizRecord,
-    user_id: &str,
-    scored_manually: bool,
-) -> Result<()> {
-    let quiz_settings = quiz.settings.clone().unwrap_or_default();
-    let attempts = completed_attempts(&*tx.store, assignment, user_id)?;
-    if let Some(next) = next_to_score(&attempts, quiz_settings.keep()) {
-        // Keep any existing grade from earlier attempts until this attempt is scored.
-        what_counts::keep_quiz_attempt(tx, assignment, user_id, next.attempt)?;
-        return Ok(counts::set_needs_grading(tx, assignment, user_id, true)?);
-    }
-    let Some((kept, score)) = select_attempt(&attempts, quiz_settings.keep()) else { return Ok(()) };
-    what_counts::keep_quiz_attempt(tx, assignment, user_id, kept.attempt)?;
-    let key = key2(&assignment.assignment_id, user_id);
-    let before = tx.store.record(tables::Grades, &key)?;
-    if !scored_manually && before.as_ref().is_some_and(|before| !before.automatic) {
-        return Ok(());
-    }
-    // Calculate the deduction after selecting the attempt, because late days are only spent on the counted attempt.
-    let points_deducted = grade::late_deduction(&*tx.store, assignment, user_id, kept.attempt, kept.waived, score)?;
-    let auto_post = grade::posts_automatically(assignment) && quiz_settings.scores() == ResultsWhen::AfterAttempt;
-    // An automatic score for missing work may be posted even if the quiz hides its scores. The grade that replaces that
-    // score must not become posted as a result.
-    let inherits_posted_state = |before: &&GradeRecord| auto_post || before.attempt > 0;
-    let (posted, posted_at_ms) =
-        grade::posting_state(auto_post, before.as_ref().filter(inherits_posted_state), tx.now_ms());
-    let has_written_answers = levels::has_written_answers(&*tx.store)?;
-    // Keep the feedback files attached to the previous grade.
-    let feedback_files = before.as_ref().filter(|_| has_written_answers).map(|grade| grade.feedback_file_ids.clone());
-    let record = GradeRecord {
-        course_id: assignment.course_id.clone(),
-        assignment_id: assignment.assignment_id.clone(),
-        user_id: user_id.into(),
-        entered_score: score,
-        points_deducted,
-        graded_at_ms: tx.now_ms(),
-        posted,
-        posted_at_ms,
-        attempt: kept.attempt,
-        revision: grade::next_revision(&*tx.store, &assignment.assignment_id, user_id, before.as_ref())?,
-        automatic: true,
-        feedback: kept.feedback.clone(),
-        late_waived: kept.waived,
-        feedback_file_ids: feedback_files.unwrap_or_default(),
-        ..GradeRecord::default()
-    };
-    if has_written_answers {
-        usage::free_text(tx, &assignment.course_id, None, before.as_ref().map_or(0, |grade| grade.feedback.len()))?;
-        usage::add_text(tx, &assignment.course_id, None, record.feedback.len())?;
-    }
-    tx.put(tables::Grades, key, &record);
-    counts::grade_changed(tx, assignment, before.as_ref(), &record)?;
-    counts::set_needs_grading(tx, assignment, user_id, false)?;
-    let audience = if posted { Audience::UserAndStaff(user_id.into()) } else { Audience::StaffOf(user_id.into()) };
-    tx.event(EventKind::Grade, &assignment.course_id, &assignment.assignment_id, audience);
-    Ok(())
-}
-
-/// Recalculates a quiz grade after a late deduction was reduced. If the score is now higher, stores and returns the new
-/// grade. Otherwise returns `None`.
-pub(crate) fn raise_grade(
-    tx: &mut Tx<'_, '_>,
-    assignment: &AssignmentRecord,
-    before: &GradeRecord,
-) -> Result<Option<GradeRecord>> {
-    let quiz = quiz::read(&*tx.store, assignment)?.unwrap_or_default();
-    let quiz_settings = quiz.settings.clone().unwrap_or_default();
-    let attempts = completed_attempts(&*tx.store, assignment, &before.user_id)?;
-    if next_to_score(&attempts, quiz_settings.keep()).is_some() {
-        return Ok(None);
-    }
-    let net_score =
-        select_attempt(&attempts, quiz_settings.keep()).map(|(kept, score)| score - kept.deducted.min(score));
-    if net_score <= Some(grade::score(before)) {
-        return Ok(None);
-    }
-    update_grade(tx, assignment, &quiz, &before.user_id)?;
-    grade::grade(&*tx.store, &assignment.assignment_id, &before.user_id)
-}
-
-/// Returns `grade`, updated to match the student's quiz attempts. The attempts may have been rescored since the grade
-/// was entered. Stores nothing.
-pub(crate) fn refreshed_grade(
-    store: &dyn Store,
-    assignment: &AssignmentRecord,
-    grade: GradeRecord,
-) -> Result<GradeRecord> {
-    let quiz_settings = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default();
-    let attempts = completed_attempts(store, assignment, &grade.user_id)?;
-    let matches_grade = |it: &CompletedAttempt| (it.attempt, it.score) == (grade.attempt, grade.entered_score);
-    let counted = effective_attempt::attempt(store, &assignment.assignment_id, &grade.user_id)?;
-    if (counted == grade.attempt && attempts.iter().any(matches_grade))
-        || next_to_score(&attempts, quiz_settings.keep()).is_some()
-    {
-        // Keep the grade's original late deduction, even if the policy has changed.
-        return Ok(grade);
-    }
-    let Some((kept, entered_score)) = select_attempt(&attempts, quiz_settings.keep()) else { return Ok(grade) };
-    let points_deducted =
-        grade::late_deduction(store, assignment, &grade.user_id, kept.attempt, kept.waived, entered_score)?;
-    Ok(GradeRecord { entered_score, points_deducted, attempt: kept.attempt, ..grade })
-}
-
-/// Returns a student's completed attempts, oldest first.
-fn completed_attempts(
-    store: &dyn Store,
-    assignment: &AssignmentRecord,
-    user_id: &str,
-) -> StoreResult<Vec<CompletedAttempt>> {
-    let prefix = key2(&assignment.assignment_id, user_id);
-    let rows = store.records(tables::QuizAttempts, &prefix, None, Order::Ascending, limits::QUIZ_ATTEMPTS)?;
-    let counted = effective_attempt::attempt(store, &assignment.assignment_id, user_id)?;
-    let mut attempts = Vec::new();
-    for (_, attempt) in rows.iter().filter(|(_, attempt)| !attempt::is_in_progress(attempt)) {
-        let key = key3(&assignment.assignment_id, user_id, attempt.attempt);
-        let submission = store.record(tables::Submissions, &key)?;
-        let marking = written::marking(store, attempt)?;
-        let deducted = match submission.filter(|_| !marking.waive_late) {
-            Some(mut submission) => {
-                if submission.attempt != counted {
-                    submission.late_days = lateness::days_spent(store, assignment, user_id, &submission)?;
-                }
-                lateness::deduction(store, assignment, &submission, attempt.score)?
-            }
-            None => 0,
-        };
-        attempts.push(CompletedAttempt {
-            attempt: attempt.attempt,
-            score: attempt.score,
-            deducted,
-            needs_grading: written::unmarked_count(attempt) > 0,
-            feedback: marking.feedback,
-            waived: marking.waive_late,
-        });
-    }
-    Ok(attempts)
-}
-
-/// Returns the next attempt that a person must score before the grade can be calculated, if any.
-fn next_to_score(attempts: &[CompletedAttempt], keep: KeepScore) -> Option<&CompletedAttempt> {
-    match keep {
-        KeepScore::Latest => attempts.last().filter(|it| it.needs_grading),
-        KeepScore::Highest | KeepScore::Average | KeepScore::Unspecified => attempts.iter().find(|it| it.needs_grading),
-    }
-}
-
-/// Returns the attempt that counts and the score to enter for it. If attempts tie for the highest score after late
-/// deductions, the earliest one counts.
-fn select_attempt(attempts: &[CompletedAttempt], select_attempt: KeepScore) -> Option<(&CompletedAttempt, i64)> {
-    let latest = attempts.last()?;
-    match select_attempt {
-        KeepScore::Latest => Some((latest, latest.score)),
-        KeepScore::Average => {
-            let sum: i64 = attempts.iter().map(|it| it.score).sum();
-            let count = i64::try_from(attempts.len()).expect("few attempts");
-            Some((latest, score::round_half_up(1, sum, count)))
-        }
-        KeepScore::Highest | KeepScore::Unspecified => {
-            let best = attempts.iter().rev().max_by_key(|it| it.score - it.deducted)?;
-            Some((best, best.score))
-        }
+    if settle::is_active(&*tx.store)? {
+        settle::work_changed(tx, assignment, user_id, lower)
+    } else {
+        quiz_grade::update_grade(tx, assignment, quiz, user_id)
     }
 }
 

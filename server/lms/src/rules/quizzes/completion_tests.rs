@@ -1,10 +1,11 @@
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{self, CountsBecause, QuizSettings};
+use lectern_proto::v1::{self, CountsBecause, QuizSettings, ResultsWhen};
 
 use crate::records::gradebook_rows::Row;
 use crate::requests::gradebook;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen, settings, single, typed};
+use crate::store::keys::key2;
 use crate::store::tables::Table;
 
 use super::*;

@@ -11,7 +11,7 @@ use lectern_proto::internal::v1::{
 use crate::access::context::Tx;
 use crate::records::{anonymous, effective_attempt, grade, rubric};
 use crate::rules::rubrics::score;
-use crate::rules::schedule;
+use crate::rules::{schedule, settle};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::trail;
@@ -63,7 +63,7 @@ pub(crate) fn rescore_batch(
         anonymous::shuffle(&*tx.store, assignment, &mut markings, |marking| &marking.user_id)?;
     }
     for marking in markings {
-        changed += u32::from(rescore(tx, course, assignment, rubric, marking, (&job.actor_user_id, &reason))?);
+        changed += u32::from(rescore(tx, course, assignment, rubric, marking, (job, &reason))?);
     }
     let more = rows.len() == BATCH;
     if let Some((last, _)) = rows.last().filter(|_| more) {
@@ -81,7 +81,7 @@ fn rescore(
     assignment: &AssignmentRecord,
     rubric: &RubricRecord,
     before: &MarkingRecord,
-    (actor_user_id, reason): (&str, &Words),
+    (job, reason): (&ScheduledRescore, &Words),
 ) -> Result<bool> {
     let grade = grade::grade(&*tx.store, &assignment.assignment_id, &before.user_id)?;
     if rubric.criteria.is_empty() {
@@ -105,12 +105,21 @@ fn rescore(
         return Ok(false);
     }
     let score = (points + marking.adjustment).clamp(0, grade::max_score(assignment));
-    let deducted =
-        grade::late_deduction(&*tx.store, assignment, &marking.user_id, marking.attempt, marking.waive_late, score)?;
     let rubric_grade = grade.as_ref().filter(|_| is_rubric_grade);
-    // If the score is unchanged, never raise the late deduction. Rewording a rubric must not cost the student points.
-    let is_unchanged = |grade: &GradeRecord| grade.entered_score == score && grade.points_deducted <= deducted;
-    let grade_changes = !rubric_grade.is_some_and(is_unchanged);
+    let grade_changes = match rubric_grade {
+        None => true,
+        Some(grade) if settle::is_active(&*tx.store)? => {
+            let is_rescored = grade.entered_score != score || grade.frozen.is_some_and(|it| it.rubric_score.is_some());
+            let is_protected = grade.posted && !job.lower;
+            is_rescored && !(is_protected && settle::freeze_if_lower(tx, course, assignment, grade, score)?)
+        }
+        Some(grade) => {
+            let (user_id, waive_late) = (&marking.user_id, marking.waive_late);
+            let deducted = grade::late_deduction(&*tx.store, assignment, user_id, marking.attempt, waive_late, score)?;
+            // If the score is unchanged, never raise the late deduction. Rewording a rubric must not cost points.
+            grade.entered_score != score || grade.points_deducted > deducted
+        }
+    };
     if grade_changes {
         let student = lookup::person(&*tx.store, &marking.user_id)?;
         // Marks set by the checker have no grader.
@@ -124,7 +133,7 @@ fn rescore(
             assignment,
             student: &student,
             grader_user_id: &grader_user_id,
-            adjusted_by_user_id: actor_user_id,
+            adjusted_by_user_id: &job.actor_user_id,
             action: "grade.rubric",
             reason,
         };

@@ -26,6 +26,13 @@ phrases! {
     nothing_submitted_when_due(): "nothing was submitted by the due date";
     not_missing_now(): "by the current dates it was not missing";
     late_work_accepted(): "the late work was accepted and needs a grade";
+    work_submitted(): "the work was submitted";
+    by_the_current_rules(): "by the current rules";
+    rules_would_lower(): "the current rules would lower it";
+    posted_may_fall(): "posted grades may fall";
+    posted_stay(): "no posted grade falls";
+    key_of_version(version): "the answer key of version {version}";
+    scaled_from(points): "scaled from {points} points";
     by_the_current_due_date(): "by the current due date";
     by_the_late_days_left(): "by the late days that were left when this attempt was chosen again";
     other_text(title): "{title} (another text)";

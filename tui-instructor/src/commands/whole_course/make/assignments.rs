@@ -40,6 +40,7 @@ impl CourseCreator<'_> {
                 criteria: wanted.criteria().map_err(Error::local_file)?,
                 base_revision: rubric::get(&self.assignment_ref(&wanted.assignment), self.session).await?.revision,
                 reason: String::new(),
+                lower: false,
             };
             self.session.call(request).await?;
         }
@@ -62,6 +63,7 @@ impl CourseCreator<'_> {
                     settings: Some(v1::AssignmentGroupSettings { never_drop: wanted.never_drop.clone(), ..settings }),
                     revision: current.revision,
                     reason: String::new(),
+                    lower: false,
                 };
                 self.session.call(request).await?;
             }

@@ -5,6 +5,17 @@ refusals! {
         "name the work by its number in the list, such as `{prefix}4821`";
     anonymous_receipt(slug) WrongState: "`{slug}` is graded anonymously, and a receipt names its student",
         "ask again when the grades are posted";
+    no_preview_yet() WrongState: "the server is being upgraded, and can't preview or explain grades yet",
+        "try again when all nodes run the new release";
+    unknown_rule_change() InvalidArgument: "this server can't preview one of the changes";
+    too_many_rule_changes(most) InvalidArgument: "a preview takes at most {most} changes";
+    too_many_to_recalculate(most) InvalidArgument: "at most {most} students can be named",
+        "name nobody to recalculate the whole course";
+    two_regrade_scores() InvalidArgument: "the new score is given both before and after the late deduction",
+        "give only one";
+    scaled_from_nothing() InvalidArgument: "scores out of 0 points can't be scaled";
+    no_new_key(number) WrongState: "question {number} has no such corrected version",
+        "correct the question first";
     not_in_your_sections(name) NotFound: "`{name}` is in none of your sections", "choose someone from the list";
     no_longer_a_student(name, course) NotFound: "`{name}` is no longer a student of {course}",
         "choose someone from the list";

@@ -4,9 +4,8 @@ use lectern_proto::v1::{self, LateInterval, LatePolicy, change_grades_request::W
 use proptest::prelude::*;
 
 use crate::fixture::{Class, HOUR_MS};
+use crate::records::gradebook_rows::Row;
 use crate::requests::{attempts, audit};
-
-use super::*;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 

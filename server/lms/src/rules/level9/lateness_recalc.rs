@@ -12,14 +12,13 @@ use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
 use crate::records::dates::EffectiveDates;
-use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::gradebook_rows::Row;
-use crate::records::{grade, lateness, team_dates};
-use crate::rules::quizzes::completion;
-use crate::rules::{anonymity, audit, grading, what_counts};
+use crate::records::{effective_attempt, grade, lateness, team_dates};
+use crate::rules::level9::{grading, quiz_grade, what_counts};
+use crate::rules::{anonymity, audit};
 use crate::store::keys::key2;
 use crate::store::refusal::Result;
-use crate::store::words::{self, trail};
+use crate::store::words::trail;
 use crate::store::{Order, StoreExt, StoreResult, limits, lookup, tables};
 
 /// Reduces the lateness of a student's attempts according to the current dates. Returns the number of attempts visited.
@@ -58,7 +57,8 @@ pub(crate) fn reduce_lateness(
     what_counts::reevaluate(tx, assignment, user_id)?;
     refund_deduction(tx, course, assignment, user_id)?;
     let after = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
-    write_audit(tx, course, assignment, user_id, ("submission.ease", describe(&before), describe(&after)))?;
+    let (before, after) = (effective_attempt::describe_lateness(&before), effective_attempt::describe_lateness(&after));
+    write_audit(tx, course, assignment, user_id, ("submission.ease", before, after))?;
     let audience = Audience::UserAndStaff(user_id.to_owned());
     tx.event(EventKind::Submission, &course.course_id, assignment_id, audience);
     Ok(visited)
@@ -82,7 +82,7 @@ fn refund_deduction(
 ) -> Result<()> {
     let Some(before) = grade::grade(&*tx.store, &assignment.assignment_id, user_id)? else { return Ok(()) };
     if before.automatic {
-        if let Some(after) = completion::raise_grade(tx, assignment, &before)? {
+        if let Some(after) = quiz_grade::raise_grade(tx, assignment, &before)? {
             let change = ("grade.ease", grade::describe(&before), grade::describe(&after));
             write_audit(tx, course, assignment, user_id, change)?;
         }
@@ -117,14 +117,3 @@ fn write_audit(
     };
     anonymity::write_audit(tx, assignment, user_id, entry)
 }
-
-/// Describes the counted attempt for the audit trail, such as `attempt 2 counts: the latest; late by 30 hours, 2 late
-/// days`.
-fn describe(effective: &EffectiveAttempt) -> Words {
-    let lateness = effective.submission.as_ref().map(lateness::describe).unwrap_or_default();
-    words::joined("; ", vec![effective_attempt::describe(&effective.counted), lateness])
-}
-
-#[cfg(test)]
-#[path = "lateness_recalc_tests.rs"]
-mod tests;

@@ -1,0 +1,369 @@
+//! Derives a student's scores from facts and the current rules.
+//!
+//! [`derive()`] sees no history, so the order of submitting, grading and changing rules can't affect its result.
+//!
+//! * An attempt's due date is the later of the current one and the one on its receipt.
+//! * A person's score overrides tests and quizzes. Those override the points for submitting and for missing work.
+//! * Only the attempt that counts spends late days. Work spends them in the order of submission, after frozen grades.
+//!
+//! Every node must derive the same scores, so changing a result here needs a feature level.
+
+mod explain;
+
+use std::collections::BTreeMap;
+
+pub use explain::explain;
+
+use crate::late_rule::{Price, Rule};
+use crate::points;
+
+/// The units that a student can spend on late work, by allowance.
+pub type Bank = BTreeMap<String, u32>;
+
+/// The facts and rules for one student's work on one assignment.
+#[derive(Clone, Debug, Default)]
+pub struct Work {
+    /// The points possible.
+    pub possible: i64,
+    /// The late rule.
+    pub rule: Rule,
+    /// The grace period after each due date.
+    pub grace_ms: i64,
+    /// Excused work is priced as usual, but spends nothing.
+    pub excused: bool,
+    /// The attempts, in any order. Those that can't count and have no score may be left out.
+    pub attempts: Vec<Attempt>,
+    /// How to select the attempt that counts.
+    pub selection: Selection,
+    /// The score that was recorded for an attempt.
+    pub given: Option<Given>,
+    /// If set, the result of the attempt that counts is a score from this source.
+    pub results: Option<Source>,
+    /// Whether submitting earns all points.
+    pub points_for_submitting: bool,
+    /// The points for missing work, if the work is overdue.
+    pub missing: Option<i64>,
+    /// If set, the work keeps this score and its units.
+    pub frozen: Option<Score>,
+}
+
+/// One submission.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Attempt {
+    /// The attempt's number, starting at 1.
+    pub number: u32,
+    /// The submission time.
+    pub submitted_ms: i64,
+    /// The due date on the receipt.
+    pub receipt_due_ms: Option<i64>,
+    /// Whether the receipt says that the attempt is late.
+    pub receipt_late: bool,
+    /// The student's current due date. Only needed if the receipt says late.
+    pub due_ms: Option<i64>,
+    /// The result of the tests or the quiz.
+    pub result: Option<Raw>,
+    /// Whether the deduction from `result` is waived.
+    pub waived: bool,
+    /// The most units that the attempt may spend.
+    pub max_units: Option<u32>,
+}
+
+/// A score before deductions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Raw {
+    /// A number of points.
+    Points(i64),
+    /// A score and its total. The share follows the points possible, up to twice as many.
+    Share(i64, i64),
+}
+
+/// The rule that selects the attempt that counts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Selection {
+    /// The latest attempt that is on time, or else the latest.
+    #[default]
+    OnTime,
+    /// The attempt with this number.
+    Chosen(u32),
+    /// The best result after deductions, and the latest of equals. Falls back to `OnTime` until there is a result.
+    Best,
+    /// The best result after deductions, and the first of equals.
+    FirstBest,
+    /// The last attempt.
+    Last,
+    /// The last attempt, with the mean of all results.
+    Mean,
+}
+
+/// The origin of a score.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Source {
+    /// A grader or a rubric.
+    Person,
+    /// The assignment's checker.
+    Tests,
+    /// A quiz.
+    Quiz,
+    /// The points for submitting.
+    Submitting,
+    /// The points for missing work.
+    Missing,
+}
+
+/// A recorded score.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Given {
+    /// Who gave the score.
+    pub source: Source,
+    /// The attempt that was scored, or 0 if there was none.
+    pub attempt: u32,
+    /// The score before deductions.
+    pub raw: Raw,
+    /// Whether the deduction is waived.
+    pub waived: bool,
+}
+
+/// A derived score.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Score {
+    /// Who gave the score.
+    pub source: Source,
+    /// The attempt that was scored, or 0 if there was none.
+    pub attempt: u32,
+    /// The score before deductions.
+    pub entered: i64,
+    /// The late deduction.
+    pub deducted: i64,
+    /// Whether the deduction is waived.
+    pub waived: bool,
+    /// The units that pay for the attempt's lateness.
+    pub units: u32,
+}
+
+/// The result for one assignment.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Outcome {
+    /// The attempt that counts, or 0 if there is none.
+    pub counted: u32,
+    /// The units that the work spends.
+    pub units: u32,
+    /// Whether the attempt that counts is late, but its units make it count as on time.
+    pub paid_on_time: bool,
+    /// The score, if there is one.
+    pub score: Option<Score>,
+}
+
+/// Derives the outcome of each work. `works` must include all of the student's work that can spend from `bank`.
+pub fn derive(works: &[Work], bank: &Bank) -> Vec<Outcome> {
+    let mut bank = bank.clone();
+    for work in works {
+        work.spend(&mut bank, work.reserved_units());
+    }
+    let mut order: Vec<usize> = (0..works.len()).collect();
+    order.sort_by_cached_key(|at| works[*at].spends_at_ms());
+    let mut outcomes = vec![Outcome::default(); works.len()];
+    for at in order {
+        let work = &works[at];
+        let left = work.rule.allowance().and_then(|name| bank.get(name)).copied().unwrap_or(0);
+        outcomes[at] = work.outcome(left.saturating_add(work.reserved_units()));
+        work.spend(&mut bank, outcomes[at].units - work.reserved_units());
+    }
+    outcomes
+}
+
+/// Returns true if a score falls, both in points and as a share of the points possible. Each score comes with its
+/// points possible. Removing the points for missing work is no fall.
+pub fn falls((before, possible_before): (Score, i64), (after, possible): (Option<Score>, i64)) -> bool {
+    let Some(after) = after else { return before.source != Source::Missing };
+    // Scaling rounds to the last digit, and so does each deduction.
+    let scaled = points::share(before.points(), possible_before, possible).filter(|_| possible != possible_before);
+    after.points() < before.points() && scaled.is_none_or(|scaled| after.points() < scaled - 1)
+}
+
+impl Score {
+    /// Returns the score after the deduction.
+    pub fn points(&self) -> i64 {
+        self.entered - self.deducted
+    }
+}
+
+impl Raw {
+    fn points(self, possible: i64) -> i64 {
+        match self {
+            Self::Points(points) => points,
+            Self::Share(score, total) => {
+                points::share(score, total, possible).unwrap_or(0).min(possible.saturating_mul(2))
+            }
+        }
+    }
+}
+
+impl Attempt {
+    /// Returns the due date that applies, or `None` if the due date was removed.
+    pub fn effective_due_ms(&self) -> Option<i64> {
+        if self.receipt_late { self.due_ms.and(self.due_ms.max(self.receipt_due_ms)) } else { self.receipt_due_ms }
+    }
+}
+
+impl Work {
+    /// Returns true if an attempt is late by both its receipt and the current due date.
+    pub fn is_late(&self, attempt: &Attempt) -> bool {
+        self.is_late_by(attempt, attempt.due_ms)
+    }
+
+    /// Returns true if the work would spend units on an attempt that can count.
+    pub fn wants_units(&self) -> bool {
+        !self.excused && self.candidates().iter().any(|attempt| self.units(attempt, u32::MAX) > 0)
+    }
+
+    /// Returns the lowest score up to `max` that leaves exactly `points` after the deduction from `score`'s attempt.
+    pub fn entered_for(&self, score: &Score, points: i64, max: i64) -> Option<i64> {
+        let left = |entered: i64| entered - self.price(&Score { entered, ..*score }).deducted;
+        let (mut low, mut high) = (points, max);
+        while low < high {
+            let middle = low + (high - low) / 2;
+            if left(middle) < points { low = middle + 1 } else { high = middle }
+        }
+        (left(low) == points).then_some(low)
+    }
+
+    fn is_late_by(&self, attempt: &Attempt, due_ms: Option<i64>) -> bool {
+        attempt.receipt_late && due_ms.is_some_and(|due| attempt.submitted_ms > due.saturating_add(self.grace_ms))
+    }
+
+    fn attempt(&self, number: u32) -> Option<&Attempt> {
+        self.attempts.iter().find(|attempt| attempt.number == number)
+    }
+
+    fn late_ms(&self, attempt: &Attempt) -> i64 {
+        let due_ms = attempt.effective_due_ms().filter(|_| self.is_late(attempt));
+        due_ms.map_or(0, |due_ms| self.rule.late_ms(due_ms, attempt.submitted_ms))
+    }
+
+    /// Returns how many of the `available` units an attempt would spend.
+    fn units(&self, attempt: &Attempt, available: u32) -> u32 {
+        let given = self.given.filter(|given| given.attempt == attempt.number);
+        if given.map_or(attempt.waived, |given| given.waived) {
+            return 0;
+        }
+        let wanted = self.rule.units_wanted(self.late_ms(attempt), self.possible);
+        wanted.min(available).min(attempt.max_units.unwrap_or(u32::MAX))
+    }
+
+    fn reserved_units(&self) -> u32 {
+        self.frozen.filter(|frozen| !self.excused && !frozen.waived).map_or(0, |frozen| frozen.units)
+    }
+
+    fn spend(&self, bank: &mut Bank, units: u32) {
+        if let Some(left) = self.rule.allowance().and_then(|name| bank.get_mut(name)) {
+            *left = left.saturating_sub(units);
+        }
+    }
+
+    /// Returns the work's place in the order of spending: the time of its first late attempt that can count.
+    fn spends_at_ms(&self) -> Option<i64> {
+        self.candidates().iter().filter(|attempt| self.is_late(attempt)).map(|attempt| attempt.submitted_ms).min()
+    }
+
+    /// Returns the attempts that can count. If there are several, their results decide.
+    fn candidates(&self) -> Vec<&Attempt> {
+        let with_results = || self.attempts.iter().filter(|attempt| attempt.result.is_some());
+        // A quiz can't show one attempt's score and keep another attempt.
+        let frozen_quiz = self.frozen.filter(|frozen| frozen.source == Source::Quiz);
+        let only = match (self.selection, frozen_quiz) {
+            (Selection::Chosen(number), _) => self.attempt(number),
+            (_, Some(frozen)) => self.attempt(frozen.attempt),
+            (Selection::Best | Selection::FirstBest, _) if with_results().next().is_some() => {
+                return with_results().collect();
+            }
+            (Selection::Last | Selection::Mean, _) => self.attempts.iter().max_by_key(|attempt| attempt.number),
+            _ => None,
+        };
+        only.or_else(|| self.latest_on_time()).into_iter().collect()
+    }
+
+    /// Returns the latest attempt that is on time, or else the latest.
+    ///
+    /// An extension never brings back an attempt that the student had replaced. So the receipts decide first, and the
+    /// current due date can only select a later attempt.
+    fn latest_on_time(&self) -> Option<&Attempt> {
+        let mut attempts: Vec<&Attempt> = self.attempts.iter().collect();
+        attempts.sort_by_key(|attempt| (attempt.submitted_ms, attempt.number));
+        if self.rule.settings.latest_counts {
+            return attempts.pop();
+        }
+        let mut counted = 0;
+        for (at, new) in attempts.iter().enumerate() {
+            if !new.receipt_late || self.is_late_by(attempts[counted], new.receipt_due_ms) {
+                counted = at;
+            }
+        }
+        let rest = &attempts[counted..];
+        rest.iter().rfind(|attempt| !self.is_late(attempt)).or(rest.first()).copied()
+    }
+
+    fn counted(&self, available: u32) -> Option<&Attempt> {
+        self.candidates().into_iter().max_by_key(|attempt| {
+            let result = attempt.result.unwrap_or(Raw::Points(0));
+            let (entered, units) = (result.points(self.possible), self.units(attempt, available));
+            let late_ms = if attempt.waived { 0 } else { self.late_ms(attempt) };
+            let points = entered - self.rule.price(entered, self.possible, late_ms, units).deducted;
+            // Without points, tests still have a best share.
+            let share = if self.possible == 0 { result.points(i64::from(u32::MAX)) } else { 0 };
+            let number = i64::from(attempt.number);
+            (points, share, if self.selection == Selection::FirstBest { -number } else { number })
+        })
+    }
+
+    fn outcome(&self, available: u32) -> Outcome {
+        let counted = self.counted(available);
+        let units = match (counted, self.frozen) {
+            (Some(counted), Some(frozen)) if counted.number == frozen.attempt => self.reserved_units(),
+            _ => counted.map_or(0, |counted| self.units(counted, available)).max(self.reserved_units()),
+        };
+        let is_paid = |counted: &Attempt| self.is_late(counted) && self.rule.is_on_time(self.late_ms(counted), units);
+        Outcome {
+            counted: counted.map_or(0, |counted| counted.number),
+            units: if self.excused { 0 } else { units },
+            paid_on_time: counted.is_some_and(is_paid),
+            score: self.frozen.or_else(|| Some(self.score(self.raw_score(counted)?, units))),
+        }
+    }
+
+    /// Returns the score that takes precedence.
+    fn raw_score(&self, counted: Option<&Attempt>) -> Option<Given> {
+        let by_person = self.given.filter(|given| given.source == Source::Person);
+        let Some(counted) = counted else {
+            let missing =
+                |points| Given { source: Source::Missing, attempt: 0, raw: Raw::Points(points), waived: false };
+            return self.given.or(self.missing.map(missing));
+        };
+        let of_counted = |source, raw| Given { source, attempt: counted.number, raw, waived: counted.waived };
+        let result = if self.selection == Selection::Mean { self.mean() } else { counted.result };
+        let result = self.results.zip(result).map(|(source, raw)| of_counted(source, raw));
+        let submitted = self.points_for_submitting.then(|| of_counted(Source::Submitting, Raw::Points(self.possible)));
+        by_person.or(result).or(self.given).or(submitted)
+    }
+
+    /// Returns the mean of all results, rounded half up.
+    fn mean(&self) -> Option<Raw> {
+        let results = self.attempts.iter().filter_map(|attempt| attempt.result);
+        let (sum, count) = results.fold((0, 0), |(sum, count), raw| (sum + raw.points(self.possible), count + 1));
+        points::share(sum, count, 1).map(Raw::Points)
+    }
+
+    /// Prices a score. If it isn't for the attempt that counts, it benefits from the `units` that the work spends.
+    fn score(&self, Given { source, attempt, raw, waived }: Given, units: u32) -> Score {
+        let units = self.attempt(attempt).map_or(0, |attempt| self.units(attempt, units));
+        let score = Score { source, attempt, entered: raw.points(self.possible), deducted: 0, waived, units };
+        Score { deducted: self.price(&score).deducted, ..score }
+    }
+
+    fn price(&self, score: &Score) -> Price {
+        let late_ms = self.attempt(score.attempt).filter(|_| !score.waived).map_or(0, |attempt| self.late_ms(attempt));
+        self.rule.price(score.entered, self.possible, late_ms, score.units)
+    }
+}
+
+#[cfg(test)]
+mod tests;

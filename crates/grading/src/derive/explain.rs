@@ -1,0 +1,93 @@
+//! Lists the steps from a student's work to its score. Programs turn them into sentences.
+
+use lectern_proto::v1::{CountsBecause, DeductionLimit, ScoreStep, ScoreStepKind};
+
+use super::{Outcome, Score, Selection, Source, Work};
+use crate::late_rule::{self, Limit};
+
+/// Explains the score of `outcome`. Returns no steps if there is no score.
+///
+/// If the work is frozen, `unfrozen` is the score that it would have otherwise.
+pub fn explain(work: &Work, outcome: &Outcome, unfrozen: Option<Score>) -> Vec<ScoreStep> {
+    let Some(score) = outcome.score else { return Vec::new() };
+    let mut steps = Vec::new();
+    if work.attempts.len() > 1 && work.selection != Selection::Mean {
+        let because = reason(work, outcome).into();
+        steps.push(ScoreStep { count: outcome.counted, because, ..step(ScoreStepKind::Attempt) });
+    }
+    if score.attempt != outcome.counted && score.attempt > 0 && outcome.counted > 0 {
+        steps.push(ScoreStep { count: score.attempt, ..step(ScoreStepKind::OtherAttempt) });
+    }
+    steps.push(source(work, &score));
+    steps.extend(lateness(work, &score));
+    if score.deducted > 0 {
+        steps.push(deduction(work, &score));
+    }
+    if work.frozen.is_some() {
+        let points = unfrozen.map_or(0, |score| score.points());
+        steps.push(ScoreStep { points, count: unfrozen.is_some().into(), ..step(ScoreStepKind::Frozen) });
+    }
+    if work.excused {
+        steps.push(step(ScoreStepKind::Excused));
+    }
+    steps.push(ScoreStep { points: score.points(), out_of: work.possible, ..step(ScoreStepKind::Result) });
+    steps
+}
+
+fn step(kind: ScoreStepKind) -> ScoreStep {
+    ScoreStep { kind: kind.into(), ..ScoreStep::default() }
+}
+
+fn reason(work: &Work, outcome: &Outcome) -> CountsBecause {
+    let has_result = work.attempt(outcome.counted).is_some_and(|attempt| attempt.result.is_some());
+    let latest = work.attempts.iter().max_by_key(|attempt| (attempt.submitted_ms, attempt.number));
+    match work.selection {
+        Selection::Chosen(_) => CountsBecause::Chosen,
+        Selection::Best | Selection::FirstBest if has_result => CountsBecause::Kept,
+        _ if latest.is_some_and(|latest| latest.number == outcome.counted) => CountsBecause::Latest,
+        _ => CountsBecause::OnTime,
+    }
+}
+
+fn source(work: &Work, score: &Score) -> ScoreStep {
+    let kind = match score.source {
+        Source::Person => ScoreStepKind::Given,
+        Source::Tests => ScoreStepKind::Tests,
+        Source::Quiz => ScoreStepKind::Quiz,
+        Source::Submitting => ScoreStepKind::Submitted,
+        Source::Missing => ScoreStepKind::Missing,
+    };
+    let is_mean = score.source == Source::Quiz && work.selection == Selection::Mean;
+    let count = if is_mean { u32::try_from(work.attempts.len()).unwrap_or(u32::MAX) } else { 0 };
+    ScoreStep { points: score.entered, count, ..step(kind) }
+}
+
+fn lateness(work: &Work, score: &Score) -> Vec<ScoreStep> {
+    let late_ms = work.attempt(score.attempt).map_or(0, |attempt| work.late_ms(attempt));
+    if late_ms == 0 {
+        return Vec::new();
+    }
+    let mut steps = vec![ScoreStep { late_ms, count: late_rule::days_late(late_ms), ..step(ScoreStepKind::Late) }];
+    if score.waived {
+        steps.push(step(ScoreStepKind::Waived));
+    } else if score.units > 0 && !work.excused {
+        let allowance = work.rule.allowance().unwrap_or(late_rule::LATE_DAYS).into();
+        steps.push(ScoreStep { count: score.units, allowance, ..step(ScoreStepKind::Spent) });
+    }
+    steps
+}
+
+fn deduction(work: &Work, score: &Score) -> ScoreStep {
+    let amount = ScoreStep { points: score.deducted, ..step(ScoreStepKind::Deducted) };
+    if work.frozen.is_some() {
+        return amount;
+    }
+    let price = work.price(score);
+    let limit = match price.limit {
+        None => DeductionLimit::Unspecified,
+        Some(Limit::Maximum) => DeductionLimit::Maximum,
+        Some(Limit::Floor) => DeductionLimit::Floor,
+        Some(Limit::Cap) => DeductionLimit::Cap,
+    };
+    ScoreStep { count: price.intervals, late_step: price.step, limit: limit.into(), ..amount }
+}

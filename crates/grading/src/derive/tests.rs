@@ -1,0 +1,132 @@
+use lectern_proto::v1::{GradingPolicy, LateInterval, LatePolicy, ScoreStepKind};
+
+use super::*;
+use crate::calendar::DAY_MS;
+use crate::late_rule::{self, LATE_DAYS};
+use crate::points::POINT;
+
+/// Returns an attempt at work that is due at time 0.
+fn attempt(number: u32, days_late: i64) -> Attempt {
+    let (submitted_ms, receipt_late) = (days_late * DAY_MS, days_late > 0);
+    Attempt { number, submitted_ms, receipt_due_ms: Some(0), receipt_late, due_ms: Some(0), ..Attempt::default() }
+}
+
+/// Returns work out of 100 that loses 10 points a day. A grader gave 90 to its first attempt.
+fn work(days_late: &[i64]) -> Work {
+    let late = Some(LatePolicy { deduct: 1_000, interval: LateInterval::Day.into(), floor: 0 });
+    let settings = late_rule::of_course(&GradingPolicy { late, ..GradingPolicy::default() });
+    Work {
+        possible: 100 * POINT,
+        rule: Rule { settings, ..Rule::default() },
+        attempts: (1..).zip(days_late).map(|(number, days)| attempt(number, *days)).collect(),
+        given: Some(Given { source: Source::Person, attempt: 1, raw: Raw::Points(90 * POINT), waived: false }),
+        ..Work::default()
+    }
+}
+
+fn outcome(work: &Work, late_days: u32) -> Outcome {
+    derive(std::slice::from_ref(work), &[(LATE_DAYS.into(), late_days)].into())[0]
+}
+
+/// Returns the points and the late days of each work.
+fn results(works: &[Work], late_days: u32) -> Vec<(i64, u32)> {
+    let outcomes = derive(works, &[(LATE_DAYS.into(), late_days)].into());
+    outcomes.iter().map(|outcome| (outcome.score.unwrap().points() / POINT, outcome.units)).collect()
+}
+
+#[test]
+fn spends_in_order_of_submission() {
+    assert_eq!(results(&[work(&[3]), work(&[2])], 3), [(70, 1), (90, 2)]);
+}
+
+#[test]
+fn spends_only_where_it_saves_points() {
+    let (survey, excused) = (Work { possible: 0, ..work(&[1]) }, Work { excused: true, ..work(&[1]) });
+    let mut waived = work(&[1]);
+    waived.given.as_mut().unwrap().waived = true;
+    assert_eq!(results(&[survey, excused, waived, work(&[2])], 2), [(90, 0), (90, 0), (90, 0), (90, 2)]);
+}
+
+#[test]
+fn frozen_work_keeps_its_days() {
+    let frozen = Work { frozen: outcome(&work(&[2]), 2).score, ..work(&[2]) };
+    assert_eq!(results(&[work(&[1]), frozen], 2), [(80, 0), (90, 2)]);
+}
+
+#[test]
+fn later_due_date_applies() {
+    for (due_ms, points) in [(Some(-DAY_MS), 70), (Some(DAY_MS), 80), (Some(2 * DAY_MS), 90), (None, 90)] {
+        let mut work = work(&[2]);
+        work.attempts[0].due_ms = due_ms;
+        assert_eq!(results(&[work], 0), [(points, 0)], "{due_ms:?}");
+    }
+}
+
+#[test]
+fn latest_on_time_counts() {
+    let counted = |days: &[i64], due_days: i64| {
+        let mut work = work(days);
+        work.attempts.iter_mut().for_each(|attempt| attempt.due_ms = Some(due_days * DAY_MS));
+        outcome(&work, 0).counted
+    };
+    assert_eq!([counted(&[-1, 0, 1], 0), counted(&[1, 2], 0), counted(&[0, 1, 2], 1)], [2, 2, 2]);
+    assert_eq!(counted(&[1, 2], 1), 2, "the student replaced the first attempt");
+
+    // The first attempt was on time again when the second arrived.
+    let mut extended = work(&[1, 3]);
+    extended.attempts[1].receipt_due_ms = Some(2 * DAY_MS);
+    extended.attempts.iter_mut().for_each(|attempt| attempt.due_ms = Some(2 * DAY_MS));
+    assert_eq!(outcome(&extended, 0).counted, 1);
+    extended.rule.settings.latest_counts = true;
+    assert_eq!(outcome(&extended, 0).counted, 2);
+}
+
+#[test]
+fn best_result_is_compared_after_deductions() {
+    let mut quiz = Work { given: None, results: Some(Source::Quiz), selection: Selection::FirstBest, ..work(&[0, 1]) };
+    quiz.attempts[0].result = Some(Raw::Points(70 * POINT));
+    quiz.attempts[1].result = Some(Raw::Points(80 * POINT));
+    assert_eq!([0, 1].map(|late_days| outcome(&quiz, late_days).counted), [1, 2]);
+    quiz.selection = Selection::Mean;
+    assert_eq!(results(&[quiz], 0), [(65, 0)]);
+}
+
+#[test]
+fn sources_have_precedence() {
+    let mut work = Work { results: Some(Source::Tests), points_for_submitting: true, missing: Some(0), ..work(&[0]) };
+    work.attempts[0].result = Some(Raw::Share(3, 4));
+    let source = |work: &Work| outcome(work, 0).score.map(|score| (score.source, score.points() / POINT));
+    assert_eq!(source(&work), Some((Source::Person, 90)));
+    work.given = None;
+    assert_eq!(source(&work), Some((Source::Tests, 75)));
+    work.results = None;
+    assert_eq!(source(&work), Some((Source::Submitting, 100)));
+    work.attempts.clear();
+    assert_eq!(source(&work), Some((Source::Missing, 0)));
+}
+
+#[test]
+fn scaling_is_no_fall() {
+    let score = |entered| Score { entered, ..outcome(&work(&[0]), 0).score.unwrap() };
+    assert!(falls((score(90), 100), (Some(score(89)), 100)));
+    assert!(!falls((score(900), 1_000), (Some(score(90)), 100)));
+    assert!(falls((score(900), 1_000), (Some(score(80)), 100)));
+    assert!(falls((score(90), 100), (None, 100)));
+}
+
+#[test]
+fn finds_score_before_deduction() {
+    let work = work(&[2]);
+    let score = outcome(&work, 0).score.unwrap();
+    let entered = [0, 85, 190].map(|points| work.entered_for(&score, points * POINT, 200 * POINT));
+    assert_eq!(entered, [Some(0), Some(105 * POINT), None]);
+}
+
+#[test]
+fn explains_late_work() {
+    use ScoreStepKind::{Deducted, Given, Late, Result, Spent};
+    let work = work(&[2]);
+    let steps = explain(&work, &outcome(&work, 1), None);
+    let steps: Vec<_> = steps.iter().map(|step| (step.kind(), step.points / POINT, step.count)).collect();
+    assert_eq!(steps, [(Given, 90, 0), (Late, 0, 2), (Spent, 0, 1), (Deducted, 10, 1), (Result, 80, 0)]);
+}

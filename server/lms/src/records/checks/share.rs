@@ -1,0 +1,43 @@
+//! Reads the result of an attempt's check as a score and its total.
+
+use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord};
+use lectern_proto::v1::{CheckScores, CheckState, TotalSource};
+
+use crate::records::checks::{check, checker, of_attempt, total};
+use crate::store::{Store, StoreResult};
+
+/// Returns the result of an attempt, if it has one.
+pub(crate) fn of_result(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    attempt: u32,
+) -> StoreResult<Option<(i64, i64)>> {
+    Ok(result(store, assignment, user_id, attempt)?.map(|result| (result.score, total::of_check(&result))))
+}
+
+/// Returns the result of an attempt, if such a result sets the grade.
+pub(crate) fn of_grade(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    attempt: u32,
+) -> StoreResult<Option<(i64, i64)>> {
+    let Some(result) = result(store, assignment, user_id, attempt)? else { return Ok(None) };
+    let version = checker::version(store, &assignment.assignment_id, result.version)?;
+    let is_other_scale = version.total_source() == TotalSource::Assignment && result.total > version.total;
+    let sets_grade = checker::settings(&version).scores() == CheckScores::Grade
+        && !(result.total > 0 && (assignment.rubric || is_other_scale));
+    Ok(sets_grade.then(|| (result.score, total::of_check(&result))))
+}
+
+fn result(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    attempt: u32,
+) -> StoreResult<Option<CheckRecord>> {
+    let Some(row) = of_attempt(store, &assignment.assignment_id, user_id, attempt)? else { return Ok(None) };
+    let check = check(store, &row.check_id)?;
+    Ok(check.filter(|check| check.state() == CheckState::Checked && total::of_check(check) > 0))
+}

@@ -1,0 +1,31 @@
+//! Tells readers whether a course's grades are still being recalculated.
+
+use lectern_proto::internal::v1::{ScheduleRecord, schedule_record::What};
+
+use crate::store::keys::key1;
+use crate::store::tables::{self, Table};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode};
+
+/// The maximum number of due jobs to search. Only an overloaded cluster has that many.
+const MAX_JOBS: usize = 5_000;
+
+/// Returns true if batches that change the course's grades have yet to run.
+pub(crate) fn is_pending(store: &dyn Store, course_id: &str, now_ms: i64) -> StoreResult<bool> {
+    if !store.prefix(tables::Recalculations, &key1(course_id), None, Order::Ascending, 1)?.is_empty() {
+        return Ok(true);
+    }
+    let until = key1(now_ms.saturating_add(1));
+    for (_, bytes) in store.range(Table::Schedule, &[], Some(&until), Order::Descending, MAX_JOBS)? {
+        let of_job = match decode::<ScheduleRecord>(Table::Schedule, &bytes)?.what {
+            Some(What::Recheck(job)) => job.course_id,
+            Some(What::Regrade(job)) => job.course_id,
+            Some(What::Rescore(job)) => job.course_id,
+            Some(What::CheckWalk(job)) => job.course_id,
+            _ => continue,
+        };
+        if of_job == course_id {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}

@@ -1,0 +1,249 @@
+//! Previews changes of rules, one page of students at a time.
+//!
+//! Each page runs the real commands on an overlay, and then their batches for that page's students. It compares the
+//! gradebook rows before and after.
+
+use std::cmp::Ordering;
+
+use lectern_proto::internal::v1::{
+    AssignmentRecord, CheckWalk, EnrollmentRecord, ScheduleRecord, schedule_record::What,
+};
+use lectern_proto::v1::{self, rule_change::Request};
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::{Tx, View};
+use crate::access::enrollment;
+use crate::records::assignment::points_possible;
+use crate::records::course_totals::Ledger;
+use crate::records::gradebook_rows::{Cell, Row};
+use crate::records::{anonymous, final_grade, grade};
+use crate::requests::quizzes::{self, regrade};
+use crate::requests::{
+    assignments, bulk, checks, courses, enrollments, gradebook, grading_policy, groups, overrides, rubrics, teams,
+};
+use crate::rules::checks::{outcome, walk};
+use crate::rules::preview;
+use crate::rules::rubrics::rescoring;
+use crate::rules::settle::{self, batches};
+use crate::store::hex::to_hex;
+use crate::store::keys::{key2, key3};
+use crate::store::paging::PageRequest;
+use crate::store::refusal::{Result, refuse};
+use crate::store::tables::{self, Table};
+use crate::store::words::because;
+use crate::store::{Order, Store, StoreExt, decode, lookup};
+
+/// The number of enrolments per page. Callers can't choose it, because small pages would reveal anonymous scores.
+const PAGE: usize = 500;
+/// The maximum number of changes in one preview.
+const MAX_CHANGES: usize = 200;
+
+/// Returns how some writes would change the grades of one page of students. Staff only.
+pub fn preview_rule_changes(
+    view: &View<'_>,
+    request: &v1::PreviewRuleChangesRequest,
+) -> Result<v1::PreviewRuleChangesResponse> {
+    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
+    access.require_staff()?;
+    if !settle::is_active(view.store)? {
+        return refuse(because::no_preview_yet());
+    }
+    if request.changes.len() > MAX_CHANGES {
+        return refuse(because::too_many_rule_changes(&MAX_CHANGES));
+    }
+    let course_id = &access.course.course_id;
+    let after = PageRequest::new(0, &request.page_token)?.after.unwrap_or_default();
+    let after = String::from_utf8(after).map_err(|_| because::bad_page_token())?;
+    let students = batches::next_students(view.store, course_id, &[], &after, PAGE)?;
+    let last = students.last().map_or("", |last| &last.user_id);
+    preview::run(view, |tx| {
+        // The changes come after every real log entry.
+        tx.context.index = u64::MAX / 2;
+        for change in &request.changes {
+            tx.context.index += 1;
+            let lower = apply_change(tx, change)?;
+            run_jobs(tx, (&after, last))?;
+            let page = batches::next_students(&*tx.store, course_id, &[], &after, PAGE)?;
+            for job in batches::take(tx, lower).iter().filter(|job| job.course_id == *course_id) {
+                batches::settle_students(tx, job, &page, usize::MAX)?;
+            }
+            run_jobs(tx, (&after, last))?;
+        }
+        let mut comparison = Comparison::new(view.store, &*tx.store, course_id)?;
+        comparison.counts_all_frozen =
+            request.changes.iter().any(|change| matches!(change.request, Some(Request::RecalculateGrades(_))));
+        for student in students.iter().filter(|it| enrollment::is_graded_student(it) && access.sees(it)) {
+            comparison.add(student)?;
+        }
+        let next_page_token = if students.len() == PAGE { to_hex(last.as_bytes()) } else { String::new() };
+        Ok(v1::PreviewRuleChangesResponse { next_page_token, ..comparison.response })
+    })
+}
+
+/// Runs a change's handler. Returns true if the change lets posted grades fall.
+fn apply_change(tx: &mut Tx<'_, '_>, change: &v1::RuleChange) -> Result<bool> {
+    let Some(request) = &change.request else { return refuse(because::unknown_rule_change()) };
+    match request {
+        Request::UpdateAssignment(it) => assignments::update_assignment(tx, it).map(|_| it.lower),
+        Request::UpdateGradingPolicy(it) => grading_policy::update_grading_policy(tx, it).map(|_| it.lower),
+        Request::UpdateAssignmentGroup(it) => groups::update_assignment_group(tx, it).map(|_| it.lower),
+        Request::SetOverride(it) => overrides::set_override(tx, it).map(|_| it.lower),
+        Request::UpdateEnrollment(it) => enrollments::update_enrollment(tx, it).map(|_| it.lower),
+        Request::SetTeam(it) => teams::set_team(tx, it).map(|_| it.lower),
+        Request::DeleteTeam(it) => teams::delete_team(tx, it).map(|_| false),
+        Request::UpdateCourse(it) => courses::update_course(tx, it).map(|_| it.lower),
+        Request::SetRubric(it) => rubrics::set_rubric(tx, it).map(|_| it.lower),
+        Request::UpdateItem(it) => quizzes::update_item(tx, it).map(|_| false),
+        Request::RegradeItem(it) => regrade::regrade_item(tx, it).map(|_| it.lower),
+        Request::RerunChecks(it) => checks::rerun_checks(tx, it).map(|_| false),
+        Request::ChangeGrades(it) => bulk::change_grades(tx, it).map(|_| false),
+        Request::RecalculateGrades(it) => super::recalculate_grades(tx, it).map(|_| it.lower),
+    }
+}
+
+/// Runs the jobs that the changes have scheduled to rescore work. Skips batches outside the page, which covers the user
+/// ids after `after`, up to `last`.
+fn run_jobs(tx: &mut Tx<'_, '_>, (after, last): (&str, &str)) -> Result<()> {
+    // Moves a job's cursor to the page. Returns false if it is beyond the page.
+    let seek = |assignment_id: &str, cursor: &mut Vec<u8>| {
+        if !after.is_empty() {
+            *cursor = std::mem::take(cursor).max(key3(assignment_id, after, u32::MAX));
+        }
+        *cursor < key3(assignment_id, last, u32::MAX)
+    };
+    loop {
+        let scheduled = tx.store.changes(Table::Schedule, &[], None, Order::Ascending);
+        let scheduled: Vec<_> = scheduled.filter_map(|(key, value)| Some((key.to_vec(), value?.to_vec()))).collect();
+        if scheduled.is_empty() {
+            return Ok(());
+        }
+        for (key, bytes) in scheduled {
+            tx.delete(tables::Schedule, key);
+            match decode::<ScheduleRecord>(Table::Schedule, &bytes)?.what {
+                Some(What::Regrade(mut job)) => {
+                    if seek(&job.assignment_id, &mut job.after_key) {
+                        regrade::run(tx, &job)?;
+                    }
+                }
+                Some(What::Rescore(mut job)) => {
+                    if seek(&job.assignment_id, &mut job.after_key) {
+                        rescoring::run(tx, &job)?;
+                    }
+                }
+                Some(What::CheckWalk(mut job)) if job.walk() != CheckWalk::Rerun => {
+                    if seek(&job.assignment_id, &mut job.after_key) {
+                        walk::run_batch(tx, &job)?;
+                    }
+                }
+                Some(What::CheckOutcome(job)) => outcome::run_batch(tx, &job).map(drop)?,
+                _ => {}
+            }
+        }
+    }
+}
+
+/// A course before or after the changes.
+struct State<'a> {
+    store: &'a dyn Store,
+    ledger: Ledger,
+}
+
+impl State<'_> {
+    fn total(&mut self, student: &EnrollmentRecord, row: &Row) -> Result<v1::CourseTotal> {
+        let totals = self.ledger.totals(&gradebook::marks(&self.ledger, row));
+        Ok(self.ledger.total(&totals, final_grade::read(self.store, &student.course_id, &student.user_id)?))
+    }
+}
+
+/// Compares students' grades before and after the changes.
+struct Comparison<'a> {
+    before: State<'a>,
+    after: State<'a>,
+    /// The assignments that are published afterwards, with their former points.
+    columns: Vec<(AssignmentRecord, i64)>,
+    /// Whether grades that were frozen before count as frozen by the changes.
+    counts_all_frozen: bool,
+    response: v1::PreviewRuleChangesResponse,
+}
+
+impl<'a> Comparison<'a> {
+    fn new(before: &'a dyn Store, after: &'a dyn Store, course_id: &str) -> Result<Self> {
+        let before = State { store: before, ledger: Ledger::open(before, course_id)? };
+        let after = State { store: after, ledger: Ledger::open(after, course_id)? };
+        let column = |new: &AssignmentRecord| {
+            let old = before.ledger.assignments.iter().find(|old| old.number == new.number);
+            (new.clone(), points_possible(old.unwrap_or(new)))
+        };
+        let columns = after.ledger.assignments.iter().map(column).collect();
+        Ok(Self {
+            before,
+            after,
+            columns,
+            counts_all_frozen: false,
+            response: v1::PreviewRuleChangesResponse::default(),
+        })
+    }
+
+    fn add(&mut self, student: &EnrollmentRecord) -> Result<()> {
+        let (course_id, user_id) = (&student.course_id, &student.user_id);
+        let old_row = Row::read(self.before.store, course_id, user_id)?;
+        let new_row = Row::read(self.after.store, course_id, user_id)?;
+        let (store, response) = (self.after.store, &mut self.response);
+        for (assignment, possible_before) in &self.columns {
+            let (old, new) = (old_row.cell(assignment.number), new_row.cell(assignment.number));
+            let (possible_before, possible_after) = (*possible_before, points_possible(assignment));
+            let key = key2(&assignment.assignment_id, user_id);
+            if possible_before != possible_after && new.score.is_some() {
+                let is_typed = store.record(tables::Grades, &key)?.as_ref().is_some_and(grade::is_typed);
+                response.typed_scores += u32::from(is_typed);
+            }
+            let direction = direction((old, possible_before), (new, possible_after));
+            let is_frozen = new.frozen && (!old.frozen || self.counts_all_frozen);
+            response.up += u32::from(direction.is_gt());
+            response.down += u32::from(direction.is_lt());
+            response.posted_down += u32::from(direction.is_lt() && old.posted);
+            response.frozen += u32::from(is_frozen);
+            if (direction.is_ne() || is_frozen) && !anonymous::is_active(assignment) {
+                response.scores.push(v1::ScoreChange {
+                    student: Some(lookup::person(store, user_id)?),
+                    assignment_slug: assignment.slug.clone(),
+                    before: old.score,
+                    after: new.score,
+                    possible_before,
+                    possible_after,
+                    posted: old.posted || new.posted,
+                    frozen: is_frozen,
+                });
+            }
+        }
+        let (old, new) = (self.before.total(student, &old_row)?, self.after.total(student, &new_row)?);
+        let letters = [(old.current_level, new.current_level), (old.final_level, new.final_level)];
+        if let Some((before, after)) = letters.into_iter().find(|(before, after)| before != after) {
+            response.letters += 1;
+            response.letter_changes.push(v1::LetterChange {
+                student: Some(lookup::person(store, user_id)?),
+                before,
+                after,
+            });
+        }
+        Ok(())
+    }
+}
+
+/// Returns whether a score rises or falls, as a share of the points possible. Becoming missing is a fall.
+fn direction((old, old_possible): (Cell, i64), (new, new_possible): (Cell, i64)) -> Ordering {
+    match (old.score, new.score) {
+        (None, None) => Ordering::Equal,
+        (None, Some(_)) if new.graded_attempt == 0 => Ordering::Less,
+        (Some(_), None) if old.graded_attempt > 0 => Ordering::Less,
+        (None, Some(_)) | (Some(_), None) => Ordering::Greater,
+        (Some(before), Some(after)) if old_possible == new_possible || old_possible == 0 => after.cmp(&before),
+        (Some(before), Some(after)) => {
+            // Compare in the coarser scale, and allow for its rounding.
+            let difference =
+                i128::from(after) * i128::from(old_possible) - i128::from(before) * i128::from(new_possible);
+            let rounding = i128::from(old_possible.max(new_possible));
+            if difference.abs() <= rounding { Ordering::Equal } else { difference.cmp(&0) }
+        }
+    }
+}

@@ -1,0 +1,182 @@
+//! Writes grades. From feature level 10, no other module does.
+//!
+//! A command stores its facts and then calls this module, which derives the student's grades
+//! (`lectern_grading::derive`) and writes what differs. The grade record, the attempt that counts, each attempt's
+//! lateness and the gradebook row are caches of that result.
+//!
+//! ```text
+//! a score, an attempt ──► this file ───┐
+//!                                      ├─► facts.rs (read) ─► student.rs (derive, freeze) ─► write.rs
+//! a rule, a deadline ───► batches.rs ──┘
+//! ```
+
+pub(crate) mod batches;
+mod facts;
+mod student;
+mod write;
+
+use lectern_grading::derive::{self, Score, Work};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FrozenRecord, GradeRecord};
+use lectern_proto::v1::ScoreStep;
+
+use crate::access::context::{Tx, View};
+use crate::records::assignment::points_possible;
+use crate::records::grade;
+use crate::store::keys::key1;
+use crate::store::refusal::Result;
+use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+
+pub(crate) use batches::{late_rules_changed, points_changed, rules_changed};
+use facts::Rules;
+use student::{Cause, Student};
+use write::Summary;
+pub(crate) use write::{put_grade, remove_grade};
+
+/// Returns true if grades are derived. Below that feature level, `level9/` calculates them.
+pub(crate) fn is_active(store: &dyn Store) -> StoreResult<bool> {
+    Ok(store.feature_level()? >= levels::DERIVED_GRADES)
+}
+
+/// Stores a new score from a grader, a rubric or tests, and returns it with its deduction.
+///
+/// The caller writes the audit entry and emits the event for this grade.
+pub(crate) fn enter(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    record: GradeRecord,
+) -> Result<GradeRecord> {
+    let user_id = record.user_id.clone();
+    settle_one(tx, course, assignment, &user_id, &Cause::Given(&record))?;
+    if assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some()) {
+        // A retake on paper is paid for once it has a score, which leaves less for late work.
+        settle_one(tx, course, assignment, &user_id, &Cause::Refresh)?;
+    }
+    Ok(grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.unwrap_or(record))
+}
+
+/// Settles a student's work after an attempt, a choice or a quiz result has changed.
+///
+/// Unless `lower` is set, a posted automatic score is frozen instead of falling.
+pub(crate) fn work_changed(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    lower: bool,
+) -> Result<()> {
+    let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?.unwrap_or_default();
+    settle_one(tx, &course, assignment, user_id, &Cause::Work { lower, replace_person: false })
+}
+
+/// Settles a quiz after a person has scored written answers. The quiz's score replaces a typed one.
+pub(crate) fn answers_scored(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+    let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?.unwrap_or_default();
+    settle_one(tx, &course, assignment, user_id, &Cause::Work { lower: true, replace_person: true })
+}
+
+/// Settles a student's work at once, after its times were corrected. No posted grade falls.
+pub(crate) fn times_changed(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> Result<()> {
+    settle_one(tx, course, assignment, user_id, &Cause::Rules(student::RuleChange::default()))
+}
+
+fn settle_one(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    cause: &Cause<'_>,
+) -> Result<()> {
+    let rules = Rules::read(&*tx.store, course)?;
+    let student = Student::read(&tx.view(), &rules, user_id, &[assignment], cause)?;
+    let mut summary = Summary::default();
+    write::student(tx, course, student, &mut summary)?;
+    summary.finish(tx, course)
+}
+
+/// Freezes a grade if `score`, its new rubric score, would lower it. Returns true in that case.
+pub(crate) fn freeze_if_lower(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    before: &GradeRecord,
+    score: i64,
+) -> Result<bool> {
+    let rescored = GradeRecord { entered_score: score, ..before.clone() };
+    let Some((work, after)) = try_score(&tx.view(), course, assignment, &rescored)? else { return Ok(false) };
+    let stored = Score { entered: before.entered_score, deducted: before.points_deducted, ..after };
+    if !derive::falls((stored, before.points_possible.unwrap_or(work.possible)), (Some(after), work.possible)) {
+        return Ok(false);
+    }
+    let frozen = Some(FrozenRecord { index: write::frozen_index(tx, before), rubric_score: Some(score) });
+    let after = GradeRecord { frozen, points_possible: Some(work.possible), ..before.clone() };
+    put_grade(tx, assignment, Some(before), &after)?;
+    write::report_grade(tx, course, assignment, (Some(before), Some(&after)), false)?;
+    Ok(true)
+}
+
+/// Returns `record` as it would be stored as a new score. Returns `None` if the student would have no grade.
+pub(crate) fn derived(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    record: GradeRecord,
+) -> Result<Option<GradeRecord>> {
+    Ok(try_score(view, course, assignment, &record)?.map(|(_, score)| GradeRecord {
+        entered_score: score.entered,
+        points_deducted: score.deducted,
+        attempt: score.attempt,
+        points_possible: Some(points_possible(assignment)),
+        ..record
+    }))
+}
+
+/// Returns the score to enter so that `points` are left after the late deduction from the attempt that `grade` is for.
+/// Returns `None` if no valid score does that.
+pub(crate) fn score_before_deduction(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    grade: &GradeRecord,
+    points: i64,
+) -> Result<Option<i64>> {
+    let typed = GradeRecord { automatic: false, grader_user_id: view.actor.user_id().into(), ..grade.clone() };
+    let priced = try_score(view, course, assignment, &typed)?;
+    Ok(priced.and_then(|(work, score)| work.entered_for(&score, points, grade::max_score(assignment))))
+}
+
+fn try_score(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    record: &GradeRecord,
+) -> Result<Option<(Work, Score)>> {
+    let rules = Rules::read(view.store, course)?;
+    let mut student = Student::read(view, &rules, &record.user_id, &[assignment], &Cause::Given(record))?;
+    let outcomes = student.derive();
+    let found = student.cells.iter().position(|cell| cell.given.is_some());
+    Ok(found.and_then(|at| Some((student.works.swap_remove(at), outcomes[at].score?))))
+}
+
+/// Explains a student's stored scores, in the order of `assignments`. Work without a score has no steps.
+pub(crate) fn explain(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignments: &[&AssignmentRecord],
+    user_id: &str,
+) -> Result<Vec<Vec<ScoreStep>>> {
+    let rules = Rules::read(view.store, course)?;
+    let mut student = Student::read(view, &rules, user_id, assignments, &Cause::Explain)?;
+    Ok(assignments.iter().map(|assignment| student.explain(assignment.number)).collect())
+}
+
+#[cfg(test)]
+mod lateness_tests;
+#[cfg(test)]
+mod order_tests;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,248 @@
+//! Settles many students after a change of rules, in batches.
+//!
+//! A handler only queues a recalculation. Its first batch runs when the command has stored all its changes, so a small
+//! course is up to date with the response. Further batches run as jobs, even if the course is completed meanwhile.
+
+use std::collections::BTreeSet;
+
+use lectern_proto::internal::v1::{
+    AssignmentRecord, CourseRecord, EnrollmentRecord, RecalculationRecord, ScheduleRecord, ScheduledRecalculation,
+    schedule_record::What,
+};
+use lectern_proto::v1::{CourseState, EventKind};
+
+use crate::access::context::{Audience, Tx};
+use crate::access::enrollment;
+use crate::records::gradebook_rows::{Cell, Row};
+use crate::records::{anonymous, assignment, dates};
+use crate::rules::schedule;
+use crate::rules::settle::facts::Rules;
+use crate::rules::settle::student::{Cause, RuleChange, Student};
+use crate::rules::settle::write::{self, Summary};
+use crate::store::keys::{key1, key2};
+use crate::store::refusal::Result;
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
+
+/// The maximum number of students per batch.
+const BATCH: usize = 250;
+/// The maximum number of cells plus attempts per batch. A batch may exceed this to finish its last student.
+const MAX_WORK: usize = 500;
+/// The cost of a cell or attempt in the work budget of scheduled jobs. A full batch uses up the budget, so that
+/// submissions wait for one batch at most.
+const WEIGHT: usize = 4;
+
+/// Queues a recalculation of some assignments. If `students` is `None`, it covers the whole course.
+pub(crate) fn rules_changed(
+    tx: &mut Tx<'_, '_>,
+    course_id: &str,
+    assignment_ids: Vec<String>,
+    students: Option<&BTreeSet<String>>,
+) -> StoreResult<()> {
+    if assignment_ids.is_empty() {
+        return Ok(());
+    }
+    queue(tx, ScheduledRecalculation { assignment_ids, ..job(course_id) }, students)
+}
+
+/// Queues a recalculation of all late and missing work, after a late rule, an allowance or the policy has changed.
+pub(crate) fn late_rules_changed(
+    tx: &mut Tx<'_, '_>,
+    course_id: &str,
+    students: Option<&BTreeSet<String>>,
+) -> StoreResult<()> {
+    queue(tx, ScheduledRecalculation { skip_on_time: true, ..job(course_id) }, students)
+}
+
+/// Queues a recalculation of an assignment whose points were `former_points` until now.
+pub(crate) fn points_changed(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    former_points: i64,
+) -> StoreResult<()> {
+    let (assignment_ids, former_points) = (vec![assignment.assignment_id.clone()], Some(former_points));
+    queue(tx, ScheduledRecalculation { assignment_ids, former_points, ..job(&assignment.course_id) }, None)
+}
+
+/// Returns a recalculation of a whole course.
+pub(crate) fn job(course_id: &str) -> ScheduledRecalculation {
+    ScheduledRecalculation { course_id: course_id.into(), ..ScheduledRecalculation::default() }
+}
+
+/// Queues a recalculation for the end of the command. Does nothing below the feature level or in a completed course.
+pub(crate) fn queue(
+    tx: &mut Tx<'_, '_>,
+    mut job: ScheduledRecalculation,
+    students: Option<&BTreeSet<String>>,
+) -> StoreResult<()> {
+    if !super::is_active(&*tx.store)? || students.is_some_and(BTreeSet::is_empty) {
+        return Ok(());
+    }
+    let course = tx.store.record(tables::Courses, &key1(&job.course_id))?.unwrap_or_default();
+    if !matches!(course.state(), CourseState::Available | CourseState::Unpublished) {
+        return Ok(());
+    }
+    job.user_ids = students.filter(|it| it.len() <= limits::MAX_PAGE_ROWS).into_iter().flatten().cloned().collect();
+    let terms = |job: &ScheduledRecalculation| ScheduledRecalculation { assignment_ids: Vec::new(), ..job.clone() };
+    match tx.recalculations.last_mut().filter(|last| terms(last) == terms(&job)) {
+        Some(last) if last.assignment_ids.is_empty() || job.assignment_ids.is_empty() => last.assignment_ids.clear(),
+        Some(last) => last.assignment_ids.append(&mut job.assignment_ids),
+        None => tx.recalculations.push(job),
+    }
+    Ok(())
+}
+
+/// Takes the queued recalculations. `lower` is the command's consent.
+pub(crate) fn take(tx: &mut Tx<'_, '_>, lower: bool) -> Vec<ScheduledRecalculation> {
+    let index = tx.context.index;
+    tx.recalculations.drain(..).map(|job| ScheduledRecalculation { index, lower, ..job }).collect()
+}
+
+/// Starts the recalculations that the command has queued.
+pub(crate) fn start(tx: &mut Tx<'_, '_>, lower: bool) -> Result<()> {
+    let mut work = 0;
+    for job in take(tx, lower) {
+        if !lower && job.user_ids.is_empty() && !job.scores_only {
+            withdraw_consent(tx, &job)?;
+        }
+        if work < MAX_WORK * WEIGHT {
+            work += run(tx, job)?;
+        } else {
+            schedule_rest(tx, job);
+        }
+    }
+    Ok(())
+}
+
+/// Stops running recalculations from lowering posted grades that `job` covers. They would apply the new rules, which
+/// their consent wasn't for.
+fn withdraw_consent(tx: &mut Tx<'_, '_>, job: &ScheduledRecalculation) -> StoreResult<()> {
+    let prefix = key1(&job.course_id);
+    for (key, running) in tx.store.records(tables::Recalculations, &prefix, None, Order::Ascending, usize::MAX)? {
+        let (ours, theirs) = (&job.assignment_ids, &running.assignment_ids);
+        if running.lower && (ours.is_empty() || theirs.is_empty() || ours.iter().any(|id| theirs.contains(id))) {
+            tx.put(tables::Recalculations, key, &RecalculationRecord { lower: false, ..running });
+        }
+    }
+    Ok(())
+}
+
+/// Runs one batch and schedules the next. Returns the amount of work done.
+pub(crate) fn run(tx: &mut Tx<'_, '_>, mut job: ScheduledRecalculation) -> Result<usize> {
+    let key = key2(&job.course_id, &job.recalculation_id);
+    if !job.recalculation_id.is_empty() {
+        job.lower &= tx.store.record(tables::Recalculations, &key)?.is_some_and(|record| record.lower);
+    }
+    let students = next_students(&*tx.store, &job.course_id, &job.user_ids, &job.after_user_id, BATCH)?;
+    let (visited, work) = settle_students(tx, &job, &students, MAX_WORK)?;
+    if visited > 0 && (visited < students.len() || students.len() == BATCH) {
+        job.after_user_id.clone_from(&students[visited - 1].user_id);
+        schedule_rest(tx, job);
+    } else if !job.recalculation_id.is_empty() {
+        tx.delete(tables::Recalculations, key);
+        tx.event(EventKind::Grading, &job.course_id, &job.course_id, Audience::Staff);
+    }
+    Ok(work * WEIGHT)
+}
+
+fn schedule_rest(tx: &mut Tx<'_, '_>, mut job: ScheduledRecalculation) {
+    if job.recalculation_id.is_empty() {
+        job.recalculation_id = tx.ids.next_id();
+        let record = RecalculationRecord { assignment_ids: job.assignment_ids.clone(), lower: job.lower };
+        tx.put(tables::Recalculations, key2(&job.course_id, &job.recalculation_id), &record);
+    }
+    let id = [b"recalculate ", job.recalculation_id.as_bytes()].concat();
+    schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Recalculation(job)) });
+}
+
+/// Returns up to `limit` enrolments after `after_user_id`. If `user_ids` isn't empty, returns only theirs.
+pub(crate) fn next_students(
+    store: &dyn Store,
+    course_id: &str,
+    user_ids: &[String],
+    after_user_id: &str,
+    limit: usize,
+) -> StoreResult<Vec<EnrollmentRecord>> {
+    if user_ids.is_empty() {
+        let after = (!after_user_id.is_empty()).then(|| key2(course_id, after_user_id));
+        let rows = store.records(tables::Enrollments, &key1(course_id), after.as_deref(), Order::Ascending, limit)?;
+        return Ok(rows.into_iter().map(|(_, enrollment)| enrollment).collect());
+    }
+    let rest = user_ids.iter().filter(|user_id| user_id.as_str() > after_user_id);
+    rest.filter_map(|user_id| enrollment::find(store, course_id, user_id).transpose()).take(limit).collect()
+}
+
+/// Settles `students` until `max_work` is reached. Returns how many were visited, and the work done.
+pub(crate) fn settle_students(
+    tx: &mut Tx<'_, '_>,
+    job: &ScheduledRecalculation,
+    students: &[EnrollmentRecord],
+    max_work: usize,
+) -> Result<(usize, usize)> {
+    let course = tx.store.record(tables::Courses, &key1(&job.course_id))?;
+    let Some(course) = course.filter(|course| course.state() != CourseState::Deleted) else { return Ok((0, 0)) };
+    let rules = Rules::read(&*tx.store, &course)?;
+    let mut listed = Vec::new();
+    for assignment_id in job.assignment_ids.iter().collect::<BTreeSet<_>>() {
+        let record = tx.store.record(tables::Assignments, &key2(&job.course_id, assignment_id))?;
+        listed.extend(record.filter(|it| !it.deleted && assignment::is_published(it)));
+    }
+    let assignments = if job.assignment_ids.is_empty() { rules.assignments(&*tx.store)? } else { &listed };
+
+    let (mut batch, mut visited, mut work) = (Vec::new(), 0, 0);
+    for student in students {
+        if work >= max_work {
+            break;
+        }
+        visited += 1;
+        let is_listed = job.user_ids.is_empty() || job.user_ids.binary_search(&student.user_id).is_ok();
+        if !is_listed || !enrollment::is_graded_student(student) {
+            continue;
+        }
+        let row = Row::read(&*tx.store, &job.course_id, &student.user_id)?;
+        let may_miss = rules.policy.missing_percent.is_some() && enrollment::is_current_student(student);
+        let is_affected = |it: &&AssignmentRecord| may_change(job, it, row.cell(it.number), may_miss);
+        let targets: Vec<&AssignmentRecord> = assignments.iter().filter(is_affected).collect();
+        work += targets.iter().map(|it| 1 + row.cell(it.number).attempts as usize).sum::<usize>();
+        if !targets.is_empty() {
+            batch.push((student.user_id.clone(), targets));
+        }
+    }
+    // The order of the audit entries must not reveal who has which anonymous number.
+    if let Some(anonymous) = assignments.iter().find(|it| anonymous::is_active(it)) {
+        anonymous::shuffle(&*tx.store, anonymous, &mut batch, |(user_id, _)| user_id)?;
+    }
+    settle_batch(tx, &course, &rules, job, batch)?;
+    Ok((visited, work))
+}
+
+fn settle_batch<'a>(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    rules: &'a Rules<'_>,
+    job: &ScheduledRecalculation,
+    batch: Vec<(String, Vec<&'a AssignmentRecord>)>,
+) -> Result<()> {
+    let lower_since = job.lower.then_some(job.index);
+    let change = RuleChange { lower_since, unfreeze: job.unfreeze, former_points: job.former_points };
+    let cause = if job.scores_only { Cause::Refresh } else { Cause::Rules(change) };
+    let mut summary = Summary::default();
+    for (user_id, targets) in batch {
+        let student = Student::read(&tx.view(), rules, &user_id, &targets, &cause)?;
+        write::student(tx, course, student, &mut summary)?;
+    }
+    summary.finish(tx, course)
+}
+
+/// Returns true if a recalculation can change this cell. `may_miss` says whether the student gets scores for missing
+/// work.
+fn may_change(job: &ScheduledRecalculation, assignment: &AssignmentRecord, cell: Cell, may_miss: bool) -> bool {
+    if cell.attempts == 0 {
+        return cell.score.is_some()
+            || (may_miss && assignment.settings.as_ref().is_some_and(dates::takes_submissions));
+    }
+    !job.skip_on_time
+        || cell.late
+        || cell.attempts > 1
+        || cell.frozen
+        || cell.graded_attempt == 0 && cell.score.is_some()
+}

@@ -1,0 +1,307 @@
+//! Reads the facts and rules for one student's work on one assignment.
+
+use std::cell::OnceCell;
+use std::collections::BTreeMap;
+
+use lectern_grading::calendar::Calendar;
+use lectern_grading::derive::{Attempt, Given, Raw, Score, Selection, Source, Work};
+use lectern_grading::late::percent_to_score;
+use lectern_grading::late_rule::Rule;
+use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, CourseRecord, GradeRecord, SubmissionRecord};
+use lectern_proto::v1::{ChosenBy, GradingPolicy, KeepScore};
+
+use crate::access::context::View;
+use crate::records::assignment::{self, points_possible};
+use crate::records::checks::{checker, share};
+use crate::records::gradebook_rows::Cell;
+use crate::records::quizzes::{attempt, quiz, written};
+use crate::records::{dates, grade, late_rules, policy, team_dates};
+use crate::rules::missing::{self, Verdict};
+use crate::rules::settle::student::Cause;
+use crate::store::keys::{key2, key3};
+use crate::store::refusal::Result;
+use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
+
+/// A course's rules, read once for many students.
+pub(super) struct Rules<'a> {
+    pub course: &'a CourseRecord,
+    pub policy: GradingPolicy,
+    calendar: OnceCell<Calendar>,
+    assignments: OnceCell<Vec<AssignmentRecord>>,
+}
+
+impl<'a> Rules<'a> {
+    pub(super) fn read(store: &dyn Store, course: &'a CourseRecord) -> StoreResult<Self> {
+        let policy = policy::read(store, &course.course_id)?.policy.unwrap_or_default();
+        Ok(Self { course, policy, calendar: OnceCell::new(), assignments: OnceCell::new() })
+    }
+
+    /// Returns the published assignments. Reads them on first use.
+    pub(super) fn assignments(&self, store: &dyn Store) -> Result<&[AssignmentRecord]> {
+        if let Some(assignments) = self.assignments.get() {
+            return Ok(assignments);
+        }
+        let assignments = assignment::published_assignments(store, &self.course.course_id)?;
+        Ok(self.assignments.get_or_init(|| assignments))
+    }
+
+    fn late_rule(&self, store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Rule> {
+        let calendar = self.calendar.get_or_init(|| late_rules::calendar(self.course, &self.policy)).clone();
+        Ok(Rule { settings: late_rules::settings(store, &self.policy, assignment)?, calendar })
+    }
+}
+
+/// The stored records of one student's work on one assignment.
+pub(super) struct Facts<'a> {
+    pub assignment: &'a AssignmentRecord,
+    pub cell: Cell,
+    pub grade: Option<GradeRecord>,
+    /// The new score that replaces `grade`.
+    pub given: Option<GradeRecord>,
+    pub counted: Option<CountedRecord>,
+    /// The attempts that were read, by number. Includes the last one.
+    pub submissions: BTreeMap<u32, SubmissionRecord>,
+    /// The graders' feedback on each attempt at a quiz.
+    pub quiz_feedback: BTreeMap<u32, String>,
+    /// Whether a quiz has written answers that must be scored first.
+    pub awaits_answers: bool,
+    /// When the work may become missing.
+    pub recheck_at_ms: Option<i64>,
+}
+
+impl<'a> Facts<'a> {
+    /// Reads the records, and converts them to the input of `derive`.
+    pub(super) fn read(
+        view: &View<'_>,
+        rules: &Rules<'_>,
+        (assignment, cell): (&'a AssignmentRecord, Cell),
+        user_id: &str,
+        cause: &Cause<'_>,
+    ) -> Result<(Self, Work)> {
+        let (store, key) = (view.store, key2(&assignment.assignment_id, user_id));
+        let mut facts = Self {
+            assignment,
+            cell,
+            grade: store.record(tables::Grades, &key)?,
+            given: if let Cause::Given(record) = cause { Some((*record).clone()) } else { None },
+            counted: store.record(tables::Counted, &key)?,
+            submissions: BTreeMap::new(),
+            quiz_feedback: BTreeMap::new(),
+            awaits_answers: false,
+            recheck_at_ms: None,
+        };
+        let checker = checker::of(store, assignment)?.filter(|checker| !checker.removed);
+        let newest = checker.as_ref().map(|checker| checker::newest(store, checker)).transpose()?;
+        let best_counts = newest.is_some_and(|version| checker::settings(&version).best_counts);
+        let is_quiz = quiz::is_quiz(assignment);
+        let needs_all = is_quiz || best_counts || matches!(cause, Cause::Rules(_) | Cause::Explain);
+        facts.read_submissions(store, user_id, needs_all)?;
+
+        let mut work = Work {
+            possible: points_possible(assignment),
+            excused: cell.excused,
+            points_for_submitting: assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting),
+            given: facts.given_score(store, user_id)?,
+            ..Work::default()
+        };
+        facts.add_attempts(store, rules, user_id, &mut work)?;
+        if is_quiz {
+            let replace_person = matches!(cause, Cause::Work { replace_person: true, .. });
+            facts.add_quiz(store, user_id, replace_person, &mut work)?;
+        } else {
+            work.selection = facts.selection(&work, best_counts);
+            // New results arrive through `checks/scores.rs`. But if a rule makes another attempt count, that attempt's
+            // result must be previewed and can be frozen.
+            let is_frozen = facts.given.is_none() && facts.grade.as_ref().is_some_and(|grade| grade.frozen.is_some());
+            let follows_tests = work.given.is_some_and(|given| matches!(given.raw, Raw::Share(..)))
+                && checker.is_some_and(|checker| !checker.stopped)
+                && (is_frozen || matches!(cause, Cause::Rules(_)));
+            work.results = follows_tests.then_some(Source::Tests);
+            for attempt in work.attempts.iter_mut().filter(|_| best_counts || follows_tests) {
+                let result = share::of_result(store, assignment, user_id, attempt.number)?;
+                attempt.result = result.map(|(score, total)| Raw::Share(score, total));
+            }
+        }
+        if work.attempts.is_empty() && work.given.is_none() {
+            facts.add_missing(view, rules, user_id, &mut work)?;
+        }
+        Ok((facts, work))
+    }
+
+    /// Returns the grade whose facts apply.
+    pub(super) fn record(&self) -> Option<&GradeRecord> {
+        self.given.as_ref().or(self.grade.as_ref())
+    }
+
+    /// Returns the attempt that counts according to the stored records, or 0 if there is none.
+    pub(super) fn stored_counted(&self) -> u32 {
+        self.counted.map_or(self.last_attempt(), |counted| counted.attempt)
+    }
+
+    pub(super) fn last_attempt(&self) -> u32 {
+        self.submissions.keys().next_back().copied().unwrap_or(0)
+    }
+
+    /// Returns the stored grade as a score.
+    pub(super) fn stored_score(&self) -> Option<Score> {
+        let grade = self.grade.as_ref()?;
+        let units = self.submissions.get(&grade.attempt).map_or(0, |submission| submission.late_days);
+        Some(Score {
+            source: self.source(grade),
+            attempt: grade.attempt,
+            entered: grade.entered_score,
+            deducted: grade.points_deducted,
+            waived: grade.late_waived,
+            units: if grade.attempt == self.stored_counted() { units } else { units.min(self.cell.late_days) },
+        })
+    }
+
+    fn source(&self, grade: &GradeRecord) -> Source {
+        let for_submitting = self.assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting);
+        match (grade.automatic, grade.attempt) {
+            (true, 0) => Source::Missing,
+            (true, _) if quiz::is_quiz(self.assignment) && !for_submitting => Source::Quiz,
+            (true, _) => Source::Submitting,
+            _ if grade::is_by_checker(grade) && !grade.by_rubric => Source::Tests,
+            _ => Source::Person,
+        }
+    }
+
+    /// Reads the student's attempts. Unless `all` is set, skips those that can't count and have no grade.
+    fn read_submissions(&mut self, store: &dyn Store, user_id: &str, all: bool) -> StoreResult<()> {
+        let assignment_id = &self.assignment.assignment_id;
+        let prefix = key2(assignment_id, user_id);
+        // An attempt may hold a long text, and the last one is usually enough.
+        let page = if all { limits::ATTEMPTS_SCANNED } else { 1 };
+        let (mut after, mut on_time_ms) = (None::<Vec<u8>>, None);
+        while self.submissions.len() < limits::ATTEMPTS_SCANNED {
+            let rows = store.records(tables::Submissions, &prefix, after.as_deref(), Order::Descending, page)?;
+            let mut is_done = all || rows.is_empty();
+            for (key, submission) in rows {
+                on_time_ms = on_time_ms.max((!submission.late).then_some(submission.submitted_at_ms));
+                // The remaining attempts arrived before an on-time attempt was submitted.
+                is_done |= on_time_ms.is_some_and(|on_time_ms| submission.stamped_at_ms <= on_time_ms);
+                after = Some(key);
+                self.submissions.insert(submission.attempt, submission);
+            }
+            if is_done {
+                break;
+            }
+        }
+        let graded = [&self.grade, &self.given].map(|grade| grade.as_ref().map_or(0, |grade| grade.attempt));
+        for number in graded.into_iter().chain([self.stored_counted()]) {
+            if number > 0
+                && !self.submissions.contains_key(&number)
+                && let Some(submission) = store.record(tables::Submissions, &key3(assignment_id, user_id, number))?
+            {
+                self.submissions.insert(number, submission);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the score that a person or the tests gave. Automatic scores are no facts.
+    fn given_score(&self, store: &dyn Store, user_id: &str) -> StoreResult<Option<Given>> {
+        let Some(grade) = self.record().filter(|grade| !grade.automatic) else { return Ok(None) };
+        let source = self.source(grade);
+        let share = match source {
+            Source::Tests => share::of_grade(store, self.assignment, user_id, grade.attempt)?,
+            _ => None,
+        };
+        let rubric_score = grade.frozen.filter(|_| self.given.is_none()).and_then(|frozen| frozen.rubric_score);
+        let points = Raw::Points(rubric_score.unwrap_or(grade.entered_score));
+        let raw = share.map_or(points, |(score, total)| Raw::Share(score, total));
+        Ok(Some(Given { source, attempt: grade.attempt, raw, waived: grade.late_waived }))
+    }
+
+    /// Adds the attempts. Reads the dates and the late rule only if a receipt says late.
+    fn add_attempts(&self, store: &dyn Store, rules: &Rules<'_>, user_id: &str, work: &mut Work) -> StoreResult<()> {
+        let mut dates = None;
+        if self.submissions.values().any(|submission| submission.late) {
+            dates = Some(team_dates::Dates::of(store, rules.course, self.assignment, user_id)?);
+            work.rule = rules.late_rule(store, self.assignment)?;
+        }
+        work.grace_ms = i64::from(rules.course.grace_seconds) * 1000;
+        work.attempts.extend(self.submissions.values().map(|submission| Attempt {
+            number: submission.attempt,
+            submitted_ms: submission.submitted_at_ms,
+            receipt_due_ms: submission.due_at_ms,
+            receipt_late: submission.late,
+            due_ms: dates.as_ref().and_then(|dates| dates.for_submission(&submission.team_id).due_at_ms),
+            max_units: submission.team_units,
+            ..Attempt::default()
+        }));
+        Ok(())
+    }
+
+    fn selection(&self, work: &Work, best_counts: bool) -> Selection {
+        // A posted grade holds back later attempts, until an extension makes one of them on time.
+        let is_released = |choice: &CountedRecord| {
+            let is_extended = |it: &Attempt| it.number > choice.attempt && it.receipt_late && !work.is_late(it);
+            choice.chosen_by() == ChosenBy::Posting && work.attempts.iter().any(is_extended)
+        };
+        match self.counted.filter(|choice| choice.chosen_at_ms.is_some() && !is_released(choice)) {
+            Some(choice) => Selection::Chosen(choice.attempt),
+            None if best_counts => Selection::Best,
+            None => Selection::OnTime,
+        }
+    }
+
+    /// Adds the results of a quiz. While written answers wait for a person, the earlier grade stays.
+    fn add_quiz(&mut self, store: &dyn Store, user_id: &str, replace_person: bool, work: &mut Work) -> StoreResult<()> {
+        let keep = quiz::read(store, self.assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default().keep();
+        let prefix = key2(&self.assignment.assignment_id, user_id);
+        let mut unscored = Vec::new();
+        for (_, taken) in store.records(tables::QuizAttempts, &prefix, None, Order::Ascending, limits::QUIZ_ATTEMPTS)? {
+            let submitted = work.attempts.iter_mut().find(|it| it.number == taken.attempt);
+            let Some(submitted) = submitted.filter(|_| !attempt::is_in_progress(&taken)) else { continue };
+            let marking = written::marking(store, &taken)?;
+            (submitted.result, submitted.waived) = (Some(Raw::Points(taken.score)), marking.waive_late);
+            self.quiz_feedback.insert(taken.attempt, marking.feedback);
+            if written::unmarked_count(&taken) > 0 {
+                unscored.push(taken.attempt);
+            }
+        }
+        if work.points_for_submitting {
+            return Ok(());
+        }
+        let last = self.last_attempt();
+        if let Some(next) = unscored.into_iter().find(|number| keep != KeepScore::Latest || *number == last) {
+            let earlier = self.record().filter(|grade| grade.automatic && grade.attempt > 0).map(|grade| Given {
+                source: Source::Quiz,
+                attempt: grade.attempt,
+                raw: Raw::Points(grade.entered_score),
+                waived: grade.late_waived,
+            });
+            (work.selection, work.given) = (Selection::Chosen(next), work.given.or(earlier));
+            self.awaits_answers = true;
+            return Ok(());
+        }
+        work.results = Some(Source::Quiz);
+        work.given = work.given.filter(|_| !replace_person);
+        work.selection = match keep {
+            KeepScore::Latest => Selection::Last,
+            KeepScore::Average => Selection::Mean,
+            KeepScore::Highest | KeepScore::Unspecified => Selection::FirstBest,
+        };
+        Ok(())
+    }
+
+    /// Adds the points for missing work. A score that a bulk change has set replaces the policy's.
+    fn add_missing(&mut self, view: &View<'_>, rules: &Rules<'_>, user_id: &str, work: &mut Work) -> Result<()> {
+        let Some(settings) = &self.assignment.settings else { return Ok(()) };
+        let by_policy = rules.policy.missing_percent.map(|percent| percent_to_score(percent, work.possible));
+        if let Some(grade) = self.record()
+            && dates::effective(view.store, rules.course, self.assignment, user_id)?.is_missing(settings, view.now_ms)
+        {
+            work.missing = if grade.adjusted_by_user_id.is_empty() { by_policy } else { Some(grade.entered_score) };
+        } else if by_policy.is_some() && !self.cell.excused {
+            match missing::classify(view, rules.course, self.assignment, user_id)? {
+                Verdict::Missing => work.missing = by_policy,
+                Verdict::RecheckAt(time_ms) => self.recheck_at_ms = Some(time_ms),
+                Verdict::NotMissing => {}
+            }
+        }
+        Ok(())
+    }
+}

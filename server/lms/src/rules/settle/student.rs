@@ -1,0 +1,225 @@
+//! Derives one student's grades, and freezes those that must not fall.
+
+use lectern_grading::derive::{self, Bank, Outcome, Score, Source, Work};
+use lectern_grading::points;
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
+use lectern_proto::v1::ScoreStep;
+
+use crate::access::context::View;
+use crate::records::gradebook_rows::{Cell, Row};
+use crate::records::{allowances, retention};
+use crate::rules::settle::facts::{Facts, Rules};
+use crate::store::refusal::Result;
+
+/// Why a student's work is settled.
+pub(super) enum Cause<'a> {
+    /// A grader, a rubric or tests gave this score.
+    Given(&'a GradeRecord),
+    /// An attempt, a choice or a quiz result changed, so an automatic score is a new score.
+    Work {
+        /// Whether the automatic score may fall even if it is posted.
+        lower: bool,
+        /// Whether a quiz's score replaces a typed one.
+        replace_person: bool,
+    },
+    /// The rules changed.
+    Rules(RuleChange),
+    /// Time has passed, or other work of the student has changed.
+    Refresh,
+    /// The work is only read.
+    Explain,
+}
+
+/// The terms of a change of rules.
+#[derive(Clone, Copy, Default)]
+pub(super) struct RuleChange {
+    /// If posted grades may fall, the log index of the consent.
+    pub lower_since: Option<u64>,
+    pub unfreeze: bool,
+    /// The points possible before the change, if they changed.
+    pub former_points: Option<i64>,
+}
+
+/// How far a stored grade may move.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Guard {
+    /// It follows the rules.
+    Free,
+    /// It is frozen if it would fall.
+    Posted,
+    /// It stays frozen if it would fall.
+    Frozen,
+    /// It is from below feature level 10, and no rule has changed.
+    Fixed,
+}
+
+/// A student's work on some assignments, and all their other work that competes for late days.
+///
+/// The lists have one entry for each assignment, in the order of the gradebook.
+pub(super) struct Student<'a> {
+    pub user_id: String,
+    pub cells: Vec<Facts<'a>>,
+    pub works: Vec<Work>,
+    /// The assignment whose automatic score counts as a new score, or 0.
+    pub new_work: u32,
+    guards: Vec<Guard>,
+    /// The points possible that each stored grade is out of.
+    former_points: Vec<i64>,
+    bank: Bank,
+}
+
+impl<'a> Student<'a> {
+    /// Reads a student's work on `targets`, and on other assignments if late days are involved.
+    pub(super) fn read(
+        view: &View<'_>,
+        rules: &'a Rules<'_>,
+        user_id: &str,
+        targets: &[&'a AssignmentRecord],
+        cause: &Cause<'_>,
+    ) -> Result<Self> {
+        let course_id = &rules.course.course_id;
+        let row = Row::read(view.store, course_id, user_id)?;
+        let mut all = Vec::new();
+        for &target in targets {
+            let (facts, work) = Facts::read(view, rules, (target, row.cell(target.number)), user_id, cause)?;
+            all.push((facts, work, true));
+        }
+        let involves_bank = all.iter().any(|(facts, work, _)| {
+            let is_retake = facts.assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some());
+            is_retake || facts.cell.late_days > 0 || work.wants_units()
+        });
+        let mut bank = Bank::new();
+        if involves_bank {
+            bank = allowances::for_late_work(view.store, course_id, &rules.policy, user_id)?;
+            let has_units = bank.values().any(|units| *units > 0);
+            let competes = |number: u32, cell: Cell| {
+                let may_spend = cell.late_days > 0 || (has_units && (cell.late || cell.wants_late_days));
+                may_spend && targets.iter().all(|target| target.number != number)
+            };
+            if row.cells().any(|(number, cell)| competes(number, cell)) {
+                for other in rules.assignments(view.store)?.iter().filter(|it| competes(it.number, row.cell(it.number)))
+                {
+                    let cell = (other, row.cell(other.number));
+                    let (facts, work) = Facts::read(view, rules, cell, user_id, &Cause::Refresh)?;
+                    all.push((facts, work, false));
+                }
+            }
+        }
+        all.sort_by_key(|(facts, ..)| facts.assignment.number);
+
+        let mut student = Self {
+            user_id: user_id.into(),
+            cells: Vec::new(),
+            works: Vec::new(),
+            new_work: targets.first().filter(|_| matches!(cause, Cause::Work { .. })).map_or(0, |it| it.number),
+            guards: Vec::new(),
+            former_points: Vec::new(),
+            bank,
+        };
+        for (facts, work, is_target) in all {
+            // Without the attempts, there is nothing to derive a grade from.
+            let is_deleted =
+                facts.submissions.is_empty() && (facts.cell.attempts > 0 || retention::is_deleted(rules.course));
+            if is_deleted && facts.given.is_none() && !matches!(cause, Cause::Explain) {
+                continue;
+            }
+            let changed_from =
+                if let (Cause::Rules(change), true) = (cause, is_target) { change.former_points } else { None };
+            let stored_points = facts.grade.as_ref().and_then(|grade| grade.points_possible);
+            student.former_points.push(stored_points.or(changed_from).unwrap_or(work.possible));
+            student.guards.push(guard(&facts, &work, cause, is_target));
+            student.cells.push(facts);
+            student.works.push(work);
+        }
+        Ok(student)
+    }
+
+    /// Derives the outcomes. Afterwards, `Work::frozen` says which grades are frozen.
+    pub(super) fn derive(&mut self) -> Vec<Outcome> {
+        for at in 0..self.works.len() {
+            self.works[at].frozen = self.cells[at].stored_score().filter(|_| self.guards[at] == Guard::Fixed);
+        }
+        // A frozen grade keeps its late days, so freezing one grade can make another fall.
+        loop {
+            let outcomes = derive::derive(&self.works, &self.bank);
+            let falling = |guard: Guard| -> Vec<usize> {
+                let guarded = (0..self.works.len()).filter(|at| self.guards[*at] == guard);
+                guarded.filter(|at| self.falls(*at, &outcomes[*at])).collect()
+            };
+            let mut frozen = falling(Guard::Frozen);
+            if frozen.is_empty() {
+                frozen = falling(Guard::Posted);
+            }
+            if frozen.is_empty() {
+                return outcomes;
+            }
+            for at in frozen {
+                self.works[at].frozen = self.frozen_score(at);
+            }
+        }
+    }
+
+    /// Returns true if the grade at this position is from below feature level 10 and must stay untouched.
+    pub(super) fn is_fixed(&self, at: usize) -> bool {
+        self.guards[at] == Guard::Fixed
+    }
+
+    fn falls(&self, at: usize, outcome: &Outcome) -> bool {
+        let work = &self.works[at];
+        let stored = self.cells[at].stored_score().filter(|_| work.frozen.is_none());
+        stored.is_some_and(|stored| derive::falls((stored, self.former_points[at]), (outcome.score, work.possible)))
+    }
+
+    /// Returns the score that a grade keeps when it is frozen. A score that is a share still follows the points.
+    fn frozen_score(&self, at: usize) -> Option<Score> {
+        let stored = self.cells[at].stored_score()?;
+        if matches!(stored.source, Source::Person | Source::Quiz) {
+            return Some(stored);
+        }
+        let scale = |score| points::share(score, self.former_points[at], self.works[at].possible).unwrap_or(score);
+        Some(Score { entered: scale(stored.entered), deducted: scale(stored.deducted), ..stored })
+    }
+
+    /// Explains the stored score of the assignment with this number.
+    pub(super) fn explain(&mut self, number: u32) -> Vec<ScoreStep> {
+        let at = self.cells.iter().position(|facts| facts.assignment.number == number);
+        let Some((at, stored)) = at.and_then(|at| Some((at, self.cells[at].stored_score()?))) else {
+            return Vec::new();
+        };
+        for (other, work) in self.works.iter_mut().enumerate() {
+            let is_frozen = other != at && matches!(self.guards[other], Guard::Frozen | Guard::Fixed);
+            work.frozen = self.cells[other].stored_score().filter(|_| is_frozen);
+        }
+        let mut outcome = derive::derive(&self.works, &self.bank)[at];
+        let unfrozen = outcome.score;
+        if unfrozen.map(|score| (score.entered, score.deducted)) != Some((stored.entered, stored.deducted)) {
+            self.works[at].frozen = Some(stored);
+            outcome = derive::derive(&self.works, &self.bank)[at];
+        }
+        derive::explain(&self.works[at], &outcome, unfrozen)
+    }
+}
+
+fn guard(facts: &Facts<'_>, work: &Work, cause: &Cause<'_>, is_target: bool) -> Guard {
+    let Some(grade) = &facts.grade else { return Guard::Free };
+    let is_old = grade.points_possible.is_none();
+    let posted = |lower: bool| if grade.posted && !lower { Guard::Posted } else { Guard::Free };
+    match *cause {
+        Cause::Given(_) if is_target => Guard::Free,
+        // The points for missing work end with the first attempt.
+        Cause::Work { .. } if is_target && grade.automatic && grade.attempt == 0 => Guard::Free,
+        Cause::Work { lower, .. } if is_target && (grade.automatic || work.given.is_none()) => posted(lower),
+        Cause::Rules(RuleChange { lower_since, unfreeze, .. }) => {
+            // Other commands may have frozen the grade between the consent and this batch.
+            let is_frozen = grade.frozen.is_some_and(|frozen| lower_since.is_none_or(|since| frozen.index < since));
+            if (is_old || is_frozen) && !(unfreeze && is_target) {
+                Guard::Frozen
+            } else {
+                posted(lower_since.is_some())
+            }
+        }
+        _ if is_old => Guard::Fixed,
+        _ if grade.frozen.is_some() => Guard::Frozen,
+        _ => posted(false),
+    }
+}

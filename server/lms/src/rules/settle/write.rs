@@ -1,0 +1,380 @@
+//! Writes the differences between a student's stored and derived grades, with their counts, audit entries and events.
+
+use std::collections::BTreeMap;
+
+use lectern_grading::derive::{Outcome, Score, Selection, Source, Work};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, CountedRecord, CourseRecord, FrozenRecord, GradeRecord, JudgementRecord, SubmissionRecord,
+};
+use lectern_proto::v1::{EventKind, ResultsWhen};
+
+use crate::access::context::{Audience, Tx};
+use crate::records::gradebook_rows::Cell;
+use crate::records::quizzes::quiz;
+use crate::records::{effective_attempt, grade};
+use crate::rules::settle::facts::Facts;
+use crate::rules::settle::student::Student;
+use crate::rules::{anonymity, audit, checks, counts, deadline_sweep, gradebook_cells, missing, usage};
+use crate::store::keys::{key2, key3};
+use crate::store::refusal::Result;
+use crate::store::words::{Value, trail};
+use crate::store::{StoreResult, lookup, tables};
+
+/// Stores a grade as it is, and updates the counts and the gradebook. The caller settles it if the score changed.
+pub(crate) fn put_grade(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    before: Option<&GradeRecord>,
+    after: &GradeRecord,
+) -> StoreResult<()> {
+    tx.put(tables::Grades, key2(&assignment.assignment_id, &after.user_id), after);
+    // The gradebook doesn't show feedback files.
+    let shown = |grade: &GradeRecord| (grade.revision, grade.posted, grade.frozen, grade.points_possible);
+    if before.map(shown) == Some(shown(after)) {
+        return Ok(());
+    }
+    counts::grade_changed(tx, assignment, before, after)
+}
+
+/// Removes a grade but keeps its revision number. A grader who loaded the removed grade therefore can't overwrite a
+/// later grade.
+pub(crate) fn remove_grade(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    before: Option<&GradeRecord>,
+) -> Result<()> {
+    let assignment_id = &*assignment.assignment_id;
+    let revision = grade::next_revision(&*tx.store, assignment_id, user_id, before)?;
+    tx.delete(tables::Grades, key2(assignment_id, user_id));
+    tx.put_raw(tables::RemovedGrades, key2(assignment_id, user_id), revision.to_be_bytes().into());
+    counts::grade_removed(tx, assignment, user_id, before)?;
+    let has_work = effective_attempt::attempt(&*tx.store, assignment_id, user_id)? > 0;
+    Ok(counts::set_needs_grading(tx, assignment, user_id, has_work)?)
+}
+
+/// The effects on missing work. They are audited and scheduled once for all students of a batch.
+#[derive(Default)]
+pub(super) struct Summary<'a>(BTreeMap<u32, (&'a AssignmentRecord, MissingWork)>);
+
+#[derive(Default)]
+struct MissingWork {
+    score: i64,
+    scored: Vec<String>,
+    not_due: Vec<String>,
+    submitted: Vec<String>,
+    recheck_at_ms: Option<i64>,
+}
+
+impl<'a> Summary<'a> {
+    fn of(&mut self, assignment: &'a AssignmentRecord) -> &mut MissingWork {
+        &mut self.0.entry(assignment.number).or_insert_with(|| (assignment, MissingWork::default())).1
+    }
+
+    pub(super) fn finish(self, tx: &mut Tx<'_, '_>, course: &CourseRecord) -> Result<()> {
+        for (assignment, work) in self.0.into_values() {
+            missing::audit_removed(tx, course, assignment, &work.not_due, &trail::not_missing_now())?;
+            missing::audit_removed(tx, course, assignment, &work.submitted, &trail::work_submitted())?;
+            missing::audit_scored(tx, course, assignment, &work.scored, work.score)?;
+            if let Some(time_ms) = work.recheck_at_ms {
+                deadline_sweep::sweep_at(tx, assignment, time_ms.max(tx.now_ms() + 1));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Derives a student's grades and writes what changed.
+pub(super) fn student<'a>(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    mut student: Student<'a>,
+    summary: &mut Summary<'a>,
+) -> Result<()> {
+    let outcomes = student.derive();
+    for (at, outcome) in outcomes.into_iter().enumerate() {
+        let facts = &student.cells[at];
+        let is_new_work = facts.assignment.number == student.new_work;
+        let writer =
+            Writer { course, user_id: &student.user_id, facts, work: &student.works[at], outcome, is_new_work };
+        writer.write(tx, student.is_fixed(at), summary)?;
+    }
+    Ok(())
+}
+
+/// Writes one outcome.
+struct Writer<'w, 'a> {
+    course: &'w CourseRecord,
+    user_id: &'w str,
+    facts: &'w Facts<'a>,
+    work: &'w Work,
+    outcome: Outcome,
+    /// Whether the student's work has just changed.
+    is_new_work: bool,
+}
+
+impl<'a> Writer<'_, 'a> {
+    fn write(&self, tx: &mut Tx<'_, '_>, is_fixed: bool, summary: &mut Summary<'a>) -> Result<()> {
+        let Self { facts, user_id, outcome, .. } = *self;
+        let assignment = facts.assignment;
+        let attempts: Vec<SubmissionRecord> = self.changed_attempts().collect();
+        let is_eased = attempts.iter().any(|after| after.eased != facts.submissions[&after.attempt].eased);
+        let described = is_eased.then(|| effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id));
+        for attempt in &attempts {
+            tx.put(tables::Submissions, key3(&assignment.assignment_id, user_id, attempt.attempt), attempt);
+        }
+        self.write_counted(tx);
+        self.write_cell(tx)?;
+        if !is_fixed {
+            self.write_grade(tx, is_eased, summary)?;
+        }
+
+        let is_switched = outcome.counted != facts.stored_counted();
+        let scored = outcome.score.filter(|score| score.attempt == outcome.counted);
+        if facts.awaits_answers && (self.is_new_work || is_switched) {
+            counts::set_needs_grading(tx, assignment, user_id, true)?;
+        } else if is_switched {
+            counts::set_needs_grading(tx, assignment, user_id, scored.is_none())?;
+        } else if scored.is_some_and(|score| matches!(score.source, Source::Quiz | Source::Submitting))
+            && facts.cell.needs_grading
+            && !facts.awaits_answers
+        {
+            counts::set_needs_grading(tx, assignment, user_id, false)?;
+        }
+        if is_switched && (self.is_new_work || self.work.frozen.is_none()) {
+            checks::outcome::redeliver(tx, assignment, user_id, outcome.counted)?;
+        }
+
+        if let Some(before) = described.transpose()? {
+            let after = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
+            let (before, after) =
+                (effective_attempt::describe_lateness(&before), effective_attempt::describe_lateness(&after));
+            if before != after {
+                let change = ("submission.ease", &before as &dyn Value, &after as &dyn Value);
+                write_audit(tx, self.course, assignment, user_id, change, &trail::by_the_current_due_date())?;
+            }
+        }
+        if (is_switched || !attempts.is_empty()) && !self.is_new_work && facts.given.is_none() {
+            let audience = Audience::UserAndStaff(user_id.into());
+            tx.event(EventKind::Submission, &assignment.course_id, &assignment.assignment_id, audience);
+        }
+        if let Some(time_ms) = facts.recheck_at_ms {
+            let earliest = &mut summary.of(assignment).recheck_at_ms;
+            *earliest = Some(earliest.map_or(time_ms, |other| other.min(time_ms)));
+        }
+        Ok(())
+    }
+
+    /// Returns the attempts whose lateness or late days have changed.
+    fn changed_attempts(&self) -> impl Iterator<Item = SubmissionRecord> {
+        self.work.attempts.iter().filter_map(|attempt| {
+            let before = &self.facts.submissions[&attempt.number];
+            let status = JudgementRecord { due_at_ms: attempt.effective_due_ms(), late: self.work.is_late(attempt) };
+            let eased = Some(status).filter(|it| (it.due_at_ms, it.late) != (before.due_at_ms, before.late));
+            let late_days = match self.outcome.score {
+                Some(score) if score.attempt == attempt.number => score.units,
+                _ if self.outcome.counted == attempt.number => self.outcome.units,
+                _ => 0,
+            };
+            let is_changed = (eased, late_days) != (before.eased, before.late_days);
+            is_changed.then(|| SubmissionRecord { eased, late_days, ..before.clone() })
+        })
+    }
+
+    /// Stores which attempt counts, unless a person chose it. The last attempt needs no record.
+    fn write_counted(&self, tx: &mut Tx<'_, '_>) {
+        let (attempt, is_quiz) = (self.outcome.counted, quiz::is_quiz(self.facts.assignment));
+        let has_result = self.work.attempts.iter().any(|it| it.number == attempt && it.result.is_some());
+        let kept = is_quiz || (self.work.selection == Selection::Best && has_result);
+        let record = CountedRecord { attempt, kept, ..CountedRecord::default() };
+        let record = (attempt != self.facts.last_attempt()).then_some(record);
+        let is_chosen = !is_quiz && self.work.selection == Selection::Chosen(attempt);
+        if is_chosen || record == self.facts.counted {
+            return;
+        }
+        let key = key2(&self.facts.assignment.assignment_id, self.user_id);
+        match record {
+            Some(record) => tx.put(tables::Counted, key, &record),
+            None => tx.delete(tables::Counted, key),
+        }
+    }
+
+    fn write_cell(&self, tx: &mut Tx<'_, '_>) -> StoreResult<()> {
+        let Some(counted) = self.work.attempts.iter().find(|it| it.number == self.outcome.counted) else {
+            return Ok(());
+        };
+        let after = Cell {
+            late: self.work.is_late(counted),
+            late_days: self.outcome.units,
+            wants_late_days: self.work.wants_units(),
+            paid_on_time: self.outcome.paid_on_time,
+            ..self.facts.cell
+        };
+        if after == self.facts.cell {
+            return Ok(());
+        }
+        gradebook_cells::change(tx, self.facts.assignment, self.user_id, |cell| *cell = after)
+    }
+
+    fn write_grade(&self, tx: &mut Tx<'_, '_>, is_eased: bool, summary: &mut Summary<'a>) -> Result<()> {
+        let Self { facts, user_id, .. } = *self;
+        let (assignment, before) = (facts.assignment, facts.grade.as_ref());
+        let after = self.outcome.score.map(|score| self.record(tx, score)).transpose()?;
+        if before == after.as_ref() {
+            return Ok(());
+        }
+        match &after {
+            Some(after) => put_grade(tx, assignment, before, after)?,
+            None => remove_grade(tx, assignment, user_id, before)?,
+        }
+        if facts.given.is_some() {
+            return Ok(());
+        }
+        let feedback = [before, after.as_ref()].map(|grade| grade.map_or(0, |grade| grade.feedback.len()));
+        if feedback[0] != feedback[1] {
+            usage::free_text(tx, &assignment.course_id, None, feedback[0])?;
+            usage::add_text(tx, &assignment.course_id, None, feedback[1])?;
+        }
+        let is_missing = |grade: &GradeRecord| grade.automatic && grade.attempt == 0;
+        match (before, &after) {
+            (None, Some(after)) if is_missing(after) => {
+                let work = summary.of(assignment);
+                work.score = after.entered_score;
+                work.scored.push(user_id.into());
+            }
+            (Some(before), None) if is_missing(before) => {
+                let work = summary.of(assignment);
+                let list = if self.outcome.counted == 0 { &mut work.not_due } else { &mut work.submitted };
+                list.push(user_id.into());
+            }
+            // The student's own work explains a new automatic score.
+            (_, Some(after)) if self.is_new_work && after.automatic && after.frozen.is_none() => {}
+            _ => return report_grade(tx, self.course, assignment, (before, after.as_ref()), is_eased),
+        }
+        emit_event(tx, assignment, user_id, after.as_ref().or(before).is_some_and(|grade| grade.posted));
+        Ok(())
+    }
+
+    /// Builds the grade record for a derived score.
+    fn record(&self, tx: &Tx<'_, '_>, score: Score) -> Result<GradeRecord> {
+        let priced = |record: GradeRecord| GradeRecord {
+            entered_score: score.entered,
+            points_deducted: score.deducted,
+            attempt: score.attempt,
+            late_waived: score.waived,
+            points_possible: Some(self.work.possible),
+            frozen: None,
+            ..record
+        };
+        if let Some(given) = &self.facts.given {
+            return Ok(priced(given.clone()));
+        }
+        let stored = self.facts.stored_score();
+        let feedback = self.facts.quiz_feedback.get(&score.attempt).filter(|_| score.source == Source::Quiz);
+        let is_same_grade = |before: &&GradeRecord| {
+            let is_rescored = self.is_new_work && before.automatic && before.entered_score != score.entered;
+            let is_same_work = !before.automatic || (before.attempt == score.attempt && !is_rescored);
+            stored.is_some_and(|stored| stored.source == score.source)
+                && (self.work.frozen.is_some() || (is_same_work && feedback.is_none_or(|it| *it == before.feedback)))
+        };
+        let Some(before) = self.facts.grade.as_ref().filter(is_same_grade) else {
+            return Ok(priced(self.automatic_record(tx, score.source, feedback.cloned().unwrap_or_default())?));
+        };
+        let mut after = priced(before.clone());
+        if self.work.frozen.is_some() {
+            after.frozen = before.frozen.or(Some(FrozenRecord { index: frozen_index(tx, before), rubric_score: None }));
+        }
+        let result =
+            |grade: &GradeRecord| (grade.entered_score, grade.points_deducted, grade.attempt, grade.late_waived);
+        if result(before) != result(&after) {
+            // A grader who loaded the grade before this change can still save it.
+            after.given_revision = Some(before.given_revision.unwrap_or(before.revision));
+            after.given_at_ms = Some(grade::given_at_ms(before));
+            (after.revision, after.graded_at_ms) = (before.revision + 1, tx.now_ms());
+        }
+        Ok(after)
+    }
+
+    /// Builds a new automatic grade, without its score.
+    fn automatic_record(&self, tx: &Tx<'_, '_>, source: Source, feedback: String) -> Result<GradeRecord> {
+        let (assignment, before) = (self.facts.assignment, self.facts.grade.as_ref());
+        let mut posts = grade::posts_automatically(assignment);
+        if source != Source::Missing && quiz::is_quiz(assignment) {
+            let settings = quiz::read(&*tx.store, assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default();
+            posts &= settings.scores() == ResultsWhen::AfterAttempt;
+        }
+        // The score for missing work may be posted even if a quiz hides its scores.
+        let inherited = before.filter(|before| posts || before.attempt > 0);
+        let (posted, posted_at_ms) = grade::posting_state(posts, inherited, tx.now_ms());
+        Ok(GradeRecord {
+            course_id: assignment.course_id.clone(),
+            assignment_id: assignment.assignment_id.clone(),
+            user_id: self.user_id.into(),
+            graded_at_ms: tx.now_ms(),
+            posted,
+            posted_at_ms,
+            revision: grade::next_revision(&*tx.store, &assignment.assignment_id, self.user_id, before)?,
+            automatic: true,
+            feedback,
+            feedback_file_ids: before.map(|grade| grade.feedback_file_ids.clone()).unwrap_or_default(),
+            ..GradeRecord::default()
+        })
+    }
+}
+
+/// Returns the log index for the mark that freezes this grade.
+pub(super) fn frozen_index(tx: &Tx<'_, '_>, grade: &GradeRecord) -> u64 {
+    match (grade.frozen, grade.points_possible) {
+        (Some(frozen), _) => frozen.index,
+        (None, Some(_)) => tx.context.index,
+        (None, None) => 0,
+    }
+}
+
+/// Audits a grade that the rules have changed, frozen or unfrozen, and notifies watchers.
+pub(super) fn report_grade(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    (before, after): (Option<&GradeRecord>, Option<&GradeRecord>),
+    is_eased: bool,
+) -> Result<()> {
+    let Some(grade) = after.or(before) else { return Ok(()) };
+    let [was_frozen, is_frozen] = [before, after].map(|grade| grade.is_some_and(|grade| grade.frozen.is_some()));
+    let [old, new] = [before, after].map(|grade| grade.map(grade::score));
+    let action = match (was_frozen, is_frozen) {
+        _ if is_eased && new > old => "grade.ease",
+        _ if new != old => "grade.recalculate",
+        (false, true) => "grade.freeze",
+        (true, false) => "grade.unfreeze",
+        _ => return Ok(()),
+    };
+    let reason = match action {
+        "grade.ease" => trail::by_the_current_due_date(),
+        "grade.freeze" => trail::rules_would_lower(),
+        _ => trail::by_the_current_rules(),
+    };
+    let [before, after] = [before, after].map(|grade| grade.map_or_else(trail::no_grade, grade::describe));
+    write_audit(tx, course, assignment, &grade.user_id, (action, &before, &after), &reason)?;
+    emit_event(tx, assignment, &grade.user_id, grade.posted && new != old);
+    Ok(())
+}
+
+fn write_audit(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    (action, before, after): (&str, &dyn Value, &dyn Value),
+    reason: &dyn Value,
+) -> StoreResult<()> {
+    let subject = format!("{}/{} {}", course.slug, assignment.slug, lookup::person(&*tx.store, user_id)?.username);
+    let entry = audit::Entry { course_id: &course.course_id, action, subject: &subject, before, after, reason };
+    anonymity::write_audit(tx, assignment, user_id, entry)
+}
+
+/// Emits a grade event. A student must not learn that an unposted grade exists.
+fn emit_event(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, to_student: bool) {
+    let audience = if to_student { Audience::UserAndStaff(user_id.into()) } else { Audience::StaffOf(user_id.into()) };
+    tx.event(EventKind::Grade, &assignment.course_id, &assignment.assignment_id, audience);
+}
