@@ -321,8 +321,13 @@ pub const WHAT_IF: Action = Action::new(
 /// Clears all hypothetical scores.
 pub const CLEAR_WHAT_IF: Action = Action::new("what-is", &["W"], "what is", "Remove the scores you tried.");
 
+/// Explains the course grade.
+pub const EXPLAIN_GRADE: Action =
+    Action::new("explain", &["e"], "explain", "See how your course grade came about, and what the next one needs.")
+        .in_bar();
+
 /// The actions on the grades tab.
-pub const GRADES: Group = Group { name: "grades", title: "Grades", actions: &[WHAT_IF, CLEAR_WHAT_IF] };
+pub const GRADES: Group = Group { name: "grades", title: "Grades", actions: &[WHAT_IF, CLEAR_WHAT_IF, EXPLAIN_GRADE] };
 
 /// Requests a regrade, or shows the reply to the request.
 pub const REGRADE: Action =
@@ -360,6 +365,8 @@ pub const ANNOUNCEMENTS_SCOPE: Scope =
     Scope { name: "announcements", title: "Course: announcements", groups: &[&TABS, &LIST] };
 /// A course's grades tab.
 pub const GRADES_SCOPE: Scope = Scope { name: "grades", title: "Course: grades", groups: &[&GRADES, &TABS, &LIST] };
+/// The screen that explains the course grade.
+pub const COURSE_GRADE_SCOPE: Scope = Scope { name: "course-grade", title: "Course grade", groups: &[&READER_MOVES] };
 /// The syllabus screen.
 pub const SYLLABUS_SCOPE: Scope = Scope { name: "syllabus", title: "Syllabus", groups: &[&READER] };
 /// The screen that shows one assignment.
@@ -430,6 +437,7 @@ pub const SCOPES: &[Scope] = &[
     THREADS_SCOPE,
     ANNOUNCEMENTS_SCOPE,
     GRADES_SCOPE,
+    COURSE_GRADE_SCOPE,
     SYLLABUS_SCOPE,
     material::READER_SCOPE,
     ASSIGNMENT_SCOPE,

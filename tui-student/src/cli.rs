@@ -546,6 +546,11 @@ pub enum GradeCommand {
         /// The course, such as `cs101`.
         course: CourseArg,
     },
+    /// Explain your course grade, and what the next grade needs.
+    Explain {
+        /// The course, such as `cs101`.
+        course: CourseArg,
+    },
     /// Calculate what your grade would be with other scores.
     ///
     /// Nothing is saved, and nobody else sees the result.

@@ -1,10 +1,12 @@
 //! Converts between archive types and API messages. Archives refer to objects by slug, but the API uses ids. The caller
 //! provides the mapping between the two.
 
+use lectern_grading::results;
 use lectern_proto::v1::{self, LateInterval, SubmissionType, TutorCeiling, TutorMode};
 
 use crate::kinds::{
-    About, Assignment, Group, Item, LatePolicy, Level, Moved, Override, Policy, Quiz, Rubric, StoredFile, TeamSet,
+    About, Assignment, Column, Group, Item, LatePolicy, Level, Moved, Override, Policy, Quiz, Rubric, StoredFile,
+    TeamSet,
 };
 
 const SUBMISSION_TYPE_PREFIX: &str = "SUBMISSION_TYPE_";
@@ -52,6 +54,13 @@ impl Policy {
         };
         Self {
             levels: policy.levels.iter().map(level).collect(),
+            columns: policy
+                .columns
+                .iter()
+                .map(|it| Column { name: it.name.clone(), formula: it.formula.clone() })
+                .collect(),
+            results: policy.results.iter().map(results::format_row).collect(),
+            show_points: policy.show_points,
             late: policy.late.as_ref().filter(|late| late.deduct > 0).map(late),
             missing: policy.missing_percent,
             late_days: policy.late_days,
@@ -72,6 +81,13 @@ impl Policy {
                 .map(|level| v1::GradingLevel { name: level.name.clone(), from: level.from.into() })
                 .collect(),
             late: self.late.as_ref().map(late),
+            columns: self
+                .columns
+                .iter()
+                .map(|it| v1::CalculatedColumn { name: it.name.clone(), formula: it.formula.clone() })
+                .collect(),
+            results: self.results.iter().map(|row| results::parse_row(row)).collect(),
+            show_points: self.show_points,
             missing_percent: self.missing,
             late_days: self.late_days,
             late_rule: None,
@@ -117,12 +133,13 @@ impl Assignment {
             topics: settings.topics,
             anonymous_grading: settings.anonymous_grading,
             points_for_submitting: settings.points_for_submitting,
+            prerequisite: settings.prerequisite,
             regrades_until: settings.regrades_until_ms,
             team_set: Some(assignment.team_set.clone()).filter(|name| !name.is_empty()),
         }
     }
 
-    /// Returns the assignment's settings for an API request.
+    /// Returns the assignment's settings for an API request, without the prerequisite.
     pub fn settings(&self) -> Result<v1::AssignmentSettings, String> {
         Ok(v1::AssignmentSettings {
             title: self.title.clone(),
@@ -145,6 +162,8 @@ impl Assignment {
             late_rule: None,
             retake: None,
             anonymous_grading: self.anonymous_grading,
+            // A prerequisite can name any assignment or column, so an import sets it last.
+            prerequisite: String::new(),
             regrades_until_ms: self.regrades_until,
             points_for_submitting: self.points_for_submitting,
         })
@@ -218,6 +237,7 @@ impl Override {
             lock: moved(settings.lock),
             extra_attempts: settings.extra_attempts,
             extra_seconds: settings.extra_seconds,
+            admitted: settings.admitted,
         }
     }
 
@@ -230,6 +250,7 @@ impl Override {
             lock: date(&self.lock),
             extra_attempts: self.extra_attempts,
             excused: false,
+            admitted: self.admitted,
             extra_seconds: self.extra_seconds,
         }
     }

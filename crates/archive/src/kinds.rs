@@ -97,6 +97,15 @@ kind! {
         /// The grading scheme, from high to low.
         #[serde(default, skip_serializing_if = "is_default")]
         levels: Vec<Level>,
+        /// The calculated columns.
+        #[serde(default, skip_serializing_if = "is_default")]
+        columns: Vec<Column>,
+        /// The rows of the result table, each as `LABEL: CONDITION`.
+        #[serde(default, skip_serializing_if = "is_default")]
+        results: Vec<String>,
+        /// Whether totals are shown in points.
+        #[serde(default, skip_serializing_if = "is_default")]
+        show_points: bool,
         /// The deduction for late work.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         late: Option<LatePolicy>,
@@ -106,6 +115,13 @@ kind! {
         /// The number of late days that each student may use.
         #[serde(default, skip_serializing_if = "is_default")]
         late_days: u32,
+    }
+    /// A calculated column.
+    Column {
+        /// The column's name.
+        name: String,
+        /// The column's formula.
+        formula: String,
     }
     /// A level of the grading scheme.
     Level {
@@ -220,6 +236,9 @@ kind! {
         /// Whether submitting earns all points.
         #[serde(default, skip_serializing_if = "is_default")]
         points_for_submitting: bool,
+        /// The formula that students must meet before they can submit.
+        #[serde(default, skip_serializing_if = "is_default")]
+        prerequisite: String,
         /// The deadline for regrade requests. `None` means until the course ends.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         regrades_until: Option<i64>,
@@ -258,6 +277,9 @@ kind! {
         /// Attempts allowed in addition to the assignment's limit.
         #[serde(default, skip_serializing_if = "is_default")]
         extra_attempts: u32,
+        /// Whether the assignment's prerequisite is waived.
+        #[serde(default, skip_serializing_if = "is_default")]
+        admitted: bool,
         /// Seconds added to a quiz's time limit.
         #[serde(default, skip_serializing_if = "is_default")]
         extra_seconds: u32,

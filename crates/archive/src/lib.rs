@@ -35,8 +35,8 @@ mod write;
 
 pub use course::{Course, KINDS};
 pub use kinds::{
-    About, Announcement, Assignment, Comment, Group, Item, LatePolicy, Level, Material, Module, Moved, Override,
-    Policy, Quiz, Rubric, Section, StoredFile, TeamSet,
+    About, Announcement, Assignment, Column, Comment, Group, Item, LatePolicy, Level, Material, Module, Moved,
+    Override, Policy, Quiz, Rubric, Section, StoredFile, TeamSet,
 };
 pub use manifest::{FORMAT, VERSION};
 pub use read::Archive;

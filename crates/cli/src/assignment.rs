@@ -153,6 +153,8 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
         ("Closes", date(lock)),
         ("Regrade", date(settings.regrades_until_ms)),
         ("Late", late),
+        ("Needs", non_empty(crate::course_grade::one_line(&settings.prerequisite))),
+        ("You are", assignment.admission.as_ref().map(crate::course_grade::admission)),
         ("Takes", Some(json::submission_types(&settings).join(", "))),
         ("Files", non_empty(settings.allowed_extensions.join(", "))),
         ("Attempts", attempts(assignment, &settings)),

@@ -194,6 +194,8 @@ pub fn assignment(assignment: &v1::Assignment) -> Value {
         "published": settings.published, "group_id": settings.group, "attachments": files(&assignment.attachments), "revision": assignment.revision,
         "anonymous_grading": settings.anonymous_grading, "names_hidden": assignment.names_hidden,
         "tutor_ceiling": tutor_ceiling(&settings),
+        "prerequisite": string_or_null(&settings.prerequisite),
+        "admission": assignment.admission.as_ref().map(crate::course_grade::admission_json),
         "content_hidden": assignment.content_hidden, "has_rubric": assignment.has_rubric, "has_checker": assignment.has_checker,
         "rubric": assignment.rubric.as_ref().map(rubric), "mine": assignment.mine.as_ref().map(my_state),
         "team_set": assignment.team_set, "team": assignment.team.as_ref().map(team), "topics": settings.topics,
@@ -340,6 +342,11 @@ pub fn total(total: Option<&v1::CourseTotal>) -> Value {
     json!({
         "current": percent(total.current), "current_level": string_or_null(&total.current_level),
         "final": percent(total.r#final), "final_level": string_or_null(&total.final_level), "override": percent(total.r#override),
+        "problem": string_or_null(&total.problem), "is_score": total.is_score,
+        "points": total.points.map(|it| json!({
+            "current": points(it.current), "current_possible": points(it.current_possible),
+            "final": points(it.r#final), "final_possible": points(it.final_possible),
+        })),
         "override_revision": total.override_revision, "override_label": string_or_null(&total.override_label),
     })
 }
@@ -366,7 +373,10 @@ pub fn group(group: &v1::AssignmentGroup) -> Value {
 /// Converts a course's grading policy to JSON.
 pub fn policy(policy: &v1::GradingPolicy) -> Value {
     let levels = policy.levels.iter().map(|level| json!({"name": level.name, "from": percent(Some(level.from))}));
+    let columns = policy.columns.iter().map(|column| json!({"name": column.name, "formula": column.formula}));
+    let results = policy.results.iter().map(|row| json!({"label": row.label, "condition": row.condition}));
     json!({
+        "columns": columns.collect::<Vec<_>>(), "results": results.collect::<Vec<_>>(), "show_points": policy.show_points,
         "levels": levels.collect::<Vec<_>>(), "late": policy.late.map(late_policy),
         "missing": percent(policy.missing_percent.map(i64::from)), "late_days": policy.late_days,
     })
@@ -390,6 +400,7 @@ pub fn extension(extension: &v1::Override) -> Value {
         "section": if extension.section.is_empty() { Value::Null } else { extension.section.clone().into() },
         "unlock_at": date(settings.unlock), "due_at": date(settings.due), "lock_at": date(settings.lock),
         "extra_attempts": settings.extra_attempts, "extra_seconds": settings.extra_seconds, "excused": settings.excused,
+        "admitted": settings.admitted,
         "revision": extension.revision, "time_limit_seconds": Some(extension.time_limit_seconds).filter(|seconds| *seconds > 0),
     })
 }

@@ -38,6 +38,7 @@ mod clean;
 pub mod cluster;
 mod command_line;
 pub mod course;
+pub mod course_grade;
 pub mod dates;
 pub mod extension;
 pub mod folder;

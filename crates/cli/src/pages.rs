@@ -45,6 +45,7 @@ pages! {
     ListDraftRevisionsResponse.revisions: DraftRevision;
     ListExtensionRequestsResponse.requests: ExtensionRequest;
     ListOverridesResponse.overrides: Override;
+    ListAdmissionsResponse.students: StudentAdmission;
     ListItemsResponse.items: Item;
     ListQuizAttemptsResponse.attempts: QuizAttempt;
     ListMasteryResponse.topics: TopicMastery;

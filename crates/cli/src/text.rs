@@ -2,6 +2,7 @@
 
 pub(crate) use crate::clean::is_unsafe;
 pub use crate::clean::{clean, clean_body};
+pub use crate::course_grade::{current_grade, final_grade};
 pub use crate::format::{hex, points};
 pub use crate::table::table;
 use jiff::Timestamp;
@@ -94,20 +95,6 @@ pub fn size(bytes: u64) -> String {
         unit *= STEP;
     }
     format!("{bytes} B")
-}
-
-/// Formats a percentage with its letter grade, if there is one: `87.5 % (B+)`.
-pub fn percent_with_level(percent: Option<i64>, level: &str) -> String {
-    let percent = crate::format::percent(percent);
-    if level.is_empty() { percent } else { format!("{percent} ({})", clean(level)) }
-}
-
-/// Formats the final grade as the registrar gets it: `87.5 % (B+)`, or only the label if it was set by name.
-pub fn final_grade(total: &lectern_proto::v1::CourseTotal) -> String {
-    match &*total.override_label {
-        "" => percent_with_level(total.r#override.or(total.r#final), &total.final_level),
-        label => clean(label),
-    }
 }
 
 /// Formats a count with the singular or plural noun: `1 reply`, `2 replies`.

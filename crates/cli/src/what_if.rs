@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use lectern_grading::Mark;
 use lectern_grading::contract::{self, AssignmentInfo};
+use lectern_grading::results::CourseRules;
 use lectern_proto::v1;
 
 /// A course grade calculated from hypothetical scores.
@@ -30,17 +31,25 @@ pub fn calculate(
 ) -> Projection {
     let assignments = grades.iter().map(|row| AssignmentInfo {
         assignment_id: &row.assignment_id,
+        slug: &row.assignment_slug,
         group_id: &row.group_id,
         possible: row.points_possible,
     });
     let mark = |row: &v1::MyGrade| {
         let real = || row.grade.as_ref().map(|grade| grade.score);
         let score = hypothetical.get(&row.assignment_slug).copied().unwrap_or_else(real);
-        Mark { score, excused: row.excused }
+        let is_automatic = row.missing && !hypothetical.contains_key(&row.assignment_slug);
+        Mark {
+            score,
+            excused: row.excused,
+            done: row.attempts > 0 || (score.is_some() && !is_automatic),
+            late: row.late,
+        }
     };
+    let rules = CourseRules::new(policy, groups, &assignments.clone().collect::<Vec<_>>());
     let totals = contract::plan(groups, assignments).totals(&grades.iter().map(mark).collect::<Vec<_>>());
     Projection {
-        total: contract::total(&contract::scheme(policy).unwrap_or_default(), &totals, None),
+        total: rules.grade(&totals, None).total,
         groups: contract::group_totals(groups, &totals),
         dropped: totals.dropped,
     }

@@ -12,6 +12,8 @@ use crate::{Level, Percent, Plan, Rules, Scheme, SchemeError, Totals, Weighting}
 pub struct AssignmentInfo<'a> {
     /// The assignment's id.
     pub assignment_id: &'a str,
+    /// The assignment's short name, as formulas use it.
+    pub slug: &'a str,
     /// The id of the assignment's group, or empty if it has no group.
     pub group_id: &'a str,
     /// The points possible.
@@ -56,22 +58,6 @@ pub fn group_totals(groups: &[AssignmentGroup], totals: &Totals) -> Vec<GroupTot
             final_possible: sums.r#final.possible,
         })
         .collect()
-}
-
-/// Returns the course percentages and their letter grades. If `final_override` is given, the final letter grade is
-/// based on the override rather than on the calculated percentage.
-pub fn total(scheme: &Scheme, totals: &Totals, final_override: Option<Percent>) -> CourseTotal {
-    let level =
-        |percent: Option<Percent>| percent.and_then(|percent| scheme.level(percent)).unwrap_or_default().to_owned();
-    let (current, computed) = (totals.course.current, totals.course.r#final);
-    CourseTotal {
-        current: current.map(|percent| percent.0),
-        r#final: computed.map(|percent| percent.0),
-        current_level: level(current),
-        final_level: level(final_override.or(computed)),
-        r#override: final_override.map(|percent| percent.0),
-        ..CourseTotal::default()
-    }
 }
 
 /// Returns the percentage that the registrar gets. A grade that was set by name, such as Incomplete, has none.

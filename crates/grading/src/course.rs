@@ -69,6 +69,23 @@ pub struct Course {
     pub current: Option<Percent>,
     /// The final grade, which counts ungraded work as 0. `None` if no work counts.
     pub r#final: Option<Percent>,
+    /// The current grade before rounding.
+    pub(crate) exact_current: Share,
+    /// The final grade before rounding.
+    pub(crate) exact_final: Share,
+}
+
+/// An exact share of the course's points, where 1 is 100 %. The denominator is 0 if no work counts.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Share {
+    pub numerator: BigUint,
+    pub denominator: BigUint,
+}
+
+impl Share {
+    fn rounded(&self) -> Option<Percent> {
+        Percent::from_fraction(&self.numerator, &self.denominator)
+    }
 }
 
 impl Course {
@@ -79,9 +96,10 @@ impl Course {
             .map(|group| GroupTotals { current: tally(group, false), r#final: tally(group, true) })
             .collect();
         let rules: Vec<Rules> = groups.iter().map(|group| group.rules).collect();
-        let current = total(&rules, &totals, |group| &group.current);
-        let r#final = total(&rules, &totals, |group| &group.r#final);
-        Self { groups: totals, current, r#final }
+        let exact_current = total(&rules, &totals, |group| &group.current);
+        let exact_final = total(&rules, &totals, |group| &group.r#final);
+        let (current, r#final) = (exact_current.rounded(), exact_final.rounded());
+        Self { groups: totals, current, r#final, exact_current, exact_final }
     }
 }
 
@@ -135,12 +153,16 @@ impl WeightedSum {
 ///
 /// A bonus group's weight is relative to the total weight of all regular groups, graded or not. For example, if the
 /// regular weights sum to 100, full marks in a bonus group of weight 5 always add 5 %.
-fn total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Tally) -> Option<Percent> {
+fn total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Tally) -> Share {
     let groups = || rules.iter().zip(groups.iter().map(tally));
     let regular_weight: u64 = rules.iter().filter(|rules| !rules.bonus).map(|rules| u64::from(rules.weight)).sum();
     if regular_weight == 0 {
         let possible = |(rules, tally): (&Rules, &Tally)| if rules.bonus { 0 } else { tally.possible };
-        return Percent::of(groups().map(|(_, tally)| tally.score).sum(), groups().map(possible).sum());
+        let unsigned = |points: i64| BigUint::from(points.max(0).unsigned_abs());
+        return Share {
+            numerator: unsigned(groups().map(|(_, tally)| tally.score).sum()),
+            denominator: unsigned(groups().map(possible).sum()),
+        };
     }
     let weighted_sum = |bonus: bool| {
         let of_kind = groups().filter(|(rules, _)| rules.bonus == bonus);
@@ -149,10 +171,7 @@ fn total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Ta
     let (counted, extra) = (weighted_sum(false), weighted_sum(true));
     let numerator = counted.numerator * &extra.denominator * regular_weight
         + extra.numerator * &counted.denominator * counted.total_weight;
-    Percent::from_fraction(
-        &numerator,
-        &(counted.denominator * counted.total_weight * extra.denominator * regular_weight),
-    )
+    Share { numerator, denominator: counted.denominator * counted.total_weight * extra.denominator * regular_weight }
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@
 //!
 //! Start with `Plan`, which describes a course's assignment groups and calculates each student's `Totals`. `Scheme`
 //! maps percentages to letter grades, `late` calculates late deductions, and `contract` converts to and from API
-//! messages.
+//! messages. `results` turns totals into the course grade, with the calculated columns of `formula`.
 //!
 //! # Numbers
 //!
@@ -37,11 +37,13 @@ pub mod curve;
 pub mod decimal;
 pub mod derive;
 pub mod drops;
+pub mod formula;
 pub mod late;
 pub mod late_rule;
 mod percent;
 pub mod plan;
 pub mod points;
+pub mod results;
 pub mod rubric;
 pub mod scheme;
 pub mod statistics;

@@ -21,6 +21,10 @@ pub struct Mark {
     pub score: Option<i64>,
     /// Whether the student is excused from the assignment.
     pub excused: bool,
+    /// Whether the student did the work: they submitted it, or a person gave it a score.
+    pub done: bool,
+    /// Whether the work counts as late.
+    pub late: bool,
 }
 
 /// A course's groups and assignments.
@@ -43,6 +47,8 @@ pub struct Totals {
     pub dropped: Vec<bool>,
     /// For each assignment, whether it is dropped from the final grade.
     pub dropped_in_final: Vec<bool>,
+    /// The marks that the totals were calculated from.
+    pub marks: Vec<Mark>,
 }
 
 impl Plan {
@@ -80,7 +86,7 @@ impl Plan {
                 })
                 .collect()
         };
-        Totals { dropped: dropped(false), dropped_in_final: dropped(true), course }
+        Totals { dropped: dropped(false), dropped_in_final: dropped(true), course, marks: marks.to_vec() }
     }
 }
 
@@ -94,7 +100,7 @@ mod tests {
         let rules = [Rules { drop_lowest: 1, ..Rules::default() }];
         let in_group = |group| Weighting { group, possible: 10, never_drop: false };
         let mut plan = Plan::new(&rules, &[in_group(Some(0)), in_group(None), in_group(Some(0)), in_group(Some(7))]);
-        let marks = [Some(9), Some(2), Some(4), None].map(|score| Mark { score, excused: false });
+        let marks = [Some(9), Some(2), Some(4), None].map(|score| Mark { score, ..Mark::default() });
         let totals = plan.totals(&marks);
         assert_eq!(totals.dropped, [false, false, true, false]);
         assert_eq!(totals.course.current, Some(Percent(5_500)), "11 of 20");

@@ -16,10 +16,10 @@ pub(crate) use crate::requests::notifications::mark_read;
 #[doc(no_inline)]
 pub use crate::requests::{
     accesses::*, accounts::*, announcements::*, assignments::*, attempts::*, audit::*, auth::*, bulk::*, calendar::*,
-    checks::*, codes::*, comments::*, courses::*, drafts::*, enrollments::*, erasure::*, extensions::*, feedback::*,
-    final_grades::*, gates::*, gradebook::*, graders::*, grades::*, grading_policy::*, groups::*, home::*,
-    identities::*, invitations::*, join_codes::*, links::*, mail::*, materials::*, notifications::*, outages::*,
-    overrides::*, own_records::*, quizzes::*, recalculation::*, receipts::*, registrar::*, regrades::*, retention::*,
-    roster::*, rubrics::*, sections::*, ssh_keys::*, statistics::*, submissions::*, teams::*, terms::*, threads::*,
-    time_correction::*, tutors::*, uploads::*, workers::*,
+    checks::*, codes::*, comments::*, course_grade::*, courses::*, drafts::*, enrollments::*, erasure::*,
+    extensions::*, feedback::*, final_grades::*, gates::*, gradebook::*, graders::*, grades::*, grading_policy::*,
+    groups::*, home::*, identities::*, invitations::*, join_codes::*, links::*, mail::*, materials::*,
+    notifications::*, outages::*, overrides::*, own_records::*, quizzes::*, recalculation::*, receipts::*,
+    registrar::*, regrades::*, retention::*, roster::*, rubrics::*, sections::*, ssh_keys::*, statistics::*,
+    submissions::*, teams::*, terms::*, threads::*, time_correction::*, tutors::*, uploads::*, workers::*,
 };

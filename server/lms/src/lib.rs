@@ -69,10 +69,10 @@ pub use apply::{Applied, ApplyError, apply};
 pub use records::{mastery, receipt_key};
 pub use requests::{
     accesses, accounts, announcements, assignments, attempts, audit, auth, bulk, calendar, checks, codes, comments,
-    courses, drafts, enrollments, extensions, feedback, files, gates, gradebook, graders, grades, grading_policy, home,
-    identities, join_codes, links, mail, materials, notifications, outages, overrides, own_records, quizzes, receipts,
-    registrar, regrades, retention, roster, rubrics, search, sections, ssh_keys, statistics, teams, terms, threads,
-    tutors, uploads, workers,
+    course_grade, courses, drafts, enrollments, extensions, feedback, files, gates, gradebook, graders, grades,
+    grading_policy, home, identities, join_codes, links, mail, materials, notifications, outages, overrides,
+    own_records, quizzes, receipts, registrar, regrades, retention, roster, rubrics, search, sections, ssh_keys,
+    statistics, teams, terms, threads, tutors, uploads, workers,
 };
 pub use rules::disk_purge;
 pub use store::hex::{from_hex, to_hex};

@@ -16,7 +16,7 @@ mod texts;
 pub type Target = fn(&[u8]);
 
 /// All fuzz targets, sorted by name.
-pub const TARGETS: [(&str, Target); 28] = [
+pub const TARGETS: [(&str, Target); 29] = [
     ("answer", texts::answer),
     ("apply", domain::apply),
     ("code", texts::code),
@@ -24,6 +24,7 @@ pub const TARGETS: [(&str, Target); 28] = [
     ("dates", texts::dates),
     ("decode", texts::decoded),
     ("draft", texts::draft),
+    ("formula", texts::formula),
     ("gift", files::gift),
     ("grades", domain::grades),
     ("items", files::items),

@@ -7,9 +7,12 @@ use lectern_cli::args::AssignmentRef;
 use lectern_client::ClusterAddress;
 use lectern_extract::{LINES_PER_PAGE, decode, paginate_text, sanitise};
 use lectern_fingerprint::{Fingerprint, numbers, words};
+use lectern_grading::contract::{self, AssignmentInfo};
 use lectern_grading::decimal::Decimal;
-use lectern_grading::{Level, Percent, Scheme, points};
+use lectern_grading::results::{self, CourseRules};
+use lectern_grading::{Level, Mark, Percent, Scheme, points};
 use lectern_items::{format_span, parse_span};
+use lectern_proto::{POINT, v1};
 use lectern_tui_kit::code;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::theme::ThemeName;
@@ -48,6 +51,37 @@ pub(crate) fn typed(bytes: &[u8]) {
     let level = |level: &Level| format!("{}={}", level.name, level.from);
     let levels = |scheme: &Scheme| scheme.levels().iter().map(level).collect::<Vec<_>>().join(" ");
     assert_round_trip_if_valid(text, |text| Scheme::parse(text).ok(), levels);
+}
+
+/// Compiles and explains a course's formulas. A line `name = formula` is a column, and any other line a result row.
+/// Each error must point into its formula, and each value must be either a number or a problem.
+pub(crate) fn formula(bytes: &[u8]) {
+    let Ok(text) = str::from_utf8(bytes) else { return };
+    let mut policy = v1::GradingPolicy::default();
+    for line in text.lines().take(results::MAX_COLUMNS) {
+        match line.split_once(" = ").filter(|(name, _)| !name.contains(':')) {
+            Some((name, formula)) => {
+                policy.columns.push(v1::CalculatedColumn { name: name.into(), formula: formula.into() })
+            }
+            None => policy.results.push(results::parse_row(line)),
+        }
+    }
+    let group = |slug: &str| v1::AssignmentGroup { group_id: slug.into(), slug: slug.into(), ..Default::default() };
+    let groups = ["hw", "redo", "empty"].map(group);
+    let assignments = [("hw1", "hw"), ("hw2", "hw"), ("hw3", "hw"), ("redo3", "redo"), ("exam", "")]
+        .map(|(slug, group_id)| AssignmentInfo { assignment_id: slug, slug, group_id, possible: 10 * POINT });
+    for problem in results::problems(&policy, &groups, &assignments, &[]) {
+        assert!(problem.error.position(&problem.formula) <= problem.formula.chars().count() + 1);
+        assert!(problem.error.excerpt(&problem.formula).contains(">>"));
+    }
+    let mut marks = [Some(7 * POINT), None, Some(1), Some(0), None].map(|score| Mark { score, ..Mark::default() });
+    marks[1].excused = true;
+    let mut plan = contract::plan(&groups, assignments.into_iter());
+    let rules = CourseRules::new(&policy, &groups, &assignments);
+    let explained = rules.explain(&mut plan, &marks, &[4]).columns.into_iter().flat_map(|column| column.values);
+    for value in explained.chain(rules.grade(&plan.totals(&marks), Some(Percent::FULL)).columns) {
+        assert_eq!(value.value.is_some(), value.problem.is_empty());
+    }
 }
 
 /// Highlights source code and checks the resulting ranges. The input's first line is the file name, which selects the

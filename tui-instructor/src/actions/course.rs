@@ -86,10 +86,21 @@ pub const OVERRIDES: Action = Action::new(
     "Show extensions for students and sections: dates, attempts, quiz time, excused work.",
 );
 
+/// Opens the admission list of the selected assignment.
+pub const ADMISSIONS: Action =
+    Action::new("admissions", &["A"], "admission", "Show who meets the assignment's prerequisite.");
+/// Opens the extensions, which can waive a prerequisite.
+pub const WAIVE_PREREQUISITE: Action =
+    Action::new("overrides", &["o"], "extensions", "Show the extensions. One can waive the prerequisite.").in_bar();
+const ADMISSIONS_GROUP: Group = Group { name: "admissions", title: "Admission", actions: &[WAIVE_PREREQUISITE] };
+/// Key bindings for an assignment's admission list.
+pub const ADMISSIONS_SCOPE: Scope =
+    Scope { name: "admissions", title: "Admission", groups: &[&ADMISSIONS_GROUP, &LIST] };
+
 const ASSIGNMENTS: Group = Group {
     name: "assignments",
     title: "Assignments",
-    actions: &[ADD, EDIT, PUBLISH, DELETE, BANK, TOPICS, QUIZ, OVERRIDES],
+    actions: &[ADD, EDIT, PUBLISH, DELETE, BANK, TOPICS, QUIZ, OVERRIDES, ADMISSIONS],
 };
 const OVERRIDES_GROUP: Group = Group { name: "overrides", title: "Extensions", actions: &[ADD, EDIT, DELETE] };
 /// Key bindings for an assignment's list of extensions.

@@ -1,6 +1,6 @@
 //! Actions for the gradebook: imports, curves, weights and exports.
 
-use lectern_tui_kit::action::{Action, Group, LIST, Scope};
+use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 
 use super::{ADD, COURSE, DELETE, EDIT};
 
@@ -35,6 +35,13 @@ pub const OVERRIDE: Action = Action::new(
 /// Sets the selected student's final grade manually.
 pub const FINAL_GRADE: Action =
     Action::new("final-grade", &["f"], "final grade", "Set the student's final grade by hand.");
+
+/// Opens the calculated columns and the result table.
+pub const FORMULAS: Action =
+    Action::new("formulas", &["="], "formulas", "Show and change the calculated columns and the result table.");
+/// Explains the selected student's course grade.
+pub const EXPLAIN_GRADE: Action =
+    Action::new("explain", &["e"], "explain", "Show how the student's course grade came about.");
 
 /// Imports grades from a CSV file, after a preview.
 pub const IMPORT_GRADES: Action = Action::new(
@@ -109,6 +116,8 @@ const GRADEBOOK: Group = Group {
         STATISTICS,
         OVERRIDE,
         FINAL_GRADE,
+        FORMULAS,
+        EXPLAIN_GRADE,
         IMPORT_GRADES,
         EXPORT_LIKE,
         EXPORT_SCORES,
@@ -132,3 +141,27 @@ const GROUPS_GROUP: Group =
 pub const GROUPS_SCOPE: Scope = Scope { name: "groups", title: "Groups and weights", groups: &[&GROUPS_GROUP, &LIST] };
 /// The scope of the statistics screen, which has no keys of its own.
 pub const STATISTICS_SCOPE: Scope = Scope { name: "statistics", title: "Statistics", groups: &[] };
+
+/// Edits the result table.
+pub const RESULT_TABLE: Action =
+    Action::new("result-table", &["r"], "result table", "Change the table that gives the course grade.").in_bar();
+/// Adds a column that caps a value.
+pub const CAP: Action = Action::new("cap", &["c"], "cap", "Add a column that caps a value.").in_bar();
+/// Adds a column with the best of several percentages.
+pub const BEST_OF: Action =
+    Action::new("best-of", &["b"], "best of", "Add a column with the best of several assignments or groups.").in_bar();
+/// Adds a minimum in one part to the result table.
+pub const HURDLE: Action =
+    Action::new("hurdle", &["h"], "hurdle", "Require a minimum in one assignment or group to pass.").in_bar();
+const FORMULAS_GROUP: Group =
+    Group { name: "formulas", title: "Formulas", actions: &[ADD, EDIT, RESULT_TABLE, CAP, BEST_OF, HURDLE, DELETE] };
+/// Key bindings for the calculated columns and the result table.
+pub const FORMULAS_SCOPE: Scope = Scope { name: "formulas", title: "Formulas", groups: &[&FORMULAS_GROUP, &LIST] };
+
+/// Switches between all grades and the posted ones.
+pub const AS_STUDENT: Action =
+    Action::new("as-student", &["v"], "student's view", "Leave out the hidden grades, or include them again.").in_bar();
+const COURSE_GRADE: Group = Group { name: "course-grade", title: "Course grade", actions: &[AS_STUDENT] };
+/// Key bindings for the explanation of a student's course grade.
+pub const COURSE_GRADE_SCOPE: Scope =
+    Scope { name: "course-grade", title: "Course grade", groups: &[&COURSE_GRADE, &READER_MOVES] };

@@ -97,6 +97,10 @@ pub struct SettingsArgs {
     /// The deadline for regrade requests; `none` allows them until the course ends.
     #[arg(long)]
     pub regrades: Option<String>,
+    /// A formula that a student's posted grades must meet before the student can submit, such as
+    /// "percent(homework) >= 50"; `none` for no prerequisite.
+    #[arg(long)]
+    pub prerequisite: Option<String>,
     /// The kind of work that students submit; may be given several times.
     #[arg(long = "type")]
     pub types: Vec<WorkType>,

@@ -11,6 +11,7 @@ mod comment;
 mod course;
 mod extension;
 mod feedback;
+mod formulas;
 mod grade;
 mod gradebook;
 mod grader;
@@ -56,6 +57,7 @@ pub use course::{
 };
 pub use extension::ExtensionCommand;
 pub use feedback::{FeedbackCommand, NbgraderArg, UploadFeedbackArgs};
+pub use formulas::{AdmissionCommand, ColumnCommand, FormulaChangeArgs, ResultCommand};
 pub use grade::{GradeCommand, MarkArg, MarkArgs};
 pub use gradebook::GradebookCommand;
 pub use grader::GraderCommand;
@@ -195,6 +197,15 @@ pub enum Command {
     /// The grading policy of a course.
     #[command(subcommand)]
     Policy(PolicyCommand),
+    /// Calculated columns: formulas such as caps or the better of two exams.
+    #[command(subcommand)]
+    Column(ColumnCommand),
+    /// The result table, which gives the course grade, and each student's result.
+    #[command(subcommand)]
+    Result(ResultCommand),
+    /// Who is admitted to an assignment that has a prerequisite.
+    #[command(subcommand)]
+    Admission(AdmissionCommand),
     /// Extensions, extra attempts and excused work, for a student or a section.
     #[command(subcommand, name = "extend", alias = "override")]
     Override(OverrideCommand),

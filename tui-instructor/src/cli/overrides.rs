@@ -43,6 +43,9 @@ pub struct OverrideArgs {
     /// Whether the student is excused. Excused work doesn't count.
     #[arg(long)]
     pub excused: Option<bool>,
+    /// Whether to waive the assignment's prerequisite.
+    #[arg(long)]
+    pub admitted: Option<bool>,
 }
 
 /// The `extend` subcommands.

@@ -19,9 +19,12 @@ pub enum IntervalArg {
 #[derive(Args, Debug, Default)]
 pub struct PolicyArgs {
     /// Letter grades with their minimum percentages, from the highest down to 0, such as "A=90 B=80 C=70 F=0"; `none`
-    /// for no letter grades.
+    /// for no letter grades. For boundaries in points, add that word: "A=900 B=750 F=0 points".
     #[arg(long)]
     pub scheme: Option<String>,
+    /// Whether to show course totals in points instead of percentages.
+    #[arg(long)]
+    pub show_points: Option<bool>,
     /// The deduction per hour or day late, in percent of the points; 0 for none. A started hour or day counts in full.
     #[arg(long, value_parser = format::parse_percent)]
     pub late_percent: Option<i64>,

@@ -166,6 +166,9 @@ pub fn apply_args(
     if let Some(group) = &args.group {
         settings.group = if group == "none" { String::new() } else { group.clone() };
     }
+    if let Some(formula) = &args.prerequisite {
+        settings.prerequisite = if formula == "none" { String::new() } else { formula.clone() };
+    }
     if let Some(teams) = &args.teams {
         settings.team_set = if teams == "none" { String::new() } else { teams.clone() };
     }

@@ -25,7 +25,7 @@ pub async fn show(course: &CourseArg, session: &Session) -> Result<()> {
     session.show(value, || {
         let head = [keep("username"), spare("student"), spare("current"), keep("final"), cut("notes")];
         let rows = report.students.iter().map(|student| {
-            let current = text::percent_with_level(student.total.current, &student.total.current_level);
+            let current = text::current_grade(&student.total);
             let (username, name) = (student.person.username.clone(), student.person.name.clone());
             vec![username, name, current, text::final_grade(&student.total), student.notes.join("; ")]
         });

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use lectern_cli::args::{CourseArg, ForceArg, ScopeArg};
 use lectern_cli::table::{cut, keep};
-use lectern_cli::{Result, Session, format, json, output, text};
+use lectern_cli::{Result, Session, course_grade, format, json, output, text};
 use lectern_client::Destination;
 use lectern_grading::Percent;
 use lectern_proto::v1;
@@ -66,24 +66,34 @@ pub async fn fetch_all(course: &CourseArg, session: &Session) -> Result<v1::GetG
 
 /// Returns true if `page` has the same columns and groups as the pages already collected in `book`.
 fn has_same_columns(book: &v1::GetGradebookResponse, page: &v1::GetGradebookResponse) -> bool {
-    book.rows.is_empty() || (&book.columns, &book.groups) == (&page.columns, &page.groups)
+    book.rows.is_empty()
+        || (&book.columns, &book.groups, &book.calculated_columns)
+            == (&page.columns, &page.groups, &page.calculated_columns)
 }
 
 async fn show(course: &CourseArg, session: &Session) -> Result<()> {
-    let v1::GetGradebookResponse { columns, rows, groups, .. } = fetch_all(course, session).await?;
+    let v1::GetGradebookResponse { columns, rows, groups, calculated_columns, .. } = fetch_all(course, session).await?;
+    let row_json = |row: &v1::GradebookRow| {
+        let mut value = json::gradebook_row(row, &columns);
+        let values = row.calculated.iter().map(course_grade::value_json);
+        value["calculated"] = serde_json::Value::Object(calculated_columns.iter().cloned().zip(values).collect());
+        value
+    };
     let value = json!({
         "columns": columns.iter().map(|column| json!({
             "slug": column.slug, "title": column.title, "points_possible": text::points(column.points_possible),
             "group_id": column.group_id,
         })).collect::<Vec<_>>(),
         "groups": groups.iter().map(json::group).collect::<Vec<_>>(),
-        "rows": rows.iter().map(|row| json::gradebook_row(row, &columns)).collect::<Vec<_>>(),
+        "calculated_columns": calculated_columns,
+        "rows": rows.iter().map(row_json).collect::<Vec<_>>(),
     });
     session.show(value, || {
         // Show usernames too, since students can share a name.
         let mut head = vec![keep("username"), cut("student")];
         head.extend(columns.iter().map(|column| cut(&column.slug)));
         head.extend(groups.iter().map(|group| cut(&group.slug)));
+        head.extend(calculated_columns.iter().map(|name| cut(name)));
         head.extend([cut("current"), cut("final")]);
         let lines = rows.iter().map(|row| {
             let student = row.student.clone().unwrap_or_default();
@@ -94,7 +104,8 @@ async fn show(course: &CourseArg, session: &Session) -> Result<()> {
             };
             line.extend(row.groups.iter().take(groups.len()).map(group_percent));
             let total = row.total.clone().unwrap_or_default();
-            line.push(text::percent_with_level(total.current, &total.current_level));
+            line.extend(row.calculated.iter().map(|it| it.value.map_or_else(|| "error".into(), course_grade::rounded)));
+            line.push(text::current_grade(&total));
             line.push(text::final_grade(&total));
             line
         });

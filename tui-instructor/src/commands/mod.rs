@@ -16,6 +16,7 @@ mod editor;
 mod extension;
 pub mod fill;
 pub mod final_grades;
+pub mod formulas;
 mod grade;
 pub mod grade_file;
 pub mod gradebook;
@@ -99,6 +100,9 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Gradebook(command) => gradebook::run(command, &session).await,
         Command::Group(command) => group::run(command, &session).await,
         Command::Policy(command) => policy::run(command, &session).await,
+        Command::Column(command) => formulas::column(command, &session).await,
+        Command::Result(command) => formulas::result(command, &session).await,
+        Command::Admission(command) => formulas::admission(command, &session).await,
         Command::Override(command) => overrides::run(command, &session).await,
         Command::Outage(command) => outage::run(command, &session).await,
         Command::Extension(command) => extension::run(command, &session).await,

@@ -81,6 +81,7 @@ fn apply_args(args: &OverrideArgs, before: v1::OverrideSettings, zone: &TimeZone
         lock: date(args.lock.as_deref(), dates::parse, before.lock)?,
         extra_attempts: args.extra_attempts.unwrap_or(before.extra_attempts),
         excused: args.excused.unwrap_or(before.excused),
+        admitted: args.admitted.unwrap_or(before.admitted),
         extra_seconds: args
             .extra_time
             .map_or(before.extra_seconds, whole_seconds)
@@ -272,6 +273,9 @@ fn in_words(settings: &v1::OverrideSettings) -> String {
     }
     if settings.excused {
         parts.push("excused".into());
+    }
+    if settings.admitted {
+        parts.push("admitted".into());
     }
     if parts.is_empty() { "same as everyone".into() } else { parts.join(", ") }
 }

@@ -2,11 +2,11 @@
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::{Error, Result, Session, format, json, lateness, text};
-use lectern_grading::Scheme;
+use lectern_grading::{Percent, Scheme, results};
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::group;
+use super::{formulas, group};
 use crate::cli::{IntervalArg, PolicyArgs, PolicyCommand};
 
 pub async fn run(command: PolicyCommand, session: &Session) -> Result<()> {
@@ -39,8 +39,9 @@ fn apply_args(args: &PolicyArgs, mut policy: v1::GradingPolicy) -> std::result::
     // Saturate on overflow, so that the server still rejects the value as too large.
     let percent = |value: i64| u32::try_from(value).unwrap_or(u32::MAX);
     if let Some(scheme) = &args.scheme {
-        policy.levels = parse_levels(scheme)?;
+        set_scheme(&mut policy, scheme)?;
     }
+    policy.show_points = args.show_points.unwrap_or(policy.show_points);
     let mut late = policy.late.unwrap_or_default();
     late.deduct = args.late_percent.map_or(late.deduct, percent);
     late.floor = args.late_floor.map_or(late.floor, percent);
@@ -75,6 +76,66 @@ fn penalty_lines(policy: &v1::GradingPolicy) -> Vec<String> {
     lines
 }
 
+/// Replaces the grading scheme. A scheme that ends in `points` is stored as a result table, so that older programs can't
+/// mistake its boundaries for percentages.
+pub fn set_scheme(policy: &mut v1::GradingPolicy, text: &str) -> std::result::Result<(), String> {
+    if points_scheme(policy).is_some() {
+        policy.results.clear();
+    }
+    let Some(levels) = text.trim().strip_suffix(" points") else {
+        let top = text.split_whitespace().next().and_then(|level| level.rsplit_once('='));
+        if let Some((name, from)) = top
+            && Percent::parse(from).is_ok_and(|from| results::is_out_of_reach(policy, from))
+        {
+            return Err(format!(
+                "nobody can reach the {from} % that {name} needs; for points, write \"{text} points\""
+            ));
+        }
+        policy.levels = parse_levels(text)?;
+        return Ok(());
+    };
+    if !policy.results.is_empty() {
+        return Err("the course has a result table; put the boundaries there, such as \"A: points >= 900\"".into());
+    }
+    let mut previous = i64::MAX;
+    for level in levels.split_whitespace() {
+        let (name, from) = level.rsplit_once('=').ok_or_else(|| format!("`{level}` is not a level; write A=900"))?;
+        let from = format::parse_points(from)?;
+        if from >= previous {
+            return Err("levels go from high to low".into());
+        }
+        let condition = if from == 0 { String::new() } else { format!("{POINTS_CONDITION}{}", text::points(from)) };
+        policy.results.push(v1::ResultRow { label: name.into(), condition });
+        previous = from;
+    }
+    if previous != 0 {
+        return Err("the last level must start at 0".into());
+    }
+    (policy.levels, policy.show_points) = (Vec::new(), true);
+    Ok(())
+}
+
+/// The start of each condition in a scheme in points.
+const POINTS_CONDITION: &str = "points >= ";
+
+/// If the result table is a scheme in points, formats it as [`set_scheme`] reads it.
+fn points_scheme(policy: &v1::GradingPolicy) -> Option<String> {
+    let (last, rows) = policy.results.split_last().filter(|(_, rows)| !rows.is_empty())?;
+    if policy.results.iter().any(|row| row.label.contains([' ', '{'])) {
+        return None;
+    }
+    let level = |row: &v1::ResultRow| {
+        let from = row.condition.strip_prefix(POINTS_CONDITION).filter(|from| format::parse_points(from).is_ok())?;
+        Some(format!("{}={from} ", row.label))
+    };
+    Some(format!("{}{}=0 points", rows.iter().map(level).collect::<Option<String>>()?, last.label))
+}
+
+/// Formats the grading scheme as [`set_scheme`] reads it. Returns an empty string if there is none.
+pub fn format_scheme(policy: &v1::GradingPolicy) -> String {
+    text::clean(&points_scheme(policy).unwrap_or_else(|| format_levels(&policy.levels)))
+}
+
 /// Parses grading levels such as `A=90 B=80 F=0`. The text `none` means no levels.
 pub fn parse_levels(text: &str) -> std::result::Result<Vec<v1::GradingLevel>, String> {
     if text.trim() == "none" {
@@ -94,10 +155,18 @@ fn show(policy: &v1::GradingPolicy, groups: &[v1::AssignmentGroup], session: &Se
     let value = json!({"policy": json::policy(policy), "groups": groups.iter().map(json::group).collect::<Vec<_>>()});
     session.show(value, || {
         let mut lines = Vec::new();
-        lines.push(match &*policy.levels {
-            [] => "There is no grading scheme: grades are percentages.".into(),
-            levels => format!("Scheme  {}", format_levels(levels)),
-        });
+        match &*format_scheme(policy) {
+            "" if policy.results.is_empty() => lines.push("There is no grading scheme: grades are percentages.".into()),
+            "" => {}
+            scheme => lines.push(format!("Scheme  {scheme}")),
+        }
+        if policy.show_points {
+            lines.push("Totals  in points".into());
+        }
+        lines.extend(formulas::column_lines(policy).map(|column| format!("Column  {column}")));
+        if points_scheme(policy).is_none() {
+            lines.extend(formulas::result_lines(policy).map(|row| format!("Result  {row}")));
+        }
         lines.extend(penalty_lines(policy));
         for group in groups {
             let settings = group.settings.clone().unwrap_or_default();
@@ -123,6 +192,17 @@ mod tests {
         assert_eq!(parse_levels(&format_levels(&parsed)), Ok(parsed));
         assert_eq!(parse_levels("none"), Ok(Vec::new()));
         assert!(parse_levels("A=90").is_err());
+    }
+
+    #[test]
+    fn scheme_in_points_becomes_result_table() {
+        let mut policy = v1::GradingPolicy::default();
+        assert!(set_scheme(&mut policy, "A=1900 B=750 F=0").unwrap_err().contains("F=0 points"));
+        set_scheme(&mut policy, "A=1900 B=750.5 F=0 points").unwrap();
+        assert_eq!((&*policy.results[1].condition, policy.show_points), ("points >= 750.5", true));
+        assert_eq!(format_scheme(&policy), "A=1900 B=750.5 F=0 points");
+        set_scheme(&mut policy, "A=90 F=0").unwrap();
+        assert_eq!((policy.results.len(), policy.levels.len()), (0, 2));
     }
 
     /// Also checks that a late deduction requires `--late-every`.

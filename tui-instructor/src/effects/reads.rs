@@ -230,6 +230,22 @@ reads! {
     Policy(course: String) of course: String => v1::GetGradingPolicyResponse {
         call(session, v1::GetGradingPolicyRequest { course: course.clone() }, reply).await?
     }
+    /// How a student's course grade came about.
+    CourseGrade(request: v1::ExplainCourseGradeRequest) => Box<v1::ExplainCourseGradeResponse> {
+        Box::new(call(session, request, reply).await?)
+    }
+    /// Who is admitted to an assignment, by username.
+    Admissions(hw: AssignmentRef) => Vec<v1::StudentAdmission> {
+        let request = |page_token| v1::ListAdmissionsRequest {
+            course: hw.course.clone(),
+            assignment: hw.assignment.clone(),
+            page_token,
+            ..Default::default()
+        };
+        let mut students = list_all(session, request, reply).await?;
+        students.sort_by_cached_key(|row| row.student.as_ref().map(|student| student.username.clone()));
+        students
+    }
     /// Statistics for an assignment, or for the whole course if the assignment slug is empty.
     Statistics(hw: AssignmentRef) => v1::GetStatisticsResponse {
         let AssignmentRef { course, assignment } = hw;

@@ -110,7 +110,7 @@ fn unweighted(
     let has_weight = |group: &v1::AssignmentGroup| group.settings.as_ref().is_some_and(|it| it.weight > 0);
     let is_weighted = book.groups.iter().any(has_weight);
     let columns = book.columns.iter().map(|it| (it, book.groups.iter().find(|group| group.group_id == it.group_id)));
-    columns.filter(move |(_, group)| is_weighted && !group.is_some_and(has_weight))
+    columns.filter(move |(column, group)| is_weighted && !column.in_formula && !group.is_some_and(has_weight))
 }
 
 fn not_counted(sources: &Sources<'_>) -> Vec<String> {

@@ -149,6 +149,9 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
             .value(&blank_if_zero(settings.max_text_bytes))
             .hint("in bytes; empty: 1 MiB")
             .check(check_number),
+        Field::text("prerequisite", "Prerequisite")
+            .value(&lectern_cli::course_grade::one_line(&settings.prerequisite))
+            .hint("such as: percent(homework) >= 50"),
         choice("tutor", "Tutor", &TUTOR_CEILINGS, settings.tutor_ceiling()),
         Field::body("description", "What to do").value(&settings.description).hint("Markdown").rows(6),
     ]);
@@ -264,6 +267,7 @@ fn settings(
         topics: split_commas(&form.text("topics")),
         anonymous_grading: form.toggle("anonymous"),
         regrades_until_ms: form.date("regrades"),
+        prerequisite: form.text("prerequisite"),
         tutor_ceiling: chosen(form, "tutor", &TUTOR_CEILINGS).into(),
         ..before.cloned().unwrap_or_default()
     })

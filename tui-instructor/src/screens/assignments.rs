@@ -13,6 +13,7 @@ use lectern_tui_kit::widgets::list::List;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
+use super::admissions::Admissions;
 use super::assignment_form;
 use super::bank::BankScreen;
 use super::fields::{name_confirmation, reason};
@@ -23,7 +24,7 @@ use super::queue::QueueScreen;
 use super::quiz::QuizScreen;
 use super::topics::Topics;
 use super::words;
-use crate::actions::{self, ADD, BANK, DELETE, EDIT, OVERRIDES, PUBLISH, QUIZ, TOPICS};
+use crate::actions::{self, ADD, ADMISSIONS, BANK, DELETE, EDIT, OVERRIDES, PUBLISH, QUIZ, TOPICS};
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
@@ -92,7 +93,7 @@ impl Listing<Instructor> for Assignments {
 
     const EVENTS: &'static [v1::EventKind] =
         &[v1::EventKind::Assignment, v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::Submission];
-    const ROW_ACTIONS: &'static [Action] = &[OPEN, EDIT, DELETE, PUBLISH, QUIZ, OVERRIDES];
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, EDIT, DELETE, PUBLISH, QUIZ, OVERRIDES, ADMISSIONS];
     const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -144,6 +145,10 @@ impl Listing<Instructor> for Assignments {
     }
 
     fn disabled(&self, action: &Action, rows: &List<v1::Assignment>) -> Option<String> {
+        let settings = rows.selected().and_then(|it| it.settings.as_ref());
+        if *action == ADMISSIONS && settings.is_some_and(|it| it.prerequisite.is_empty()) {
+            return Some("This assignment has no prerequisite. Press e to add one.".into());
+        }
         let is_not_quiz = |it: &v1::Assignment| !lectern_cli::quiz::is_quiz(it);
         (*action == QUIZ && rows.selected().is_some_and(is_not_quiz)).then(|| "This assignment is not a quiz.".into())
     }
@@ -160,6 +165,7 @@ impl Listing<Instructor> for Assignments {
             (BANK, _) => cx.push(BankScreen::new(&self.course)),
             (TOPICS, _) => cx.push(screen_of(Topics { course: self.course.clone() })),
             (OVERRIDES, Some(assignment)) => cx.push(screen_of(Overrides { hw: hw(assignment) })),
+            (ADMISSIONS, Some(assignment)) => cx.push(screen_of(Admissions { hw: hw(assignment) })),
             (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),
             _ => return false,
         }

@@ -1,6 +1,6 @@
 //! The final grades screen: the grade that the registrar will get for each student, and the unfinished work.
 
-use lectern_cli::text::{final_grade, percent_with_level};
+use lectern_cli::text::{current_grade, final_grade};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::confirmed_change::ConfirmedChange;
@@ -194,7 +194,7 @@ fn columns() -> Vec<Column<Student>> {
         })
         .min_width(16),
         Column::new("current", Width::Fixed(13), |it: &Student, ctx| {
-            Line::styled(percent_with_level(it.total.current, &it.total.current_level), ctx.theme.dim)
+            Line::styled(current_grade(&it.total), ctx.theme.dim)
         })
         .drop_order(2),
         Column::new("final", Width::Fixed(15), |it: &Student, _| Line::raw(final_grade(&it.total))),

@@ -15,7 +15,9 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::bulk::ChangesScreen;
+use super::course_grade::CourseGradeScreen;
 use super::final_grades::{self, FinalGradesScreen};
+use super::formulas::Formulas;
 use super::grading::GradingScreen;
 use super::grid::{Grid, GridColumn, GridRow};
 use super::groups::Groups;
@@ -23,8 +25,8 @@ use super::listing::screen_of;
 use super::statistics::StatisticsScreen;
 use super::{bulk, final_grade, form, overrides};
 use crate::actions::{
-    self, CHANGES, CURVE, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES, GROUPS, IMPORT_GRADES,
-    OVERRIDE, REGISTRAR, STATISTICS,
+    self, CHANGES, CURVE, EXPLAIN_GRADE, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES, FORMULAS,
+    GROUPS, IMPORT_GRADES, OVERRIDE, REGISTRAR, STATISTICS,
 };
 use crate::commands::table_file::Export;
 use crate::effects::{Effect, Message, Read};
@@ -38,7 +40,8 @@ use rows::{TOTAL_COLUMNS, columns};
 pub struct GradebookSection {
     course: String,
     columns: Vec<v1::GradebookColumn>,
-    group_count: usize,
+    /// The number of calculated columns and groups.
+    summary_count: usize,
     grid: Grid<v1::GradebookRow>,
     pages: Pages,
     /// The index of the most recently requested page.
@@ -57,7 +60,7 @@ impl GradebookSection {
         Self {
             course: course.to_owned(),
             columns: Vec::new(),
-            group_count: 0,
+            summary_count: 0,
             grid: Grid::default(),
             pages: Pages::default(),
             requested_page: 0,
@@ -106,14 +109,14 @@ impl GradebookSection {
         let all_rows = columns_changed.then(|| self.pages.reset());
         let old_rows = self.pages.mark_loaded(self.requested_page, page.rows.len(), &page.next_page_token);
         self.uncounted = end_of_term::uncounted_slugs(&page);
-        (self.columns, self.group_count) = (page.columns, page.groups.len());
+        (self.columns, self.summary_count) = (page.columns, page.calculated_columns.len() + page.groups.len());
         self.grid.set_columns(columns);
         self.grid.replace(all_rows.unwrap_or(old_rows), page.rows);
     }
 
     /// Returns the selected column's index among the assignments, or `None` for a total or group column.
     fn assignment_index(&self) -> Option<usize> {
-        self.grid.column().checked_sub(TOTAL_COLUMNS + self.group_count)
+        self.grid.column().checked_sub(TOTAL_COLUMNS + self.summary_count)
     }
 
     /// Returns the assignment in the selected column.
@@ -164,7 +167,9 @@ impl Screen<Instructor> for GradebookSection {
         match *action {
             EXPORT | REGISTRAR if self.exporting.is_some() => Some("The export is being fetched.".into()),
             OPEN if self.grid.selected().is_none() => Some("There are no students to grade.".into()),
-            OVERRIDE | FINAL_GRADE if self.grid.selected().is_none() => Some("No student is selected.".into()),
+            OVERRIDE | FINAL_GRADE | EXPLAIN_GRADE if self.grid.selected().is_none() => {
+                Some("No student is selected.".into())
+            }
             OPEN if self.is_anonymous() => {
                 Some("This is graded anonymously. Press 1 and open the assignment to grade it.".into())
             }
@@ -209,6 +214,12 @@ impl Screen<Instructor> for GradebookSection {
                 }
             }
             GROUPS => cx.push(screen_of(Groups { course: self.course.clone() })),
+            FORMULAS => cx.push(screen_of(Formulas { course: self.course.clone() })),
+            EXPLAIN_GRADE => {
+                if let Some(student) = self.grid.selected().and_then(|row| row.student.as_ref()) {
+                    cx.push(CourseGradeScreen::new(&self.course, student));
+                }
+            }
             STATISTICS => self.open_statistics(cx),
             OVERRIDE => self.grant_extension(cx),
             FINAL_GRADE => {

@@ -8,7 +8,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::course_form::check_slug;
 use super::fields::{check_number, number, reason, split_names, toggle};
 use super::form::{FieldError, FormScreen};
-use crate::commands::policy::{format_levels, parse_levels};
+use crate::commands::policy::{format_scheme, set_scheme};
 use crate::effects::{Change, Made, Message, Read};
 
 /// Builds the form for a new assignment group.
@@ -70,9 +70,9 @@ pub fn policy(course: &str, response: &v1::GetGradingPolicyResponse) -> FormScre
     let percent = |value: u32| if value == 0 { String::new() } else { percent_number(value.into()) };
     let form = Form::new([
         Field::text("levels", "Scheme")
-            .value(&format_levels(&policy.levels))
-            .hint("from high to low, such as: A=90 B=80 C=70 F=0; empty: no names")
-            .check(|typed| parse_levels(typed).map(|_| ())),
+            .value(&format_scheme(&policy))
+            .hint("such as: A=90 B=80 F=0, or A=900 B=800 F=0 points"),
+        toggle("points", "Totals in points", policy.show_points),
         percent_field("late", "Late (%)").value(&percent(late.deduct)).hint("of the points, for each interval begun"),
         Field::choice("every", "… for each", [("day", "day"), ("hour", "hour")])
             .value(if late.interval() == v1::LateInterval::Hour { "hour" } else { "day" }),
@@ -89,7 +89,10 @@ pub fn policy(course: &str, response: &v1::GetGradingPolicyResponse) -> FormScre
     let (course, revision) = (course.to_owned(), response.revision);
     let read = Read::Policy(course.clone());
     FormScreen::new("Grading policy", "the changed policy", form, move |form| {
-        let levels = parse_levels(&form.text("levels")).map_err(|message| FieldError { field: "levels", message })?;
+        let mut policy = v1::GradingPolicy { show_points: form.toggle("points"), ..policy.clone() };
+        if form.text("levels") != format_scheme(&policy) {
+            set_scheme(&mut policy, &form.text("levels")).map_err(|message| FieldError { field: "levels", message })?;
+        }
         let interval = if form.choice("every") == "hour" { v1::LateInterval::Hour } else { v1::LateInterval::Day };
         let deduct = parse_percent_field(form, "late")?.unwrap_or(0);
         let late = v1::LatePolicy {
@@ -98,7 +101,6 @@ pub fn policy(course: &str, response: &v1::GetGradingPolicyResponse) -> FormScre
             floor: parse_percent_field(form, "floor")?.unwrap_or(0),
         };
         let changed = v1::GradingPolicy {
-            levels,
             late: (deduct > 0).then_some(late),
             missing_percent: parse_percent_field(form, "missing")?,
             late_days: number(form, "days"),

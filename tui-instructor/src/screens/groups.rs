@@ -16,7 +16,7 @@ use super::group_form;
 use super::listing::{Listing, Rows};
 use crate::actions::{self, DELETE, POLICY};
 use crate::commands::group;
-use crate::commands::policy::format_levels;
+use crate::commands::policy::format_scheme;
 use crate::effects::{Change, Effect, Message, Read};
 use crate::model::Model;
 use crate::program::Cx;
@@ -114,8 +114,11 @@ impl Listing for Groups {
             None if has_weights => ("The weights add up to 100 %.".to_owned(), theme.dim),
             None => ("No group has a weight: points are added up.".to_owned(), theme.dim),
         };
-        let levels = response.policy.as_ref().map(|policy| format_levels(&policy.levels)).unwrap_or_default();
-        let scheme = if levels.is_empty() {
+        let levels = response.policy.as_ref().map(format_scheme).unwrap_or_default();
+        let has_table = response.policy.as_ref().is_some_and(|policy| !policy.results.is_empty());
+        let scheme = if levels.is_empty() && has_table {
+            "The result table gives the course grade.".into()
+        } else if levels.is_empty() {
             "No grading scheme. Press p to add one.".into()
         } else {
             format!("Scheme {levels}")

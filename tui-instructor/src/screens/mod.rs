@@ -2,6 +2,7 @@
 
 mod accesses;
 pub mod accounts;
+mod admissions;
 mod assignment_form;
 mod assignments;
 pub mod audit;
@@ -12,12 +13,14 @@ pub mod codes;
 mod comments;
 pub mod course;
 mod course_form;
+mod course_grade;
 pub mod courses;
 mod detail;
 mod fields;
 mod final_grade;
 mod final_grades;
 mod form;
+mod formulas;
 mod gradebook;
 mod graders;
 mod grading;

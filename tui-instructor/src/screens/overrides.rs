@@ -207,7 +207,7 @@ fn assignment_settings(hw: &AssignmentRef, model: &Model) -> v1::AssignmentSetti
     assignment.and_then(|candidate| candidate.settings.clone()).unwrap_or_default()
 }
 
-fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSettings, zone: &TimeZone) -> [Field; 10] {
+fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSettings, zone: &TimeZone) -> [Field; 11] {
     let date = |field: Field, date: Option<v1::OverriddenDate>, default_ms: Option<i64>| {
         let default_label = default_ms.and_then(|ms| Timestamp::from_millisecond(ms).ok()).map_or_else(
             || "the assignment's own".into(),
@@ -232,6 +232,7 @@ fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSet
             .value(&time)
             .hint("such as 15m; extends a running attempt, too")
             .check(|typed| parse_span(typed).map(|_| ())),
+        toggle("admitted", "Waive prerequisite", settings.admitted),
         reason().required(),
     ]
 }
@@ -252,6 +253,7 @@ fn settings(form: &Form) -> Result<v1::OverrideSettings, FieldError> {
         lock: date("lock", "no-lock"),
         extra_attempts: number(form, "attempts"),
         excused: form.toggle("excused"),
+        admitted: form.toggle("admitted"),
         extra_seconds,
     })
 }
@@ -269,7 +271,8 @@ fn describe_extras(settings: &v1::OverrideSettings) -> String {
     let excused = settings.excused.then(|| "excused".to_owned());
     let attempts = (settings.extra_attempts > 0).then(|| text::count(settings.extra_attempts, "more attempt"));
     let time = (settings.extra_seconds > 0).then(|| format!("{} more", format_span(settings.extra_seconds)));
-    [excused, attempts, time].into_iter().flatten().collect::<Vec<_>>().join(", ")
+    let admitted = settings.admitted.then(|| "admitted".to_owned());
+    [excused, admitted, attempts, time].into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 
 fn columns() -> Vec<Column<v1::Override>> {

@@ -5,6 +5,7 @@ mod attempts;
 pub mod fake;
 mod final_grades;
 mod flows;
+mod formulas;
 mod grading;
 mod guide;
 mod marking;

@@ -1,6 +1,7 @@
-//! The `grade list`, `what-if`, `show` and `fetch` subcommands.
+//! The `grade list`, `explain`, `what-if`, `show` and `fetch` subcommands.
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
+use lectern_cli::course_grade::{self, current_grade, final_grade};
 use lectern_cli::{Error, Result, Session, format, json, lateness, rubric, text, transfer, what_if};
 use lectern_client::Code;
 use lectern_proto::v1;
@@ -11,6 +12,11 @@ use crate::cli::{GradeCommand, WhatIfScoreArg};
 pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
     match command {
         GradeCommand::List { course } => list(&course, session).await,
+        GradeCommand::Explain { course } => {
+            let request = v1::ExplainCourseGradeRequest { course: course.to_string(), ..Default::default() };
+            let explanation = session.call(request).await?;
+            session.show(course_grade::explanation_json(&explanation), || course_grade::explain_as_text(&explanation))
+        }
         GradeCommand::WhatIf { course, scores } => what_if(&course, &scores, session).await,
         GradeCommand::Show { assignment } => show(&assignment, session).await,
         GradeCommand::Fetch { assignment, into } => {
@@ -60,12 +66,13 @@ fn group_lines(groups: &[v1::AssignmentGroup], totals: &[v1::GroupTotal]) -> Vec
 }
 
 fn total_line(total: &v1::CourseTotal) -> String {
-    let current = text::percent_with_level(total.current, &total.current_level);
-    if lectern_grading::contract::is_set_by_hand(total) {
-        return format!("Final grade: {}.", text::final_grade(total));
+    if !total.problem.is_empty() {
+        return format!("Your course grade cannot be calculated: {}.", text::clean(&total.problem));
     }
-    let final_grade = text::percent_with_level(total.r#final, &total.final_level);
-    format!("Current grade: {current}. Final grade: {final_grade} if everything else gets 0.")
+    if lectern_grading::contract::is_set_by_hand(total) {
+        return format!("Final grade: {}.", final_grade(total));
+    }
+    format!("Current grade: {}. Final grade: {} if everything else gets 0.", current_grade(total), final_grade(total))
 }
 
 async fn what_if(course: &CourseArg, scores: &[WhatIfScoreArg], session: &Session) -> Result<()> {
@@ -85,9 +92,6 @@ async fn what_if(course: &CourseArg, scores: &[WhatIfScoreArg], session: &Sessio
             .map(|(row, _)| row.assignment_slug.as_str()).collect::<Vec<_>>(),
     });
     session.show(value, || {
-        let current_grade = |total: &v1::CourseTotal| text::percent_with_level(total.current, &total.current_level);
-        let final_grade =
-            |it: &v1::CourseTotal| text::percent_with_level(it.r#override.or(it.r#final), &it.final_level);
         let mut lines = group_lines(&last_page.groups, &projected.groups);
         lines.push(format!(
             "Your current grade would be {} instead of {}.",

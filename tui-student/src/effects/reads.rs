@@ -131,6 +131,10 @@ reads! {
     Grades(course: String) => Grades {
         check_auth(grades(session, course).await, reply).await?
     }
+    /// How the student's grade in a course came about.
+    CourseGrade(course: String) => Box<v1::ExplainCourseGradeResponse> {
+        Box::new(call(session, v1::ExplainCourseGradeRequest { course, ..Default::default() }, reply).await?)
+    }
     /// The student's regrade requests in a course.
     Regrades(course: String) => Vec<v1::Thread> {
         let request = |page_token| v1::ListRegradesRequest { course: course.clone(), page_token, ..Default::default() };

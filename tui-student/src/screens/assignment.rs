@@ -225,6 +225,13 @@ impl AssignmentScreen {
         if let Some(cost) = words::late_penalty(assignment) {
             lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).take(max_lines));
         }
+        if let Some(admission) = &assignment.admission {
+            let (label, style) = (
+                lectern_cli::course_grade::admission(admission),
+                if admission.admitted { theme.dim } else { theme.warn },
+            );
+            lines.extend(text::wrapped(&label, area.width, style).take(max_lines));
+        }
         lines.extend(lay_out(self.status_spans(assignment, &settings, model, ctx)));
         if let Some(found) = self.check.value() {
             lines.push(Line::from(check::status(found, ctx)));

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use lectern_cli::what_if::{self, Projection};
-use lectern_cli::{format, lateness};
+use lectern_cli::{course_grade, format, lateness};
 use lectern_grading::Percent;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
@@ -19,10 +19,11 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{CLEAR_WHAT_IF, GRADES_SCOPE, WHAT_IF};
+use crate::actions::{CLEAR_WHAT_IF, EXPLAIN_GRADE, GRADES_SCOPE, WHAT_IF};
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Grades, Model};
 use crate::program::Student;
+use crate::screens::course_grade::CourseGradeScreen;
 use crate::screens::grade::GradeScreen;
 use crate::words;
 
@@ -146,6 +147,7 @@ impl Screen<Student> for GradesTab {
             BACK if self.score_input.is_some() => self.score_input = None,
             WHAT_IF => self.open_score_input(),
             CLEAR_WHAT_IF => self.what_if_scores.clear(),
+            EXPLAIN_GRADE => cx.push(CourseGradeScreen::new(&self.course)),
             OPEN => self.open(cx),
             REFRESH => self.load(cx),
             _ => return self.list.act(action),
@@ -242,16 +244,22 @@ fn total_facts(total: &v1::CourseTotal, is_what_if: bool, ctx: &RenderContext) -
         let grade = lectern_cli::text::final_grade(total);
         return vec![Line::from(vec![Span::styled("Final grade ", theme.dim), Span::styled(grade, theme.title)])];
     }
-    let Some(current) = total.current else {
-        return vec![Line::styled("No grades yet.", theme.dim)];
-    };
-    let current_text = lectern_cli::text::percent_with_level(Some(current), &total.current_level);
+    if !total.problem.is_empty() {
+        return vec![Line::styled("Your course grade cannot be calculated. Press e to see why.", theme.warn)];
+    }
+    let final_text = format!("Final grade {} with missing work as 0", course_grade::final_grade(total));
+    let final_line = total.r#final.map(|_| Line::styled(final_text, theme.dim));
+    if total.current.is_none() {
+        // A formula can need work that has no score yet.
+        return vec![
+            final_line.filter(|_| total.is_score).unwrap_or_else(|| Line::styled("No grades yet.", theme.dim)),
+        ];
+    }
+    let current_text = course_grade::current_grade(total);
     let (label, grade_style) =
         if is_what_if { ("Current grade would be ", theme.accent) } else { ("Current grade ", theme.title) };
     let current_line = Line::from(vec![Span::styled(label, theme.dim), Span::styled(current_text, grade_style)]);
-    let final_text = lectern_cli::text::percent_with_level(total.r#final, &total.final_level);
-    let final_text = total.r#final.map(|_| format!("Final grade {final_text} with missing work as 0"));
-    [current_line].into_iter().chain(final_text.map(|label| Line::styled(label, theme.dim))).collect()
+    [current_line].into_iter().chain(final_line).collect()
 }
 
 fn table() -> Table<v1::MyGrade> {

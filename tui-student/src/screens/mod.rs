@@ -6,6 +6,7 @@ pub mod attempt;
 mod check;
 mod check_poller;
 pub mod course;
+mod course_grade;
 pub mod draft;
 pub mod files;
 pub mod grade;

@@ -569,3 +569,31 @@ pub fn rubric_scores() -> Vec<v1::CriterionMark> {
     };
     vec![mark(0, 7, &["Sorts every list"], ""), mark(1, 2, &[], "Say what happens to equal elements.")]
 }
+
+/// Returns the explanation of a course grade whose hurdle is still open.
+pub fn course_grade() -> Box<v1::ExplainCourseGradeResponse> {
+    let value = |points: i64| v1::CalculatedValue { value: Some(points * POINT), ..Default::default() };
+    let hurdle = v1::ExplainedCondition {
+        formula: "percent(exam) >= 40".into(),
+        state: v1::ConditionState::Open.into(),
+        subject: "percent(exam)".into(),
+        value: Some(value(0)),
+        comparison: ">=".into(),
+        needed: Some(value(40)),
+    };
+    let range = |from, to, label: &str| v1::GradeRange { from, to, label: label.into() };
+    Box::new(v1::ExplainCourseGradeResponse {
+        total: Some(grades().total),
+        next: Some(v1::ExplainedRow { label: "B".into(), conditions: vec![hurdle] }),
+        open: vec!["exam".into()],
+        outlook: vec![range(0, 39, "F"), range(40, 84, "B"), range(85, 100, "A")],
+        columns: vec![v1::ExplainedColumn {
+            name: "extra".into(),
+            formula: "min(sum(bonus), 5)".into(),
+            values: vec![value(5)],
+            is_condition: false,
+            notes: vec!["sum(bonus) (7) is capped at 5.".into()],
+        }],
+        ..Default::default()
+    })
+}

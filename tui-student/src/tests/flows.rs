@@ -312,6 +312,19 @@ fn material_opens_in_viewer_after_download() {
 }
 
 #[test]
+fn grades_tab_opens_explanation() {
+    let mut harness = open(Course::new("cs101"));
+    for key in ["5", "e"] {
+        settle(&mut harness);
+        harness.keys(key);
+    }
+    settle(&mut harness);
+    harness.assert_shows("open    percent(exam) is 0 (at least 40 needed)");
+    harness.assert_shows("0 to 39 % gives F, 40 to 84 % gives B");
+    harness.assert_shows("sum(bonus) (7) is capped at 5.");
+}
+
+#[test]
 fn grade_reflects_what_if_score_until_it_is_reset() {
     let mut harness = open(Course::new("cs101"));
     settle(&mut harness);

@@ -7,9 +7,9 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, account, calendar, discussion, material, notifications, search};
 
 use super::fixtures::{
-    announcements, assignments, attempts, bare_settings, conversation, course, dates, draft, grades, home, library,
-    pages, picked_files, regrades, revisions, sample_notifications, search_results, submission, teams, threads, tokens,
-    user,
+    announcements, assignments, attempts, bare_settings, conversation, course, course_grade, dates, draft, grades,
+    home, library, pages, picked_files, regrades, revisions, sample_notifications, search_results, submission, teams,
+    threads, tokens, user,
 };
 use super::{NOW_MS, practice, quizzes};
 use crate::effects::{AcceptedAttempt, Effect, Message, Queued, QueuedState, Read, SubmitResult};
@@ -89,6 +89,7 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
         Effect::Read(Read::Attempts(_)) => Message::Attempts(result_for(mode, attempts)),
         Effect::Read(Read::Check(..)) => Message::Check(result_for(mode, || None)),
         Effect::Read(Read::Grades(_)) => Message::Grades(result_for(mode, grades)),
+        Effect::Read(Read::CourseGrade(_)) => Message::CourseGrade(result_for(mode, course_grade)),
         Effect::Read(Read::Regrades(_)) => Message::Regrades(result_for(mode, regrades)),
         Effect::OpenDraft { .. } => {
             return vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(result_for(mode, || Some(draft())))];

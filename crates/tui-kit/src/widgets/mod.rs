@@ -4,6 +4,7 @@
 //! Content that is off screen adds nothing to the cost of drawing.
 
 pub mod chart;
+pub mod course_grade;
 pub mod cursor;
 pub mod editor;
 pub mod file_picker;

@@ -8,10 +8,10 @@ use crate::leaks_tests::COURSE;
 use crate::leaks_tests::scene::Scene;
 use crate::requests::{
     accesses, accounts, announcements, assignments, attempts, audit, auth, bulk, calendar, checks, codes, comments,
-    courses, drafts, enrollments, extensions, feedback, files, gates, gradebook, graders, grades, grading_policy, home,
-    join_codes, links, mail, materials, notifications, outages, overrides, own_records, quizzes, recalculation,
-    receipts, registrar, regrades, retention, rubrics, search, sections, ssh_keys, statistics, teams, terms, threads,
-    tutors, uploads,
+    course_grade, courses, drafts, enrollments, extensions, feedback, files, gates, gradebook, graders, grades,
+    grading_policy, home, join_codes, links, mail, materials, notifications, outages, overrides, own_records, quizzes,
+    recalculation, receipts, registrar, regrades, retention, rubrics, search, sections, ssh_keys, statistics, teams,
+    terms, threads, tutors, uploads,
 };
 use crate::store::refusal;
 
@@ -99,6 +99,7 @@ impl Scene {
         let recalculate = v1::RecalculateGradesRequest { course: course(), lower: true, ..Default::default() };
         let changes = vec![v1::RuleChange { request: Some(v1::rule_change::Request::RecalculateGrades(recalculate)) }];
         ask!(recalculation::preview_rule_changes, PreviewRuleChangesRequest { course: course(), changes: changes });
+        ask!(course_grade::explain_course_grade, ExplainCourseGradeRequest { course: course() });
         ask!(grading_policy::get_grading_policy, GetGradingPolicyRequest { course: course() });
         ask!(statistics::get_statistics, GetStatisticsRequest { course: course() });
         ask!(comments::list_comments, ListCommentsRequest { course: course() });
@@ -137,6 +138,10 @@ impl Scene {
             let codes = v1::IssueCodesRequest { course: course(), users: vec![user.clone()], renew: false };
             let people = move |view: &View<'_>| Ok(codes::people_for_codes(view, &codes)?.0.concat().into_bytes());
             all.push(("IssueCodesRequest", Box::new(people)));
+            ask!(
+                course_grade::explain_course_grade,
+                ExplainCourseGradeRequest { course: course(), user: user.clone() }
+            );
             ask!(accounts::get_user, GetUserRequest { user: user });
         }
         for assignment in ASSIGNMENTS.map(str::to_owned) {
@@ -145,6 +150,7 @@ impl Scene {
             ask!(attempts::list_submissions, ListSubmissionsRequest { course: course(), assignment: named() });
             ask!(overrides::list_overrides, ListOverridesRequest { course: course(), assignment: named() });
             ask!(statistics::get_statistics, GetStatisticsRequest { course: course(), assignment: named() });
+            ask!(course_grade::list_admissions, ListAdmissionsRequest { course: course(), assignment: named() });
             ask!(drafts::get_draft, GetDraftRequest { course: course(), assignment: named() });
             ask!(drafts::list_draft_revisions, ListDraftRevisionsRequest { course: course(), assignment: named() });
             ask!(threads::list_threads, ListThreadsRequest { course: course(), assignment: named() });

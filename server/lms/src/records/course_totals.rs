@@ -2,12 +2,16 @@
 //! student. `lectern-grading` does the arithmetic.
 
 use lectern_grading::contract::{self, AssignmentInfo};
-use lectern_grading::{Mark, Percent, Plan, Scheme, Totals};
+use lectern_grading::results::{CourseGrade, CourseRules, Prerequisite};
+use lectern_grading::{Mark, Percent, Plan, Totals};
 use lectern_proto::internal::v1::{AssignmentRecord, FinalGradeRecord};
-use lectern_proto::v1::{AssignmentGroup, CourseTotal, GradingPolicy, GroupTotal};
+use lectern_proto::v1::{
+    Admission, AssignmentGroup, CourseTotal, ExplainCourseGradeResponse, GradingPolicy, GroupTotal,
+};
 
 use crate::records::assignment::{self, points_possible};
-use crate::records::{final_grade, group, policy};
+use crate::records::gradebook_rows::Row;
+use crate::records::{anonymous, final_grade, group, policy};
 use crate::store::Store;
 use crate::store::refusal::Result;
 
@@ -19,7 +23,8 @@ pub(crate) struct Ledger {
     pub groups: Vec<AssignmentGroup>,
     /// The course's grading policy.
     pub policy: GradingPolicy,
-    scheme: Scheme,
+    /// The compiled columns, result table and scheme.
+    pub rules: CourseRules,
     plan: Plan,
 }
 
@@ -29,9 +34,24 @@ impl Ledger {
         let assignments = assignment::published_assignments(store, course_id)?;
         let groups = group::list(store, course_id)?;
         let policy = policy::read(store, course_id)?.policy.unwrap_or_default();
-        let scheme = contract::scheme(&policy).unwrap_or_default();
-        let plan = contract::plan(&groups, assignments.iter().map(counting));
-        Ok(Self { assignments, groups, policy, scheme, plan })
+        let infos: Vec<AssignmentInfo<'_>> = assignments.iter().map(assignment_info).collect();
+        let rules = CourseRules::new(&policy, &groups, &infos);
+        let plan = contract::plan(&groups, infos.into_iter());
+        Ok(Self { assignments, groups, policy, rules, plan })
+    }
+
+    /// Returns a student's mark for each assignment. Anonymously graded work counts as not done, because a total would
+    /// otherwise reveal whose work is whose.
+    pub(crate) fn marks(&self, row: &Row, posted_only: bool) -> Vec<Mark> {
+        let mark = |assignment: &AssignmentRecord| {
+            let cell = row.cell(assignment.number);
+            if anonymous::is_active(assignment) && !(posted_only && cell.posted) {
+                Mark { excused: cell.excused, ..Mark::default() }
+            } else {
+                cell.mark(posted_only)
+            }
+        };
+        self.assignments.iter().map(mark).collect()
     }
 
     /// Calculates a student's totals from their marks, one for each assignment.
@@ -44,17 +64,34 @@ impl Ledger {
         contract::group_totals(&self.groups, totals)
     }
 
-    /// Returns the course percentages and their letter grades, applying the final grade override if there is one.
+    /// Returns the current and final grade, applying the final grade override if there is one.
     pub(crate) fn total(&self, totals: &Totals, final_override: Option<FinalGradeRecord>) -> CourseTotal {
+        self.grade(totals, final_override).total
+    }
+
+    /// Returns what [`Self::total`] returns, together with the values of the calculated columns.
+    pub(crate) fn grade(&self, totals: &Totals, final_override: Option<FinalGradeRecord>) -> CourseGrade {
         let final_override = final_override.unwrap_or_default();
-        let total = contract::total(&self.scheme, totals, final_override.percent.map(Percent));
-        final_grade::relabel(total, final_override)
+        let grade = self.rules.grade(totals, final_override.percent.map(Percent));
+        CourseGrade { total: final_grade::relabel(grade.total, final_override, grade.is_lowest), ..grade }
+    }
+
+    /// Explains a course grade. `open` holds the indexes of the assignments that can still get a score.
+    pub(crate) fn explain(&mut self, marks: &[Mark], open: &[usize]) -> ExplainCourseGradeResponse {
+        self.rules.explain(&mut self.plan, marks, open)
+    }
+
+    /// Decides whether a student's marks meet a prerequisite.
+    pub(crate) fn admission(&mut self, prerequisite: &Prerequisite, marks: &[Mark]) -> Admission {
+        self.rules.admission(&mut self.plan, prerequisite, marks)
     }
 }
 
-fn counting(assignment: &AssignmentRecord) -> AssignmentInfo<'_> {
+/// Returns the properties of an assignment that affect the course grade.
+pub(crate) fn assignment_info(assignment: &AssignmentRecord) -> AssignmentInfo<'_> {
     AssignmentInfo {
         assignment_id: &assignment.assignment_id,
+        slug: &assignment.slug,
         group_id: assignment::group_id(assignment),
         possible: points_possible(assignment),
     }

@@ -205,6 +205,7 @@ pub(crate) fn merge_sections(sections: impl IntoIterator<Item = OverrideSettings
         lock: later(one.lock, other.lock),
         extra_attempts: one.extra_attempts.max(other.extra_attempts),
         extra_seconds: one.extra_seconds.max(other.extra_seconds),
+        admitted: one.admitted || other.admitted,
         ..one
     };
     sections.into_iter().reduce(merge).unwrap_or_default()
@@ -219,6 +220,7 @@ pub(crate) fn merged(own: OverrideSettings, sections: OverrideSettings) -> Overr
         lock: own.lock.or(sections.lock),
         extra_attempts: own.extra_attempts.max(sections.extra_attempts),
         excused: own.excused,
+        admitted: own.admitted || sections.admitted,
         extra_seconds: own.extra_seconds.max(sections.extra_seconds),
     }
 }

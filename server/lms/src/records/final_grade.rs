@@ -19,15 +19,20 @@ pub(crate) fn is_set(record: &FinalGradeRecord) -> bool {
 }
 
 /// Replaces the calculated grades in `total` with the record's label or scheme, if it has one.
-pub(crate) fn relabel(mut total: CourseTotal, record: FinalGradeRecord) -> CourseTotal {
+///
+/// `is_lowest` says that the student has the lowest grade of the result table. A scheme then gives its lowest grade
+/// too, so that taking a course pass/fail doesn't get round a hurdle.
+pub(crate) fn relabel(mut total: CourseTotal, record: FinalGradeRecord, is_lowest: bool) -> CourseTotal {
     if !record.label.is_empty() {
         total.final_level.clone_from(&record.label);
+        total.problem.clear();
     } else if !record.levels.is_empty() {
         let name = |percent: Option<i64>| {
             let reached = |level: &&GradingLevel| percent.is_some_and(|percent| level.from <= percent);
             record.levels.iter().find(reached).map(|level| level.name.clone()).unwrap_or_default()
         };
-        (total.current_level, total.final_level) = (name(total.current), name(total.r#final));
+        let r#final = total.r#final.filter(|_| total.problem.is_empty()).map(|it| if is_lowest { 0 } else { it });
+        (total.current_level, total.final_level) = (name(total.current), name(r#final));
     }
     CourseTotal {
         override_revision: record.revision,

@@ -276,12 +276,7 @@ pub(crate) fn describe(grade: &GradeRecord) -> Words {
 /// Returns a student's score for each assignment in `ledger`, as the student sees it. Scores that aren't posted are
 /// `None`.
 pub(crate) fn posted_marks(store: &dyn Store, ledger: &Ledger, course_id: &str, user_id: &str) -> Result<Vec<Mark>> {
-    let row = Row::read(store, course_id, user_id)?;
-    let mark = |assignment: &AssignmentRecord| {
-        let cell = row.cell(assignment.number);
-        Mark { score: cell.score.filter(|_| cell.posted), excused: cell.excused }
-    };
-    Ok(ledger.assignments.iter().map(mark).collect())
+    Ok(ledger.marks(&Row::read(store, course_id, user_id)?, true))
 }
 
 /// The maximum number of usernames listed in an audit entry.

@@ -5,6 +5,7 @@
 //!
 //! Rows don't store anything that depends on the clock or on dates, such as whether work is missing.
 
+use lectern_grading::Mark;
 use lectern_proto::internal::v1::{GradeRecord, GradebookRowRecord, SubmissionRecord};
 
 use crate::records::{grade, lateness};
@@ -52,6 +53,17 @@ pub(crate) struct Cell {
 }
 
 impl Cell {
+    /// Returns what the cell contributes to the course grade. With `posted_only`, a hidden score is left out.
+    pub(crate) fn mark(&self, posted_only: bool) -> Mark {
+        let score = self.score.filter(|_| self.posted || !posted_only);
+        Mark {
+            score,
+            excused: self.excused,
+            done: self.attempts > 0 || (score.is_some() && !self.missing),
+            late: self.late && !self.paid_on_time,
+        }
+    }
+
     /// Updates the cell after a grade was set, posted or hidden.
     pub(crate) fn set_grade(&mut self, grade: &GradeRecord) {
         self.score = Some(grade::score(grade));

@@ -1,6 +1,7 @@
 //! Read-only access to stored records and values derived from them, with one module per subject.
 
 pub(crate) mod account;
+pub(crate) mod admission;
 pub(crate) mod allowances;
 pub(crate) mod anonymous;
 pub(crate) mod assigned_grader;

@@ -21,12 +21,14 @@ use crate::records::former_students::FormerStudents;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
 use crate::records::{
-    anonymous, assignment, assignment_counts, attempt_lock, effective_attempt, file, group, late_work, lateness,
-    policy, rubric, submission, team,
+    admission, anonymous, assignment, assignment_counts, attempt_lock, effective_attempt, file, group, late_work,
+    lateness, policy, rubric, submission, team,
 };
 use crate::requests::{drafts, teams, uploads};
 use crate::rules::quizzes::closing;
-use crate::rules::{anonymity, audit, checks, deadline_sweep, missing, schedule, settle, stored_files, unknown_fields};
+use crate::rules::{
+    anonymity, audit, checks, deadline_sweep, formulas, missing, schedule, settle, stored_files, unknown_fields,
+};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -56,6 +58,7 @@ pub(crate) fn create_assignment(
     check_quiz(&*tx.store, None, &settings)?;
     settings.team_set = team::set_id(&*tx.store, &access.course, &settings.team_set)?;
     anonymous::check(&*tx.store, &access, None, &settings)?;
+    formulas::check_prerequisite(&*tx.store, &access, &request.slug, None, &mut settings)?;
     let number = next_number(tx, course_id)?;
     let assignment_id = tx.ids.next_id();
     let attachment_file_ids = take_attachments(tx, course_id, &request.attachments_upload_id, &assignment_id)?;
@@ -95,6 +98,7 @@ pub(crate) fn update_assignment(
     team::check_set(&*tx.store, &before, &settings.team_set, assignment::has_work(&*tx.store, &before)?)?;
     anonymous::check(&*tx.store, &access, Some(&before), &settings)?;
     rubric::check_assignment(&before, &settings)?;
+    formulas::check_prerequisite(&*tx.store, &access, &before.slug, Some(&before), &mut settings)?;
     if assignment::is_published(&before) && !settings.published && assignment::has_work(&*tx.store, &before)? {
         let slug = &before.slug;
         return refuse(because::cannot_unpublish(&slug));
@@ -172,6 +176,7 @@ pub(crate) fn delete_assignment(
         let slug = &assignment.slug;
         return refuse(because::cannot_delete_assignment(&slug));
     }
+    formulas::check_deletion(&*tx.store, &assignment.course_id, &assignment.assignment_id)?;
     for file_id in std::mem::take(&mut assignment.attachment_file_ids) {
         stored_files::delete_file(tx, &file_id)?;
     }
@@ -366,6 +371,7 @@ fn audit_changes(
         ),
         ("assignment.posting", describe_posting(&old), describe_posting(&new)),
         ("assignment.group", old.group.to_words(), new.group.to_words()),
+        ("assignment.prerequisite", old.prerequisite.to_words(), new.prerequisite.to_words()),
         ("assignment.teams", old.team_set.to_words(), new.team_set.to_words()),
         ("assignment.anonymous", describe_anonymity(&old), describe_anonymity(&new)),
     ] {
@@ -425,6 +431,7 @@ fn to_proto_with(
     } else {
         None
     };
+    let admission = if mine.is_some() { admission::of(view.store, &assignment, view.actor.user_id())? } else { None };
     let content_hidden = dates.is_some_and(|dates| !dates.is_unlocked(view.now_ms));
     let names_hidden = access.is_staff() && anonymous::is_active(&assignment);
     let (mut settings, mut attachments) = (assignment.settings, assignment.attachment_file_ids);
@@ -458,6 +465,7 @@ fn to_proto_with(
         has_rubric: assignment.rubric,
         has_checker: assignment.checker,
         rubric: None,
+        admission,
     })
 }
 

@@ -18,6 +18,7 @@
 //! * `ID`, `SIS User ID`, `SIS Login ID` and `Section`.
 //! * One column per published assignment, headed `Title (slug)`.
 //! * The totals listed in `TOTAL_COLUMNS`.
+//! * The calculated columns, headed `name (calculated)`.
 //!
 //! The second row holds the points possible. Scores are exact decimals, and `EX` marks excused work. Totals are
 //! percentages with two decimals, rounded half up. A total is empty if no points are possible.
@@ -29,7 +30,7 @@ mod open_work;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_grading::{Mark, Percent, contract, points};
+use lectern_grading::{Percent, contract, points};
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseTotal, GradebookCell, GradebookColumn, GradebookRow, OverrideSettings, PersonRef};
 
@@ -73,6 +74,7 @@ pub fn get_gradebook(view: &View<'_>, request: &v1::GetGradebookRequest) -> Resu
         rows,
         next_page_token,
         recalculating: recalculation::is_pending(view.store, &gradebook.access.course.course_id, view.now_ms)?,
+        calculated_columns: gradebook.ledger.rules.column_names(),
         groups: gradebook.ledger.groups,
     })
 }
@@ -98,7 +100,7 @@ pub fn csv_page(
         return refuse(because::gradebook_changed());
     }
     let (rows, next) = gradebook.page(&PageRequest { after, rows: CSV_ROWS })?;
-    let rows: Vec<Vec<String>> = rows.into_iter().map(|row| gradebook.csv_row(row)).collect();
+    let rows: Vec<Vec<String>> = rows.into_iter().map(|row| gradebook.csv_row(row)).collect::<Result<_>>()?;
     Ok((to_csv(&rows), from_hex(&next).filter(|key| !key.is_empty())))
 }
 
@@ -107,18 +109,8 @@ pub(crate) fn student_total(view: &View<'_>, access: &CourseAccess, user_id: &st
     let course_id = &access.course.course_id;
     let mut ledger = Ledger::open(view.store, course_id)?;
     let row = Row::read(view.store, course_id, user_id)?;
-    let totals = ledger.totals(&marks(&ledger, &row));
+    let totals = ledger.totals(&ledger.marks(&row, false));
     Ok(ledger.total(&totals, final_grade::read(view.store, course_id, user_id)?))
-}
-
-/// Returns a student's posted and unposted scores, for calculating totals. Anonymously graded work counts as ungraded,
-/// because the total would otherwise reveal the student's score for that work.
-pub(crate) fn marks(ledger: &Ledger, row: &Row) -> Vec<Mark> {
-    let mark = |assignment: &AssignmentRecord| {
-        let cell = row.cell(assignment.number);
-        Mark { score: cell.score.filter(|_| !anonymous::is_active(assignment)), excused: cell.excused }
-    };
-    ledger.assignments.iter().map(mark).collect()
 }
 
 /// A course's gradebook, opened for a staff member. Holds the data that all rows share, so that it is only read once.
@@ -172,8 +164,9 @@ impl<'a> Gradebook<'a> {
     /// Returns a student's current percentage.
     pub(crate) fn current_percent(&mut self, enrollment: &EnrollmentRecord) -> Result<Option<Percent>> {
         let row = Row::read(self.view.store, &enrollment.course_id, &enrollment.user_id)?;
-        let marks = marks(&self.ledger, &row);
-        Ok(self.ledger.totals(&marks).course.current)
+        let marks = self.ledger.marks(&row, false);
+        let totals = self.ledger.totals(&marks);
+        Ok(self.ledger.total(&totals, None).current.map(Percent))
     }
 
     /// Calls `visit` for each student in the gradebook. Reads at most `limit` enrolments.
@@ -199,18 +192,23 @@ impl<'a> Gradebook<'a> {
         }
         header.extend(TOTAL_COLUMNS.map(String::from));
         possible.extend(TOTAL_COLUMNS.map(|_| String::from("(read only)")));
+        for name in self.ledger.rules.column_names() {
+            header.push(format!("{name} (calculated)"));
+            possible.push("(read only)".into());
+        }
         to_csv(&[header, possible])
     }
 
     pub(crate) fn columns(&self) -> Vec<GradebookColumn> {
-        let column = |assignment: &AssignmentRecord| GradebookColumn {
+        let column = |(index, assignment): (usize, &AssignmentRecord)| GradebookColumn {
+            in_formula: self.ledger.rules.uses(index),
             assignment_id: assignment.assignment_id.clone(),
             slug: assignment.slug.clone(),
             title: assignment::title(assignment).into(),
             points_possible: points_possible(assignment),
             group_id: assignment::group_id(assignment).into(),
         };
-        self.ledger.assignments.iter().map(column).collect()
+        self.ledger.assignments.iter().enumerate().map(column).collect()
     }
 
     /// Returns the slugs of the anonymously graded assignments that have grades. The gradebook hides their scores.
@@ -245,7 +243,7 @@ impl<'a> Gradebook<'a> {
         let user = store.record(tables::Users, &key1(user_id))?;
         let user = user.and_then(|record| record.user).unwrap_or_default();
         let row = Row::read(store, &enrollment.course_id, user_id)?;
-        let marks = marks(&self.ledger, &row);
+        let marks = self.ledger.marks(&row, false);
         let totals = self.ledger.totals(&marks);
         let mut cells = Vec::with_capacity(self.columns.len());
         let open = self.open_work(enrollment, &row)?;
@@ -273,7 +271,7 @@ impl<'a> Gradebook<'a> {
             });
         }
         let (current_score, current_possible, final_score, final_possible) = course_totals::sums(&totals);
-        let final_override = final_grade::read(store, &enrollment.course_id, user_id)?;
+        let grade = self.ledger.grade(&totals, final_grade::read(store, &enrollment.course_id, user_id)?);
         Ok(GradebookRow {
             student: Some(PersonRef { user_id: user_id.clone(), username: user.username, name: user.name }),
             sis_user_id: user.sis_user_id,
@@ -286,14 +284,15 @@ impl<'a> Gradebook<'a> {
             final_score,
             final_possible,
             groups: self.ledger.group_totals(&totals),
-            total: Some(self.ledger.total(&totals, final_override)),
+            total: Some(grade.total),
+            calculated: grade.columns,
             is_final: open.not_due.is_empty() || self.access.course.state() == v1::CourseState::Completed,
             not_due: open.not_due,
             open_extensions: open.extensions,
         })
     }
 
-    fn csv_row(&mut self, row: GradebookRow) -> Vec<String> {
+    fn csv_row(&mut self, row: GradebookRow) -> Result<Vec<String>> {
         let student = row.student.clone().unwrap_or_default();
         let stored_name = Some(row.sortable_name.clone()).filter(|name| !name.is_empty());
         let name = stored_name.unwrap_or_else(|| sortable_name(&student.name));
@@ -305,13 +304,14 @@ impl<'a> Gradebook<'a> {
             text_cell(&section_names(&row)),
         ];
         cells.extend(row.cells.iter().map(score_cell));
-        let posted = |cell: &GradebookCell| Mark { score: cell.score.filter(|_| cell.posted), excused: cell.excused };
-        let posted: Vec<Mark> = row.cells.iter().map(posted).collect();
-        let posted = self.ledger.totals(&posted).course.current.map(|percent| percent.0);
+        let stored = Row::read(self.view.store, &self.access.course.course_id, &student.user_id)?;
+        let posted = self.ledger.totals(&self.ledger.marks(&stored, true));
+        let posted = self.ledger.total(&posted, None).current;
         let total = row.total.unwrap_or_default();
         let [score, grade] = final_cells(&total);
         cells.extend([percent_cell(posted), score, grade, percent_cell(total.r#override), percent_cell(total.current)]);
-        cells
+        cells.extend(row.calculated.iter().map(|it| it.value.map(points::format).unwrap_or_default()));
+        Ok(cells)
     }
 
     /// Returns true if a student's work counts as missing. Only call this for a student who hasn't submitted.

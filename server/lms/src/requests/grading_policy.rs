@@ -8,7 +8,7 @@ use lectern_proto::v1::{self, EventKind, GradingPolicy};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::{assignment, group, lateness, policy};
-use crate::rules::{audit, missing, settle, unknown_fields};
+use crate::rules::{audit, formulas, missing, settle, unknown_fields};
 use crate::store::keys::key1;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{self, because, trail};
@@ -44,10 +44,12 @@ pub(crate) fn update_grading_policy(
     let before = policy::read(&*tx.store, course_id)?;
     check_revision(request.revision, before.revision, || Ok(because::policy_changed()))?;
     let Some(policy) = &request.policy else { return refuse(because::no_policy()) };
-    let policy = unknown_fields::keep(tx, policy, before.policy.as_ref())?;
+    let mut policy = unknown_fields::keep(tx, policy, before.policy.as_ref())?;
     check_scheme(&policy)?;
     lateness::check(&policy)?;
     let old = before.policy.clone().unwrap_or_default();
+    formulas::check_policy(&*tx.store, course_id, &old, &mut policy)?;
+    formulas::audit_changes(tx, &access, &old, &policy, &reason);
     let is_missing_changed = old.missing_percent != policy.missing_percent;
     if is_missing_changed
         || (old.late, old.late_days, &old.late_rule) != (policy.late, policy.late_days, &policy.late_rule)
@@ -113,6 +115,9 @@ fn describe_for_audit(policy: &GradingPolicy) -> Words {
     }
     if policy.late_days > 0 {
         parts.push(trail::late_days(&policy.late_days));
+    }
+    if policy.show_points {
+        parts.push(trail::totals_in_points());
     }
     words::joined("; ", parts)
 }

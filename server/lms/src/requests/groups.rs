@@ -9,7 +9,7 @@ use lectern_proto::v1::{self, AssignmentGroup, AssignmentGroupSettings, EventKin
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx};
 use crate::records::{assignment, group};
-use crate::rules::{audit, settle, unknown_fields};
+use crate::rules::{audit, formulas, settle, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{self, because, trail};
@@ -93,6 +93,7 @@ pub(crate) fn delete_assignment_group(
         let (slug, members) = (&group.slug, members.join(", "));
         return refuse(because::group_in_use(&slug, &members));
     }
+    formulas::check_deletion(&*tx.store, course_id, &group.group_id)?;
     write_audit(tx, &access, "group.delete", &reason, Some(&group), None);
     tx.delete(tables::AssignmentGroups, key2(course_id, &group.group_id));
     tx.event(EventKind::Grading, course_id, &group.group_id, Audience::Course);

@@ -130,7 +130,9 @@ fn add_student_items(
     let late_work = late_work::pending_assignment_ids(view.store, &access.course.course_id, view.actor.user_id())?;
     let totals = ledger.totals(&marks);
     (course.current_score, course.current_possible, ..) = course_totals::sums(&totals);
-    course.current_percent = totals.course.current.map(|percent| percent.0);
+    // The column `score` need not be a percentage.
+    let total = ledger.total(&totals, None);
+    course.current_percent = total.current.filter(|_| !total.is_score);
     for assignment in &ledger.assignments {
         let grade = grade::grade(view.store, &assignment.assignment_id, view.actor.user_id())?;
         let grade = grade.filter(|grade| grade.posted);

@@ -12,6 +12,7 @@ pub mod calendar;
 pub mod checks;
 pub mod codes;
 pub mod comments;
+pub mod course_grade;
 pub mod courses;
 pub mod drafts;
 pub mod enrollments;

@@ -248,6 +248,9 @@ fn audit_text(settings: Option<OverrideSettings>) -> Words {
     if settings.excused {
         parts.push(trail::excused());
     }
+    if settings.admitted {
+        parts.push(trail::admitted());
+    }
     if parts.is_empty() { trail::no_extension() } else { words::joined(", ", parts) }
 }
 

@@ -17,7 +17,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx};
 use crate::records::assignment_settings::{accepts_type, max_file_bytes, max_text_bytes};
 use crate::records::dates::{self, EffectiveDates};
-use crate::records::{assignment, attempt_lock, submission, team};
+use crate::records::{admission, assignment, attempt_lock, submission, team};
 use crate::requests::extensions;
 use crate::requests::uploads::{self, NewSession};
 use crate::rules::new_attempt::Work;
@@ -41,6 +41,7 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
     let target = load_target(tx, &request.course, &request.assignment)?;
     let now_ms = tx.now_ms();
     require_unlocked(&target, now_ms)?;
+    admission::require(&*tx.store, &target.assignment, tx.actor.user_id())?;
     require_attempts_left(tx, &target)?;
     let kind = if request.directory { SubmissionType::Directory } else { SubmissionType::Files };
     require_type(&target, kind)?;
@@ -90,6 +91,10 @@ pub(crate) fn submit(tx: &mut Tx<'_, '_>, request: &v1::SubmitRequest) -> Result
     let target = load_target(tx, &request.course, &request.assignment)?;
     let (work, pledge) = check_work(tx, &target, request)?;
     require_unlocked(&target, work.at_ms)?;
+    if pledge.is_none() {
+        // With a pledge, the student was admitted when the upload began.
+        admission::require(&*tx.store, &target.assignment, tx.actor.user_id())?;
+    }
     require_attempts_left(tx, &target)?;
     if let Some(pledge) = &pledge {
         delete_pledge(tx, &pledge.pledge_id)?;

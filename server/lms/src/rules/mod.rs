@@ -8,6 +8,7 @@ pub mod counts;
 pub(crate) mod deadline_sweep;
 pub(crate) mod deletion;
 pub mod disk_purge;
+pub(crate) mod formulas;
 pub(crate) mod gradebook_cells;
 pub(crate) mod grading;
 pub(crate) mod idempotency;

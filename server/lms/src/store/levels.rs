@@ -87,6 +87,8 @@ pub const FORMER_STUDENTS: u32 = 10;
 pub const LAST_INSTRUCTOR: u32 = 10;
 /// From this level, grades are derived from facts and the current rules, and can be frozen.
 pub const DERIVED_GRADES: u32 = 10;
+/// From this level, courses can have calculated columns, a result table and prerequisites.
+pub const FORMULAS: u32 = 10;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = 10;
 
@@ -109,6 +111,7 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::CreateItems(request) if request.items.iter().any(has_weights) => OPTION_WEIGHTS,
         Body::UpdateItem(request) if request.content.as_ref().is_some_and(has_weights) => OPTION_WEIGHTS,
         _ if uses_derived_grades(body) => DERIVED_GRADES,
+        _ if uses_formulas(body) => FORMULAS,
         _ if uses_typed_answers(body) => TYPED_ANSWERS,
         _ if uses_sections(body) => SECTIONS,
         _ if has_cells_or_extra_time(body) => CELLS_AND_EXTRA_TIME,
@@ -146,6 +149,19 @@ pub(crate) fn has_sortable_names(store: &dyn Store) -> StoreResult<bool> {
 /// Returns true if the cluster has reached [`BONUS_GROUPS`].
 pub(crate) fn has_bonus_groups(store: &dyn Store) -> StoreResult<bool> {
     Ok(store.feature_level()? >= BONUS_GROUPS)
+}
+
+/// Returns true if the command uses a field introduced with [`FORMULAS`].
+fn uses_formulas(body: &Body) -> bool {
+    match body {
+        Body::UpdateGradingPolicy(request) => {
+            request.policy.as_ref().is_some_and(|it| !it.columns.is_empty() || !it.results.is_empty() || it.show_points)
+        }
+        Body::CreateAssignment(request) => request.settings.as_ref().is_some_and(|it| !it.prerequisite.is_empty()),
+        Body::UpdateAssignment(request) => request.settings.as_ref().is_some_and(|it| !it.prerequisite.is_empty()),
+        Body::SetOverride(request) => request.settings.as_ref().is_some_and(|it| it.admitted),
+        _ => false,
+    }
 }
 
 /// Returns true if a question in the command uses a field introduced with [`TYPED_ANSWERS`].

@@ -67,6 +67,8 @@ reasons! {
     KeyReused = "KEY_REUSED", INVALID_ARGUMENT;
     /// The assignment is not open yet.
     NotUnlocked = "NOT_UNLOCKED", FAILED_PRECONDITION;
+    /// The student doesn't meet the assignment's prerequisite.
+    NotAdmitted = "NOT_ADMITTED", FAILED_PRECONDITION;
     /// The assignment has closed.
     PastLockDate = "PAST_LOCK_DATE", FAILED_PRECONDITION;
     /// The student has used all allowed attempts.

@@ -173,6 +173,9 @@ pub async fn create_contents(
     creator.set_never_drop_lists(&wanted.groups).await?;
     creator.archive_and_release_items(&wanted.items, &item_numbers).await?;
     creator.set_policy(&missing.policy).await?;
+    // A resumed import may have created assignments without getting to their prerequisites.
+    let created = if before == ExistingCourse::Ours { wanted } else { &missing };
+    creator.set_prerequisites(&created.assignments).await?;
     creator.set_overrides(&missing.overrides).await?;
     creator.create_comments(&missing.comments).await?;
     creator.create_announcements(&missing.announcements).await?;

@@ -1,7 +1,7 @@
 //! Converts gradebook data into the columns and cells of the grid.
 
-use lectern_cli::format;
-use lectern_grading::Percent;
+use lectern_cli::{course_grade, format};
+use lectern_grading::{Percent, points};
 use lectern_proto::v1;
 use lectern_tui_kit::text;
 
@@ -9,13 +9,13 @@ use super::super::grid::{CellKind, GridCell, GridColumn, GridRow};
 use super::super::words;
 use crate::model::names;
 
-/// The number of columns before the group columns. These two columns hold the current grade and the final grade.
+/// The number of columns before the calculated columns. These two columns hold the current grade and the final grade.
 pub const TOTAL_COLUMNS: usize = 2;
 
 /// 100 %, in hundredths of a percent.
 const HUNDRED_PERCENT: i64 = 10_000;
 
-/// Returns the grid columns for a page: the totals, then the groups, then the assignments.
+/// Returns the grid columns for a page: the totals, the calculated columns, the groups, then the assignments.
 pub fn columns(page: &v1::GetGradebookResponse) -> Vec<GridColumn> {
     let percent = |title: &str, is_hidden_while_empty| GridColumn {
         title: text::clean(title),
@@ -29,9 +29,24 @@ pub fn columns(page: &v1::GetGradebookResponse) -> Vec<GridColumn> {
         format_mean: words::rounded,
         is_hidden_while_empty: false,
     };
-    let totals = [percent("current", false), percent("final", true)];
+    let number = |title: &str, is_hidden_while_empty| GridColumn {
+        title: text::clean(title),
+        max_value: 0,
+        format_mean: words::rounded,
+        is_hidden_while_empty,
+    };
+    let first_total = page.rows.first().and_then(|row| row.total.as_ref());
+    let total = |title, is_hidden_while_empty| match first_total {
+        Some(total) if total.points.is_some() => number(title, is_hidden_while_empty),
+        Some(total) if total.is_score => {
+            GridColumn { format_mean: format::percent_number, ..number(title, is_hidden_while_empty) }
+        }
+        _ => percent(title, is_hidden_while_empty),
+    };
+    let totals = [total("current", false), total("final", true)];
+    let calculated = page.calculated_columns.iter().map(|name| number(name, false));
     let groups = page.groups.iter().map(|group| percent(&group.slug, false));
-    totals.into_iter().chain(groups).chain(page.columns.iter().map(assignment)).collect()
+    totals.into_iter().chain(calculated).chain(groups).chain(page.columns.iter().map(assignment)).collect()
 }
 
 impl GridRow for v1::GradebookRow {
@@ -50,11 +65,16 @@ impl GridRow for v1::GradebookRow {
     fn cell(&self, column: usize) -> GridCell {
         let total = self.total.clone().unwrap_or_default();
         match column_kind(self, column) {
-            ColumnKind::Current => percent_cell(self.value(column), &total.current_level),
+            ColumnKind::Current => total_cell(&total, self.value(column), &total.current_level),
             ColumnKind::Final if !total.override_label.is_empty() => {
                 GridCell { text: text::clean(&total.override_label), kind: CellKind::Plain }
             }
-            ColumnKind::Final => percent_cell(self.value(column), &total.final_level),
+            ColumnKind::Final if !total.problem.is_empty() => problem_cell(),
+            ColumnKind::Final => total_cell(&total, self.value(column), &total.final_level),
+            ColumnKind::Calculated(_) => self.value(column).map_or_else(problem_cell, |value| GridCell {
+                text: course_grade::rounded(value),
+                kind: CellKind::Plain,
+            }),
             ColumnKind::Group(_) => percent_cell(self.value(column), ""),
             ColumnKind::Assignment(at) => self.cells.get(at).map(assignment_cell).unwrap_or_default(),
         }
@@ -63,8 +83,19 @@ impl GridRow for v1::GradebookRow {
     fn value(&self, column: usize) -> Option<i64> {
         let total = self.total.as_ref();
         match column_kind(self, column) {
-            ColumnKind::Current => total?.current,
-            ColumnKind::Final => total?.r#override.or(total?.r#final.filter(|_| is_final(self))),
+            ColumnKind::Current => {
+                let (total, current) = (total?, total?.current?);
+                Some(total.points.map_or(current, |points| points.current))
+            }
+            ColumnKind::Final => {
+                let (total, percent) = (total?, total?.r#override.or(total?.r#final.filter(|_| is_final(self)))?);
+                Some(match (total.points, total.r#override) {
+                    (Some(points), Some(_)) => points::share(percent, HUNDRED_PERCENT, points.final_possible)?,
+                    (Some(points), None) => points.r#final,
+                    (None, _) => percent,
+                })
+            }
+            ColumnKind::Calculated(at) => self.calculated.get(at)?.value,
             ColumnKind::Group(at) => {
                 let group = self.groups.get(at)?;
                 Percent::of(group.current_score, group.current_possible).map(|percent| percent.0)
@@ -74,7 +105,7 @@ impl GridRow for v1::GradebookRow {
     }
 
     fn bar_percent(&self) -> Option<i64> {
-        self.value(0)
+        self.total.as_ref().filter(|total| !total.is_score)?.current
     }
 }
 
@@ -82,6 +113,7 @@ impl GridRow for v1::GradebookRow {
 enum ColumnKind {
     Current,
     Final,
+    Calculated(usize),
     Group(usize),
     Assignment(usize),
 }
@@ -92,7 +124,10 @@ fn column_kind(row: &v1::GradebookRow, column: usize) -> ColumnKind {
     match column.checked_sub(TOTAL_COLUMNS) {
         None if column == 0 => ColumnKind::Current,
         None => ColumnKind::Final,
-        Some(at) => at.checked_sub(groups).map_or(ColumnKind::Group(at), ColumnKind::Assignment),
+        Some(at) => match at.checked_sub(row.calculated.len()) {
+            None => ColumnKind::Calculated(at),
+            Some(at) => at.checked_sub(groups).map_or(ColumnKind::Group(at), ColumnKind::Assignment),
+        },
     }
 }
 
@@ -102,6 +137,21 @@ fn is_final(row: &v1::GradebookRow) -> bool {
     row.is_final
         || row.total.as_ref().is_some_and(|total| !total.override_label.is_empty())
         || row.cells.iter().all(|cell| cell.score.is_some() || cell.excused || cell.missing)
+}
+
+/// Formats a course total in the course's unit, followed by its grade.
+fn total_cell(total: &v1::CourseTotal, value: Option<i64>, level: &str) -> GridCell {
+    let number = match value {
+        Some(points) if total.points.is_some() => course_grade::rounded(points),
+        Some(score) if total.is_score => format::percent_number(score),
+        _ => return percent_cell(value, level),
+    };
+    GridCell { text: format!("{number} {}", text::clean(level)).trim_end().into(), kind: CellKind::Plain }
+}
+
+/// Marks a value that cannot be calculated. The explanation of the course grade says why.
+fn problem_cell() -> GridCell {
+    GridCell { text: "error".into(), kind: CellKind::Bad }
 }
 
 /// Formats a percentage, followed by its letter grade if `level` isn't empty.

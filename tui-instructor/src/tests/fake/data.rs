@@ -224,6 +224,7 @@ pub(super) fn gradebook(students: usize, page_token: &str) -> v1::GetGradebookRe
         title: slug.to_uppercase(),
         points_possible: points * POINT,
         group_id: if slug == "bonus" { String::new() } else { "g1".into() },
+        in_formula: false,
     };
     let columns: Vec<_> =
         (1..=9).map(|index| column(&format!("hw{index}"), 10)).chain([column("project", 40)]).collect();

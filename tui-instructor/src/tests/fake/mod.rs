@@ -3,6 +3,7 @@
 
 mod data;
 mod dates;
+mod formulas;
 mod quizzes;
 mod rubrics;
 mod teams;
@@ -191,6 +192,8 @@ impl Fake {
                 course.clone(),
                 Ok(if busy { policy() } else { v1::GetGradingPolicyResponse::default() }),
             ),
+            Read::CourseGrade(request) => Message::CourseGrade(Ok(formulas::course_grade(request.posted_only))),
+            Read::Admissions(_) => Message::Admissions(Ok(if busy { formulas::admissions() } else { Vec::new() })),
             Read::Statistics(hw) => {
                 Message::Statistics(Ok(if busy { statistics(hw) } else { v1::GetStatisticsResponse::default() }))
             }

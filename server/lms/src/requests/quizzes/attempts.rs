@@ -8,10 +8,10 @@ use lectern_proto::v1::{self, EventKind, ItemKind, QuizAttemptState};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
-use crate::records::dates;
 use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::{attempt, bank, quiz, results, time};
 use crate::records::submission::resolve_user;
+use crate::records::{admission, dates};
 use crate::rules::quizzes::{attempt_record, closing, completion, exams, reserve};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
@@ -40,6 +40,7 @@ pub(crate) fn start_quiz_attempt(
     }
     let dates = dates::effective(&*tx.store, &access.course, &assignment, &user_id)?;
     require_quiz_open(&assignment, &dates, tx.now_ms())?;
+    admission::require(&*tx.store, &assignment, &user_id)?;
     require_attempts_left(&assignment, &dates, used)?;
     let slug = &assignment.slug;
     let Some(quiz) = quiz::read(&*tx.store, &assignment)? else {

@@ -19,7 +19,7 @@ use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, final_grade, grade};
 use crate::requests::quizzes::{self, regrade};
 use crate::requests::{
-    assignments, bulk, checks, courses, enrollments, gradebook, grading_policy, groups, overrides, rubrics, teams,
+    assignments, bulk, checks, courses, enrollments, grading_policy, groups, overrides, rubrics, teams,
 };
 use crate::rules::checks::{outcome, walk};
 use crate::rules::preview;
@@ -150,7 +150,7 @@ struct State<'a> {
 
 impl State<'_> {
     fn total(&mut self, student: &EnrollmentRecord, row: &Row) -> Result<v1::CourseTotal> {
-        let totals = self.ledger.totals(&gradebook::marks(&self.ledger, row));
+        let totals = self.ledger.totals(&self.ledger.marks(row, false));
         Ok(self.ledger.total(&totals, final_grade::read(self.store, &student.course_id, &student.user_id)?))
     }
 }

@@ -79,6 +79,8 @@ phrases! {
     more_attempts(count): "{count more attempt}";
     more_seconds(count): "{count second} more";
     excused(): "excused";
+    admitted(): "admitted";
+    totals_in_points(): "totals in points";
     final_percent(percent): "{percent} %";
     as_calculated(): "as calculated";
     quiz_questions(count): "{count question}";

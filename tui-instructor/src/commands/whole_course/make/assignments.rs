@@ -71,6 +71,21 @@ impl CourseCreator<'_> {
         Ok(())
     }
 
+    /// Sets the prerequisites of assignments that have none yet. Everything that they name must already exist.
+    pub(super) async fn set_prerequisites(&self, assignments: &[Assignment]) -> Result<()> {
+        for wanted in assignments.iter().filter(|assignment| !assignment.prerequisite.is_empty()) {
+            let (course, assignment) = (self.course.to_string(), wanted.slug.clone());
+            let request = v1::GetAssignmentRequest { course: course.clone(), assignment: assignment.clone() };
+            let current = self.session.call(request).await?.assignment.unwrap_or_default();
+            let Some(settings) = current.settings.filter(|settings| settings.prerequisite.is_empty()) else { continue };
+            let settings = Some(v1::AssignmentSettings { prerequisite: wanted.prerequisite.clone(), ..settings });
+            let revision = current.revision;
+            let request = v1::UpdateAssignmentRequest { course, assignment, settings, revision, ..Default::default() };
+            self.session.call(request).await?;
+        }
+        Ok(())
+    }
+
     /// Sets the extensions that apply to whole sections.
     pub(super) async fn set_overrides(&self, missing: &[Override]) -> Result<()> {
         for wanted in missing {

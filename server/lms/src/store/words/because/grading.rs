@@ -41,6 +41,31 @@ refusals! {
     nothing_submitted_by(name, seen) NotFound: "{name} has submitted nothing, so there is no attempt {seen}";
     no_attempt_of(name, seen, latest) NotFound: "{name} has no attempt {seen}", "the latest is attempt {latest}";
     no_grade_yet() StaleRevision: "there is no grade yet", "set it with base_revision 0";
+    bad_formula(place, position, problem, excerpt) InvalidArgument:
+        "error in {place} at character {position}: {problem}", "see {excerpt}";
+    formula_uses(place, name) WrongState: "{place} uses `{name}`", "change that formula first";
+    too_many_formulas(columns, rows) TooMany: "a course has at most {columns} columns and {rows} result rows";
+    bad_column_name(name, most) InvalidArgument: "`{name}` can't be the name of a column",
+        "use at most {most} letters, digits, `_` and `-`, starting with a letter, and not total, points or letter";
+    column_name_taken(name) DuplicateName: "a column, group or assignment is already called `{name}`",
+        "choose another name for the column";
+    bad_result_label(label, most) InvalidArgument: "`{label}` can't be a label",
+        "write a row as LABEL: CONDITION, with at most {most} characters before the colon";
+    label_names_no_column(label) InvalidArgument: "the label `{label}` names no column",
+        "add the column first, or leave out the braces";
+    letter_needs_scheme(label) InvalidArgument: "the result table uses `{label}`, which needs a grading scheme";
+    result_without_condition(label) InvalidArgument: "the row `{label}` has no condition, but is not the last row",
+        "write it as LABEL: CONDITION";
+    no_last_result() InvalidArgument: "the last row of the result table has a condition",
+        "add a row with only a label, for the students who meet no condition";
+    scheme_unused(label) WrongState: "the result table gives the course grade, so the scheme would have no effect",
+        "clear the table, or give it a row with the label `{label}`";
+    scheme_out_of_reach(level, percent) InvalidArgument: "nobody can reach the {percent} % that {level} needs",
+        "if these are points, add the word points to the scheme";
+    not_admitted(assignment, conditions) NotAdmitted:
+        "you are not admitted to `{assignment}`, because your posted grades don't meet {conditions}",
+        "ask your instructor";
+    no_prerequisite(assignment) WrongState: "`{assignment}` has no prerequisite, so everybody is admitted";
     no_group(name) NotFound: "there is no assignment group `{name}`", "create it first";
     more_than_all_points() InvalidArgument: "late deductions and limits can be at most 100 % of the points";
     no_late_interval() InvalidArgument: "the interval of late deductions is missing", "choose hour or day";

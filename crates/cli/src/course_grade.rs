@@ -1,0 +1,307 @@
+//! Describes a course grade and how it came about, as text and as JSON. Students and staff read the same words.
+
+use lectern_grading::{Percent, contract};
+use lectern_proto::POINT;
+use lectern_proto::v1::{self, ConditionState};
+use serde_json::{Value, json};
+
+use crate::{format, json, text};
+
+/// What is shown in place of a value that cannot be calculated.
+pub const NOT_CALCULABLE: &str = "cannot be calculated";
+/// The maximum number of open assignments that are listed by name.
+const MAX_LISTED: usize = 12;
+/// The maximum number of ranges that the outlook shows.
+const MAX_RANGES: usize = 16;
+
+/// A line of an explanation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Line {
+    /// The number of spaces before the text.
+    pub indent: usize,
+    /// The text, cleaned for the terminal. It may need wrapping.
+    pub text: String,
+    /// How a screen should style the line.
+    pub kind: LineKind,
+}
+
+/// The role of a [`Line`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LineKind {
+    /// The start of a section.
+    Heading,
+    /// A fact.
+    Plain,
+    /// A detail of the line above.
+    Detail,
+    /// A condition in the given state.
+    Condition(ConditionState),
+}
+
+/// Formats the current grade, such as `87.5 % (B+)` or `175 of 200 points (B+)`.
+pub fn current_grade(total: &v1::CourseTotal) -> String {
+    let points = total.points.map(|points| (points.current, points.current_possible));
+    with_label(number(total, total.current, points), &total.current_level)
+}
+
+/// Formats the final grade. A grade that the staff set takes precedence.
+pub fn final_grade(total: &v1::CourseTotal) -> String {
+    if !total.override_label.is_empty() {
+        return text::clean(&total.override_label);
+    }
+    if !total.problem.is_empty() {
+        return NOT_CALCULABLE.into();
+    }
+    let points = total.points.filter(|_| total.r#override.is_none()).map(|it| (it.r#final, it.final_possible));
+    with_label(number(total, total.r#override.or(total.r#final), points), &total.final_level)
+}
+
+fn number(total: &v1::CourseTotal, hundredths: Option<i64>, points: Option<(i64, i64)>) -> Option<String> {
+    let hundredths = hundredths?;
+    Some(match points {
+        Some((score, possible)) => format!("{} of {}", rounded(score), text::with_points(possible)),
+        None if total.is_score => format::percent_number(hundredths),
+        None => format::percent(Some(hundredths)),
+    })
+}
+
+fn with_label(number: Option<String>, label: &str) -> String {
+    match (number, text::clean(label)) {
+        (number, label) if label.is_empty() => number.unwrap_or_else(|| "–".into()),
+        (Some(number), label) => format!("{number} ({label})"),
+        (None, label) => label,
+    }
+}
+
+/// Formats ten-thousandths with at most two decimals.
+pub fn rounded(value: i64) -> String {
+    const HUNDREDTH: i64 = POINT / 100;
+    text::points(value.saturating_add(HUNDREDTH / 2).div_euclid(HUNDREDTH) * HUNDREDTH)
+}
+
+/// Formats a calculated value, or the reason why there is none.
+fn value(value: Option<&v1::CalculatedValue>) -> String {
+    match value {
+        Some(v1::CalculatedValue { value: Some(value), .. }) => text::points(*value),
+        other => format!("no value ({})", text::clean(other.map_or("", |value| &value.problem))),
+    }
+}
+
+/// Explains a course grade: the grade, its conditions, the next grade, the groups and the columns.
+pub fn explain(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
+    let total = explanation.total.clone().unwrap_or_default();
+    let is_open = !explanation.open.is_empty();
+    let mut lines = Lines::default();
+    let remark = match () {
+        () if !total.problem.is_empty() => format!(" ({})", text::clean(&total.problem)),
+        () if contract::is_set_by_hand(&total) => ", set by the staff".into(),
+        () if is_open => ", if all open work scores 0".into(),
+        () => String::new(),
+    };
+    lines.heading(format!("Final grade: {}{remark}", final_grade(&total)));
+    if is_open && (total.current.is_some() || !total.current_level.is_empty()) {
+        lines.push(0, LineKind::Plain, format!("Current grade: {}, from graded work only", current_grade(&total)));
+    }
+    for (row, is_next) in [(&explanation.reached, false), (&explanation.next, true)] {
+        let Some(row) = row.as_ref().filter(|row| !row.conditions.is_empty()) else { continue };
+        let label = text::clean(&row.label);
+        lines.heading(if is_next { format!("Needed for {label}") } else { format!("Conditions for {label}") });
+        for it in &row.conditions {
+            lines.push(2, LineKind::Condition(it.state()), format!("{:8}{}", state(it), condition(it)));
+        }
+    }
+    if is_open {
+        lines.heading("Open work".into());
+        let (listed, rest) = explanation.open.split_at(explanation.open.len().min(MAX_LISTED));
+        let more = if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) };
+        lines.push(2, LineKind::Plain, format!("{}{more}", text::clean(&listed.join(", "))));
+        if let Some(outlook) = outlook(&explanation.outlook) {
+            lines.push(2, LineKind::Plain, outlook);
+        }
+    }
+    if !explanation.columns.is_empty() {
+        lines.heading("Calculated columns".into());
+        explanation.columns.iter().for_each(|column| lines.column(column));
+    }
+    if !explanation.groups.is_empty() {
+        lines.heading("Groups".into());
+        explanation.groups.iter().for_each(|group| lines.group(group));
+    }
+    lines.0
+}
+
+/// Formats an explanation for a subcommand.
+pub fn explain_as_text(explanation: &v1::ExplainCourseGradeResponse) -> String {
+    let lines = explain(explanation).into_iter().map(|line| format!("{}{}", " ".repeat(line.indent), line.text));
+    lines.collect::<Vec<_>>().join("\n")
+}
+
+#[derive(Default)]
+struct Lines(Vec<Line>);
+
+impl Lines {
+    fn push(&mut self, indent: usize, kind: LineKind, text: String) {
+        self.0.push(Line { indent, text, kind });
+    }
+
+    fn heading(&mut self, text: String) {
+        if !self.0.is_empty() {
+            self.push(0, LineKind::Plain, String::new());
+        }
+        self.push(0, LineKind::Heading, text);
+    }
+
+    fn column(&mut self, column: &v1::ExplainedColumn) {
+        let item = |item: &v1::CalculatedValue| match item.value {
+            Some(value) if column.is_condition => if value == 0 { "no" } else { "yes" }.to_owned(),
+            None if column.values.len() > 1 => text::clean(&item.problem),
+            _ => value(Some(item)),
+        };
+        let values: Vec<String> = column.values.iter().map(item).collect();
+        self.push(2, LineKind::Plain, format!("{}: {}", text::clean(&column.name), values.join(", ")));
+        self.push(4, LineKind::Detail, format!("= {}", one_line(&column.formula)));
+        column.notes.iter().for_each(|note| self.push(4, LineKind::Plain, text::clean(note)));
+    }
+
+    fn group(&mut self, group: &v1::ExplainedGroup) {
+        let name = if group.name.is_empty() { "In no group".into() } else { text::clean(&group.name) };
+        let percent = Percent::of(group.score, group.possible).map(|it| format!(" ({})", format::percent(Some(it.0))));
+        let weight = match (group.weight, group.bonus) {
+            (0, false) => String::new(),
+            (0, true) => ", bonus".into(),
+            (weight, true) => format!(", bonus of up to {}", format::percent(Some(weight.into()))),
+            (weight, false) => format!(", weight {}", format::percent(Some(weight.into()))),
+        };
+        let (score, possible) = (text::points(group.score), text::points(group.possible));
+        self.push(2, LineKind::Plain, format!("{name}: {score} of {possible}{}{weight}", percent.unwrap_or_default()));
+        for (label, slugs) in [("Dropped", &group.dropped), ("Excused", &group.excused)] {
+            if !slugs.is_empty() {
+                self.push(4, LineKind::Plain, format!("{label}: {}.", text::clean(&slugs.join(", "))));
+            }
+        }
+    }
+}
+
+/// Returns a formula on one line, cleaned for the terminal.
+pub fn one_line(formula: &str) -> String {
+    text::clean(&formula.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
+fn state(condition: &v1::ExplainedCondition) -> &'static str {
+    match condition.state() {
+        ConditionState::Met => "met",
+        ConditionState::Open => "open",
+        ConditionState::NotMet | ConditionState::Unspecified => "not met",
+    }
+}
+
+/// Describes a condition with its values, such as `sum(lab) is 7 (at least 8 needed)`.
+fn condition(condition: &v1::ExplainedCondition) -> String {
+    let (subject, has) = (text::clean(&condition.subject), value(condition.value.as_ref()));
+    let has_value = condition.value.as_ref().is_some_and(|it| it.value.is_some());
+    let comparison = match &*condition.comparison {
+        _ if !has_value => return format!("{} has {has}", text::clean(&condition.formula)),
+        ">=" => "at least",
+        ">" => "more than",
+        "<=" => "at most",
+        "<" => "less than",
+        "=" => "exactly",
+        "!=" => "anything but",
+        _ => return subject,
+    };
+    format!("{subject} is {has} ({comparison} {} needed)", value(condition.needed.as_ref()))
+}
+
+/// Says which grade each percentage on the open work gives. Returns `None` if the course has no grades to name.
+fn outlook(ranges: &[v1::GradeRange]) -> Option<String> {
+    if ranges.iter().all(|range| range.label.is_empty()) {
+        return None;
+    }
+    let describe = |range: &v1::GradeRange| {
+        let label = if range.label.is_empty() { "no grade".into() } else { text::clean(&range.label) };
+        if range.from == range.to {
+            format!("{} % gives {label}", range.from)
+        } else {
+            format!("{} to {} % gives {label}", range.from, range.to)
+        }
+    };
+    let shown: Vec<String> = ranges.iter().step_by(ranges.len().div_ceil(MAX_RANGES)).map(describe).collect();
+    Some(format!("With the same score on all of it: {}.", shown.join(", ")))
+}
+
+/// Says whether a student is admitted to an assignment, and what is missing if not.
+pub fn admission(admission: &v1::Admission) -> String {
+    match (admission.admitted, admission.waived) {
+        (true, true) => "admitted by the staff".into(),
+        (true, false) => "admitted".into(),
+        (false, _) => format!("not admitted: {}", unmet_conditions(admission)),
+    }
+}
+
+/// Describes the conditions of a prerequisite that a student doesn't meet.
+pub fn unmet_conditions(admission: &v1::Admission) -> String {
+    let unmet = admission.conditions.iter().filter(|it| it.state() != ConditionState::Met);
+    let describe = |it: &v1::ExplainedCondition| match &*it.comparison {
+        "" if it.value.as_ref().is_some_and(|it| it.value.is_some()) => format!("needs {}", condition(it)),
+        _ => condition(it),
+    };
+    unmet.map(describe).collect::<Vec<_>>().join("; ")
+}
+
+/// Converts a calculated value to JSON.
+pub fn value_json(value: &v1::CalculatedValue) -> Value {
+    json!({"value": value.value.map(text::points), "problem": Some(&value.problem).filter(|it| !it.is_empty())})
+}
+
+fn condition_json(it: &v1::ExplainedCondition) -> Value {
+    json!({
+        "formula": it.formula, "state": state(it).replace(' ', "_"), "subject": it.subject,
+        "value": it.value.as_ref().map(value_json), "comparison": Some(&it.comparison).filter(|it| !it.is_empty()),
+        "needed": it.needed.as_ref().map(value_json),
+    })
+}
+
+/// Converts an admission to JSON.
+pub fn admission_json(admission: &v1::Admission) -> Value {
+    let conditions: Vec<Value> = admission.conditions.iter().map(condition_json).collect();
+    json!({"admitted": admission.admitted, "waived": admission.waived, "conditions": conditions})
+}
+
+/// Converts an explanation to JSON.
+pub fn explanation_json(explanation: &v1::ExplainCourseGradeResponse) -> Value {
+    let row = |row: &v1::ExplainedRow| json!({"label": row.label, "conditions": row.conditions.iter().map(condition_json).collect::<Vec<_>>()});
+    let column = |column: &v1::ExplainedColumn| {
+        let values: Vec<Value> = column.values.iter().map(value_json).collect();
+        json!({"name": column.name, "formula": column.formula, "values": values, "notes": column.notes})
+    };
+    let group = |group: &v1::ExplainedGroup| {
+        json!({
+            "name": group.name, "weight": json::percent(Some(group.weight.into())), "bonus": group.bonus,
+            "score": text::points(group.score), "possible": text::points(group.possible), "dropped": group.dropped,
+            "excused": group.excused,
+        })
+    };
+    let range = |range: &v1::GradeRange| json!({"from": range.from, "to": range.to, "label": range.label});
+    json!({
+        "student": json::person(explanation.student.as_ref()), "total": json::total(explanation.total.as_ref()),
+        "reached": explanation.reached.as_ref().map(row), "next": explanation.next.as_ref().map(row),
+        "open": explanation.open, "outlook": explanation.outlook.iter().map(range).collect::<Vec<_>>(),
+        "columns": explanation.columns.iter().map(column).collect::<Vec<_>>(),
+        "groups": explanation.groups.iter().map(group).collect::<Vec<_>>(), "completed": explanation.completed,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn formats_each_kind_of_total() {
+        let percent = v1::CourseTotal { r#final: Some(8_750), final_level: "B+".into(), ..Default::default() };
+        assert_eq!(final_grade(&percent), "87.5 % (B+)");
+        assert_eq!(final_grade(&v1::CourseTotal { is_score: true, ..percent.clone() }), "87.5 (B+)");
+        let points = v1::PointTotals { r#final: 175 * POINT, final_possible: 200 * POINT, ..Default::default() };
+        assert_eq!(final_grade(&v1::CourseTotal { points: Some(points), ..percent.clone() }), "175 of 200 points (B+)");
+        assert_eq!(final_grade(&v1::CourseTotal { problem: "division by zero".into(), ..percent }), NOT_CALCULABLE);
+    }
+}

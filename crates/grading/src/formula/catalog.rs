@@ -1,0 +1,119 @@
+//! The assignments and groups that formulas can name.
+
+use lectern_proto::v1::AssignmentGroup;
+
+use crate::contract::AssignmentInfo;
+
+/// A course's assignments and groups, in the same order as in its [`crate::Plan`].
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Catalog {
+    pub assignments: Vec<Assignment>,
+    /// The last group has no name, and holds the ungrouped assignments.
+    pub groups: Vec<Group>,
+    /// If false, the catalog lacks the unpublished assignments, and every unknown name is taken for one of them.
+    pub is_complete: bool,
+    has_keys: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Assignment {
+    pub slug: String,
+    pub possible: i64,
+    /// Assignments of different groups are partners if their keys are equal. Unique within a group.
+    pub key: String,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Group {
+    pub slug: String,
+    pub name: String,
+    pub weight: u32,
+    pub bonus: bool,
+    /// The indexes of the group's assignments.
+    pub members: Vec<usize>,
+}
+
+impl Catalog {
+    pub fn new(groups: &[AssignmentGroup], assignments: &[AssignmentInfo<'_>], is_complete: bool) -> Self {
+        let mut catalog = Self { is_complete, ..Self::default() };
+        for group in groups {
+            let settings = group.settings.clone().unwrap_or_default();
+            let (name, weight, bonus) = (settings.name, settings.weight, settings.bonus);
+            catalog.groups.push(Group { slug: group.slug.clone(), name, weight, bonus, members: Vec::new() });
+        }
+        catalog.groups.push(Group::default());
+        for (index, info) in assignments.iter().enumerate() {
+            let group = groups.iter().position(|group| group.group_id == info.group_id).unwrap_or(groups.len());
+            catalog.groups[group].members.push(index);
+            catalog.assignments.push(Assignment {
+                slug: info.slug.into(),
+                possible: info.possible,
+                key: String::new(),
+            });
+        }
+        catalog
+    }
+
+    /// Sets the assignments' keys. Only formulas need them.
+    pub fn set_keys(&mut self) {
+        if std::mem::replace(&mut self.has_keys, true) {
+            return;
+        }
+        let group_slugs: Vec<&str> = self.groups.iter().map(|group| &*group.slug).collect();
+        for group in &self.groups {
+            let slugs: Vec<&str> = group.members.iter().map(|member| &*self.assignments[*member].slug).collect();
+            for (member, key) in group.members.iter().zip(keys(&slugs, &group_slugs)) {
+                self.assignments[*member].key = key;
+            }
+        }
+    }
+
+    pub fn assignment(&self, slug: &str) -> Option<usize> {
+        self.assignments.iter().position(|assignment| assignment.slug == slug)
+    }
+
+    pub fn group(&self, slug: &str) -> Option<usize> {
+        self.groups.iter().position(|group| group.slug == slug)
+    }
+
+    /// Returns the groups whose points possible make up the course's, with their indexes.
+    pub fn counted_groups(&self) -> impl Iterator<Item = (usize, &Group)> {
+        let is_weighted = self.groups.iter().any(|group| group.weight > 0 && !group.bonus);
+        self.groups.iter().enumerate().filter(move |(_, group)| !group.bonus && (group.weight > 0 || !is_weighted))
+    }
+}
+
+/// Returns the keys of a group's assignments.
+///
+/// The key is the number in the name, so `hw1` and `redo-01` are partners. If that number is missing or not unique, the
+/// key is the words that tell the group's assignments apart, so `hw-loops` and `redo-loops` are partners too.
+fn keys(slugs: &[&str], group_slugs: &[&str]) -> Vec<String> {
+    let numbers = |slug: &&str| {
+        let runs = slug.split(|c: char| !c.is_ascii_digit()).filter(|run| !run.is_empty());
+        runs.map(|run| format!("#{}", run.trim_start_matches('0'))).collect::<String>()
+    };
+    let is_shared = |word: &str| slugs.len() > 1 && slugs.iter().all(|slug| slug.split('-').any(|other| other == word));
+    let names_group = |word: &str| group_slugs.iter().any(|slug| *slug == word || slug.strip_suffix('s') == Some(word));
+    let words = |slug: &&str| {
+        slug.split('-').filter(|word| !is_shared(word) && !names_group(word)).collect::<Vec<_>>().join("-")
+    };
+    let (numbers, words): (Vec<String>, Vec<String>) = slugs.iter().map(|slug| (numbers(slug), words(slug))).unzip();
+    let is_unique = |keys: &[String], index: usize| keys.iter().filter(|key| **key == keys[index]).count() == 1;
+    let key = |index: usize| {
+        if !numbers[index].is_empty() && is_unique(&numbers, index) {
+            numbers[index].clone()
+        } else if is_unique(&words, index) {
+            words[index].clone()
+        } else {
+            format!("={}", slugs[index])
+        }
+    };
+    (0..slugs.len()).map(key).collect()
+}
+
+impl Assignment {
+    /// Returns true if the assignment is paired by a number in its name.
+    pub fn is_numbered(&self) -> bool {
+        self.key.starts_with('#')
+    }
+}

@@ -1,0 +1,447 @@
+//! Resolves the names in formulas, and decides how their lists are paired.
+//!
+//! Every value is a list whose length is the same for all students. A single number is a list of one item.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use lectern_proto::v1::CalculatedColumn;
+
+use super::parser::{self, Expr, ExprKind, Function};
+use super::{Catalog, ErrorKind, FormulaError, Number, Operator};
+
+/// The maximum number of items that a course's formulas may calculate for one student.
+const MAX_COST: usize = 50_000;
+
+/// A course's compiled columns.
+#[derive(Debug, Default)]
+pub(crate) struct Program {
+    pub catalog: Catalog,
+    /// In the instructor's order.
+    pub columns: Vec<Column>,
+    /// The indexes of the columns, ordered so that each follows the columns that it uses.
+    pub order: Vec<usize>,
+    /// The indexes of the assignments that the compiled formulas read.
+    pub used: BTreeSet<usize>,
+    /// The number of items that the compiled formulas calculate.
+    cost: usize,
+}
+
+#[derive(Debug)]
+pub(crate) struct Column {
+    pub name: String,
+    pub formula: Formula,
+    /// Whether the column must have a single value.
+    is_single: bool,
+}
+
+/// A formula's text, and the result of compiling it.
+#[derive(Debug)]
+pub(crate) struct Formula {
+    pub text: String,
+    pub root: Result<Node, FormulaError>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Node {
+    pub op: Op,
+    pub arguments: Vec<Node>,
+    pub shape: Shape,
+    /// The node's bytes in the formula.
+    pub span: Range<usize>,
+}
+
+/// What is known about a value before it is calculated.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Shape {
+    /// For each item, the assignment that it stems from, if any.
+    pub items: Vec<Option<usize>>,
+    /// Whether the items are a group's, and are therefore paired by name.
+    is_group: bool,
+    /// Whether the items are true or false.
+    pub is_condition: bool,
+    /// Whether the value depends on an unpublished assignment.
+    pub has_unpublished: bool,
+}
+
+#[derive(Debug)]
+pub(crate) enum Op {
+    Number(Number),
+    Column(usize),
+    Total,
+    Points,
+    /// Reads a fact about each assignment in the node's shape.
+    Read(Fact),
+    GroupPercent(usize),
+    /// An unpublished assignment or a group without published assignments. It is open work.
+    Unpublished,
+    /// Joins the arguments into one list.
+    List,
+    /// Combines the arguments item by item. Holds one pairing for each argument.
+    Each(ItemOp, Vec<Pairing>),
+    /// Reduces the items of all arguments to one.
+    Reduce(Reducer),
+    Best,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fact {
+    Score,
+    Percent,
+    Possible,
+    Done,
+    OnTime,
+    Excused,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ItemOp {
+    Binary(Operator),
+    Negate,
+    Not,
+    Min,
+    Max,
+    Round,
+    Floor,
+    Ceil,
+    If,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Reducer {
+    Min,
+    Max,
+    Sum,
+    Mean,
+    Count,
+}
+
+/// Which item of an argument goes with each item of the result.
+#[derive(Debug)]
+pub(crate) enum Pairing {
+    /// The argument's only item goes with all of them.
+    Repeat,
+    ByPosition,
+    /// The position of each item's partner in the argument. A missing partner counts as 0.
+    ByName(Vec<Option<usize>>),
+}
+
+/// What a name stands for.
+enum Named {
+    Column(usize),
+    Group(usize),
+    Assignment(usize),
+    Unpublished,
+}
+
+impl Shape {
+    fn single() -> Self {
+        Self { items: vec![None], ..Self::default() }
+    }
+}
+
+impl Formula {
+    /// Returns a node's part of the formula, on one line.
+    pub fn source(&self, node: &Node) -> String {
+        self.text[node.span.clone()].split_whitespace().collect::<Vec<_>>().join(" ")
+    }
+
+    /// Turns the formula into an error unless it has a single value.
+    fn require_single(&mut self) {
+        if let Ok(root) = &self.root
+            && let Err(error) = require_single(root)
+        {
+            self.root = Err(error);
+        }
+    }
+}
+
+impl Program {
+    /// Compiles a course's columns. A column with an error keeps that error, and doesn't affect unrelated columns.
+    ///
+    /// The columns named in `single` must have a single value.
+    pub fn new(catalog: Catalog, columns: &[CalculatedColumn], single: &[&str]) -> Self {
+        let mut program = Self { catalog, ..Self::default() };
+        for column in columns {
+            // A placeholder, which `compile_column` replaces.
+            let formula = Formula { text: column.formula.clone(), root: Err(ErrorKind::TooComplex.at(0..0)) };
+            program.columns.push(Column {
+                name: column.name.clone(),
+                formula,
+                is_single: single.contains(&&*column.name),
+            });
+        }
+        for index in 0..columns.len() {
+            program.compile_column(columns, index, &mut Vec::new());
+        }
+        program
+    }
+
+    /// Compiles a formula that can use the columns, and that must have a single value.
+    pub fn compile_condition(&mut self, text: &str) -> Formula {
+        let root = parser::parse(text).and_then(|expr| self.compile(&expr));
+        let mut formula = Formula { text: text.into(), root };
+        formula.require_single();
+        formula
+    }
+
+    /// Compiles a condition that is calculated apart from the others, so that its cost doesn't add to theirs.
+    pub fn compile_extra(&mut self, text: &str) -> Formula {
+        self.catalog.set_keys();
+        let cost = self.cost;
+        let formula = self.compile_condition(text);
+        self.cost = cost;
+        formula
+    }
+
+    pub fn column(&self, name: &str) -> Option<usize> {
+        self.columns.iter().position(|column| column.name == name)
+    }
+
+    /// Compiles a column after the columns that it uses. `path` holds the columns that are waiting for this one.
+    fn compile_column(&mut self, columns: &[CalculatedColumn], index: usize, path: &mut Vec<usize>) {
+        if self.order.contains(&index) {
+            return;
+        }
+        path.push(index);
+        let root = parser::parse(&columns[index].formula).and_then(|expr| {
+            for (used, span) in self.used_columns(&expr) {
+                if let Some(start) = path.iter().position(|waiting| *waiting == used) {
+                    let names: Vec<&str> = path[start..].iter().chain([&used]).map(|at| &*columns[*at].name).collect();
+                    return Err(ErrorKind::Cycle(names.join(" uses ")).at(span));
+                }
+                self.compile_column(columns, used, path);
+            }
+            self.compile(&expr)
+        });
+        path.pop();
+        let column = &mut self.columns[index];
+        column.formula.root = root;
+        if column.is_single {
+            column.formula.require_single();
+        }
+        self.order.push(index);
+    }
+
+    fn used_columns(&self, expr: &Expr<'_>) -> Vec<(usize, Range<usize>)> {
+        let (mut used, mut pending) = (Vec::new(), vec![expr]);
+        while let Some(expr) = pending.pop() {
+            if let ExprKind::Name(name) = expr.kind {
+                used.extend(self.column(name).map(|column| (column, expr.span.clone())));
+            }
+            pending.extend(expr.arguments.iter().rev());
+        }
+        used
+    }
+
+    fn compile(&mut self, expr: &Expr<'_>) -> Result<Node, FormulaError> {
+        let mut arguments = Vec::new();
+        let (op, mut shape) = if let Some((fact, name)) = as_fact(expr) {
+            self.read(fact, name, expr)?
+        } else {
+            for argument in &expr.arguments {
+                arguments.push(self.compile(argument)?);
+            }
+            self.combine(expr.kind, &arguments)?
+        };
+        match op {
+            Op::Read(_) => self.used.extend(shape.items.iter().flatten()),
+            Op::GroupPercent(group) => self.used.extend(&self.catalog.groups[group].members),
+            _ => {}
+        }
+        shape.has_unpublished |= arguments.iter().any(|argument| argument.shape.has_unpublished);
+        self.cost += shape.items.len() * arguments.len().clamp(1, 3);
+        if self.cost > MAX_COST {
+            return Err(ErrorKind::TooComplex.at(expr.span.clone()));
+        }
+        Ok(Node { op, arguments, shape, span: expr.span.clone() })
+    }
+
+    /// Compiles a name, or a function of a name such as `done(hw)`. `expr` is the whole expression.
+    fn read(&self, fact: Fact, name: &Expr<'_>, expr: &Expr<'_>) -> Result<(Op, Shape), FormulaError> {
+        let is_condition = matches!(fact, Fact::Done | Fact::OnTime | Fact::Excused);
+        let single = Shape { is_condition, ..Shape::single() };
+        Ok(match (self.resolve(name)?, expr.kind) {
+            (Some(Named::Column(_)) | None, ExprKind::Call(function)) => {
+                return Err(function.usage().at(expr.span.clone()));
+            }
+            (Some(Named::Column(index)), _) => {
+                let root = self.columns[index].formula.root.as_ref();
+                (Op::Column(index), root.map_or(single, |root| root.shape.clone()))
+            }
+            (Some(Named::Group(index)), _) if fact == Fact::Percent => (Op::GroupPercent(index), single),
+            (Some(Named::Group(index)), _) => {
+                let items = self.catalog.groups[index].members.iter().copied().map(Some).collect();
+                (Op::Read(fact), Shape { items, is_group: true, ..single })
+            }
+            (Some(Named::Assignment(index)), _) => (Op::Read(fact), Shape { items: vec![Some(index)], ..single }),
+            (Some(Named::Unpublished) | None, _) => (Op::Unpublished, Shape { has_unpublished: true, ..single }),
+        })
+    }
+
+    /// Looks a name up among the columns, then the groups, then the assignments. Returns `None` if `expr` is no name.
+    fn resolve(&self, expr: &Expr<'_>) -> Result<Option<Named>, FormulaError> {
+        let (name, column, group) = match expr.kind {
+            ExprKind::Name(name) => (name, self.column(name), self.catalog.group(name)),
+            ExprKind::Assignment(name) => (name, None, None),
+            _ => return Ok(None),
+        };
+        let filled_group = group.filter(|group| !self.catalog.groups[*group].members.is_empty());
+        let found = (column.map(Named::Column).or(filled_group.map(Named::Group)))
+            .or_else(|| self.catalog.assignment(name).map(Named::Assignment));
+        match found {
+            Some(named) => Ok(Some(named)),
+            None if group.is_some() || !self.catalog.is_complete => Ok(Some(Named::Unpublished)),
+            None => Err(ErrorKind::UnknownName { name: name.into(), hint: self.hint(name) }.at(expr.span.clone())),
+        }
+    }
+
+    /// Suggests what an unknown name may have meant.
+    fn hint(&self, name: &str) -> String {
+        let known = || {
+            let columns = self.columns.iter().map(|column| &*column.name);
+            let groups = self.catalog.groups.iter().map(|group| &*group.slug).filter(|slug| !slug.is_empty());
+            columns.chain(groups).chain(self.catalog.assignments.iter().map(|it| &*it.slug)).chain(["total", "points"])
+        };
+        let lowercase = name.to_lowercase();
+        if ["and", "or", "not"].contains(&&*lowercase) {
+            return format!(" (did you mean {lowercase}?)");
+        }
+        if let Some(similar) = known().find(|other| is_one_typo_apart(&lowercase, &other.to_lowercase())) {
+            return format!(" (did you mean {similar}?)");
+        }
+        if name.match_indices('-').any(|(at, _)| known().any(|other| other == &name[..at])) {
+            return " (to subtract, put spaces around the minus sign)".into();
+        }
+        String::new()
+    }
+
+    /// Compiles an expression that is no name, given its compiled arguments.
+    fn combine(&self, kind: ExprKind<'_>, arguments: &[Node]) -> Result<(Op, Shape), FormulaError> {
+        let reduce = |reducer| Ok((Op::Reduce(reducer), Shape::single()));
+        let op = match kind {
+            ExprKind::Number(number) => return Ok((Op::Number(number), Shape::single())),
+            ExprKind::Total => return Ok((Op::Total, Shape::single())),
+            ExprKind::Points => return Ok((Op::Points, Shape::single())),
+            ExprKind::List => {
+                let items = arguments.iter().flat_map(|argument| argument.shape.items.clone()).collect();
+                let is_condition = arguments.iter().all(|argument| argument.shape.is_condition);
+                return Ok((Op::List, Shape { items, is_condition, ..Shape::default() }));
+            }
+            ExprKind::Call(Function::Best) => {
+                require_single(&arguments[0])?;
+                let length = arguments[1].shape.items.len();
+                let kept = match arguments[0].op {
+                    Op::Number(count) => usize::try_from(count.floor()).unwrap_or(length).clamp(1, length),
+                    _ => length,
+                };
+                return Ok((Op::Best, Shape { items: vec![None; kept], ..Shape::default() }));
+            }
+            ExprKind::Call(Function::Min) if arguments.len() == 1 => return reduce(Reducer::Min),
+            ExprKind::Call(Function::Max) if arguments.len() == 1 => return reduce(Reducer::Max),
+            ExprKind::Call(Function::Sum) => return reduce(Reducer::Sum),
+            ExprKind::Call(Function::Mean) => return reduce(Reducer::Mean),
+            ExprKind::Call(Function::Count) => return reduce(Reducer::Count),
+            ExprKind::Negate => ItemOp::Negate,
+            ExprKind::Not => ItemOp::Not,
+            ExprKind::Binary(operator) => ItemOp::Binary(operator),
+            ExprKind::Call(Function::Min) => ItemOp::Min,
+            ExprKind::Call(Function::Max) => ItemOp::Max,
+            ExprKind::Call(Function::Round) => ItemOp::Round,
+            ExprKind::Call(Function::Floor) => ItemOp::Floor,
+            ExprKind::Call(Function::Ceil) => ItemOp::Ceil,
+            ExprKind::Call(Function::If) => ItemOp::If,
+            ExprKind::Name(_) | ExprKind::Assignment(_) | ExprKind::Call(_) => unreachable!("`read` compiles these"),
+        };
+        let (pairings, shape) = self.pair(arguments)?;
+        let is_condition = match op {
+            ItemOp::Binary(operator) => operator.is_condition(),
+            ItemOp::If => arguments[1..].iter().all(|argument| argument.shape.is_condition),
+            _ => op == ItemOp::Not,
+        };
+        Ok((Op::Each(op, pairings), Shape { is_condition, ..shape }))
+    }
+
+    /// Pairs the items of an operation's arguments: groups by name, and other lists by position.
+    fn pair(&self, arguments: &[Node]) -> Result<(Vec<Pairing>, Shape), FormulaError> {
+        let shapes = || arguments.iter().map(|argument| &argument.shape);
+        let assignment = |item: &Option<usize>| &self.catalog.assignments[item.expect("a group holds assignments")];
+        let partner = |items: &[Option<usize>], item: &Option<usize>| {
+            items.iter().position(|other| assignment(other).key == assignment(item).key)
+        };
+        // A group of one, such as the final exam, goes with every item. It is paired by name only if it looks like the
+        // first of a series, such as the only retake so far.
+        let is_paired_by_name = |shape: &Shape| match &*shape.items {
+            _ if !shape.is_group => false,
+            [only] => shapes()
+                .filter(|other| other.is_group && other.items.len() > 1)
+                .any(|other| assignment(only).is_numbered() || partner(&other.items, only).is_some()),
+            _ => true,
+        };
+
+        let mut items: Vec<Option<usize>> = Vec::new();
+        for argument in arguments.iter().filter(|argument| is_paired_by_name(&argument.shape)) {
+            let own = &argument.shape.items;
+            let unpaired: Vec<_> = own.iter().copied().filter(|item| partner(&items, item).is_none()).collect();
+            if !items.is_empty() && unpaired.len() == own.len() {
+                return Err(ErrorKind::Unpaired(assignment(&own[0]).slug.clone()).at(argument.span.clone()));
+            }
+            items.extend(unpaired);
+        }
+        let is_group = !items.is_empty();
+        let mut pairings = Vec::new();
+        for Node { shape, span, .. } in arguments {
+            pairings.push(if is_paired_by_name(shape) {
+                Pairing::ByName(items.iter().map(|item| partner(&shape.items, item)).collect())
+            } else if shape.items.len() == 1 {
+                Pairing::Repeat
+            } else if items.is_empty() {
+                items.clone_from(&shape.items);
+                Pairing::ByPosition
+            } else if items.len() == shape.items.len() {
+                Pairing::ByPosition
+            } else {
+                return Err(ErrorKind::Lengths(shape.items.len(), items.len()).at(span.clone()));
+            });
+        }
+        if items.is_empty() {
+            // All arguments are single. The result stays a group of one, so that it can be paired by name later.
+            let group = shapes().find(|shape| shape.is_group);
+            return Ok((pairings, group.cloned().unwrap_or_else(Shape::single)));
+        }
+        Ok((pairings, Shape { items, is_group, ..Shape::default() }))
+    }
+}
+
+/// If `expr` is a name or a function of a name, returns the fact that it reads and the name's expression.
+fn as_fact<'a, 'b>(expr: &'a Expr<'b>) -> Option<(Fact, &'a Expr<'b>)> {
+    let fact = match expr.kind {
+        ExprKind::Name(_) | ExprKind::Assignment(_) => return Some((Fact::Score, expr)),
+        ExprKind::Call(Function::Percent) => Fact::Percent,
+        ExprKind::Call(Function::Possible) => Fact::Possible,
+        ExprKind::Call(Function::Done) => Fact::Done,
+        ExprKind::Call(Function::OnTime) => Fact::OnTime,
+        ExprKind::Call(Function::Excused) => Fact::Excused,
+        _ => return None,
+    };
+    Some((fact, &expr.arguments[0]))
+}
+
+fn require_single(node: &Node) -> Result<(), FormulaError> {
+    match node.shape.items.len() {
+        1 => Ok(()),
+        length => Err(ErrorKind::NotSingle(length).at(node.span.clone())),
+    }
+}
+
+/// Returns true if two names are equal, apart from one added, missing or changed character, or two swapped ones.
+fn is_one_typo_apart(a: &str, b: &str) -> bool {
+    let (a, b): (Vec<char>, Vec<char>) = (a.chars().collect(), b.chars().collect());
+    let prefix = a.iter().zip(&b).take_while(|(a, b)| a == b).count();
+    let (a, b) = (&a[prefix..], &b[prefix..]);
+    let suffix = a.iter().rev().zip(b.iter().rev()).take_while(|(a, b)| a == b).count();
+    match (&a[..a.len() - suffix], &b[..b.len() - suffix]) {
+        ([a1, a2], [b1, b2]) => (a1, a2) == (b2, b1),
+        (a, b) => a.len() <= 1 && b.len() <= 1,
+    }
+}

@@ -1,0 +1,326 @@
+//! Calculates compiled formulas for one student.
+//!
+//! A failure is a value, as in a spreadsheet. It spreads to whatever uses it, but not from the unused branch of an
+//! `if`, nor from a side of `and` or `or` that doesn't decide the result.
+
+use std::cell::OnceCell;
+use std::cmp::Reverse;
+
+use super::compiler::{Fact, Pairing, Reducer};
+use super::{Formula, ItemOp, Node, Number, Op, Operator, Program};
+use crate::{Tally, Totals};
+
+/// An item of a value.
+pub(crate) type Item = Result<Number, Failure>;
+
+/// Why an item has no number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Failure {
+    /// The item has left its list, because the student is excused from the given assignment.
+    Left(usize),
+    /// The item has left its list, because `best` dropped it.
+    Dropped,
+    /// The formula needs an assignment from which the student is excused.
+    Excused(usize),
+    /// The item depends on open work. Only occurs in [`Mode::Current`].
+    Open,
+    /// No work counts towards the total.
+    NoWork,
+    DivisionByZero,
+    TooLarge,
+    /// The given column doesn't compile.
+    InvalidColumn(usize),
+    /// A condition doesn't compile.
+    InvalidCondition,
+}
+
+/// How work without a score is treated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Mode {
+    /// Percentages leave it out, and its score is unknown.
+    Current,
+    /// It counts as 0.
+    Final,
+}
+
+/// One student's totals, with the values of all columns.
+pub(crate) struct Evaluator<'a> {
+    program: &'a Program,
+    totals: &'a Totals,
+    mode: Mode,
+    total: OnceCell<Item>,
+    columns: Vec<Vec<Item>>,
+}
+
+impl<'a> Evaluator<'a> {
+    /// Calculates all columns.
+    pub fn new(program: &'a Program, totals: &'a Totals, mode: Mode) -> Self {
+        Self { program, totals, mode, total: OnceCell::new(), columns: Vec::new() }.with_columns(None)
+    }
+
+    /// Calculates all columns with `value` in place of the column `score`, or in place of `total` if there is none.
+    pub fn with_override(program: &'a Program, totals: &'a Totals, score: Option<usize>, value: Number) -> Self {
+        let total = if score.is_some() { OnceCell::new() } else { OnceCell::from(Ok(value)) };
+        let evaluator = Self { program, totals, mode: Mode::Final, total, columns: Vec::new() };
+        evaluator.with_columns(score.map(|score| (score, value)))
+    }
+
+    fn with_columns(mut self, fixed: Option<(usize, Number)>) -> Self {
+        let program = self.program;
+        self.columns = vec![Vec::new(); program.columns.len()];
+        for &index in &program.order {
+            self.columns[index] = match (fixed, &program.columns[index].formula.root) {
+                (Some((column, value)), _) if column == index => vec![Ok(value)],
+                (_, Ok(root)) => self.items(root),
+                (_, Err(_)) => vec![Err(Failure::InvalidColumn(index))],
+            };
+        }
+        self
+    }
+
+    pub fn mode(&self) -> Mode {
+        self.mode
+    }
+
+    pub fn column(&self, index: usize) -> &[Item] {
+        &self.columns[index]
+    }
+
+    /// Returns the course percentage, unrounded.
+    pub fn total(&self) -> Item {
+        *self.total.get_or_init(|| match self.mode {
+            Mode::Current => Number::from_share(&self.totals.course.exact_current).ok_or(Failure::Open),
+            Mode::Final => Number::from_share(&self.totals.course.exact_final).ok_or(Failure::NoWork),
+        })
+    }
+
+    /// Returns the points possible that the course percentage refers to.
+    pub fn possible(&self) -> i64 {
+        self.program.catalog.counted_groups().map(|(index, _)| self.tally(index).possible).sum()
+    }
+
+    /// Returns the course percentage of `possible` points.
+    pub fn share_of(&self, possible: i64) -> Item {
+        divide(fits(self.total()?.times(Number::from_points(possible)))?, Number::HUNDRED)
+    }
+
+    /// Calculates a formula that has a single value.
+    pub fn formula(&self, formula: &Formula) -> Item {
+        formula.root.as_ref().map_or(Err(Failure::InvalidCondition), |root| self.single(root))
+    }
+
+    /// Calculates a node that has a single value.
+    pub fn single(&self, node: &Node) -> Item {
+        required(self.items(node)[0])
+    }
+
+    pub fn items(&self, node: &Node) -> Vec<Item> {
+        match &node.op {
+            Op::Number(number) => vec![Ok(*number)],
+            Op::Column(index) => self.columns[*index].clone(),
+            Op::Total => vec![self.total()],
+            Op::Points => vec![self.points()],
+            Op::Unpublished => vec![self.open()],
+            Op::GroupPercent(group) => vec![self.group_percent(*group)],
+            Op::Read(fact) => {
+                let is_list = node.shape.items.len() > 1;
+                let read = |assignment: &usize| self.read(*fact, *assignment);
+                let items = node.shape.items.iter().flatten().map(read);
+                // A group of one stands for its assignment, so that assignment can't just leave it.
+                items.map(|item| if is_list { item } else { required(item) }).collect()
+            }
+            Op::List => node.arguments.iter().flat_map(|argument| self.items(argument)).collect(),
+            Op::Each(op, _) => {
+                let mut items = Vec::with_capacity(node.shape.items.len());
+                self.for_each_pair(node, |arguments| items.push(apply(*op, arguments)));
+                items
+            }
+            Op::Reduce(reducer) => {
+                let items: Vec<Item> = node.arguments.iter().flat_map(|argument| self.items(argument)).collect();
+                vec![reduce(*reducer, &items)]
+            }
+            Op::Best => {
+                let list = self.items(&node.arguments[1]);
+                let mut items: Vec<Item> = match best_positions(self.single(&node.arguments[0]), &list) {
+                    Ok(kept) => kept.into_iter().map(|position| list[position]).collect(),
+                    Err(failure) => return vec![Err(failure); node.shape.items.len()],
+                };
+                items.resize(node.shape.items.len(), Err(Failure::Dropped));
+                items
+            }
+        }
+    }
+
+    /// Calls `visit` with the arguments of each item of an [`Op::Each`].
+    pub fn for_each_pair(&self, node: &Node, mut visit: impl FnMut(&[Item])) {
+        let Op::Each(op, pairings) = &node.op else { return };
+        let values: Vec<Vec<Item>> = node.arguments.iter().map(|argument| self.items(argument)).collect();
+        // In `max(exam, retake)`, being excused from a retake must not remove the exam.
+        let keeps_first = *op == ItemOp::Max && !matches!(pairings[0], Pairing::Repeat);
+        let mut arguments = Vec::with_capacity(values.len());
+        for position in 0..node.shape.items.len() {
+            arguments.clear();
+            arguments.extend(values.iter().zip(pairings).map(|(items, pairing)| match pairing {
+                Pairing::Repeat => items[0],
+                Pairing::ByPosition => items[position],
+                Pairing::ByName(partners) => partners[position].map_or(Ok(Number::ZERO), |partner| items[partner]),
+            }));
+            if keeps_first {
+                let first = arguments[0];
+                arguments.iter_mut().filter(|item| has_left(item)).for_each(|item| *item = first);
+            }
+            visit(&arguments);
+        }
+    }
+
+    /// Returns the value of work that has no score.
+    fn open(&self) -> Item {
+        if self.mode == Mode::Final { Ok(Number::ZERO) } else { Err(Failure::Open) }
+    }
+
+    fn read(&self, fact: Fact, assignment: usize) -> Item {
+        let (mark, possible) = (self.totals.marks[assignment], self.program.catalog.assignments[assignment].possible);
+        let score = || mark.score.map_or_else(|| self.open(), |score| Ok(Number::from_points(score)));
+        match fact {
+            Fact::Excused => Ok(Number::from_bool(mark.excused)),
+            _ if mark.excused => Err(Failure::Left(assignment)),
+            Fact::Score => score(),
+            Fact::Percent => divide(fits(score()?.times(Number::HUNDRED))?, Number::from_points(possible)),
+            Fact::Possible => Ok(Number::from_points(possible)),
+            Fact::Done | Fact::OnTime if !mark.done && mark.score.is_none() => self.open(),
+            Fact::Done => Ok(Number::from_bool(mark.done)),
+            Fact::OnTime => Ok(Number::from_bool(mark.done && !mark.late)),
+        }
+    }
+
+    fn tally(&self, group: usize) -> &Tally {
+        let totals = &self.totals.course.groups[group];
+        if self.mode == Mode::Final { &totals.r#final } else { &totals.current }
+    }
+
+    fn group_percent(&self, group: usize) -> Item {
+        let Tally { score, possible, .. } = self.tally(group);
+        Number::fraction(100 * i128::from(*score), (*possible).into()).ok_or_else(|| {
+            let excused = self.program.catalog.groups[group].members.iter().find(|at| self.totals.marks[**at].excused);
+            match (self.mode, excused) {
+                (Mode::Current, _) => Failure::Open,
+                (Mode::Final, Some(assignment)) => Failure::Excused(*assignment),
+                (Mode::Final, None) => Failure::DivisionByZero,
+            }
+        })
+    }
+
+    /// Returns the course total in points. Excused work counts at the student's percentage, so that being excused
+    /// doesn't put a boundary out of reach.
+    fn points(&self) -> Item {
+        let (catalog, marks) = (&self.program.catalog, &self.totals.marks);
+        if marks.iter().any(|mark| mark.score.is_none() && !mark.excused) {
+            self.open()?;
+        }
+        let counted = catalog.counted_groups().flat_map(|(_, group)| &group.members);
+        let excused: i64 = counted.filter(|at| marks[**at].excused).map(|at| catalog.assignments[*at].possible).sum();
+        self.share_of(self.possible() + excused)
+    }
+}
+
+/// Returns the positions of the `count` highest items of a list, highest first.
+pub(crate) fn best_positions(count: Item, list: &[Item]) -> Result<Vec<usize>, Failure> {
+    let mut present = Vec::with_capacity(list.len());
+    for (position, item) in list.iter().enumerate().filter(|(_, item)| !has_left(item)) {
+        present.push((Reverse((*item)?), position));
+    }
+    if present.is_empty() {
+        required(list[0])?;
+    }
+    present.sort_unstable();
+    present.truncate(usize::try_from(count?.floor().max(0)).unwrap_or(usize::MAX));
+    Ok(present.into_iter().map(|(_, position)| position).collect())
+}
+
+fn has_left(item: &Item) -> bool {
+    matches!(item, Err(Failure::Left(_) | Failure::Dropped))
+}
+
+/// Makes it a failure if an item has left its list.
+fn required(item: Item) -> Item {
+    match item {
+        Err(Failure::Left(assignment)) => Err(Failure::Excused(assignment)),
+        Err(Failure::Dropped) => Err(Failure::NoWork),
+        other => other,
+    }
+}
+
+fn fits(number: Option<Number>) -> Item {
+    number.ok_or(Failure::TooLarge)
+}
+
+fn divide(dividend: Number, divisor: Number) -> Item {
+    if divisor.is_zero() { Err(Failure::DivisionByZero) } else { fits(dividend.divided_by(divisor)) }
+}
+
+fn reduce(reducer: Reducer, items: &[Item]) -> Item {
+    let (mut result, mut count): (Option<Number>, i128) = (None, 0);
+    for item in items.iter().filter(|item| !has_left(item)) {
+        let number = if reducer == Reducer::Count { Number::from_bool(!(*item)?.is_zero()) } else { (*item)? };
+        count += 1;
+        result = Some(match (result, reducer) {
+            (None, _) => number,
+            (Some(result), Reducer::Min) => result.min(number),
+            (Some(result), Reducer::Max) => result.max(number),
+            (Some(result), Reducer::Sum | Reducer::Mean | Reducer::Count) => fits(result.plus(number))?,
+        });
+    }
+    match (result, reducer) {
+        (Some(sum), Reducer::Mean) => divide(sum, Number::integer(count)),
+        (Some(result), _) => Ok(result),
+        (None, Reducer::Sum | Reducer::Count) if items[0] == Err(Failure::Dropped) => Ok(Number::ZERO),
+        (None, _) => required(items[0]),
+    }
+}
+
+/// Calculates one item of an operation. The item leaves its list if one of its arguments has.
+fn apply(op: ItemOp, arguments: &[Item]) -> Item {
+    let to_step = |round: fn(Number) -> i128| {
+        let (value, step) = (arguments[0]?, arguments.get(1).copied().unwrap_or(Ok(Number::ONE))?);
+        fits(Number::integer(round(divide(value, step)?)).times(step))
+    };
+    match op {
+        ItemOp::Binary(operator) => binary(operator, arguments[0], arguments[1]),
+        ItemOp::Negate => fits(arguments[0]?.negated()),
+        ItemOp::Not => Ok(Number::from_bool(arguments[0]?.is_zero())),
+        ItemOp::Min => arguments[1..].iter().try_fold(arguments[0]?, |min, item| Ok(min.min((*item)?))),
+        ItemOp::Max => arguments[1..].iter().try_fold(arguments[0]?, |max, item| Ok(max.max((*item)?))),
+        ItemOp::Round => to_step(Number::round),
+        ItemOp::Floor => to_step(Number::floor),
+        ItemOp::Ceil => to_step(Number::ceil),
+        ItemOp::If => arguments[if arguments[0]?.is_zero() { 2 } else { 1 }],
+    }
+}
+
+fn binary(operator: Operator, left: Item, right: Item) -> Item {
+    if let Some(item) = [left, right].into_iter().find(has_left) {
+        return item;
+    }
+    let is_either = |value: bool| [left, right].iter().any(|item| item.is_ok_and(|number| number.is_zero() != value));
+    match operator {
+        Operator::And if is_either(false) => return Ok(Number::ZERO),
+        Operator::Or if is_either(true) => return Ok(Number::ONE),
+        _ => {}
+    }
+    let (left, right) = (left?, right?);
+    let holds = match operator {
+        Operator::Add => return fits(left.plus(right)),
+        Operator::Subtract => return fits(left.plus(fits(right.negated())?)),
+        Operator::Multiply => return fits(left.times(right)),
+        Operator::Divide => return divide(left, right),
+        Operator::And => true,
+        Operator::Or => false,
+        Operator::Less => left < right,
+        Operator::AtMost => left <= right,
+        Operator::Equal => left == right,
+        Operator::NotEqual => left != right,
+        Operator::AtLeast => left >= right,
+        Operator::Greater => left > right,
+    };
+    Ok(Number::from_bool(holds))
+}

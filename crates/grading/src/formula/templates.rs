@@ -1,0 +1,40 @@
+//! Writes the formulas of common grading rules.
+
+use lectern_proto::v1::ResultRow;
+
+use super::quote;
+use crate::results::LETTER;
+
+/// Limits a formula's value to `max`.
+pub fn cap(formula: &str, max: &str) -> String {
+    format!("min({formula}, {max})")
+}
+
+/// Returns the highest percentage among some assignments or groups.
+pub fn best_of(names: &[String]) -> String {
+    let percentages: Vec<String> = names.iter().map(|name| format!("percent({})", quote(name))).collect();
+    format!("max({})", percentages.join(", "))
+}
+
+/// Adds a hurdle to a result table: all rows but the last also need `percent` in an assignment or group. An empty table
+/// becomes one that gives the scheme's letter, or `pass` if there is no scheme, and otherwise `failed`.
+pub fn hurdle(rows: &[ResultRow], has_scheme: bool, name: &str, percent: &str, failed: &str) -> Vec<ResultRow> {
+    let row = |label: &str| ResultRow { label: label.into(), condition: String::new() };
+    let mut rows = if rows.is_empty() { vec![row(if has_scheme { LETTER } else { "pass" })] } else { rows.to_vec() };
+    // The last row is the failing grade, unless it is the only one or stands for several grades.
+    if rows.len() == 1 || rows.last().is_some_and(|last| last.label.starts_with('{')) {
+        rows.push(row(failed));
+    }
+    let hurdle = format!("percent({}) >= {percent}", quote(name));
+    let passing = rows.len() - 1;
+    for ResultRow { condition, .. } in &mut rows[..passing] {
+        *condition = match &**condition {
+            "" => hurdle.clone(),
+            text if text.split(|c: char| !c.is_alphanumeric()).any(|word| word == "or") => {
+                format!("({text}) and {hurdle}")
+            }
+            text => format!("{text} and {hurdle}"),
+        };
+    }
+    rows
+}

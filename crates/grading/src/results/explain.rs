@@ -1,0 +1,272 @@
+//! Explains a course grade or an admission: which conditions are met, and what the next grade needs.
+//!
+//! A higher score can lower a result, for example on a scale where 1 is best. So this module never bisects, and never
+//! assumes that full marks are best. It calculates the grade for many outcomes of the open work instead.
+
+use lectern_proto::v1::{
+    Admission, ConditionState, ExplainCourseGradeResponse, ExplainedColumn, ExplainedCondition, ExplainedGroup,
+    ExplainedRow, GradeRange,
+};
+
+use super::{CourseRules, Label, Row, SCORE, notes};
+use crate::formula::{Evaluator, Failure, Formula, Item, ItemOp, Mode, Node, Number, Op, Operator};
+use crate::{Level, Mark, Percent, Plan, Totals};
+
+/// The maximum number of open assignments that are varied one by one.
+const MAX_VARIED: usize = 100;
+
+/// An assignment's compiled prerequisite.
+#[derive(Debug)]
+pub struct Prerequisite {
+    pub(super) formula: Formula,
+    /// The assignment's index, if it is published.
+    assignment: Option<usize>,
+}
+
+/// A student's values now, and for the outcomes that their open work can have.
+struct Outcomes<'a> {
+    totals: &'a Totals,
+    now: Evaluator<'a>,
+    others: Vec<(&'a Totals, Evaluator<'a>)>,
+}
+
+impl CourseRules {
+    /// Compiles the prerequisite of the assignment `slug`.
+    pub fn prerequisite(&mut self, slug: &str, formula: &str) -> Prerequisite {
+        Prerequisite { formula: self.program.compile_extra(formula), assignment: self.program.catalog.assignment(slug) }
+    }
+
+    /// Decides whether a student's marks meet a prerequisite. Work without a score counts as 0.
+    ///
+    /// The assignment's own score is ignored. Otherwise, passing a resit would end the admission to it.
+    pub fn admission(&self, plan: &mut Plan, prerequisite: &Prerequisite, marks: &[Mark]) -> Admission {
+        let mut marks = marks.to_vec();
+        if let Some(own) = prerequisite.assignment {
+            marks[own] = Mark::default();
+        }
+        let totals = plan.totals(&marks);
+        let [now, current] = [Mode::Final, Mode::Current].map(|mode| Evaluator::new(&self.program, &totals, mode));
+        let conditions = self.conditions(&prerequisite.formula, &now, |part| match now.single(part) {
+            Ok(value) if !value.is_zero() => ConditionState::Met,
+            _ if current.single(part) == Err(Failure::Open) || is_true(current.single(part)) => ConditionState::Open,
+            _ => ConditionState::NotMet,
+        });
+        Admission { admitted: is_true(now.formula(&prerequisite.formula)), waived: false, conditions }
+    }
+
+    /// Explains a student's course grade. `open` holds the indexes of the assignments that can still get a score.
+    ///
+    /// The caller sets the response's `student`, `total` and `completed`.
+    pub fn explain(&self, plan: &mut Plan, marks: &[Mark], open: &[usize]) -> ExplainCourseGradeResponse {
+        let totals = plan.totals(marks);
+        let others: Vec<Totals> = self.outcomes(marks, open).iter().map(|marks| plan.totals(marks)).collect();
+        let evaluate = |totals| Evaluator::new(&self.program, totals, Mode::Final);
+        let others = others.iter().map(|totals| (totals, evaluate(totals))).collect();
+        let outcomes = Outcomes { totals: &totals, now: evaluate(&totals), others };
+        let (reached, next) = self.explain_rows(&outcomes).unzip();
+        ExplainCourseGradeResponse {
+            groups: self.explain_groups(&totals),
+            columns: (0..self.program.columns.len()).map(|index| self.explain_column(index, &outcomes.now)).collect(),
+            outlook: if reached.is_some() { self.outlook(&outcomes) } else { Vec::new() },
+            reached,
+            next: next.flatten(),
+            open: open.iter().map(|index| self.program.catalog.assignments[*index].slug.clone()).collect(),
+            ..ExplainCourseGradeResponse::default()
+        }
+    }
+
+    /// Returns marks in which the open work has scores. In the first 101, all of it scores 0 %, 1 % and so on. In the
+    /// others, one assignment has full marks and the rest has 0, or the reverse.
+    fn outcomes(&self, marks: &[Mark], open: &[usize]) -> Vec<Vec<Mark>> {
+        let scored = |percent: &dyn Fn(usize) -> i64| {
+            let mut marks = marks.to_vec();
+            for &index in open {
+                let score = self.program.catalog.assignments[index].possible * percent(index) / 100;
+                marks[index] = Mark { score: Some(score), done: true, ..marks[index] };
+            }
+            marks
+        };
+        if open.is_empty() {
+            return Vec::new();
+        }
+        let mut outcomes: Vec<Vec<Mark>> = (0..=100).map(|percent| scored(&|_| percent)).collect();
+        for &varied in open.iter().take(MAX_VARIED) {
+            outcomes.push(scored(&|index| if index == varied { 100 } else { 0 }));
+            outcomes.push(scored(&|index| if index == varied { 0 } else { 100 }));
+        }
+        outcomes
+    }
+
+    /// Returns the grades for each percentage on all open work. Returns none if the grade depends on unpublished work,
+    /// whose points are unknown.
+    fn outlook(&self, outcomes: &Outcomes<'_>) -> Vec<GradeRange> {
+        let has_unpublished = |formula: &Formula| formula.root.as_ref().is_ok_and(|root| root.shape.has_unpublished);
+        let shown = self.rows.iter().filter_map(|row| match row.label {
+            Label::Column { index, .. } => Some(index),
+            _ => None,
+        });
+        let columns = shown.chain(self.score).map(|index| &self.program.columns[index].formula);
+        if columns.chain(self.rows.iter().filter_map(|row| row.condition.as_ref())).any(has_unpublished) {
+            return Vec::new();
+        }
+        let mut ranges: Vec<GradeRange> = Vec::new();
+        for (percent, (totals, evaluator)) in (0..=100).zip(&outcomes.others) {
+            let label = self.label(evaluator, self.score(evaluator, totals)).unwrap_or_default();
+            match ranges.last_mut() {
+                Some(last) if last.label == label => last.to = percent,
+                _ => ranges.push(GradeRange { from: percent, to: percent, label }),
+            }
+        }
+        ranges
+    }
+
+    fn explain_groups(&self, totals: &Totals) -> Vec<ExplainedGroup> {
+        let catalog = &self.program.catalog;
+        let groups = catalog.groups.iter().zip(&totals.course.groups).filter(|(group, _)| !group.members.is_empty());
+        let explained = groups.map(|(group, sums)| {
+            let slugs = |is_listed: &dyn Fn(usize) -> bool| {
+                let listed = group.members.iter().filter(|index| is_listed(**index));
+                listed.map(|index| catalog.assignments[*index].slug.clone()).collect()
+            };
+            ExplainedGroup {
+                name: group.name.clone(),
+                weight: group.weight,
+                bonus: group.bonus,
+                score: sums.r#final.score,
+                possible: sums.r#final.possible,
+                dropped: slugs(&|index| totals.dropped_in_final[index]),
+                excused: slugs(&|index| totals.marks[index].excused),
+            }
+        });
+        explained.collect()
+    }
+
+    fn explain_column(&self, index: usize, now: &Evaluator<'_>) -> ExplainedColumn {
+        let column = &self.program.columns[index];
+        ExplainedColumn {
+            name: column.name.clone(),
+            formula: column.formula.text.clone(),
+            values: now.column(index).iter().map(|item| self.value(*item)).collect(),
+            is_condition: column.formula.root.as_ref().is_ok_and(|root| root.shape.is_condition),
+            notes: notes::notes(&self.program.catalog, &column.formula, now),
+        }
+    }
+
+    /// Explains the grade that the student has, and the next better one if there is one.
+    fn explain_rows(&self, outcomes: &Outcomes<'_>) -> Option<(ExplainedRow, Option<ExplainedRow>)> {
+        let (now, score) = (&outcomes.now, self.score(&outcomes.now, outcomes.totals));
+        let reached = self.reached_row(now).ok()?;
+        let own_level = score.ok().and_then(|score| self.scheme.level(score));
+        let own_level = self.scheme.levels().iter().position(|level| Some(&*level.name) == own_level);
+
+        // Each grade is a row, or a row and a level of the scheme. A row offers no levels below the student's own.
+        let mut grades: Vec<(usize, Option<&Level>, String)> = Vec::new();
+        for (index, row) in self.rows.iter().enumerate() {
+            if row.label == Label::Letter {
+                let levels = own_level.map_or(&[][..], |own| &self.scheme.levels()[..=own]);
+                grades.extend(levels.iter().map(|level| (index, Some(level), level.name.clone())));
+            } else if let Ok(label) = self.row_label(row, now, score) {
+                grades.push((index, None, label));
+            }
+        }
+        let own = grades.iter().rposition(|(row, ..)| *row == reached)?;
+        // An earlier row can be an exception that gives a low grade. Such a grade occurs again further down.
+        let lower_levels = own_level.filter(|_| self.rows[reached].label == Label::Letter);
+        let lower_levels = lower_levels.map_or(&[][..], |own| &self.scheme.levels()[own..]);
+        let is_better = |label: &String| {
+            grades[own..].iter().all(|(.., other)| other != label) && lower_levels.iter().all(|it| it.name != *label)
+        };
+        let next = grades[..own].iter().rev().find(|(.., label)| is_better(label));
+        let explain = |(row, level, label): &(usize, Option<&Level>, String)| ExplainedRow {
+            label: label.clone(),
+            conditions: self.row_conditions(&self.rows[*row], *level, outcomes),
+        };
+        Some((explain(&grades[own]), next.map(explain)))
+    }
+
+    fn row_conditions(&self, row: &Row, level: Option<&Level>, outcomes: &Outcomes<'_>) -> Vec<ExplainedCondition> {
+        let mut conditions = Vec::new();
+        if let Some(level) = level.filter(|level| level.from > Percent(0)) {
+            let score = |totals, evaluator| self.score(evaluator, totals).map(|it| Number::from_hundredths(it.0));
+            let (value, needed) = (score(outcomes.totals, &outcomes.now), Number::from_hundredths(level.from.0));
+            let scores = outcomes.others.iter().map(|(totals, evaluator)| score(totals, evaluator)).chain([value]);
+            let results: Vec<(bool, Item)> = scores.map(|it| (it.is_ok_and(|score| score >= needed), it)).collect();
+            let root = self.score.and_then(|index| self.program.columns[index].formula.root.as_ref().ok());
+            let subject = if self.score.is_some() { SCORE } else { "total" };
+            conditions.push(ExplainedCondition {
+                formula: format!("{subject} >= {}", needed.format()),
+                state: state(&results, root.is_some_and(|root| root.shape.has_unpublished)).into(),
+                subject: subject.into(),
+                value: Some(self.value(value)),
+                comparison: ">=".into(),
+                needed: Some(self.value(Ok(needed))),
+            });
+        }
+        if let Some(formula) = &row.condition {
+            conditions.extend(self.conditions(formula, &outcomes.now, |part| {
+                let subject = comparison(part).map_or(part, |_| &part.arguments[0]);
+                let evaluators = outcomes.others.iter().map(|(_, evaluator)| evaluator).chain([&outcomes.now]);
+                let results: Vec<_> = evaluators.map(|it| (is_true(it.single(part)), it.single(subject))).collect();
+                state(&results, part.shape.has_unpublished)
+            }));
+        }
+        conditions
+    }
+
+    /// Explains the parts of a condition that are joined by `and`.
+    fn conditions(
+        &self,
+        formula: &Formula,
+        now: &Evaluator<'_>,
+        state: impl Fn(&Node) -> ConditionState,
+    ) -> Vec<ExplainedCondition> {
+        let (mut conditions, mut pending) = (Vec::new(), formula.root.iter().collect::<Vec<_>>());
+        while let Some(part) = pending.pop() {
+            if matches!(part.op, Op::Each(ItemOp::Binary(Operator::And), _)) {
+                pending.extend(part.arguments.iter().rev());
+                continue;
+            }
+            let subject = comparison(part).map_or(part, |_| &part.arguments[0]);
+            conditions.push(ExplainedCondition {
+                formula: formula.source(part),
+                state: state(part).into(),
+                subject: formula.source(subject),
+                value: Some(self.value(now.single(subject))),
+                comparison: comparison(part).unwrap_or_default().into(),
+                needed: comparison(part).map(|_| self.value(now.single(&part.arguments[1]))),
+            });
+        }
+        if let Err(error) = &formula.root {
+            let mut value = self.value(Err(Failure::InvalidCondition));
+            value.problem = error.to_string();
+            conditions.push(ExplainedCondition {
+                formula: formula.text.clone(),
+                state: ConditionState::NotMet.into(),
+                subject: formula.text.clone(),
+                value: Some(value),
+                ..ExplainedCondition::default()
+            });
+        }
+        conditions
+    }
+}
+
+/// Returns a node's symbol if the node is a comparison.
+fn comparison(node: &Node) -> Option<&'static str> {
+    if let Op::Each(ItemOp::Binary(operator), _) = &node.op { operator.comparison() } else { None }
+}
+
+fn is_true(item: Item) -> bool {
+    item.is_ok_and(|value| !value.is_zero())
+}
+
+/// Decides a condition's state. `results` says for each outcome whether the condition holds, and its subject's value.
+fn state(results: &[(bool, Item)], has_unpublished: bool) -> ConditionState {
+    if results.iter().all(|(holds, _)| *holds) {
+        ConditionState::Met
+    } else if has_unpublished || results.iter().any(|result| *result != results[0]) {
+        ConditionState::Open
+    } else {
+        ConditionState::NotMet
+    }
+}

@@ -1,0 +1,360 @@
+use lectern_proto::v1::{self, ConditionState};
+use proptest::prelude::*;
+
+use super::*;
+use crate::formula::{self, templates};
+use crate::{Mark, Plan};
+
+/// A course with one student.
+#[derive(Default)]
+struct Course {
+    policy: GradingPolicy,
+    groups: Vec<AssignmentGroup>,
+    /// Each assignment's slug, group and points possible.
+    assignments: Vec<(String, String, i64)>,
+    marks: Vec<Mark>,
+}
+
+impl Course {
+    /// Adds a group. `scores` has a word for each assignment: a score, `-` if it is open, or `EX`. An `L` after a score
+    /// makes it late. The assignments are numbered, unless a word starts with `slug=` or there is only one.
+    fn group(mut self, slug: &str, weight: u32, possible: i64, scores: &str) -> Self {
+        let settings = v1::AssignmentGroupSettings { name: slug.into(), weight: weight * 100, ..Default::default() };
+        let group = AssignmentGroup { group_id: slug.into(), slug: slug.into(), settings: Some(settings), revision: 1 };
+        self.groups.push(group);
+        for (index, word) in scores.split_whitespace().enumerate() {
+            let numbered = if scores.contains(' ') { format!("{slug}{}", index + 1) } else { slug.into() };
+            let (name, word) = word.split_once('=').unwrap_or((&numbered, word));
+            let score = crate::points::parse(word.trim_end_matches('L')).ok();
+            self.assignments.push((name.into(), slug.into(), possible * POINT));
+            self.marks.push(Mark { score, excused: word == "EX", done: score.is_some(), late: word.ends_with('L') });
+        }
+        self
+    }
+
+    fn column(mut self, name: &str, formula: &str) -> Self {
+        self.policy.columns.retain(|column| column.name != name);
+        self.policy.columns.push(v1::CalculatedColumn { name: name.into(), formula: formula.into() });
+        self
+    }
+
+    fn table(mut self, rows: &[&str]) -> Self {
+        self.policy.results = rows.iter().map(|row| parse_row(row)).collect();
+        self
+    }
+
+    fn letters(mut self) -> Self {
+        let levels = [("A", 9_000), ("B", 8_000), ("C", 5_000), ("F", 0)];
+        self.policy.levels = levels.map(|(name, from)| v1::GradingLevel { name: name.into(), from }).into();
+        self
+    }
+
+    fn infos(&self) -> Vec<AssignmentInfo<'_>> {
+        let assignments = self.assignments.iter();
+        assignments
+            .map(|(slug, group_id, possible)| AssignmentInfo {
+                assignment_id: slug,
+                slug,
+                group_id,
+                possible: *possible,
+            })
+            .collect()
+    }
+
+    fn compile(&self) -> (CourseRules, Plan) {
+        let infos = self.infos();
+        (CourseRules::new(&self.policy, &self.groups, &infos), contract::plan(&self.groups, infos.into_iter()))
+    }
+
+    fn grade(&self, final_override: Option<Percent>) -> CourseGrade {
+        let (rules, mut plan) = self.compile();
+        rules.grade(&plan.totals(&self.marks), final_override)
+    }
+
+    fn total(&self) -> CourseTotal {
+        self.grade(None).total
+    }
+
+    fn explain(&self) -> v1::ExplainCourseGradeResponse {
+        let (rules, mut plan) = self.compile();
+        let is_open = |index: &usize| self.marks[*index].score.is_none() && !self.marks[*index].excused;
+        rules.explain(&mut plan, &self.marks, &(0..self.marks.len()).filter(is_open).collect::<Vec<_>>())
+    }
+
+    /// Returns a formula's items, or its error with the place marked.
+    fn eval(&self, formula: &str) -> String {
+        let mut policy = self.policy.clone();
+        policy.columns.push(v1::CalculatedColumn { name: "x".into(), formula: formula.into() });
+        if let Some(problem) = problems(&policy, &self.groups, &self.infos(), &[]).first() {
+            return format!("{}: {}", problem.error.excerpt(&problem.formula), problem.error);
+        }
+        let (rules, mut plan) = (CourseRules::new(&policy, &self.groups, &self.infos()), self.compile().1);
+        let values = rules.explain(&mut plan, &self.marks, &[]).columns.pop().unwrap().values;
+        let show = |value: CalculatedValue| value.value.map_or(value.problem, crate::points::format);
+        values.into_iter().map(show).collect::<Vec<_>>().join(" ")
+    }
+}
+
+fn sample() -> Course {
+    Course::default().group("hw", 40, 10, "8 4L - 10").group("mid", 20, 50, "30").group("final", 40, 100, "90")
+}
+
+/// Returns a row's label, and each condition's formula and state.
+fn states(row: Option<&v1::ExplainedRow>) -> (&str, Vec<(&str, ConditionState)>) {
+    let row = row.unwrap();
+    (&row.label, row.conditions.iter().map(|it| (&*it.formula, it.state())).collect())
+}
+
+fn ranges(explanation: &v1::ExplainCourseGradeResponse) -> Vec<(u32, u32, &str)> {
+    explanation.outlook.iter().map(|range| (range.from, range.to, &*range.label)).collect()
+}
+
+#[test]
+fn evaluates_operators_and_functions() {
+    let course = sample();
+    for (formula, expected) in [
+        ("1 + 2 * 3 - 4 / 8 - -1", "7.5"),
+        ("10 - 3 - 2", "5"),
+        ("0.1 + 0.2 = 0.3 and 1/3 * 3 == 1", "1"),
+        ("not 1 > 2 and 0 or .5 <> 0.5", "0"),
+        ("hw", "8 4 0 10"),
+        ("hw2 + 'mid' + assignment.final", "124"),
+        ("hw >= 8", "1 0 0 1"),
+        ("[sum(hw), mean(hw), min(hw), MAX(hw), count(hw), mean(1, 2)]", "22 5.5 0 10 3 1.5"),
+        ("max(hw, mid / 5)", "8 6 6 10"),
+        ("best(2, hw) * [2, 1]", "20 8"),
+        ("mean(best(count(done(hw)), hw))", "7.3333"),
+        (
+            "[round(2.5), round(-2.5), round(2.26, 0.1), floor(7, 2), ceil(7.01), round(2.7, 1/3)]",
+            "3 -2 2.3 6 8 2.6667",
+        ),
+        ("if(on_time(hw), hw + 1, hw)", "9 4 0 11"),
+        ("[percent(hw), percent(hw1), sum(possible(hw)), total, points]", "55 80 40 70 133"),
+        ("1 / hw3", "division by zero"),
+        ("if(hw3 = 0, 5, 1 / hw3)", "5"),
+        ("hw3 > 0 and 1 / hw3 > 0", "0"),
+        ("99999999999999999999 * 99999999999999999999", "a number is too large"),
+    ] {
+        assert_eq!(course.eval(formula), expected, "{formula}");
+    }
+}
+
+#[test]
+fn errors_mark_their_place() {
+    let course = sample().column("a", "x + 1");
+    for (formula, expected) in [
+        ("", ">><<: expected a number or a name"),
+        ("max(mid, final", "max(mid, final>><<: expected a comma or )"),
+        ("2 mid", "2 >>mid<<: expected an operator"),
+        (
+            "max(mid, fianl)",
+            "max(mid, >>fianl<<): no assignment, group or column is called fianl (did you mean final?)",
+        ),
+        ("total-50", ">>total-50<<: no assignment, group or column is called total-50 (to subtract"),
+        ("avg(hw)", ">>avg<<(hw): unknown function"),
+        ("if(1, 2)", ">>if(1, 2)<<: write this as if(CONDITION"),
+        ("percent(1 + 2)", ">>percent(1 + 2)<<: write this as percent(ASSIGNMENT)"),
+        ("mid >= 40%", "mid >= 40>>%<<: unexpected character (percentages"),
+        ("1 < mid < 5", "1 < mid >><<< 5: expected `and`"),
+        ("2nd-exam", ">>2nd<<-exam: expected a number such as"),
+        ("hw * [1, 2]", "hw * >>[1, 2]<<: a list of 2 items can't be paired with a list of 4"),
+        ("2 * a", "2 * >>a<<: a column can't depend on itself (a uses x uses a)"),
+    ] {
+        let error = course.eval(formula);
+        assert!(error.starts_with(expected), "{formula}: {error}");
+    }
+}
+
+#[test]
+fn limits_size_of_formulas() {
+    let mut course = sample().column("c0", "[hw, hw, hw, hw]");
+    assert!(course.eval(&"1".repeat(2_001)).contains("at most 2000 characters"));
+    for formula in ["(".repeat(1_000), "-".repeat(1_000), ["1"; 900].join("+")] {
+        assert!(course.eval(&formula).contains("too complex"));
+    }
+    assert_eq!(course.eval(&["1"; 99].join("+")), "99");
+    for index in 1..30 {
+        course = course.column(&format!("c{index}"), &format!("[c{0}, c{0}, c{0}]", index - 1));
+    }
+    assert!(course.eval("1").contains("too complex"));
+}
+
+#[test]
+fn pairs_groups_by_name() {
+    let exams = || Course::default().group("exam", 0, 10, "3 4 5");
+    let best = |course: Course| course.eval("max(exam, redo)");
+    assert_eq!(best(exams().group("redo", 0, 10, "redo-03=9 exam1-again=8")), "8 4 9");
+    assert_eq!(best(exams().group("redo", 0, 10, "redo2=9")), "3 9 5");
+    assert_eq!(best(exams().group("redo", 0, 10, "")), "3 4 5");
+    assert!(best(exams().group("redo", 0, 10, "redo-a=1 redo-b=2")).contains("redo-a has no partner"));
+    let topics = Course::default().group("exam", 0, 10, "exam-loops=3 exam-trees=4");
+    assert_eq!(best(topics.group("redo", 0, 10, "exam-trees-redo=9")), "3 9");
+}
+
+#[test]
+fn excused_work_leaves_lists() {
+    let course =
+        Course::default().group("hw", 0, 10, "8 EX 4").group("redo", 0, 10, "EX 9 6").group("mid", 0, 10, "EX");
+    assert_eq!(
+        course.eval("[mean(hw), mean(max(5, hw)), sum(max(hw, min(redo, 5))), sum(best(5, hw))]"),
+        "6 6.5 13 12"
+    );
+    assert_eq!(course.eval("hw2"), "a formula needs hw2, which is excused");
+    assert_eq!(course.eval("sum([hw1, mid] * [0.5, 0.5])"), "a formula needs mid, which is excused");
+    assert_eq!(course.eval("if(excused(mid), hw1, mid)"), "8");
+    let total = course.letters().column("score", "percent(mid)").total();
+    assert_eq!((total.r#final, &*total.final_level), (None, ""));
+    assert_eq!(total.problem, "a formula needs mid, which is excused");
+}
+
+#[test]
+fn score_column_replaces_total() {
+    let course = |mid: &str, last: &str| {
+        let course = Course::default().group("mid", 0, 100, mid).group("final", 0, 100, last).letters();
+        course.column("score", "max(final, mean(mid, final))").total()
+    };
+    let grade = |total: CourseTotal| (total.current, total.r#final, total.final_level);
+    assert_eq!(grade(course("100", "20")), (Some(6_000), Some(6_000), "C".into()));
+    assert_eq!(grade(course("20", "95")), (Some(9_500), Some(9_500), "A".into()));
+    assert_eq!(grade(course("80", "-")), (None, Some(4_000), "F".into()));
+}
+
+#[test]
+fn hurdle_overrides_letter() {
+    let course = |exam: &str| {
+        let mut course = Course::default().group("hw", 80, 10, "10").group("exam", 20, 100, exam).letters();
+        course.policy.results = templates::hurdle(&[], true, "exam", "40", "F");
+        course
+    };
+    assert_eq!(course("39").total().final_level, "F");
+    assert_eq!(course("40").total().final_level, "B");
+    assert_eq!(course("40").grade(Some(Percent(9_100))).total.final_level, "A");
+    assert_eq!(course("-").total().current_level, "A");
+    let explanation = course("-").explain();
+    let needed = vec![("total >= 80", ConditionState::Met), ("percent(exam) >= 40", ConditionState::Open)];
+    assert_eq!(states(explanation.next.as_ref()), ("B", needed));
+    assert_eq!(ranges(&explanation), [(0, 39, "F"), (40, 49, "B"), (50, 100, "A")]);
+}
+
+#[test]
+fn specifications_explain_next_grade() {
+    let course =
+        Course::default().group("lab", 0, 1, "1 1 1 0").group("exam", 0, 2, "2 0").group("retake", 0, 2, "- 2");
+    let course = course.column("exams", "sum(max(exam, min(retake, 1)))");
+    let course = course.table(&["A: sum(lab) >= 4 and exams >= 4", "B: sum(lab) >= 3 and exams >= 3", "F"]);
+    let explanation = course.explain();
+    let met = vec![("sum(lab) >= 3", ConditionState::Met), ("exams >= 3", ConditionState::Met)];
+    assert_eq!(states(explanation.reached.as_ref()), ("B", met));
+    let missed = vec![("sum(lab) >= 4", ConditionState::NotMet), ("exams >= 4", ConditionState::NotMet)];
+    assert_eq!(states(explanation.next.as_ref()), ("A", missed));
+    let notes = ["retake2 (2) is capped at 1.", "exam2 (0) is raised to 1 by min(retake, 1)."];
+    assert_eq!(explanation.columns[0].notes, notes);
+}
+
+/// On this scale 1 is best, so full marks fail.
+#[test]
+fn outlook_handles_falling_results() {
+    let course =
+        Course::default().group("exam", 0, 5, "-").table(&["pass: done(exam) and exam >= 1 and exam <= 4", "fail"]);
+    assert_eq!(ranges(&course.explain()), [(0, 19, "fail"), (20, 80, "pass"), (81, 100, "fail")]);
+    assert_eq!(states(course.explain().next.as_ref()).1[2], ("exam <= 4", ConditionState::Open));
+}
+
+#[test]
+fn exception_row_is_no_next_grade() {
+    let course = Course::default().group("exam", 0, 100, "95").letters().table(&["F: exam < 40", "{letter}"]);
+    assert_eq!((course.total().final_level, course.explain().next), ("A".into(), None));
+}
+
+#[test]
+fn label_shows_column_value() {
+    let course = Course::default().group("exam", 0, 5, "2.7").column("better", "round(round(exam, 1/3) - 1/3, 0.1)");
+    let course = course.table(&["{better}"]);
+    assert_eq!(course.total().final_level, "2.30");
+    assert_eq!(course.table(&["{better,1}"]).total().final_level, "2.3");
+}
+
+#[test]
+fn best_names_dropped_work() {
+    let explanation = sample().column("kept", "sum(best(2, hw))").explain();
+    assert_eq!(explanation.columns[0].notes, ["Dropped: hw2 (4), hw3 (0)."]);
+}
+
+#[test]
+fn points_make_up_for_excused_work() {
+    let mut course = Course::default().group("hw", 0, 100, "90 EX 90").table(&["A: points >= 270", "F"]);
+    course.policy.show_points = true;
+    let total = course.total();
+    assert_eq!(total.final_level, "A");
+    assert_eq!(total.points.map(|it| (it.r#final, it.final_possible)), Some((180 * POINT, 200 * POINT)));
+}
+
+#[test]
+fn unpublished_work_is_open() {
+    let course = sample().table(&["pass: project >= 1", "fail"]);
+    assert_eq!((course.total().current_level, course.total().final_level), (String::new(), "fail".into()));
+    let explanation = course.explain();
+    assert_eq!(states(explanation.next.as_ref()).1, [("project >= 1", ConditionState::Open)]);
+    assert_eq!(explanation.outlook, []);
+}
+
+#[test]
+fn admission_ignores_own_score() {
+    let course = Course::default().group("exam", 0, 100, "30").group("resit", 0, 100, "100");
+    let (mut rules, mut plan) = course.compile();
+    let prerequisite = rules.prerequisite("resit", "total < 40");
+    assert!(rules.admission(&mut plan, &prerequisite, &course.marks).admitted);
+    let prerequisite = rules.prerequisite("resit", "exam >= 31");
+    assert!(!rules.admission(&mut plan, &prerequisite, &course.marks).admitted);
+}
+
+#[test]
+fn rejects_malformed_tables() {
+    let check = |rows: &[&str]| check_table(&sample().table(rows).policy);
+    assert_eq!(check(&["A: total >= 90"]), Err(TableError::NoLastRow));
+    assert_eq!(check(&["A", "F"]), Err(TableError::Unconditional("A".into())));
+    assert_eq!(check(&["{letter}"]), Err(TableError::NoScheme));
+    assert_eq!(check(&["{mark}"]), Err(TableError::UnknownColumn("{mark}".into())));
+    assert_eq!(check_table(&sample().column("total", "1").policy), Err(TableError::ColumnName("total".into())));
+}
+
+#[test]
+fn rename_skips_functions_and_longer_names() {
+    assert_eq!(formula::rename("sum(sum) + 'sum' + sums", "sum", "all"), "sum(all) + all + sums");
+}
+
+fn any_formula() -> impl Strategy<Value = String> {
+    let leaf = prop::sample::select(vec!["0", "2", "hw", "redo", "mid", "none", "total", "points", "done(hw)", "l"]);
+    leaf.prop_map(String::from).prop_recursive(4, 30, 3, |inner| {
+        let forms = vec![
+            "(A + B)",
+            "(A / B)",
+            "(A >= B)",
+            "(A and B)",
+            "[A, B]",
+            "max(A, B)",
+            "min(A)",
+            "mean(A)",
+            "best(A, B)",
+            "round(A, B)",
+            "if(A, B, A)",
+        ];
+        (prop::sample::select(forms), inner.clone(), inner)
+            .prop_map(|(form, a, b)| form.replace('A', &a).replace('B', &b))
+    })
+}
+
+proptest! {
+    /// Whatever the shapes, a formula gives a value or a problem, and never both.
+    #[test]
+    fn any_formula_has_value_or_problem(list in any_formula(), score in any_formula(), condition in any_formula()) {
+        let course = Course::default().group("hw", 0, 10, "8 EX -").group("redo", 0, 10, "redo3=5").group("mid", 0, 10, "7");
+        let course = course.group("none", 0, 0, "").column("l", &list).column("score", &score);
+        let course = course.table(&[&format!("pass: {condition}"), "fail"]);
+        for value in course.explain().columns.iter().flat_map(|column| &column.values) {
+            prop_assert_eq!(value.value.is_some(), value.problem.is_empty());
+        }
+        let total = course.total();
+        prop_assert!(total.problem.is_empty() || total.final_level.is_empty());
+    }
+}

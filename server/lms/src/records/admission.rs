@@ -1,0 +1,57 @@
+//! Prerequisites: conditions on a student's posted grades that admit the student to an assignment.
+
+use lectern_grading::results::Prerequisite;
+use lectern_proto::internal::v1::AssignmentRecord;
+use lectern_proto::v1::{Admission, ConditionState};
+
+use crate::records::course_totals::Ledger;
+use crate::records::{extension, grade};
+use crate::store::Store;
+use crate::store::refusal::{Result, refuse};
+use crate::store::words::because;
+
+/// Returns an assignment's prerequisite, or an empty string if it has none.
+pub(crate) fn prerequisite(assignment: &AssignmentRecord) -> &str {
+    assignment.settings.as_ref().map_or("", |settings| &settings.prerequisite)
+}
+
+/// Decides who is admitted to one assignment.
+pub(crate) struct Admissions<'a> {
+    assignment: &'a AssignmentRecord,
+    ledger: Ledger,
+    prerequisite: Prerequisite,
+}
+
+impl<'a> Admissions<'a> {
+    /// Compiles an assignment's prerequisite. Returns `None`, without reading anything, if it has none.
+    pub(crate) fn open(store: &dyn Store, assignment: &'a AssignmentRecord) -> Result<Option<Self>> {
+        if prerequisite(assignment).is_empty() {
+            return Ok(None);
+        }
+        let mut ledger = Ledger::open(store, &assignment.course_id)?;
+        let prerequisite = ledger.rules.prerequisite(&assignment.slug, prerequisite(assignment));
+        Ok(Some(Self { assignment, ledger, prerequisite }))
+    }
+
+    pub(crate) fn of(&mut self, store: &dyn Store, user_id: &str) -> Result<Admission> {
+        let marks = grade::posted_marks(store, &self.ledger, &self.assignment.course_id, user_id)?;
+        let admission = self.ledger.admission(&self.prerequisite, &marks);
+        let waived = self.assignment.overrides > 0 && extension::of_student(store, self.assignment, user_id)?.admitted;
+        Ok(Admission { admitted: admission.admitted || waived, waived, ..admission })
+    }
+}
+
+/// Returns a student's admission to an assignment, or `None` if the assignment has no prerequisite.
+pub(crate) fn of(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<Admission>> {
+    Admissions::open(store, assignment)?.map(|mut admissions| admissions.of(store, user_id)).transpose()
+}
+
+/// Refuses unless the student may submit the assignment. In a team, only the student who submits is checked.
+pub(crate) fn require(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+    let Some(admission) = of(store, assignment, user_id)?.filter(|admission| !admission.admitted) else {
+        return Ok(());
+    };
+    let unmet = admission.conditions.iter().filter(|condition| condition.state() != ConditionState::Met);
+    let unmet: Vec<&str> = unmet.map(|condition| &*condition.formula).collect();
+    refuse(because::not_admitted(&assignment.slug, &unmet.join(" and ")))
+}

@@ -1,0 +1,106 @@
+//! Explains a student's course grade, and lists who is admitted to an assignment.
+
+use lectern_grading::Mark;
+use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
+use lectern_proto::v1::{self, CourseState, PersonRef};
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::access::enrollment;
+use crate::records::admission::{self, Admissions};
+use crate::records::course_totals::Ledger;
+use crate::records::gradebook_rows::Row;
+use crate::records::{anonymous, assignment, dates, final_grade};
+use crate::store::keys::key1;
+use crate::store::paging::{self, PageRequest};
+use crate::store::refusal::{Result, refuse};
+use crate::store::tables::{self, Table};
+use crate::store::words::because;
+use crate::store::{Order, StoreExt, lookup};
+
+/// Explains a student's course grade. Students see their own, from posted grades only.
+pub fn explain_course_grade(
+    view: &View<'_>,
+    request: &v1::ExplainCourseGradeRequest,
+) -> Result<v1::ExplainCourseGradeResponse> {
+    let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
+    let student = if request.user.is_empty() {
+        access.require_student()?;
+        lookup::person(view.store, view.actor.user_id())?
+    } else {
+        access.require_staff()?;
+        enrollment::require_student(view.store, &access, &request.user)?
+    };
+    let (course_id, user_id) = (&access.course.course_id, &student.user_id);
+    let posted_only = request.posted_only || request.user.is_empty();
+    let final_override = if posted_only {
+        final_grade::visible(view.store, &access, user_id)?
+    } else {
+        final_grade::read(view.store, course_id, user_id)?
+    };
+    let mut ledger = Ledger::open(view.store, course_id)?;
+    let row = Row::read(view.store, course_id, user_id)?;
+    let marks = ledger.marks(&row, posted_only);
+    let completed = access.course.state() == CourseState::Completed;
+    let mut open = Vec::new();
+    for (index, (assignment, mark)) in ledger.assignments.iter().zip(&marks).enumerate() {
+        if !completed && is_open(view, &access, assignment, user_id, *mark)? {
+            open.push(index);
+        }
+    }
+    let totals = ledger.totals(&marks);
+    let total = Some(ledger.total(&totals, final_override));
+    Ok(v1::ExplainCourseGradeResponse { student: Some(student), total, completed, ..ledger.explain(&marks, &open) })
+}
+
+/// Returns true if a student can still get a score for an assignment. Work that closed without a submission can't.
+fn is_open(
+    view: &View<'_>,
+    access: &CourseAccess,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    mark: Mark,
+) -> Result<bool> {
+    if mark.score.is_some() || mark.excused {
+        return Ok(false);
+    }
+    let takes_submissions = assignment.settings.as_ref().is_some_and(dates::takes_submissions);
+    if mark.done || !takes_submissions || anonymous::is_active(assignment) {
+        return Ok(true);
+    }
+    Ok(!dates::effective(view.store, &access.course, assignment, user_id)?.is_past_lock(view.now_ms))
+}
+
+/// Lists the students that the caller can see, and whether each is admitted to an assignment. Staff only.
+pub fn list_admissions(view: &View<'_>, request: &v1::ListAdmissionsRequest) -> Result<v1::ListAdmissionsResponse> {
+    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
+    access.require_staff()?;
+    let assignment = assignment::open(view.store, &access, &request.assignment)?;
+    let page = PageRequest::new(request.page_size, &request.page_token)?;
+    let Some(mut admissions) = Admissions::open(view.store, &assignment)? else {
+        return refuse(because::no_prerequisite(&assignment.slug));
+    };
+    let prefix = key1(&access.course.course_id);
+    let rows = (Table::Enrollments, &*prefix, Order::Ascending);
+    let (students, next_page_token) = paging::scan(view.store, rows, &page, |enrollment: EnrollmentRecord| {
+        if !enrollment::is_graded_student(&enrollment) || !access.sees(&enrollment) {
+            return Ok(None);
+        }
+        let user = view.store.record(tables::Users, &key1(&enrollment.user_id))?;
+        let user = user.and_then(|record| record.user).unwrap_or_default();
+        Ok(Some(v1::StudentAdmission {
+            admission: Some(admissions.of(view.store, &enrollment.user_id)?),
+            student: Some(PersonRef { user_id: enrollment.user_id, username: user.username, name: user.name }),
+            sis_user_id: user.sis_user_id,
+        }))
+    })?;
+    Ok(v1::ListAdmissionsResponse {
+        prerequisite: admission::prerequisite(&assignment).into(),
+        students,
+        next_page_token,
+    })
+}
+
+#[cfg(test)]
+#[path = "course_grade_tests.rs"]
+mod tests;

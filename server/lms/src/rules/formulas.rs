@@ -1,0 +1,224 @@
+//! Keeps a course's formulas valid: its calculated columns, its result table and its prerequisites.
+//!
+//! A change is refused only for the errors that it causes. A formula can also break without being changed, for example
+//! when a group outgrows a list of weights. Its values then can't be calculated, but other changes still succeed.
+
+use std::mem::discriminant;
+
+use lectern_grading::formula::{self, ErrorKind};
+use lectern_grading::results::{self, FormulaProblem, TableError};
+use lectern_grading::{Percent, points};
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::AssignmentRecord;
+use lectern_proto::v1::{AssignmentGroup, AssignmentSettings, GradingPolicy};
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::Tx;
+use crate::records::assignment::MAX_ASSIGNMENTS;
+use crate::records::{admission, course_totals, group, policy};
+use crate::rules::audit;
+use crate::store::keys::key1;
+use crate::store::refusal::{Result, refuse};
+use crate::store::words::because;
+use crate::store::{Store, levels, paging, tables, validate};
+
+/// The maximum size of a formula in bytes. The parser has a lower limit in characters.
+const MAX_FORMULA_BYTES: usize = 4 * formula::MAX_LENGTH;
+
+/// Validates a new policy's columns, result table and scheme, and trims their texts.
+pub(crate) fn check_policy(
+    store: &dyn Store,
+    course_id: &str,
+    before: &GradingPolicy,
+    after: &mut GradingPolicy,
+) -> Result<()> {
+    if store.feature_level()? < levels::FORMULAS {
+        return Ok(());
+    }
+    for column in &mut after.columns {
+        column.name = validate::line("name", &column.name)?;
+        column.formula = trimmed(&column.formula)?;
+    }
+    for row in &mut after.results {
+        row.label = validate::line("label", &row.label)?;
+        row.condition = trimmed(&row.condition)?;
+    }
+    check_table(after)?;
+    if after.levels != before.levels {
+        check_scheme(before, after)?;
+    }
+    if (&after.columns, &after.results) == (&before.columns, &before.results) {
+        return Ok(());
+    }
+    let mut course = Course::read(store, course_id)?;
+    for name in after.columns.iter().map(|column| &column.name) {
+        let is_new = before.columns.iter().all(|column| column.name != *name);
+        let mut slugs = course.groups.iter().map(|it| &it.slug).chain(course.assignments.iter().map(|it| &it.slug));
+        if is_new && slugs.any(|slug| slug == name) {
+            return refuse(because::column_name_taken(name));
+        }
+    }
+    let old = course.problems();
+    course.policy = after.clone();
+    let was_there = |problem: &FormulaProblem| {
+        let conditions = before.results.iter().map(|row| &row.condition);
+        let mut formulas = before.columns.iter().map(|column| &column.formula).chain(conditions);
+        matches!(problem.place, results::Place::Prerequisite(_)) || formulas.any(|text| *text == problem.formula)
+    };
+    let problems = course.problems_since(&old);
+    match problems.iter().min_by_key(|problem| was_there(problem)) {
+        Some(problem) if was_there(problem) => refuse_lost_name(problem).and_then(|()| refuse_problem(problem)),
+        Some(problem) => refuse_problem(problem),
+        None => Ok(()),
+    }
+}
+
+/// Validates and trims an assignment's prerequisite. `before` is `None` for a new assignment.
+pub(crate) fn check_prerequisite(
+    store: &dyn Store,
+    access: &CourseAccess,
+    slug: &str,
+    before: Option<&AssignmentRecord>,
+    settings: &mut AssignmentSettings,
+) -> Result<()> {
+    settings.prerequisite = trimmed(&settings.prerequisite)?;
+    if settings.prerequisite == before.map_or("", admission::prerequisite) {
+        return Ok(());
+    }
+    access.require_instructor()?;
+    let mut course = Course::read(store, &access.course.course_id)?;
+    let changed =
+        AssignmentRecord { slug: slug.into(), settings: Some(settings.clone()), ..AssignmentRecord::default() };
+    match course.assignments.iter_mut().find(|assignment| assignment.slug == slug) {
+        Some(assignment) => *assignment = changed,
+        None => course.assignments.push(changed),
+    }
+    let place = results::Place::Prerequisite(slug.into());
+    course.problems().iter().find(|problem| problem.place == place).map_or(Ok(()), refuse_problem)
+}
+
+/// Refuses to delete the assignment or group with the given id if a formula names it.
+pub(crate) fn check_deletion(store: &dyn Store, course_id: &str, id: &str) -> Result<()> {
+    if store.feature_level()? < levels::FORMULAS {
+        return Ok(());
+    }
+    let mut course = Course::read(store, course_id)?;
+    let old = course.problems();
+    course.groups.retain(|group| group.group_id != id);
+    course.assignments.retain(|assignment| assignment.assignment_id != id);
+    course.problems_since(&old).iter().try_for_each(refuse_lost_name)
+}
+
+/// Writes an audit entry for each column that changed, and one if the result table changed.
+pub(crate) fn audit_changes(
+    tx: &mut Tx<'_, '_>,
+    access: &CourseAccess,
+    before: &GradingPolicy,
+    after: &GradingPolicy,
+    reason: &str,
+) {
+    let course = &access.course;
+    let mut write = |action: &str, subject: String, describe: &dyn Fn(&GradingPolicy) -> String| {
+        let (before, after) = (describe(before), describe(after));
+        if before != after {
+            let (course_id, subject) = (&*course.course_id, &subject);
+            audit::write(
+                tx,
+                audit::Entry { course_id, action, subject, before: &before, after: &after, reason: &reason },
+            );
+        }
+    };
+    let added = after.columns.iter().filter(|column| before.columns.iter().all(|old| old.name != column.name));
+    for name in before.columns.iter().chain(added).map(|column| &column.name) {
+        write("policy.column", format!("{}/{name}", course.slug), &|policy| {
+            policy.columns.iter().find(|it| it.name == *name).map(|it| it.formula.clone()).unwrap_or_default()
+        });
+    }
+    write("policy.results", course.slug.clone(), &|policy| {
+        policy.results.iter().map(results::format_row).collect::<Vec<_>>().join("; ")
+    });
+}
+
+fn trimmed(formula: &str) -> Result<String> {
+    validate::body("formula", formula, MAX_FORMULA_BYTES)?;
+    Ok(formula.trim().into())
+}
+
+fn check_table(policy: &GradingPolicy) -> Result<()> {
+    let Err(error) = results::check_table(policy) else { return Ok(()) };
+    refuse(match error {
+        TableError::TooMany => because::too_many_formulas(&results::MAX_COLUMNS, &results::MAX_ROWS),
+        TableError::ColumnName(name) => because::bad_column_name(&name, &formula::MAX_NAME),
+        TableError::DuplicateColumn(name) => because::column_name_taken(&name),
+        TableError::Label(label) => because::bad_result_label(&label, &results::MAX_LABEL),
+        TableError::UnknownColumn(label) => because::label_names_no_column(&label),
+        TableError::NoScheme => because::letter_needs_scheme(&results::LETTER),
+        TableError::Unconditional(label) => because::result_without_condition(&label),
+        TableError::NoLastRow => because::no_last_result(),
+    })
+}
+
+/// Refuses a changed scheme that would have no effect, or whose boundaries look like points.
+fn check_scheme(before: &GradingPolicy, after: &GradingPolicy) -> Result<()> {
+    let Some(top) = after.levels.first() else { return Ok(()) };
+    let is_unused = !after.results.is_empty() && after.results.iter().all(|row| row.label != results::LETTER);
+    if is_unused && after.results == before.results {
+        return refuse(because::scheme_unused(&results::LETTER));
+    }
+    if results::is_out_of_reach(after, Percent(top.from)) && before.levels.first() != Some(top) {
+        return refuse(because::scheme_out_of_reach(&top.name, &points::format(top.from * (POINT / 100))));
+    }
+    Ok(())
+}
+
+fn refuse_problem(FormulaProblem { place, formula, error }: &FormulaProblem) -> Result<()> {
+    let (position, excerpt) = (error.position(formula), error.excerpt(formula));
+    Err(because::bad_formula(&place.to_string(), &position, &error.to_string(), &excerpt)
+        .with("position", position)
+        .into())
+}
+
+/// Refuses if an unchanged formula names something that the change removes.
+fn refuse_lost_name(problem: &FormulaProblem) -> Result<()> {
+    match &problem.error.kind {
+        ErrorKind::UnknownName { name, .. } => refuse(because::formula_uses(&problem.place.to_string(), name)),
+        _ => Ok(()),
+    }
+}
+
+/// A course's formulas, and everything that they can name.
+struct Course {
+    policy: GradingPolicy,
+    groups: Vec<AssignmentGroup>,
+    /// Includes the unpublished ones.
+    assignments: Vec<AssignmentRecord>,
+}
+
+impl Course {
+    fn read(store: &dyn Store, course_id: &str) -> Result<Self> {
+        let mut assignments = Vec::new();
+        paging::each(store, tables::Assignments, &key1(course_id), MAX_ASSIGNMENTS, |assignment| {
+            if !assignment.deleted {
+                assignments.push(assignment);
+            }
+            Ok(())
+        })?;
+        let policy = policy::read(store, course_id)?.policy.unwrap_or_default();
+        Ok(Self { policy, groups: group::list(store, course_id)?, assignments })
+    }
+
+    fn problems(&self) -> Vec<FormulaProblem> {
+        let infos: Vec<_> = self.assignments.iter().map(course_totals::assignment_info).collect();
+        let prerequisites = self.assignments.iter().map(|it| (&*it.slug, admission::prerequisite(it)));
+        let prerequisites: Vec<_> = prerequisites.filter(|(_, formula)| !formula.is_empty()).collect();
+        results::problems(&self.policy, &self.groups, &infos, &prerequisites)
+    }
+
+    /// Returns the problems that are not among `old`.
+    fn problems_since(&self, old: &[FormulaProblem]) -> Vec<FormulaProblem> {
+        let is_same = |a: &FormulaProblem, b: &FormulaProblem| {
+            (&a.place, &a.formula, discriminant(&a.error.kind)) == (&b.place, &b.formula, discriminant(&b.error.kind))
+        };
+        self.problems().into_iter().filter(|problem| !old.iter().any(|old| is_same(old, problem))).collect()
+    }
+}

@@ -1,0 +1,78 @@
+//! Tests of calculated columns, the result table and admission on the screen.
+
+use lectern_proto::{POINT, v1};
+
+use super::fake::Fake;
+use super::{keys, settle_altered, start_and_press};
+use crate::effects::{Change, Message};
+
+fn saved_policy(fake: &Fake) -> v1::GradingPolicy {
+    let [Change::UpdateGradingPolicy(request)] = &*fake.changes else { panic!("{:?}", fake.changes) };
+    request.policy.clone().unwrap()
+}
+
+#[test]
+fn form_marks_syntax_error() {
+    let (mut program, mut fake) = start_and_press("enter 6 = a x tab");
+    program.type_text("max(hw1 hw2)");
+    keys(&mut program, &mut fake, "ctrl-s");
+    program.assert_shows("max(hw1 >>hw2<<): expected a comma or )");
+    assert_eq!(fake.changes, []);
+}
+
+#[test]
+fn cap_template_keeps_policy() {
+    let (_, fake) = start_and_press("enter 6 = c x tab t o t a l tab 9 9 ctrl-s");
+    let policy = saved_policy(&fake);
+    assert_eq!((&*policy.columns[0].formula, policy.levels.len()), ("min(total, 99)", 3));
+}
+
+#[test]
+fn hurdle_template_writes_table() {
+    let (_, fake) = start_and_press("enter 6 = h h w 1 tab 4 0 ctrl-s");
+    let rows: Vec<String> = saved_policy(&fake).results.iter().map(lectern_grading::results::format_row).collect();
+    assert_eq!(rows, ["{letter}: percent(hw1) >= 40", "F"]);
+}
+
+#[test]
+fn gradebook_shows_calculated_columns() {
+    let (mut program, mut fake) = start_and_press("enter");
+    program.keys("6");
+    settle_altered(&mut program, &mut fake, |message| {
+        let Message::Gradebook(Ok(page)) = message else { return };
+        page.calculated_columns = vec!["exams".into()];
+        for (index, row) in page.rows.iter_mut().enumerate() {
+            row.calculated =
+                vec![v1::CalculatedValue { value: (index != 2).then_some(777 * POINT), problem: String::new() }];
+        }
+    });
+    for text in ["exams", "777", "error"] {
+        program.assert_shows(text);
+    }
+    keys(&mut program, &mut fake, "l l l o");
+    program.assert_shows("in hw1");
+}
+
+#[test]
+fn explanation_switches_to_student_view() {
+    let (mut program, mut fake) = start_and_press("enter 6 e");
+    program.assert_shows("met     percent(exam) is 55 (at least 40 needed)");
+    keys(&mut program, &mut fake, "v");
+    program.assert_shows("as the student sees it");
+    program.assert_shows("open    percent(exam) is 0");
+}
+
+#[test]
+fn admission_list_says_what_is_missing() {
+    let (mut program, mut fake) = start_and_press("enter A");
+    program.assert_shows("This assignment has no prerequisite.");
+    program.keys("ctrl-r");
+    settle_altered(&mut program, &mut fake, |message| {
+        if let Message::Assignments(Ok(assignments)) = message {
+            assignments.iter_mut().for_each(|it| it.settings.get_or_insert_default().prerequisite = "exam".into());
+        }
+    });
+    keys(&mut program, &mut fake, "A");
+    program.assert_shows(": 1 of 2");
+    program.assert_shows("not admitted: percent(exam) is 39");
+}
