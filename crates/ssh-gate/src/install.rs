@@ -41,6 +41,9 @@ pub async fn install(address: &ClusterAddress, connections: u16, as_json: bool) 
         return Err(error);
     }
     let (sshd_running, host_keys, name) = (sshd.reload()?, sshd.fingerprints()?, checked.gate.unwrap_or_default().name);
+    if let Some(warning) = sshd.penalty_warning()? {
+        output::note(&format!("warning: {warning}"));
+    }
     output::show(as_json, json!({ "gate": name, "host_keys": host_keys, "sshd_runs": sshd_running }), || {
         let next =
             if sshd_running { "Students can now run" } else { "sshd is not running. Once it runs, students can run" };

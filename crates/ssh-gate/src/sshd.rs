@@ -74,8 +74,24 @@ fn drop_in(program: &Path) -> String {
 /// This machine's sshd, identified by the path of its executable.
 pub struct Sshd(PathBuf);
 
-/// The settings that sshd would use, as lines of `sshd -T` output.
+/// The settings that sshd would use, as lines of `sshd -T` output with lowercase names.
 type EffectiveSettings = BTreeSet<String>;
+
+/// Parses the output of `sshd -T`. OpenSSH 10.4 and later print the names in mixed case.
+fn parse_settings(output: &str) -> EffectiveSettings {
+    let normalize = |line: &str| match line.split_once(' ') {
+        Some((name, value)) => format!("{} {value}", name.to_lowercase()),
+        None => line.to_lowercase(),
+    };
+    output.lines().map(normalize).collect()
+}
+
+/// Returns true if sshd blocks an address after failed connections, and exempts none. This is the default since OpenSSH
+/// 9.8.
+fn penalizes_addresses(settings: &EffectiveSettings) -> bool {
+    settings.iter().any(|line| line.starts_with("persourcepenalties ") && line != "persourcepenalties no")
+        && settings.contains("persourcepenaltyexemptlist none")
+}
 
 impl Sshd {
     /// Finds the sshd executable.
@@ -94,7 +110,7 @@ impl Sshd {
         if let Some(user) = user {
             command.args(["-C", &format!("user={user},host=localhost,addr=127.0.0.1")]);
         }
-        Ok(system::output_of(&mut command)?.lines().map(str::to_owned).collect())
+        Ok(parse_settings(&system::output_of(&mut command)?))
     }
 
     /// Returns the settings that the gate must not change: the global settings and the settings for the machine's
@@ -179,6 +195,16 @@ impl Sshd {
         Ok(effective.iter().filter_map(|line| line.strip_prefix(name)?.strip_prefix(' ')).map(str::to_owned).collect())
     }
 
+    /// Returns a warning if one student's mistakes can lock out a whole lab. `Match` blocks can't change that setting.
+    pub fn penalty_warning(&self) -> Result<Option<String>> {
+        Ok(penalizes_addresses(&self.effective_settings(Path::new(MAIN_CONFIG), None)?).then(|| {
+            format!(
+                "sshd's PerSourcePenalties is on. A few unknown keys lock out everybody behind one address, such as a \
+                 lab. List your networks as PerSourcePenaltyExemptList in {MAIN_CONFIG}, or set `PerSourcePenalties no`."
+            )
+        }))
+    }
+
     /// Makes sshd reload its configuration, without closing open connections. Returns false if sshd is not running.
     pub fn reload(&self) -> Result<bool> {
         self.require_valid()?;
@@ -211,5 +237,26 @@ impl Sshd {
             Some(format!("{kind} {}", line.split_whitespace().nth(1)?))
         };
         Ok(self.global_values("hostkey")?.iter().filter_map(describe).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn setting_names_ignore_case() {
+        let old = parse_settings("forcecommand enter\nacceptenv LANG\n");
+        assert_eq!(parse_settings("ForceCommand enter\nAcceptEnv LANG\n"), old);
+        assert!(old.contains("acceptenv LANG"));
+    }
+
+    #[test]
+    fn detects_penalties() {
+        let penalizes = |output: &str| penalizes_addresses(&parse_settings(output));
+        assert!(penalizes("PerSourcePenalties crash:90 authfail:5\nPerSourcePenaltyExemptList none"));
+        assert!(!penalizes("PerSourcePenalties crash:90 authfail:5\nPerSourcePenaltyExemptList 10.0.0.0/8"));
+        assert!(!penalizes("persourcepenalties no\npersourcepenaltyexemptlist none"));
+        assert!(!penalizes("port 22"));
     }
 }
