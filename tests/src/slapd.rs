@@ -40,7 +40,8 @@ pub struct Slapd {
 }
 
 impl Slapd {
-    /// Starts a server with the users in `PEOPLE`. The user `ines` is in the group `staff`. The server supports TLS if
+    /// Starts a server with the users in `PEOPLE`. The user `ines` is in the group `staff`, the password of `edna` has
+    /// expired, and `ou=abroad` is a referral. The server supports TLS if
     /// a certificate and key are given.
     pub fn start(certificate: Option<(&Path, &Path)>) -> Self {
         let folder = tempfile::tempdir().expect("there is room for a directory");
@@ -136,10 +137,14 @@ fn entries() -> String {
     let mut entries = format!(
         "dn: {BASE}\nobjectClass: dcObject\nobjectClass: organization\no: University\ndc: uni\n\n\
          dn: cn=policy,{BASE}\nobjectClass: device\nobjectClass: pwdPolicy\npwdAttribute: userPassword\n\
-         pwdLockout: TRUE\npwdMaxFailure: {LOCKED_AFTER}\n\n\
+         pwdLockout: TRUE\npwdMaxFailure: {LOCKED_AFTER}\npwdMaxAge: 86400\n\n\
          dn: cn=lectern,{BASE}\nobjectClass: organizationalRole\nobjectClass: simpleSecurityObject\n\
          userPassword: {SERVICE_PASSWORD}\n\n\
          dn: ou=people,{BASE}\nobjectClass: organizationalUnit\n\n\
+         dn: uid=edna,ou=people,{BASE}\nobjectClass: inetOrgPerson\ncn: Edna Eze\nsn: Eze\n\
+         userPassword: edna's password\npwdChangedTime: 20200101000000Z\n\n\
+         dn: ou=abroad,{BASE}\nobjectClass: referral\nobjectClass: extensibleObject\nou: abroad\n\
+         ref: ldap://abroad.invalid/ou=abroad,{BASE}\n\n\
          dn: cn=staff,{BASE}\nobjectClass: groupOfNames\nmember: {}\n\n",
         Slapd::dn("ines")
     );

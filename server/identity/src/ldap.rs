@@ -4,20 +4,27 @@
 //! username to a bind name, and [`Candidate::verify`] binds with the password. An empty password is rejected up front,
 //! because the directory would accept it as an anonymous bind.
 
+mod rejection;
+
 use std::fs;
 use std::sync::Arc;
 
 use ldap3::{Ldap, LdapConnAsync, LdapConnSettings, LdapError, LdapResult, Scope, SearchEntry, SearchOptions};
 use ldap3::{dn_escape, ldap_escape};
 use rustls::ClientConfig;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::settings::{LdapSettings, USERNAME_PLACEHOLDER};
-use crate::{Claims, ProviderError, trust};
+use crate::{Claims, GroupList, ProviderError, trust};
 
 /// LDAP result codes that mean the user was rejected. They stand for "no such entry", "no password to compare", "wrong
 /// password", "account locked" and "unwilling to perform".
 const REJECTION_CODES: [u32; 5] = [32, 48, 49, 19, 53];
+/// The result code of a referral to another server.
+const REFERRAL_CODE: u32 = 10;
+/// Active Directory's matching rule that follows nested groups (`LDAP_MATCHING_RULE_IN_CHAIN`). Other directories don't
+/// know it, so it matches nothing there (RFC 4511, 4.5.1.7).
+const IN_CHAIN_RULE: &str = "1.2.840.113556.1.4.1941";
 /// A filter that matches any entry, for reading an entry whose DN is known.
 const MATCH_ALL_FILTER: &str = "(objectClass=*)";
 
@@ -41,7 +48,7 @@ pub struct Candidate<'a> {
 impl Directory {
     /// Creates a client from validated settings. Fails if the CA certificates can't be loaded.
     pub fn new(settings: LdapSettings) -> Result<Self, ProviderError> {
-        let is_plain = settings.url.starts_with("ldap://") && !settings.start_tls;
+        let is_plain = settings.url.iter().all(|url| url.starts_with("ldap://")) && !settings.start_tls;
         let tls = if is_plain { None } else { Some(trust::client_config(settings.ca.as_deref())) };
         Ok(Self { tls: tls.transpose().map_err(ProviderError::Misconfigured)?, settings })
     }
@@ -49,6 +56,11 @@ impl Directory {
     /// Returns the directory's settings.
     pub fn settings(&self) -> &LdapSettings {
         &self.settings
+    }
+
+    /// Returns the servers' URLs, for messages.
+    pub fn address(&self) -> String {
+        self.settings.url.join(" or ")
     }
 
     /// Resolves a username to the name to bind with.
@@ -84,7 +96,7 @@ impl Directory {
     }
 
     fn unreachable(&self, problem: &dyn std::fmt::Display) -> ProviderError {
-        ProviderError::Unreachable { address: self.settings.url.clone(), problem: problem.to_string() }
+        ProviderError::Unreachable { address: self.address(), problem: problem.to_string() }
     }
 
     /// Classifies an LDAP error as a misconfiguration or an unreachable directory. `operation` describes the failed
@@ -93,7 +105,7 @@ impl Directory {
         match error {
             LdapError::LdapResult { result } => ProviderError::Misconfigured(format!(
                 "{} refuses {operation}: {}",
-                self.settings.url,
+                self.address(),
                 format_result(&result)
             )),
             LdapError::FilterParsing => {
@@ -103,13 +115,31 @@ impl Directory {
         }
     }
 
+    /// Connects to the first server that responds. Each server gets an equal share of the timeout.
     async fn connect(&self) -> Result<Ldap, ProviderError> {
+        let servers = u32::try_from(self.settings.url.len()).unwrap_or(u32::MAX).max(1);
+        let mut problems = Vec::new();
+        for url in &self.settings.url {
+            match timeout(self.settings.timeout() / servers, self.connect_to(url)).await {
+                Ok(Ok(ldap)) => {
+                    if !problems.is_empty() {
+                        tracing::warn!(url, problems = problems.join("; "), "using another directory server");
+                    }
+                    return Ok(ldap);
+                }
+                Ok(Err(error)) => problems.push(error.to_string()),
+                Err(_) => problems.push("no answer in time".into()),
+            }
+        }
+        Err(self.unreachable(&problems.join("; ")))
+    }
+
+    async fn connect_to(&self, url: &str) -> Result<Ldap, LdapError> {
         let mut connection = LdapConnSettings::new().set_starttls(self.settings.start_tls);
         if let Some(tls) = &self.tls {
             connection = connection.set_config(Arc::clone(tls));
         }
-        let connected = LdapConnAsync::with_settings(connection, &self.settings.url).await;
-        let (connection, ldap) = connected.map_err(|error| self.classify_error("a connection", error))?;
+        let (connection, ldap) = LdapConnAsync::with_settings(connection, url).await?;
         // The connection task ends when the last `Ldap` handle is dropped.
         tokio::spawn(async move {
             if let Err(problem) = connection.drive().await {
@@ -146,7 +176,9 @@ impl Directory {
         };
         let (base, scope) =
             if search_base.is_empty() { (dn, Scope::Base) } else { (search_base.as_str(), Scope::Subtree) };
-        let mut entries = self.search(ldap, base, scope, &filter, &self.attributes()).await?;
+        let entries = self.search(ldap, base, scope, &filter, &self.attributes()).await?;
+        let referred = || ProviderError::Misconfigured(format!("{base} is on another server; name that one as `url`"));
+        let mut entries = entries.ok_or_else(referred)?;
         let entry = entries.pop();
         match entry {
             Some(entry) if entries.is_empty() => Ok(entry),
@@ -158,6 +190,7 @@ impl Directory {
         }
     }
 
+    /// Returns up to two matching entries, or `None` if `base` is on another server.
     async fn search(
         &self,
         ldap: &mut Ldap,
@@ -165,19 +198,22 @@ impl Directory {
         scope: Scope,
         filter: &str,
         attributes: &[&str],
-    ) -> Result<Vec<SearchEntry>, ProviderError> {
+    ) -> Result<Option<Vec<SearchEntry>>, ProviderError> {
         /// The result codes for "no such object" and "size limit exceeded". Neither is an error here.
         const IGNORED_CODES: [u32; 2] = [32, 4];
         let found = ldap.with_search_options(SearchOptions::new().sizelimit(2));
         let found = found.search(base, scope, filter, attributes).await;
         let operation = || format!("the search for {filter} under {base}");
         let found = found.map_err(|error| self.classify_error(&operation(), error))?;
+        if found.1.rc == REFERRAL_CODE {
+            return Ok(None);
+        }
         if !IGNORED_CODES.contains(&found.1.rc) {
             found.1.success().map_err(|error| self.classify_error(&operation(), error))?;
         }
         // Don't follow referrals to other directories.
         let entries = found.0.into_iter().filter(|entry| !entry.is_ref() && !entry.is_intermediate());
-        Ok(entries.map(SearchEntry::construct).collect())
+        Ok(Some(entries.map(SearchEntry::construct).collect()))
     }
 
     /// Returns the attributes to request. Directories only return attributes like `entryUUID` if they are requested by
@@ -210,21 +246,28 @@ impl Directory {
             name: first(&names.name),
             email: first(&names.email),
             groups,
+            group_list: GroupList::Complete,
         })
     }
 
     /// Returns the `course_creators` groups that the user belongs to. Not all directories list groups in the user's
-    /// entry, so this also checks each group's member list.
+    /// entry, so this also checks each group's member list. The members of a group on another server can't be checked.
     async fn groups(&self, ldap: &mut Ldap, username: &str, entry: &SearchEntry) -> Result<Vec<String>, ProviderError> {
         let user_groups = values(entry, &self.settings.attributes.groups);
         let (dn, username) = (ldap_escape(&*entry.dn), ldap_escape(username));
-        let members = format!("(|(member={dn})(uniqueMember={dn})(memberUid={username}))");
+        let members =
+            format!("(|(member={dn})(uniqueMember={dn})(memberUid={username})(member:{IN_CHAIN_RULE}:={dn}))");
         let mut groups = Vec::new();
         for group in &self.settings.course_creators {
             let is_listed = user_groups.iter().any(|user_group| user_group.eq_ignore_ascii_case(group));
-            let is_dn = group.contains('=');
-            if is_listed || is_dn && !self.search(ldap, group, Scope::Base, &members, &["cn"]).await?.is_empty() {
+            if is_listed {
                 groups.push(group.clone());
+            } else if group.contains('=') {
+                match self.search(ldap, group, Scope::Base, &members, &["cn"]).await? {
+                    Some(found) if found.is_empty() => {}
+                    Some(_) => groups.push(group.clone()),
+                    None => tracing::warn!(group, "a group in course_creators is on another directory server"),
+                }
             }
         }
         Ok(groups)
@@ -250,13 +293,11 @@ impl Candidate<'_> {
                     None => (directory.connect().await?, None),
                 };
                 let operation = format!("{bind_name} with this password");
-                let bound = ldap.simple_bind(&bind_name, password).await;
+                let bound =
+                    ldap.with_controls(rejection::password_policy_request()).simple_bind(&bind_name, password).await;
                 let bound = bound.map_err(|error| directory.classify_error(&operation, error))?;
                 if REJECTION_CODES.contains(&bound.rc) {
-                    return Err(ProviderError::NotAccepted(format!(
-                        "the directory refuses {operation}: {}",
-                        format_result(&bound)
-                    )));
+                    return Err(rejection::to_error(&bound, &operation));
                 }
                 bound.success().map_err(|error| directory.classify_error(&operation, error))?;
                 let entry = match entry {

@@ -9,13 +9,16 @@
 //! | `settings` | the `[sign_in]` section of `server.toml` |
 //! | `ldap` | password sign-in with a directory, such as `OpenLDAP` or Active Directory |
 //! | `oidc` | browser sign-in with an OpenID Connect provider, such as Entra ID, Keycloak or Shibboleth |
+//! | `access_token` | OAuth access tokens for the node itself, which it needs to send mail |
 //! | `trust` | verification of the providers' TLS certificates |
 
+mod access_token;
 mod ldap;
 mod oidc;
 mod settings;
 mod trust;
 
+pub use access_token::{AccessTokenSettings, AccessTokenSource};
 pub use ldap::{Candidate, Directory};
 pub use oidc::{FinishError, FinishOutcome, OpenIdProvider, SealingKey, StartedSignIn};
 pub use settings::{Attributes, ClaimNames, LdapSettings, OidcSettings, SettingsError, SignInSettings, UnknownPeople};
@@ -55,6 +58,20 @@ pub struct Claims {
     pub email: String,
     /// The user's groups, limited to those that may create courses.
     pub groups: Vec<String>,
+    /// Whether the provider listed the user's groups.
+    pub group_list: GroupList,
+}
+
+/// Whether a provider listed a user's groups.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum GroupList {
+    /// The provider listed all groups.
+    #[default]
+    Complete,
+    /// The provider sent no groups claim. Some providers do that for users without groups.
+    Missing,
+    /// The user has too many groups for a token, so their groups are unknown.
+    TooLong,
 }
 
 /// The reason why a provider didn't authenticate a user.
@@ -63,6 +80,9 @@ pub enum ProviderError {
     /// The provider rejected the user. The message is for operators and isn't shown to the user.
     #[error("{0}")]
     NotAccepted(String),
+    /// The user must change their password at the provider first.
+    #[error("the password has expired: {0}")]
+    PasswordExpired(String),
     /// The provider didn't respond.
     #[error("{address} cannot be reached: {problem}")]
     Unreachable {

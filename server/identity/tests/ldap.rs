@@ -142,6 +142,55 @@ async fn certificate_must_come_from_configured_ca() {
     assert!(matches!(result, Err(ProviderError::Unreachable { .. })), "{result:?}");
 }
 
+#[tokio::test]
+async fn self_signed_certificate_can_be_configured() {
+    let temp = tempfile::tempdir().unwrap();
+    let [own, other] = ["own", "other"].map(|name| temp.path().join(name));
+    for folder in [&own, &other] {
+        Authority::create(folder, "university", ValidityPeriod::days(2)).unwrap();
+    }
+    let slapd = Slapd::start(Some((&own.join("ca.pem"), &own.join("ca.key"))));
+    let trusting = |folder: &std::path::Path| {
+        let (url, ca) = (slapd.url(), folder.join("ca.pem"));
+        let bind_dn = format!("uid={{username}},ou=people,{BASE}");
+        directory(&format!("url = '{url}'\nstart_tls = true\nca = '{}'\nbind_dn = '{bind_dn}'", ca.display()))
+    };
+    assert_eq!(verify(&trusting(&own), "zoe", "zoe's password").await.unwrap().username, "zoe");
+    let result = verify(&trusting(&other), "zoe", "zoe's password").await;
+    assert!(matches!(result, Err(ProviderError::Unreachable { .. })), "{result:?}");
+}
+
+#[tokio::test]
+async fn falls_back_to_second_server() {
+    let (mut first, second) = (Slapd::start(None), Slapd::start(None));
+    first.kill();
+    let urls = format!("['{}', '{}']", first.url(), second.url());
+    let directory = directory(&format!("url = {urls}\nbind_dn = 'uid={{username}},ou=people,{BASE}'"));
+    assert_eq!(verify(&directory, "zoe", "zoe's password").await.unwrap().username, "zoe");
+}
+
+#[tokio::test]
+async fn referred_group_does_not_block_sign_in() {
+    let slapd = Slapd::start(None);
+    let directory = directory(&format!(
+        "url = '{}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'\n\
+         course_creators = ['cn=guests,ou=abroad,{BASE}', 'cn=staff,{BASE}']",
+        slapd.url()
+    ));
+    assert_eq!(verify(&directory, "zoe", "zoe's password").await.unwrap().groups.len(), 0);
+    assert_eq!(verify(&directory, "ines", "ines's password").await.unwrap().groups.len(), 1);
+}
+
+/// Only the right password reveals that it has expired.
+#[tokio::test]
+async fn reports_expired_password() {
+    let slapd = Slapd::start(None);
+    let directory = directory_with_bind_template(&slapd.url());
+    let result = verify(&directory, "edna", "edna's password").await;
+    assert!(matches!(result, Err(ProviderError::PasswordExpired(_))), "{result:?}");
+    assert!(is_refused(&verify(&directory, "edna", "a guess").await));
+}
+
 /// The password-guessing tests rely on this behaviour of the test directory.
 #[tokio::test]
 async fn directory_locks_account_after_wrong_passwords() {

@@ -3,6 +3,7 @@
 
 use std::error::Error;
 use std::fs;
+use std::path::Path;
 
 use reqwest::{Client, RequestBuilder, StatusCode, header, redirect};
 use serde::Deserialize;
@@ -14,6 +15,7 @@ use crate::{OidcSettings, ProviderError, trust};
 
 /// The maximum size of a response. A token with hundreds of groups takes a few tens of KiB.
 const MAX_RESPONSE_BYTES: usize = 1 << 20;
+const MAX_REASON_CHARS: usize = 300;
 
 /// The provider's discovery document (OpenID Connect Discovery 1.0, 3).
 #[derive(Deserialize)]
@@ -30,45 +32,52 @@ pub(super) struct Metadata {
 
 /// An OAuth error response (RFC 6749, 5.2).
 #[derive(Deserialize)]
-pub(super) struct OauthError {
+pub(crate) struct OauthError {
     pub(super) error: String,
     #[serde(default)]
     error_description: String,
 }
 
 impl OauthError {
+    /// Returns the provider's description of the error, or else its code. The text is one short line, because it is
+    /// logged and shown to users. Entra ID appends several lines of trace ids.
+    pub(super) fn reason(&self) -> String {
+        let line = self.error_description.lines().next().unwrap_or_default().trim();
+        let text = if line.is_empty() { &self.error } else { line };
+        text.chars().filter(|c| !c.is_control()).take(MAX_REASON_CHARS).collect()
+    }
+
     /// Reports this error as a misconfiguration. Use it for errors that a user can't have caused.
-    pub(super) fn into_provider_error(self, address: &str) -> ProviderError {
-        ProviderError::Misconfigured(format!("{address} refuses Lectern: {} {}", self.error, self.error_description))
+    pub(crate) fn into_provider_error(self, address: &str) -> ProviderError {
+        ProviderError::Misconfigured(format!("{address} refuses Lectern: {} ({})", self.error, self.reason()))
     }
 }
 
 /// The HTTP client for one provider.
 #[derive(Clone, Debug)]
-pub(super) struct Endpoints {
+pub(crate) struct Endpoints {
     client: Client,
 }
 
 impl Endpoints {
-    pub(super) fn new(settings: &OidcSettings) -> Result<Self, ProviderError> {
-        let issuer = parse_secure_url(&settings.issuer)?;
+    /// Creates a client for the provider at `address`. It trusts `ca`, or else the system's CAs.
+    pub(crate) fn new(address: &str, ca: Option<&Path>) -> Result<Self, ProviderError> {
+        let url = parse_secure_url(address)?;
         let mut client = Client::builder().redirect(redirect::Policy::none()).user_agent("lectern-server");
-        if issuer.scheme() == "https" {
-            let tls = trust::client_config(settings.ca.as_deref()).map_err(ProviderError::Misconfigured)?;
+        if url.scheme() == "https" {
+            let tls = trust::client_config(ca).map_err(ProviderError::Misconfigured)?;
             client = client.use_preconfigured_tls(rustls::ClientConfig::clone(&tls));
         }
-        if is_loopback(&issuer) {
+        if is_loopback(&url) {
             client = client.no_proxy();
         }
-        client_secret(settings)?;
         Ok(Self { client: client.build().map_err(|error| ProviderError::Misconfigured(format_error_chain(&error)))? })
     }
 
     /// Fetches the provider's discovery document and checks its issuer.
-    pub(super) async fn discover(&self, issuer: &str) -> Result<Metadata, ProviderError> {
-        let address = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
-        let metadata: Metadata = self.get(&address, None).await?;
-        if metadata.issuer != issuer {
+    pub(super) async fn discover(&self, settings: &OidcSettings) -> Result<Metadata, ProviderError> {
+        let metadata: Metadata = self.get(&settings.discovery_url(), None).await?;
+        if metadata.issuer != settings.issuer {
             let actual_issuer = &metadata.issuer;
             return Err(ProviderError::Misconfigured(format!(
                 "the provider calls itself {actual_issuer}; write that as `issuer`"
@@ -98,25 +107,41 @@ impl Endpoints {
         address: &str,
         form: &[(&str, &str)],
     ) -> Result<Result<T, OauthError>, ProviderError> {
-        let secret = client_secret(settings)?;
-        let mut request = self.client.post(parse_secure_url(address)?);
-        let mut form = [form, &[("client_id", &*settings.client_id)]].concat();
+        let secret = settings.client_secret_file.as_deref().map(read_secret).transpose()?;
         let offers = |method: &str| metadata.token_endpoint_auth_methods_supported.iter().any(|it| it == method);
-        match &secret {
-            Some(secret) if offers("client_secret_post") && !offers("client_secret_basic") => {
-                form.push(("client_secret", secret));
-            }
-            Some(secret) => {
-                let encoded = |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
-                request = request.basic_auth(encoded(&settings.client_id), Some(encoded(secret)));
-            }
-            None => {}
+        // Google offers both methods, but its device endpoint needs `client_id` in the form.
+        let needs_form = settings.is_google() || (offers("client_secret_post") && !offers("client_secret_basic"));
+        let mut form = form.to_vec();
+        let mut request = self.client.post(parse_secure_url(address)?);
+        if let Some(secret) = secret.as_ref().filter(|_| !needs_form) {
+            // Leave `client_id` out of the form. Okta takes it for a second set of credentials.
+            let encoded = |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
+            request = request.basic_auth(encoded(&settings.client_id), Some(encoded(secret)));
+        } else {
+            form.push(("client_id", &settings.client_id));
+            form.extend(secret.as_deref().map(|secret| ("client_secret", secret)));
         }
-        let (status, body) = send(request.form(&form), address).await?;
-        match serde_json::from_slice(&body) {
-            Ok(error) => Ok(Err(error)),
-            Err(_) => parse(address, status, &body).map(Ok),
-        }
+        send_oauth(request.form(&form), address).await
+    }
+
+    /// Posts a form that already holds the credentials. The inner error is an OAuth error response.
+    pub(crate) async fn post_form<T: DeserializeOwned>(
+        &self,
+        address: &str,
+        form: &[(&str, &str)],
+    ) -> Result<Result<T, OauthError>, ProviderError> {
+        send_oauth(self.client.post(parse_secure_url(address)?).form(form), address).await
+    }
+}
+
+async fn send_oauth<T: DeserializeOwned>(
+    request: RequestBuilder,
+    address: &str,
+) -> Result<Result<T, OauthError>, ProviderError> {
+    let (status, body) = send(request, address).await?;
+    match serde_json::from_slice(&body) {
+        Ok(error) => Ok(Err(error)),
+        Err(_) => parse(address, status, &body).map(Ok),
     }
 }
 
@@ -128,15 +153,14 @@ pub(super) fn parse_secure_url(address: &str) -> Result<Url, ProviderError> {
     })
 }
 
-/// Reads the client secret from its file. This runs for every request, so changing the secret needs no restart.
-fn client_secret(settings: &OidcSettings) -> Result<Option<String>, ProviderError> {
-    let Some(path) = &settings.client_secret_file else { return Ok(None) };
+/// Reads a secret from its file. This runs for every request, so changing the secret needs no restart.
+pub(crate) fn read_secret(path: &Path) -> Result<String, ProviderError> {
     let unusable =
         |problem: &dyn std::fmt::Display| ProviderError::Misconfigured(format!("{}: {problem}", path.display()));
     let text = fs::read_to_string(path).map_err(|error| unusable(&error))?;
     match text.trim_start_matches('\u{feff}').trim() {
         "" => Err(unusable(&"it is empty")),
-        secret => Ok(Some(secret.to_owned())),
+        secret => Ok(secret.to_owned()),
     }
 }
 

@@ -6,6 +6,8 @@ use ring::signature::{self, RsaParameters, RsaPublicKeyComponents, UnparsedPubli
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
+use crate::settings::GOOGLE;
+
 /// The allowed clock skew between the provider and the cluster.
 const LEEWAY_SECONDS: f64 = 120.0;
 
@@ -69,7 +71,9 @@ pub(super) fn verify(token: &str, keys: &KeySet, expected: &Expected<'_>) -> Res
 
 fn check_claims(claims: &Map<String, Value>, expected: &Expected<'_>) -> Result<(), String> {
     let text = |name: &str| claims.get(name).and_then(Value::as_str);
-    if text("iss") != Some(expected.issuer) {
+    // Google documents both spellings of its issuer.
+    let is_google_alias = expected.issuer == GOOGLE && text("iss") == GOOGLE.strip_prefix("https://");
+    if text("iss") != Some(expected.issuer) && !is_google_alias {
         return Err(format!("its issuer is `{}`", text("iss").unwrap_or_default()));
     }
     let is_for_us = match claims.get("aud") {

@@ -5,7 +5,7 @@
 //! OAuth client, so Lectern's programs never see the provider's tokens.
 
 mod claims;
-mod endpoints;
+pub(crate) mod endpoints;
 mod id_token;
 mod pending;
 mod redirect;
@@ -76,6 +76,12 @@ pub enum FinishError {
     /// The user or the provider declined the sign-in, with the given message.
     #[error("the sign-in was declined: {0}")]
     Declined(String),
+    /// The provider refused the code, for the given reason. The code may have been used, or a policy may block the user.
+    #[error("the provider refused this sign-in ({0}); sign in again, or show this to your administrator")]
+    Refused(String),
+    /// The provider rejects Lectern's registration or secret, so polling again is useless.
+    #[error("{0}")]
+    ClientRejected(String),
     /// The provider failed or rejected the user.
     #[error(transparent)]
     Provider(#[from] ProviderError),
@@ -103,7 +109,8 @@ struct Tokens {
 impl OpenIdProvider {
     /// Creates a client from validated settings. Fails if the CA certificates or the client secret can't be read.
     pub fn new(settings: OidcSettings) -> Result<Self, ProviderError> {
-        Ok(Self { endpoints: Endpoints::new(&settings)?, settings })
+        settings.client_secret_file.as_deref().map(endpoints::read_secret).transpose()?;
+        Ok(Self { endpoints: Endpoints::new(&settings.issuer, settings.ca.as_deref())?, settings })
     }
 
     /// Returns the settings.
@@ -118,7 +125,7 @@ impl OpenIdProvider {
         key: &SealingKey,
         now_ms: i64,
     ) -> Result<StartedSignIn, ProviderError> {
-        let metadata = self.with_timeout(self.endpoints.discover(&self.settings.issuer)).await?;
+        let metadata = self.with_timeout(self.endpoints.discover(&self.settings)).await?;
         let (state, nonce, verifier) = (random_text::<16>(), random_text::<16>(), random_text::<32>());
         let redirect_uri = self.settings.redirect_uri_for(port);
         let mut url = endpoints::parse_secure_url(&metadata.authorization_endpoint)?;
@@ -129,9 +136,10 @@ impl OpenIdProvider {
             ("scope", &self.settings.scopes.join(" ")),
             ("state", &state),
             ("nonce", &nonce),
-            ("code_challenge", &URL_SAFE_NO_PAD.encode(digest(&SHA256, verifier.as_bytes()))),
+            ("code_challenge", &code_challenge(&verifier)),
             ("code_challenge_method", "S256"),
         ]);
+        url.query_pairs_mut().extend_pairs(self.settings.prompt().map(|prompt| ("prompt", prompt)));
         let grant = Grant::Code { redirect_uri: redirect_uri.clone(), state: state.clone(), nonce, verifier };
         Ok(StartedSignIn {
             url: url.into(),
@@ -144,21 +152,41 @@ impl OpenIdProvider {
     /// Starts a sign-in that the user confirms by typing a code on any device.
     pub async fn begin_with_device_code(&self, key: &SealingKey, now_ms: i64) -> Result<StartedSignIn, ProviderError> {
         let request = async {
-            let metadata = self.endpoints.discover(&self.settings.issuer).await?;
+            let metadata = self.endpoints.discover(&self.settings).await?;
             let missing =
                 || ProviderError::Misconfigured("the provider has no device codes; set device_code = false".into());
             let address = metadata.device_authorization_endpoint.as_deref().ok_or_else(missing)?;
-            let scope = self.settings.scopes.join(" ");
-            let response = self.endpoints.post((&self.settings, &metadata), address, &[("scope", &scope)]).await?;
-            response.map_err(|error| error.into_provider_error(address))
+            self.request_device_code(&metadata, address).await
         };
-        let device: DeviceAuthorization = self.with_timeout(request).await?;
+        let (device, verifier) = self.with_timeout(request).await?;
         Ok(StartedSignIn {
             url: endpoints::parse_secure_url(&device.verification_uri)?.into(),
             user_code: device.user_code,
             interval_seconds: device.interval.unwrap_or(DEFAULT_POLL_SECONDS).max(1),
-            ..self.seal(Grant::Device { device_code: device.device_code }, device.expires_in, key, now_ms)
+            ..self.seal(Grant::Device { device_code: device.device_code, verifier }, device.expires_in, key, now_ms)
         })
+    }
+
+    /// Requests a device code, and returns it with the PKCE verifier if one was used.
+    ///
+    /// RFC 8628 has no PKCE, so it is only used if the provider asks for it. Keycloak does if the client enforces PKCE.
+    async fn request_device_code(
+        &self,
+        metadata: &Metadata,
+        address: &str,
+    ) -> Result<(DeviceAuthorization, Option<String>), ProviderError> {
+        let scope = self.settings.scopes.join(" ");
+        let client = (&self.settings, metadata);
+        match self.endpoints.post(client, address, &[("scope", &scope)]).await? {
+            Ok(device) => return Ok((device, None)),
+            Err(error) if error.reason().contains("code_challenge") => {}
+            Err(error) => return Err(error.into_provider_error(address)),
+        }
+        let verifier = random_text::<32>();
+        let challenge = code_challenge(&verifier);
+        let form = [("scope", &*scope), ("code_challenge", &*challenge), ("code_challenge_method", "S256")];
+        let response = self.endpoints.post(client, address, &form).await?;
+        Ok((response.map_err(|error| error.into_provider_error(address))?, Some(verifier)))
     }
 
     fn seal(&self, grant: Grant, expires_in_seconds: u32, key: &SealingKey, now_ms: i64) -> StartedSignIn {
@@ -194,8 +222,10 @@ impl OpenIdProvider {
                 ];
                 (form, Some(&**nonce))
             }
-            Grant::Device { device_code } => {
-                (vec![("grant_type", DEVICE_GRANT), ("device_code", &**device_code)], None)
+            Grant::Device { device_code, verifier } => {
+                let mut form = vec![("grant_type", DEVICE_GRANT), ("device_code", &**device_code)];
+                form.extend(verifier.as_deref().map(|verifier| ("code_verifier", verifier)));
+                (form, None)
             }
         };
         let expected = Expected { issuer, client_id: &self.settings.client_id, nonce, now_ms };
@@ -203,7 +233,7 @@ impl OpenIdProvider {
     }
 
     async fn redeem(&self, form: &[(&str, &str)], expected: &Expected<'_>) -> Result<FinishOutcome, FinishError> {
-        let metadata = self.endpoints.discover(&self.settings.issuer).await?;
+        let metadata = self.endpoints.discover(&self.settings).await?;
         let address = &metadata.token_endpoint;
         let error = match self.endpoints.post((&self.settings, &metadata), address, form).await? {
             Ok(tokens) => {
@@ -214,9 +244,13 @@ impl OpenIdProvider {
         match &*error.error {
             "authorization_pending" => Ok(FinishOutcome::Waiting { slow_down: false }),
             "slow_down" => Ok(FinishOutcome::Waiting { slow_down: true }),
-            "invalid_grant" | "expired_token" => Err(FinishError::Expired),
+            "expired_token" | "code_expired" => Err(FinishError::Expired),
+            "invalid_grant" | "interaction_required" => Err(FinishError::Refused(error.reason())),
+            "invalid_client" | "unauthorized_client" | "unsupported_grant_type" | "invalid_scope" => {
+                Err(FinishError::ClientRejected(error.into_provider_error(address).to_string()))
+            }
             // Entra ID sends `authorization_declined` instead of `access_denied`.
-            "access_denied" | "authorization_declined" => Err(FinishError::Declined(error.error)),
+            "access_denied" | "authorization_declined" => Err(FinishError::Declined(error.reason())),
             _ => Err(error.into_provider_error(address).into()),
         }
     }
@@ -258,4 +292,9 @@ impl OpenIdProvider {
             Err(ProviderError::Unreachable { address: self.settings.issuer.clone(), problem }.into())
         })
     }
+}
+
+/// Returns the S256 challenge for a PKCE verifier (RFC 7636, 4.2).
+fn code_challenge(verifier: &str) -> String {
+    URL_SAFE_NO_PAD.encode(digest(&SHA256, verifier.as_bytes()))
 }

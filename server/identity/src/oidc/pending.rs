@@ -20,7 +20,7 @@ pub(super) enum Grant {
     /// The authorization code flow with PKCE (RFC 7636).
     Code { redirect_uri: String, state: String, nonce: String, verifier: String },
     /// The device authorization grant (RFC 8628).
-    Device { device_code: String },
+    Device { device_code: String, verifier: Option<String> },
 }
 
 /// The key that all nodes of a cluster use to encrypt pending sign-ins.
@@ -69,7 +69,10 @@ mod tests {
     #[test]
     fn foreign_or_modified_data_cannot_be_decrypted() {
         let key = SealingKey::new(&[7; 32]);
-        let pending = Pending { expires_at_ms: 5, grant: Grant::Device { device_code: "the device code".into() } };
+        let pending = Pending {
+            expires_at_ms: 5,
+            grant: Grant::Device { device_code: "the device code".into(), verifier: None },
+        };
         let sealed = key.seal(&pending, "https://a.example");
         assert!(!String::from_utf8_lossy(&sealed).contains("device"));
         assert_eq!(SealingKey::new(&[7; 32]).open(&sealed, "https://a.example").unwrap().expires_at_ms, 5);

@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::Deserialize;
 use url::Url;
 
-use super::{SettingsError, UnknownPeople, check_timeout, invalid_setting, is_loopback, timeout_seconds};
+use super::{SettingsError, UnknownPeople, check_timeout, invalid_setting, is_loopback, one_or_many, timeout_seconds};
 
 /// The placeholder in `bind_dn` and `filter` that is replaced with the typed username.
 pub(crate) const USERNAME_PLACEHOLDER: &str = "{username}";
@@ -15,8 +15,9 @@ pub(crate) const USERNAME_PLACEHOLDER: &str = "{username}";
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct LdapSettings {
-    /// `ldaps://HOST` or `ldap://HOST`, with an optional port.
-    pub url: String,
+    /// `ldaps://HOST` or `ldap://HOST`, with an optional port. Several servers are tried in order.
+    #[serde(deserialize_with = "one_or_many")]
+    pub url: Vec<String>,
     /// Whether to upgrade an `ldap://` connection to TLS before sending any credentials.
     #[serde(default)]
     pub start_tls: bool,
@@ -96,25 +97,10 @@ impl Default for Attributes {
 impl LdapSettings {
     /// Rejects settings that contradict each other or would send passwords unencrypted.
     pub fn check(&self) -> Result<(), SettingsError> {
-        let example = "such as ldaps://ldap.example.edu";
-        let url = Url::parse(&self.url).ok().filter(|url| url.host_str().is_some_and(|host| !host.is_empty()));
-        let url = url.ok_or_else(|| {
-            invalid_setting("sign_in.ldap.url", format!("`{}` is not an address {example}", self.url))
-        })?;
-        match url.scheme() {
-            "ldaps" if self.start_tls => {
-                return Err(invalid_setting("sign_in.ldap.start_tls", "ldaps:// has TLS from the start"));
-            }
-            "ldaps" => {}
-            "ldap" if self.start_tls || is_loopback(&url) => {}
-            "ldap" => {
-                let problem = "passwords would travel in the clear; write ldaps://, or add start_tls = true";
-                return Err(invalid_setting("sign_in.ldap.url", problem));
-            }
-            _ => {
-                return Err(invalid_setting("sign_in.ldap.url", format!("`{}` is not an address {example}", self.url)));
-            }
+        if self.url.is_empty() {
+            return Err(invalid_setting("sign_in.ldap.url", "it is empty; write one such as ldaps://ldap.example.edu"));
         }
+        self.url.iter().try_for_each(|address| self.check_url(address))?;
         self.check_search()?;
         if self.attributes.subject.is_empty() {
             return Err(invalid_setting(
@@ -126,6 +112,28 @@ impl LdapSettings {
         if self.wrong_passwords < 2 || self.wrong_password_minutes == 0 {
             let problem = "2 are the fewest, within at least a minute: people mistype their own password, too";
             return Err(invalid_setting("sign_in.ldap.wrong_passwords", problem));
+        }
+        Ok(())
+    }
+
+    fn check_url(&self, address: &str) -> Result<(), SettingsError> {
+        let example = "such as ldaps://ldap.example.edu";
+        let url = Url::parse(address).ok().filter(|url| url.host_str().is_some_and(|host| !host.is_empty()));
+        let url =
+            url.ok_or_else(|| invalid_setting("sign_in.ldap.url", format!("`{address}` is not an address {example}")))?;
+        match url.scheme() {
+            "ldaps" if self.start_tls => {
+                return Err(invalid_setting("sign_in.ldap.start_tls", "ldaps:// has TLS from the start"));
+            }
+            "ldaps" => {}
+            "ldap" if self.start_tls || is_loopback(&url) => {}
+            "ldap" => {
+                let problem = "passwords would travel in the clear; write ldaps://, or add start_tls = true";
+                return Err(invalid_setting("sign_in.ldap.url", problem));
+            }
+            _ => {
+                return Err(invalid_setting("sign_in.ldap.url", format!("`{address}` is not an address {example}")));
+            }
         }
         Ok(())
     }
@@ -191,6 +199,8 @@ mod tests {
             (format!("url = 'ldap://ldap.uni.example'\n{PATTERN}"), "ldap.url: passwords would travel in the clear"),
             (format!("url = 'https://ldap.uni.example'\n{PATTERN}"), "ldap.url"),
             (format!("url = 'ldap.uni.example'\n{PATTERN}"), "ldap.url"),
+            (format!("url = ['ldaps://a.example', 'ldap://b.example']\n{PATTERN}"), "in the clear"),
+            (format!("url = []\n{PATTERN}"), "ldap.url"),
             (format!("url = 'ldaps://'\n{PATTERN}"), "ldap.url"),
             (format!("{local}\nstart_tls = true\n{PATTERN}"), "ldap.start_tls"),
             (local.into(), "ldap.search_base"),

@@ -6,11 +6,12 @@ mod oidc;
 use std::net::IpAddr;
 use std::path::PathBuf;
 
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer};
 use url::Url;
 
 pub(crate) use ldap::USERNAME_PLACEHOLDER;
 pub use ldap::{Attributes, LdapSettings};
+pub(crate) use oidc::GOOGLE;
 pub use oidc::{ClaimNames, OidcSettings};
 
 /// The maximum configurable provider timeout. A node that forwards a call only waits 20 seconds for the response.
@@ -69,6 +70,22 @@ pub struct SettingsError {
 
 fn invalid_setting(key: &'static str, problem: impl Into<String>) -> SettingsError {
     SettingsError { key, problem: problem.into() }
+}
+
+/// Reads a setting that is either a string or a list of strings. Empty strings are dropped.
+fn one_or_many<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(untagged, expecting = "expected a string or a list of strings")]
+    enum Setting {
+        One(String),
+        Many(Vec<String>),
+    }
+    let mut values = match Setting::deserialize(deserializer)? {
+        Setting::One(value) => vec![value],
+        Setting::Many(values) => values,
+    };
+    values.retain(|value| !value.is_empty());
+    Ok(values)
 }
 
 fn timeout_seconds() -> u64 {

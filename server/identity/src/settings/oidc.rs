@@ -6,7 +6,10 @@ use std::time::Duration;
 use serde::Deserialize;
 use url::Url;
 
-use super::{SettingsError, UnknownPeople, check_timeout, invalid_setting, is_secure, timeout_seconds};
+use super::{SettingsError, UnknownPeople, check_timeout, invalid_setting, is_secure, one_or_many, timeout_seconds};
+
+/// Google's issuer identifier.
+pub(crate) const GOOGLE: &str = "https://accounts.google.com";
 
 /// The settings for an OpenID Connect provider. See `docs/sign-in.md` for details of each key.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
@@ -14,6 +17,8 @@ use super::{SettingsError, UnknownPeople, check_timeout, invalid_setting, is_sec
 pub struct OidcSettings {
     /// The provider's issuer identifier, exactly as it appears in the provider's tokens.
     pub issuer: String,
+    /// The address of the discovery document, if it is not the standard one below the issuer.
+    pub discovery_url: Option<String>,
     /// The provider's display name.
     pub name: String,
     /// A PEM file with the CA that signed the provider's certificate. Defaults to the system's CAs.
@@ -30,8 +35,11 @@ pub struct OidcSettings {
     pub scopes: Vec<String>,
     /// Whether to query the provider's userinfo endpoint for claims that the ID token lacks.
     pub userinfo: bool,
-    /// The domain to strip from usernames such as `zoe@example.edu`. If set, users from other domains are rejected.
-    pub username_domain: String,
+    /// The `prompt` parameter of the authorization request. If empty, none is sent.
+    pub prompt: Option<String>,
+    /// The domains to strip from usernames such as `zoe@example.edu`. If set, users from other domains are rejected.
+    #[serde(deserialize_with = "one_or_many")]
+    pub username_domain: Vec<String>,
     /// The claims to read the user's identity from.
     pub claims: ClaimNames,
     /// Groups whose members may create courses.
@@ -46,6 +54,7 @@ impl Default for OidcSettings {
     fn default() -> Self {
         Self {
             issuer: String::new(),
+            discovery_url: None,
             name: "your institution".into(),
             ca: None,
             client_id: String::new(),
@@ -54,7 +63,8 @@ impl Default for OidcSettings {
             device_code: false,
             scopes: ["openid", "profile", "email"].map(str::to_owned).into(),
             userinfo: true,
-            username_domain: String::new(),
+            prompt: None,
+            username_domain: Vec::new(),
             claims: ClaimNames::default(),
             course_creators: Vec::new(),
             unknown_people: UnknownPeople::default(),
@@ -63,10 +73,13 @@ impl Default for OidcSettings {
     }
 }
 
-/// The names of the claims that hold the user's identity. If a name is empty, that claim is skipped.
+/// The names of the claims that hold the user's identity. If a name is empty, that claim is skipped. A name such as
+/// `realm_access.roles` reaches into a nested object.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
 pub struct ClaimNames {
+    /// The claim with a permanent identifier that is never reassigned to another user.
+    pub subject: String,
     /// The claim with the user's id in the student information system (SIS).
     pub sis_id: String,
     /// The claim with the username.
@@ -81,9 +94,9 @@ pub struct ClaimNames {
 
 impl Default for ClaimNames {
     fn default() -> Self {
-        let [sis_id, username, name, email, groups] =
-            ["", "preferred_username", "name", "email", "groups"].map(str::to_owned);
-        Self { sis_id, username, name, email, groups }
+        let [subject, sis_id, username, name, email, groups] =
+            ["sub", "", "preferred_username", "name", "email", "groups"].map(str::to_owned);
+        Self { subject, sis_id, username, name, email, groups }
     }
 }
 
@@ -97,6 +110,14 @@ impl OidcSettings {
         }
         if let Some((issuer, _)) = self.issuer.split_once("/.well-known/") {
             return Err(invalid_setting("sign_in.oidc.issuer", format!("write only {issuer}")));
+        }
+        if let Some(address) = &self.discovery_url
+            && !Url::parse(address).is_ok_and(|url| is_secure(&url))
+        {
+            return Err(invalid_setting("sign_in.oidc.discovery_url", "it must begin with https://"));
+        }
+        if self.claims.subject.is_empty() {
+            return Err(invalid_setting("sign_in.oidc.claims.subject", "it is empty; accounts are linked to it"));
         }
         if self.client_id.is_empty() {
             return Err(invalid_setting(
@@ -120,7 +141,7 @@ impl OidcSettings {
                 "name the claim for sis_id or username: they find the account",
             ));
         }
-        if self.username_domain.contains('@') {
+        if self.username_domain.iter().any(|domain| domain.contains('@')) {
             return Err(invalid_setting("sign_in.oidc.username_domain", "write it without @, such as example.edu"));
         }
         check_timeout("sign_in.oidc.timeout_seconds", self.timeout_seconds)
@@ -132,6 +153,25 @@ impl OidcSettings {
         let rest = self.redirect_uri.get("http://".len()..).unwrap_or_default();
         let (host, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
         if host.contains(':') { self.redirect_uri.clone() } else { format!("http://{host}:{port}{path}") }
+    }
+
+    /// Returns true if the provider is Google, which needs special treatment in a few places.
+    pub fn is_google(&self) -> bool {
+        self.issuer == GOOGLE
+    }
+
+    /// Returns the `prompt` parameter (OpenID Connect Core 1.0, 3.1.2.1).
+    ///
+    /// By default the provider asks who is signing in. Otherwise a shared computer would sign in the previous user
+    /// again. Google doesn't support `login`.
+    pub(crate) fn prompt(&self) -> Option<&str> {
+        let default = if self.is_google() { "select_account" } else { "login" };
+        Some(self.prompt.as_deref().unwrap_or(default)).filter(|prompt| !prompt.is_empty())
+    }
+
+    pub(crate) fn discovery_url(&self) -> String {
+        let standard = || format!("{}/.well-known/openid-configuration", self.issuer.trim_end_matches('/'));
+        self.discovery_url.clone().unwrap_or_else(standard)
     }
 
     pub(crate) fn timeout(&self) -> Duration {
@@ -159,6 +199,14 @@ mod tests {
     }
 
     #[test]
+    fn prompt_depends_on_provider() {
+        let prompt = |text: &str| parse_and_check(text).unwrap().prompt().map(str::to_owned);
+        assert_eq!(prompt(MINIMAL_CONFIG).as_deref(), Some("login"));
+        assert_eq!(prompt(&format!("issuer = '{GOOGLE}'\nclient_id = 'x'")).as_deref(), Some("select_account"));
+        assert_eq!(prompt(&format!("{MINIMAL_CONFIG}prompt = ''")), None);
+    }
+
+    #[test]
     fn rejects_invalid_or_insecure_settings() {
         for (text, expected) in [
             ("client_id = 'lectern'".to_owned(), "oidc.issuer"),
@@ -168,6 +216,9 @@ mod tests {
             (format!("{MINIMAL_CONFIG}redirect_uri = 'https://lectern.uni.example/callback'"), "oidc.redirect_uri"),
             (format!("{MINIMAL_CONFIG}scopes = ['profile']"), "oidc.scopes"),
             (format!("{MINIMAL_CONFIG}username_domain = '@uni.example'"), "oidc.username_domain"),
+            (format!("{MINIMAL_CONFIG}username_domain = 5"), "a list of strings"),
+            (format!("{MINIMAL_CONFIG}discovery_url = 'http://uni.example'"), "oidc.discovery_url"),
+            (format!("{MINIMAL_CONFIG}claims.subject = ''"), "oidc.claims.subject"),
             (format!("{MINIMAL_CONFIG}timeout_seconds = 60"), "oidc.timeout_seconds"),
             (format!("{MINIMAL_CONFIG}[claims]\nusername = ''"), "oidc.claims"),
             (format!("{MINIMAL_CONFIG}client_secret = 'in the open'"), "client_secret_file"),

@@ -1,0 +1,90 @@
+//! Tests the parts of Active Directory that `slapd` lacks, against a mock that answers as Microsoft documents it.
+
+use std::io::{self, Read as _, Write as _};
+use std::net::{TcpListener, TcpStream};
+use std::thread;
+
+use lectern_identity::{Claims, Directory, ProviderError};
+
+const FACULTY: &str = "CN=Faculty,DC=uni";
+
+/// Encodes a BER element whose content is shorter than 256 bytes.
+fn element(tag: u8, content: &[u8]) -> Vec<u8> {
+    [&[tag, 0x81, u8::try_from(content.len()).unwrap()], content].concat()
+}
+
+fn text(value: &str) -> Vec<u8> {
+    element(0x04, value.as_bytes())
+}
+
+fn result(tag: u8, code: u8, message: &str) -> Vec<u8> {
+    element(tag, &[vec![0x0a, 1, code], text(""), text(message)].concat())
+}
+
+fn entry(dn: &str, attributes: &[(&str, &str)]) -> Vec<u8> {
+    let attribute = |(name, value): &(&str, &str)| element(0x30, &[text(name), element(0x31, &text(value))].concat());
+    element(0x64, &[text(dn), element(0x30, &attributes.iter().flat_map(attribute).collect::<Vec<_>>())].concat())
+}
+
+fn read_message(stream: &mut TcpStream) -> io::Result<Vec<u8>> {
+    let mut header = [0; 2];
+    stream.read_exact(&mut header)?;
+    let mut length = usize::from(header[1]);
+    if length >= 0x80 {
+        let mut bytes = vec![0; length - 0x80];
+        stream.read_exact(&mut bytes)?;
+        length = bytes.iter().fold(0, |length, byte| length * 256 + usize::from(*byte));
+    }
+    let mut message = vec![0; length];
+    stream.read_exact(&mut message)?;
+    Ok(message)
+}
+
+/// Answers one connection. Ines is only an indirect member of the faculty. A password such as `data 532` makes the bind
+/// fail with that code.
+fn serve(mut stream: TcpStream) -> io::Result<()> {
+    loop {
+        let message = read_message(&mut stream)?;
+        let (id, request) = message.split_at(3);
+        let content = String::from_utf8_lossy(request);
+        let done = result(0x65, 0, "");
+        let responses = match (request[0], content.find("data ")) {
+            (0x60, Some(at)) => {
+                let code = &content[at..at + 8];
+                vec![result(0x61, 49, &format!("80090308: LdapErr: AcceptSecurityContext error, {code}, v4563"))]
+            }
+            (0x60, None) => vec![result(0x61, 0, "")],
+            _ if !content.contains(FACULTY) => vec![entry("CN=Ines,DC=uni", &[("objectGUID", "guid")]), done],
+            _ if content.contains("1.2.840.113556.1.4.1941") => vec![entry(FACULTY, &[]), done],
+            _ => vec![done],
+        };
+        for response in responses {
+            stream.write_all(&element(0x30, &[id, &response].concat()))?;
+        }
+    }
+}
+
+async fn sign_in(password: &str) -> Result<Claims, ProviderError> {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let settings = format!(
+        "url = 'ldap://{}'\nbind_dn = '{{username}}@uni.example'\nsearch_base = 'DC=uni'\n\
+         filter = '(sAMAccountName={{username}})'\nattributes.subject = 'objectGUID'\ncourse_creators = ['{FACULTY}']",
+        listener.local_addr().unwrap()
+    );
+    thread::spawn(move || serve(listener.accept()?.0));
+    Directory::new(toml::from_str(&settings).unwrap())?.find("ines").await?.verify(password).await
+}
+
+#[tokio::test]
+async fn follows_nested_groups() {
+    assert_eq!(sign_in("right").await.unwrap().groups, [FACULTY]);
+}
+
+#[tokio::test]
+async fn explains_rejected_bind() {
+    for password in ["data 532", "data 773"] {
+        assert!(matches!(sign_in(password).await, Err(ProviderError::PasswordExpired(_))), "{password}");
+    }
+    assert!(matches!(sign_in("data 52e").await, Err(ProviderError::NotAccepted(_))));
+    assert!(sign_in("data 533").await.unwrap_err().to_string().contains("account disabled"));
+}
