@@ -332,8 +332,8 @@ impl Config {
     /// Resolves relative paths against the configuration file's folder, so that the folder can be moved or copied.
     fn resolve_paths(&mut self, folder: &Path) -> Result<(), ConfigError> {
         resolve_path("data_dir", &mut self.data_dir, folder, |path| path.join("log").is_dir())?;
-        if let Some(path) = self.mail.as_mut().and_then(|mail| mail.password_file.as_mut()) {
-            resolve_path("mail.password_file", path, folder, Path::is_file)?;
+        for (key, path) in self.mail.iter_mut().flat_map(MailSettings::files) {
+            resolve_path(key, path, folder, Path::is_file)?;
         }
         self.sign_in.files().try_for_each(|(key, path)| resolve_path(key, path, folder, Path::is_file))?;
         let Some(TlsFiles { cert, key, ca, ca_dir }) = &mut self.tls else { return Ok(()) };

@@ -29,6 +29,8 @@ impl Email {
 struct Shared {
     emails: Mutex<Vec<Email>>,
     refused: Mutex<Vec<String>>,
+    rejects_sender: AtomicBool,
+    logins: Mutex<Vec<String>>,
     is_silent: AtomicBool,
     is_stopped: AtomicBool,
     connections: Mutex<Vec<TcpStream>>,
@@ -88,6 +90,16 @@ impl MailServer {
         locked(&self.shared.refused).push(address.to_owned());
     }
 
+    /// Makes the server reject the sender, or accept it again. Like Postfix, it only says so in reply to `RCPT TO`.
+    pub fn set_rejects_sender(&self, rejects: bool) {
+        self.shared.rejects_sender.store(rejects, Ordering::SeqCst);
+    }
+
+    /// Returns the `AUTH` commands received so far.
+    pub fn logins(&self) -> Vec<String> {
+        locked(&self.shared.logins).clone()
+    }
+
     /// Turns silent mode on or off. In silent mode, the server records emails but doesn't acknowledge them.
     pub fn set_silent(&self, is_silent: bool) {
         self.shared.is_silent.store(is_silent, Ordering::SeqCst);
@@ -123,7 +135,14 @@ fn serve(mut stream: TcpStream, shared: &Shared) -> std::io::Result<()> {
     stream.write_all(b"220 test\r\n")?;
     while let Some(line) = lines.next().transpose()? {
         let command = line.to_ascii_uppercase();
-        let reply = if command.starts_with("RCPT TO:") {
+        let reply = if command.starts_with("EHLO") {
+            "250-test\r\n250 AUTH XOAUTH2"
+        } else if command.starts_with("AUTH") {
+            locked(&shared.logins).push(line);
+            "235 2.7.0 welcome"
+        } else if command.starts_with("RCPT TO:") && shared.rejects_sender.load(Ordering::SeqCst) {
+            "550 5.1.0 <lectern@example.org>: Sender address rejected: User unknown in local recipient table"
+        } else if command.starts_with("RCPT TO:") {
             line[8..].trim().trim_matches(['<', '>']).clone_into(&mut to);
             if locked(&shared.refused).contains(&to) { "550 5.1.1 no such user" } else { "250 ok" }
         } else if command == "DATA" {

@@ -1,8 +1,14 @@
 //! Tests email delivery when the mail server refuses an address, stops responding or is down. Also tests a leader that
 //! dies after sending an email.
 
+use std::fs;
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::net::TcpListener;
+use std::process::Command;
+
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::mail_server::{Email, MailServer};
+use lectern_tests::program::bin;
 use lectern_tests::{Class, Cluster, wait};
 
 /// Starts a class whose cluster sends email through `server`, and gives Ada an email address.
@@ -23,6 +29,15 @@ fn await_emails(server: &MailServer, count: usize) -> Vec<Email> {
         let emails = server.emails();
         if emails.len() >= count { Ok(emails) } else { Err(format!("there are {emails:?}")) }
     })
+}
+
+/// Waits until a node's status says that mail waits for the given reason.
+fn await_notice(class: &Class, reason: &str) {
+    wait::until("the status to say that mail waits", TIMEOUT, || {
+        let status = class.cluster.status();
+        let mut notices = status["nodes"].as_array()?.iter().filter_map(|node| node["notice"].as_str());
+        notices.any(|notice| notice.contains("mail waits") && notice.contains(reason)).then_some(())
+    });
 }
 
 /// Also checks that emails contain no scores or answers, that refused addresses are listed, and that students can opt
@@ -52,17 +67,20 @@ fn email_is_queued_while_mail_server_is_down() {
         listed["addresses"][0]["address"].as_str().map(str::to_owned)
     });
     assert_eq!(refused, "bob@example.org");
+    assert_eq!(class.admin.run(&["account", "reset-mail", "bob"]).json()["reset"], 1);
+
+    // A fault of the sender delays the email, and doesn't count against Ada's address.
+    server.set_rejects_sender(true);
+    class.instructor.run(&["announcement", "post", "cs101", "--title", "Exam moved", "--body", "To Monday."]).ok();
+    await_notice(&class, "Sender address rejected");
+    server.set_rejects_sender(false);
+    assert_eq!(await_emails(&server, 2)[1].header("Subject"), "cs101: Exam moved");
 
     let address = server.address();
     drop(server);
     class.student.run(&["thread", "ask", "cs101", "--title", "Why?", "--body", "I do not see it."]).ok();
     class.instructor.run(&["thread", "answer", "cs101/1", "--body", "See page 12."]).ok();
-    wait::until("the status to say that mail waits", TIMEOUT, || {
-        let status = class.cluster.status();
-        let waits =
-            |node: &serde_json::Value| node["notice"].as_str().is_some_and(|notice| notice.contains("mail waits"));
-        status["nodes"].as_array()?.iter().any(waits).then_some(())
-    });
+    await_notice(&class, "Connection");
     let server = MailServer::start_at(address);
     let emails = await_emails(&server, 1);
     assert_eq!(emails[0].header("Subject"), "cs101: your question was answered");
@@ -100,4 +118,32 @@ fn new_leader_resends_email_with_same_id() {
     let emails = await_emails(&server, 3);
     assert_eq!(emails[2].header("Subject"), "cs101: your question was answered", "the first came twice and no more");
     class.cluster.assert_none_stopped();
+}
+
+#[test]
+fn signs_in_with_xoauth2() {
+    let (server, folder) = (MailServer::start(), tempfile::tempdir().unwrap());
+    let provider = TcpListener::bind("127.0.0.1:0").unwrap();
+    let config = format!(
+        "data_dir = 'data'\nclient_listen = '127.0.0.1:7600'\npeer_listen = '127.0.0.1:7601'\n{}user = 'lms'\n\
+         [mail.oauth]\ntoken_url = 'http://{}/token'\nclient_id = 'lectern'\nclient_secret_file = 'secret'\n",
+        server.config(),
+        provider.local_addr().unwrap()
+    );
+    fs::write(folder.path().join("server.toml"), config).unwrap();
+    fs::write(folder.path().join("secret"), "s3cret").unwrap();
+    std::thread::spawn(move || {
+        let (stream, _) = provider.accept().unwrap();
+        let mut lines = BufReader::new(&stream).lines();
+        lines.next();
+        let body = r#"{"access_token": "t0ken"}"#;
+        write!(&stream, "HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{body}", body.len()).unwrap();
+        lines.map_while(Result::ok).for_each(drop);
+    });
+    let mut check = Command::new(bin("lectern-server"));
+    let output = check.args(["mail", "check", "ada@example.org"]).current_dir(folder.path()).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    // The Base64 of "user=lms", "auth=Bearer t0ken" and the separators.
+    assert_eq!(server.logins(), ["AUTH XOAUTH2 dXNlcj1sbXMBYXV0aD1CZWFyZXIgdDBrZW4BAQ=="]);
+    assert_eq!(server.emails().len(), 1);
 }

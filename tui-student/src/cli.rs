@@ -122,50 +122,12 @@ pub enum Command {
     Announcement(threads::AnnouncementCommand),
     /// Choose which kinds of mail you get.
     #[command(subcommand)]
-    Mail(MailCommand),
+    Mail(lectern_cli::mail::MailCommand),
     /// Your public keys for ssh.
     #[command(subcommand)]
     Key(ssh::KeyCommand),
     /// Print changes as they happen, until interrupted.
     Watch(WatchArgs),
-}
-
-/// Subcommands for mail settings.
-#[derive(Subcommand, Debug)]
-pub enum MailCommand {
-    /// Show which kinds of mail you get, and your address.
-    Show,
-    /// Turn mail on.
-    On {
-        /// The kind of mail; by default all kinds.
-        kind: Option<MailKindArg>,
-    },
-    /// Turn mail off.
-    Off {
-        /// The kind of mail; by default all kinds.
-        kind: Option<MailKindArg>,
-    },
-}
-
-/// A kind of mail.
-#[derive(clap::ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MailKindArg {
-    /// Your question was answered.
-    Answer,
-    /// A grade is available.
-    Grade,
-    /// Something is due within a day, and you have submitted nothing.
-    Due,
-}
-
-impl From<MailKindArg> for lectern_proto::v1::MailKind {
-    fn from(kind: MailKindArg) -> Self {
-        match kind {
-            MailKindArg::Answer => Self::Answer,
-            MailKindArg::Grade => Self::Grade,
-            MailKindArg::Due => Self::Due,
-        }
-    }
 }
 
 /// Subcommands for courses.

@@ -50,6 +50,7 @@ pub mod input;
 pub mod json;
 pub mod lateness;
 pub mod local_drafts;
+pub mod mail;
 pub mod material;
 pub mod mirror_dir;
 pub mod notification;

@@ -93,8 +93,10 @@ Paths are relative to its folder.
   [sign_in.ldap]       your institution's directory, so that people sign in with
                        its passwords; the same on all nodes. `lectern-server
                        sign-in check` tests it; docs/sign-in.md has examples
-    url                ldaps://HOST, or ldap://HOST with start_tls = true
-    ca                 PEM file with the CA of its certificate [the system's]
+    url                ldaps://HOST, or ldap://HOST with start_tls = true; or a
+                       list of them, which are tried in order
+    ca                 PEM file with the CA of its certificate, or with its
+                       self-signed certificate [the system's CAs]
     bind_dn            the DN that people bind with; contains {username}
     service_dn         or an account that searches for people; its password is
                        in the file service_password_file
@@ -115,6 +117,7 @@ Paths are relative to its folder.
                        sign in with a browser; the same on all nodes.
                        `lectern-server sign-in check --browser` tests it
     issuer             its address, such as https://login.example.edu
+    discovery_url      its discovery document [below the issuer]
     name               its name for people [your institution]
     client_id          Lectern's id at the provider
     client_secret_file the file with Lectern's secret [none: a public client]
@@ -123,11 +126,14 @@ Paths are relative to its folder.
     device_code        also offer a code to type on another device [false]
     scopes             [openid, profile, email]
     userinfo           ask for claims that the ID token lacks [true]
-    username_domain    remove @DOMAIN from usernames, and refuse others [none]
+    prompt             OpenID's prompt parameter; empty sends none [login; with
+                       Google select_account]
+    username_domain    remove @DOMAIN from usernames, and refuse others; can be
+                       a list [none]
     [sign_in.oidc.claims]
-                       the provider's names for sis_id [none], username
-                       [preferred_username], name [name], email [email] and
-                       groups [groups]
+                       the provider's names for subject [sub], sis_id [none],
+                       username [preferred_username], name [name], email [email]
+                       and groups [groups]; a.b is a nested claim
     ca, course_creators, unknown_people and timeout_seconds are as above
   [log]
     format             human or json [human]
@@ -163,8 +169,14 @@ Paths are relative to its folder.
     port               its port [587; with tls 465, with none 25]
     security           starttls, tls, or none for a server on this machine
                        [starttls]
+    ca                 PEM file with the CA of its certificate [the system's]
     user               the user name for it [none]
     password_file      the file with that user's password
+    [mail.oauth]       or sign in with XOAUTH2: token_url, client_id,
+                       client_secret_file, and either scope (Microsoft 365) or
+                       refresh_token_file (Gmail)
+    unsubscribe        an address for the List-Unsubscribe header; somebody
+                       must read its mail [none]
     sender             such as \"Lectern <lectern@example.org>\"
     signature          lines below each mail, without links [none]
     delay_seconds      how long a mistake can be corrected before anybody is

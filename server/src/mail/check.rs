@@ -5,7 +5,8 @@ use std::path::PathBuf;
 use clap::Subcommand;
 
 use super::compose;
-use super::smtp::{DeliveryError, SmtpClient};
+use super::rejection::DeliveryError;
+use super::smtp::SmtpClient;
 use crate::config::Config;
 use crate::subcommand::{CliError, print_line};
 
@@ -15,7 +16,7 @@ pub(crate) const HELP: &str = "Look after mail.
 
 sends a test mail as this node would, and says what the mail server answered.
 The node need not run. `lectern-instructor account refused` lists the addresses
-that the mail server refused for good, and `lectern-monitor status` counts them.";
+that the mail server refused for good, and `account reset-mail` tries them again.";
 
 /// The `mail` subcommands.
 #[derive(Debug, Subcommand)]

@@ -3,8 +3,7 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use lectern_lms::mail::Email;
-use lectern_proto::v1::MailKind;
+use lectern_lms::mail::{Email, Request, Topic};
 use lettre::Message;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue};
 use lettre::message::{Mailbox, MessageBuilder};
@@ -17,9 +16,16 @@ const MAX_LINE_CHARS: usize = 100;
 /// Builds a notification email. Fails if the account's address is invalid.
 pub(super) fn message(email: &Email, settings: &MailSettings) -> Result<Message, String> {
     let (subject, text) = subject_and_body(email);
-    let kind_arg = kind(email.kind);
-    let text = format!("{text}\n\nTo turn such mail off, type:\n\n  lectern-student mail off {kind_arg}\n");
-    message_builder(&email.user.email, &email.user.name, settings)?
+    let kind = email.topic.kind().as_str_name().trim_start_matches("MAIL_KIND_").to_lowercase();
+    let is_for_staff = matches!(email.topic, Topic::Question | Topic::Requested(_));
+    let program = if is_for_staff { "lectern-instructor" } else { "lectern-student" };
+    let text = format!("{text}\n\nTo turn such mail off, type:\n\n  {program} mail off {kind}\n");
+    let mut builder = message_builder(&email.user.email, &email.user.name, settings)?;
+    if let Some(address) = &settings.unsubscribe {
+        let link = format!("<mailto:{address}?subject=unsubscribe>");
+        builder = builder.raw_header(HeaderValue::new(HeaderName::new_from_ascii_str("List-Unsubscribe"), link));
+    }
+    builder
         .subject(subject)
         .message_id(Some(message_id(email, settings)))
         .body(with_signature(text, settings))
@@ -57,46 +63,84 @@ fn with_signature(text: String, settings: &MailSettings) -> String {
 fn subject_and_body(email: &Email) -> (String, String) {
     let (slug, course, title) = (&email.course.slug, sanitize_line(&email.course.title), sanitize_line(&email.title));
     let place = format!("{slug}/{}", email.slug_or_number);
-    match email.kind {
-        MailKind::Answer => (
-            format!("{slug}: your question was answered"),
-            format!(
-                "Your question “{title}” in {course} was answered. To read the answer, type:\n\n  lectern-student thread show {place}"
-            ),
+    let (subject, text, command) = match email.topic {
+        Topic::Answer => (
+            "your question was answered".into(),
+            format!("Your question “{title}” in {course} was answered."),
+            Some(format!("lectern-student thread show {place}")),
         ),
-        MailKind::Due => {
-            let due = format_time(email);
+        Topic::Grade => (
+            "a grade is available".into(),
+            format!("Your grade for “{title}” in {course} is available."),
+            Some(format!("lectern-student grade show {place}")),
+        ),
+        Topic::ChangedGrade => (
+            "a grade has changed".into(),
+            format!("Your grade or feedback for “{title}” in {course} has changed."),
+            Some(format!("lectern-student grade show {place}")),
+        ),
+        Topic::Due => {
+            let due = format_time(email, email.at_ms);
+            let text = format!("“{title}” in {course} is due {due}. You have not submitted anything yet.");
+            (format!("“{title}” is due {due}"), text, None)
+        }
+        Topic::Announcement => (
+            title.clone(),
+            format!("{course} has a new announcement: “{title}”."),
+            Some(format!("lectern-student announcement list {slug}")),
+        ),
+        Topic::Dates { due_at_ms } => {
+            let due =
+                due_at_ms.map_or("It has no due date".into(), |at| format!("It is due {}", format_time(email, at)));
             (
-                format!("{slug}: “{title}” is due {due}"),
-                format!("“{title}” in {course} is due {due}. You have not submitted anything yet."),
+                format!("new dates for “{title}”"),
+                format!("Your dates for “{title}” in {course} have changed. {due}."),
+                Some(format!("lectern-student assignment show {place}")),
             )
         }
-        MailKind::Grade | MailKind::Unspecified => (
-            format!("{slug}: a grade is available"),
-            format!(
-                "Your grade for “{title}” in {course} is available. To read it, type:\n\n  lectern-student grade show {place}"
-            ),
+        Topic::Decided(request) => (
+            format!("your {} was decided", request_name(request)),
+            format!("Your {} for “{title}” in {course} was decided.", request_name(request)),
+            Some(format!("lectern-student {}", request_command(request, slug, &place))),
         ),
+        Topic::Question => (
+            format!("question {} is waiting", email.slug_or_number),
+            format!("A student's question in {course} is waiting for an answer."),
+            Some(format!("lectern-instructor thread show {place}")),
+        ),
+        Topic::Requested(request) => (
+            format!("a {} is waiting", request_name(request)),
+            format!("A student's {} in {course} is waiting for a decision.", request_name(request)),
+            Some(format!("lectern-instructor {}", request_command(request, slug, &place))),
+        ),
+    };
+    let advice = command.map(|command| format!(" To see it, type:\n\n  {command}")).unwrap_or_default();
+    (format!("{slug}: {subject}"), text + &advice)
+}
+
+fn request_name(request: Request) -> &'static str {
+    match request {
+        Request::Regrade => "regrade request",
+        Request::LateWork => "late-work request",
     }
 }
 
-/// Returns the name that `lectern-student mail off` uses for this kind of email.
-fn kind(kind: MailKind) -> &'static str {
-    match kind {
-        MailKind::Answer => "answer",
-        MailKind::Due => "due",
-        MailKind::Grade | MailKind::Unspecified => "grade",
+/// Returns the subcommand that shows a request, in both programs.
+fn request_command(request: Request, course: &str, place: &str) -> String {
+    match request {
+        Request::Regrade => format!("thread show {place}"),
+        Request::LateWork => format!("late-work list {course}"),
     }
 }
 
-/// Formats the email's time, such as `Fri 25 Dec 2026, 23:59 (Europe/Berlin)`. Uses the recipient's time zone, falling
+/// Formats a time, such as `Fri 25 Dec 2026, 23:59 (Europe/Berlin)`. Uses the recipient's time zone, falling
 /// back to the course's time zone and then to UTC.
-fn format_time(email: &Email) -> String {
+fn format_time(email: &Email, at_ms: i64) -> String {
     let names = [&email.user.time_zone, &email.course.time_zone];
     let zone = names.into_iter().filter(|name| !name.is_empty()).find_map(|name| TimeZone::get(name).ok());
     let zone = zone.unwrap_or(TimeZone::UTC);
     let name = zone.iana_name().unwrap_or("UTC").to_owned();
-    match Timestamp::from_millisecond(email.at_ms) {
+    match Timestamp::from_millisecond(at_ms) {
         Ok(time) => format!("{} ({name})", time.to_zoned_datetime(zone).strftime("%a %-d %b %Y, %H:%M")),
         Err(_) => "soon".into(),
     }
@@ -132,7 +176,7 @@ mod tests {
     use super::super::settings::tests::local;
     use super::*;
 
-    fn sample_email(kind: MailKind) -> Email {
+    fn sample_email(topic: Topic) -> Email {
         let user = User {
             user_id: "U1".into(),
             name: "Zoë\r\nBcc: eve@example.org".into(),
@@ -143,7 +187,7 @@ mod tests {
         let course = CourseRecord { slug: "cs101".into(), title: "Programming".into(), ..CourseRecord::default() };
         Email {
             user,
-            kind,
+            topic,
             mail_id: "grade-A".into(),
             at_ms: 1_798_239_540_000,
             course,
@@ -158,7 +202,7 @@ mod tests {
 
     #[test]
     fn names_and_titles_cannot_inject_headers() {
-        let mail = formatted(&sample_email(MailKind::Grade));
+        let mail = formatted(&sample_email(Topic::Grade));
         let (head, body) = mail.split_once("\r\n\r\n").unwrap();
         let headers: Vec<&str> = head
             .split("\r\n")
@@ -183,9 +227,17 @@ mod tests {
     }
 
     #[test]
+    fn staff_email_names_staff_program() {
+        let settings = MailSettings { unsubscribe: Some("help@example.org".into()), ..local() };
+        let mail = String::from_utf8(message(&sample_email(Topic::Question), &settings).unwrap().formatted()).unwrap();
+        assert!(mail.contains("List-Unsubscribe: <mailto:help@example.org?subject=unsubscribe>"), "{mail}");
+        assert!(mail.contains("lectern-instructor mail off question"), "{mail}");
+    }
+
+    #[test]
     fn message_id_is_stable_and_unique() {
         let id = |email: &Email| message_id(email, &local());
-        let first = sample_email(MailKind::Grade);
+        let first = sample_email(Topic::Grade);
         assert_eq!(id(&first), id(&first.clone()));
         assert!(id(&first).ends_with("@example.org>"));
         assert_ne!(id(&first), id(&Email { at_ms: first.at_ms + 1, ..first.clone() }));
@@ -194,7 +246,7 @@ mod tests {
 
     #[test]
     fn due_date_uses_recipient_time_zone() {
-        let (subject, text) = subject_and_body(&sample_email(MailKind::Due));
+        let (subject, text) = subject_and_body(&sample_email(Topic::Due));
         assert_eq!(subject, "cs101: “Essay Subject: win” is due Fri 25 Dec 2026, 23:59 (Europe/Berlin)");
         assert!(text.contains("You have not submitted anything yet."), "{text}");
     }

@@ -6,6 +6,7 @@
 
 mod check;
 mod compose;
+mod rejection;
 mod settings;
 mod smtp;
 
@@ -19,24 +20,22 @@ use tokio::time::Instant;
 
 use crate::node::{Node, NodeError};
 pub(crate) use check::{HELP, MailCommand};
+use rejection::DeliveryError;
 pub use settings::{MailSecurity, MailSettings};
-use smtp::{DeliveryError, SmtpClient};
+use smtp::SmtpClient;
 
 /// How often to check for emails to send.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How often to check for upcoming due dates.
 const REMINDER_INTERVAL: Duration = Duration::from_mins(10);
-/// The maximum backoff after a mail server failure. The backoff starts at [`POLL_INTERVAL`] and doubles each time.
+/// The maximum backoff after a mail server failure.
 const MAX_BACKOFF: Duration = Duration::from_mins(10);
 /// The delay before the first retry of an email that the server rejected temporarily. The delay quadruples with each
-/// attempt.
+/// attempt. Retries only end when the event is too old to report, so they outlast a daily quota.
 const FIRST_RETRY_DELAY: Duration = Duration::from_mins(1);
-const MAX_RETRY_DELAY: Duration = Duration::from_hours(6);
-/// After this many failed attempts to send an email, the recipient's address is treated as refused. The attempts span
-/// about 18 hours.
-const MAX_ATTEMPTS: u32 = 8;
-/// The maximum number of emails waiting for a retry. Beyond this, all retry state is reset.
-const MAX_PENDING_RETRIES: usize = 10_000;
+const MAX_RETRY_DELAY: Duration = Duration::from_hours(1);
+/// How often the refused addresses are counted, while there are any.
+const RECOUNT_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Why a round of sending ended early.
 #[derive(Debug, thiserror::Error)]
@@ -54,9 +53,17 @@ enum RoundError {
 
 /// Runs the mail loop until the node stops. Emails are only sent while this node is the leader.
 pub(crate) async fn run(node: Node, settings: MailSettings) {
-    let (retries, deferred_tasks) = (BTreeMap::new(), BTreeMap::new());
-    let mut mailer =
-        Mailer { node, settings, retries, deferred_tasks, next_reminder_check: Instant::now(), refused: None };
+    let mut mailer = Mailer {
+        node,
+        smtp: SmtpClient::new(settings.clone()),
+        settings,
+        retries: BTreeMap::new(),
+        deferred_tasks: BTreeMap::new(),
+        last_rejection: String::new(),
+        has_delivered: false,
+        next_reminder_check: Instant::now(),
+        refused: None,
+    };
     let mut pause = POLL_INTERVAL;
     loop {
         tokio::time::sleep(pause).await;
@@ -73,7 +80,7 @@ pub(crate) async fn run(node: Node, settings: MailSettings) {
             Err(RoundError::Server(problem)) => {
                 tracing::warn!(problem, "mail waits");
                 mailer.node.set_mail_notice(format!("mail waits: {problem}"));
-                (pause * 2).min(MAX_BACKOFF)
+                next_pause(pause, mailer.has_delivered)
             }
             Err(problem) => {
                 tracing::debug!(%problem, "mail waits");
@@ -83,30 +90,41 @@ pub(crate) async fn run(node: Node, settings: MailSettings) {
     }
 }
 
+/// Returns the pause after a mail server failure. If mail was delivered before the failure, the server is probably
+/// limiting the rate. The backoff then starts over, so that sending resumes soon after the server allows it.
+fn next_pause(pause: Duration, has_delivered: bool) -> Duration {
+    if has_delivered { POLL_INTERVAL } else { (pause + pause / 4 + POLL_INTERVAL).min(MAX_BACKOFF) }
+}
+
 /// The leader's in-memory state for sending email.
 struct Mailer {
     node: Node,
     settings: MailSettings,
+    smtp: SmtpClient,
     /// The attempt count and next retry time of each temporarily rejected email, keyed by user id and mail id.
     retries: BTreeMap<(String, String), (u32, Instant)>,
     /// The tasks whose remaining emails are all waiting for a retry. Each task maps to the time of its earliest retry.
     deferred_tasks: BTreeMap<MailTask, Instant>,
+    /// The latest temporary rejection, for the operators' notice.
+    last_rejection: String,
+    /// True if the current round has delivered an email.
+    has_delivered: bool,
     /// When to next check for upcoming due dates.
     next_reminder_check: Instant,
-    /// The cached number of refused addresses, or `None` if they need to be recounted.
-    refused: Option<usize>,
+    /// The cached number of refused addresses and when they were counted, or `None` if they need to be recounted.
+    refused: Option<(usize, Instant)>,
 }
 
 impl Mailer {
     /// Sends all pending emails, then closes the connection to the mail server.
     async fn round(&mut self) -> Result<(), RoundError> {
-        let mut smtp = SmtpClient::new(self.settings.clone());
-        let done = self.send_all(&mut smtp).await;
-        smtp.close().await;
+        self.has_delivered = false;
+        let done = self.send_all().await;
+        self.smtp.close().await;
         done
     }
 
-    async fn send_all(&mut self, smtp: &mut SmtpClient) -> Result<(), RoundError> {
+    async fn send_all(&mut self) -> Result<(), RoundError> {
         if !self.query(|store, _| Ok(mail::has_started(store)?)).await? {
             self.note(NoteMail { begins: true, ..NoteMail::default() }).await?;
         }
@@ -123,7 +141,7 @@ impl Mailer {
                     continue;
                 }
                 self.deferred_tasks.remove(&task);
-                if let Some(next) = self.run_task(smtp, &task).await? {
+                if let Some(next) = self.run_task(&task).await? {
                     self.deferred_tasks.insert(task, next);
                     continue;
                 }
@@ -134,15 +152,26 @@ impl Mailer {
             after = Some(last);
         }
         if Instant::now() >= self.next_reminder_check {
-            self.send_reminders(smtp).await?;
+            self.send_reminders().await?;
             (self.next_reminder_check, self.refused) = (Instant::now() + REMINDER_INTERVAL, None);
+            // An entry that is long overdue belongs to an email that no longer needs sending.
+            self.retries.retain(|_, (_, next)| next.elapsed() < MAX_RETRY_DELAY);
+            self.deferred_tasks.retain(|_, next| next.elapsed() < MAX_RETRY_DELAY);
         }
+        self.update_notice().await
+    }
+
+    /// Tells the operators about rejected emails and refused addresses.
+    async fn update_notice(&mut self) -> Result<(), RoundError> {
         let refused = match self.refused {
-            Some(known) => known,
-            None => self.query(|store, _| Ok(mail::count_refused_addresses(store)?)).await?,
+            Some((count, at)) if count == 0 || at.elapsed() < RECOUNT_INTERVAL => (count, at),
+            _ => (self.query(|store, _| Ok(mail::count_refused_addresses(store)?)).await?, Instant::now()),
         };
         self.refused = Some(refused);
-        let notice = match refused {
+        let notice = match refused.0 {
+            _ if self.retries.values().any(|(_, next)| next.elapsed() < REMINDER_INTERVAL) => {
+                format!("some mail waits, because the mail server rejected it: {}", self.last_rejection)
+            }
             0 => String::new(),
             count => format!(
                 "the mail server refuses the addresses of {count} accounts: `lectern-instructor account refused` lists them"
@@ -152,13 +181,13 @@ impl Mailer {
         Ok(())
     }
 
-    async fn send_reminders(&mut self, smtp: &mut SmtpClient) -> Result<(), RoundError> {
+    async fn send_reminders(&mut self) -> Result<(), RoundError> {
         let mut after = String::new();
         loop {
             let last = after.clone();
             let (tasks, next) = self.query(move |store, now_ms| mail::reminders(store, now_ms, &last)).await?;
             for task in tasks {
-                self.run_task(smtp, &task).await?;
+                self.run_task(&task).await?;
             }
             match next {
                 Some(course_id) => after = course_id,
@@ -168,13 +197,13 @@ impl Mailer {
     }
 
     /// Sends a task's emails. Returns the time of the next retry, or `None` if no emails remain.
-    async fn run_task(&mut self, smtp: &mut SmtpClient, task: &MailTask) -> Result<Option<Instant>, RoundError> {
+    async fn run_task(&mut self, task: &MailTask) -> Result<Option<Instant>, RoundError> {
         let (mut after, mut retry_at) = (String::new(), None::<Instant>);
         loop {
             let (wanted, last) = (task.clone(), after.clone());
             let (emails, next) = self.query(move |store, now_ms| mail::emails(store, now_ms, &wanted, &last)).await?;
             for email in &emails {
-                if let Some(next) = self.send(smtp, email).await? {
+                if let Some(next) = self.send(email).await? {
                     retry_at = Some(retry_at.map_or(next, |retry_at| retry_at.min(next)));
                 }
             }
@@ -187,31 +216,31 @@ impl Mailer {
 
     /// Sends an email and records the result in the replicated state. If the mail server rejects the email temporarily,
     /// returns the time of the next retry.
-    async fn send(&mut self, smtp: &mut SmtpClient, email: &Email) -> Result<Option<Instant>, RoundError> {
+    async fn send(&mut self, email: &Email) -> Result<Option<Instant>, RoundError> {
         let key = (email.user.user_id.clone(), email.mail_id.clone());
         let (tries, next) = self.retries.get(&key).copied().unwrap_or((0, Instant::now()));
         if next > Instant::now() {
             return Ok(Some(next));
         }
         let delivered = match compose::message(email, &self.settings) {
-            Ok(message) => smtp.deliver(&message).await,
+            Ok(message) => self.smtp.deliver(&message).await,
             Err(problem) => Err(DeliveryError::Refused(problem)),
         };
         let refusal = match delivered {
-            Ok(()) => String::new(),
+            Ok(()) => {
+                self.has_delivered = true;
+                String::new()
+            }
             Err(DeliveryError::Server(problem)) => return Err(RoundError::Server(problem)),
-            Err(DeliveryError::Temporary(problem)) if tries + 1 < MAX_ATTEMPTS => {
+            Err(DeliveryError::Temporary(problem)) => {
                 tracing::warn!(user = email.user.user_id, problem, "a mail is tried again later");
-                if self.retries.len() >= MAX_PENDING_RETRIES {
-                    self.retries.clear();
-                    self.deferred_tasks.clear();
-                }
+                self.last_rejection = problem;
                 let pause = FIRST_RETRY_DELAY.saturating_mul(4_u32.saturating_pow(tries)).min(MAX_RETRY_DELAY);
                 let next = Instant::now() + pause;
                 self.retries.insert(key, (tries + 1, next));
                 return Ok(Some(next));
             }
-            Err(DeliveryError::Temporary(problem) | DeliveryError::Refused(problem)) => {
+            Err(DeliveryError::Refused(problem)) => {
                 tracing::warn!(user = email.user.user_id, problem, "the mail server refuses an address");
                 self.refused = None;
                 problem
@@ -238,5 +267,23 @@ impl Mailer {
 
     async fn note(&self, note: NoteMail) -> Result<(), RoundError> {
         Ok(self.node.propose_internal(Body::NoteMail(note)).await?)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Simulates a server that accepts five emails a minute, so 300 emails need at least an hour.
+    #[test]
+    fn keeps_up_with_rate_limit() {
+        let (mut now, mut pause, mut sent_at) = (Duration::ZERO, POLL_INTERVAL, Vec::<Duration>::new());
+        while sent_at.len() < 300 {
+            let recent = sent_at.iter().filter(|at| **at + Duration::from_mins(1) > now).count();
+            sent_at.extend(std::iter::repeat_n(now, 5 - recent));
+            pause = next_pause(pause, recent < 5);
+            now += pause;
+        }
+        assert!(now < Duration::from_mins(75), "{now:?}");
     }
 }

@@ -3,6 +3,8 @@
 use std::net::IpAddr;
 use std::path::PathBuf;
 
+use lectern_identity::AccessTokenSettings;
+use lettre::Address;
 use lettre::message::Mailbox;
 use serde::Deserialize;
 
@@ -22,10 +24,16 @@ pub struct MailSettings {
     /// How the connection is encrypted.
     #[serde(default)]
     pub security: MailSecurity,
+    /// A PEM file with the CA that signed the server's certificate. Defaults to the system's CAs.
+    pub ca: Option<PathBuf>,
     /// The SMTP username. If unset, the node does not authenticate.
     pub user: Option<String>,
     /// The file that contains the SMTP password.
     pub password_file: Option<PathBuf>,
+    /// The source of access tokens for XOAUTH2, which replace the password.
+    pub oauth: Option<AccessTokenSettings>,
+    /// The address in the `List-Unsubscribe` header (RFC 2369).
+    pub unsubscribe: Option<String>,
     /// The sender, such as `Lectern <lectern@example.org>`.
     pub sender: String,
     /// Text appended to each email, such as a support contact. Links are not allowed, so that users don't get used to
@@ -68,8 +76,14 @@ impl MailSettings {
             ),
             (
                 "password_file",
-                self.user.is_some() != self.password_file.is_some(),
-                "give user and password_file, or neither",
+                self.user.is_some() != (self.password_file.is_some() || self.oauth.is_some()),
+                "give user together with password_file or [mail.oauth], or none of them",
+            ),
+            ("oauth", self.oauth.is_some() && self.password_file.is_some(), "remove password_file, or [mail.oauth]"),
+            (
+                "unsubscribe",
+                self.unsubscribe.as_ref().is_some_and(|address| address.parse::<Address>().is_err()),
+                "it is not an address such as help@example.org",
             ),
             ("sender", self.sender().is_none(), "it is not an address such as `Lectern <lectern@example.org>`"),
             ("signature", has_link, "leave links out, so that nobody learns to click on them in mail"),
@@ -77,6 +91,16 @@ impl MailSettings {
             ("delay_seconds", self.delay_seconds > MAX_DELAY_SECONDS, "it is longer than a day"),
         ];
         wrong.into_iter().find(|(_, is_wrong, _)| *is_wrong).map(|(key, _, why)| (key, why.to_owned()))
+    }
+
+    /// Returns every configured file path with the key of its setting.
+    pub(crate) fn files(&mut self) -> Vec<(&'static str, &mut PathBuf)> {
+        let mut files = vec![("mail.ca", self.ca.as_mut()), ("mail.password_file", self.password_file.as_mut())];
+        if let Some(oauth) = &mut self.oauth {
+            files.push(("mail.oauth.client_secret_file", Some(&mut oauth.client_secret_file)));
+            files.push(("mail.oauth.refresh_token_file", oauth.refresh_token_file.as_mut()));
+        }
+        files.into_iter().filter_map(|(key, path)| Some((key, path?))).collect()
     }
 
     /// Parses the sender's mailbox. Returns `None` if it is invalid.
@@ -104,6 +128,9 @@ pub(super) mod tests {
             server: "127.0.0.1".into(),
             port: None,
             security: MailSecurity::None,
+            ca: None,
+            oauth: None,
+            unsubscribe: None,
             user: None,
             password_file: None,
             sender: "Lectern <lectern@example.org>".into(),
@@ -119,6 +146,7 @@ pub(super) mod tests {
         assert_eq!(key(MailSettings { server: "smtp.example.org".into(), ..local() }), Some("security"));
         assert_eq!(key(MailSettings { server: "127.mail.example.org".into(), ..local() }), Some("security"));
         assert_eq!(key(MailSettings { user: Some("lectern".into()), ..local() }), Some("password_file"));
+        assert_eq!(key(MailSettings { unsubscribe: Some("help".into()), ..local() }), Some("unsubscribe"));
         assert_eq!(key(MailSettings { sender: "Lectern".into(), ..local() }), Some("sender"));
         assert_eq!(key(MailSettings { signature: "See https://example.org".into(), ..local() }), Some("signature"));
         assert_eq!(key(MailSettings { delay_seconds: 100_000, ..local() }), Some("delay_seconds"));

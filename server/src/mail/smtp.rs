@@ -1,40 +1,33 @@
 //! An SMTP client that sends emails one at a time over a single connection.
 
+use std::error::Error as _;
 use std::time::Duration;
 
+use lectern_identity::AccessTokenSource;
 use lettre::Message;
 use lettre::transport::smtp::Error;
 use lettre::transport::smtp::authentication::{Credentials, Mechanism};
-use lettre::transport::smtp::client::{AsyncSmtpConnection, TlsParameters};
+use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, CertificateStore, TlsParameters};
 use lettre::transport::smtp::commands::{Data, Mail, Rcpt, Rset};
 use lettre::transport::smtp::extension::{ClientId, MailParameter};
 use tokio::time::timeout;
 
+use super::rejection::{self, DeliveryError};
 use super::{MailSecurity, MailSettings};
 
 /// The timeout for connecting and for sending one email. If it expires, the server is treated as unavailable.
 const TIMEOUT: Duration = Duration::from_mins(1);
 
-/// The reason why an email was not delivered.
-#[derive(Debug, PartialEq, Eq)]
-pub(super) enum DeliveryError {
-    /// The server is unavailable, so all emails have to wait.
-    Server(String),
-    /// The server rejected this email temporarily.
-    Temporary(String),
-    /// The server rejected the address permanently.
-    Refused(String),
-}
-
 /// An SMTP client that connects on first use.
 pub(super) struct SmtpClient {
     settings: MailSettings,
     connection: Option<AsyncSmtpConnection>,
+    tokens: Option<AccessTokenSource>,
 }
 
 impl SmtpClient {
     pub(super) fn new(settings: MailSettings) -> Self {
-        Self { settings, connection: None }
+        Self { tokens: settings.oauth.clone().map(AccessTokenSource::new), settings, connection: None }
     }
 
     /// Sends an email to the mail server. If the server's reply is lost, returns an error even though the server may
@@ -42,7 +35,7 @@ impl SmtpClient {
     pub(super) async fn deliver(&mut self, message: &Message) -> Result<(), DeliveryError> {
         let mut connection = match self.connection.take() {
             Some(connection) => connection,
-            None => match timeout(TIMEOUT, connect(&self.settings)).await {
+            None => match timeout(TIMEOUT, connect(&self.settings, self.tokens.as_mut())).await {
                 Ok(connected) => connected.map_err(|problem| self.server_error(&problem))?,
                 Err(_) => return Err(self.server_error("it does not answer")),
             },
@@ -73,12 +66,15 @@ impl SmtpClient {
     }
 }
 
-async fn connect(settings: &MailSettings) -> Result<AsyncSmtpConnection, String> {
+async fn connect(
+    settings: &MailSettings,
+    tokens: Option<&mut AccessTokenSource>,
+) -> Result<AsyncSmtpConnection, String> {
     let MailSettings { server, security, .. } = settings;
     let to_message = |error: Error| error.to_string();
     let domain = settings.sender().map_or_else(|| "localhost".into(), |sender| sender.email.domain().to_owned());
     let hello = ClientId::Domain(domain);
-    let tls = || TlsParameters::new(server.clone()).map_err(to_message);
+    let tls = || tls_parameters(settings);
     let implicit_tls = if *security == MailSecurity::Tls { Some(tls()?) } else { None };
     let address = (&**server, settings.port());
     let mut connection = AsyncSmtpConnection::connect_tokio1(address, Some(TIMEOUT), &hello, implicit_tls, None)
@@ -93,7 +89,26 @@ async fn connect(settings: &MailSettings) -> Result<AsyncSmtpConnection, String>
         let credentials = Credentials::new(user.clone(), password.trim_end_matches(['\r', '\n']).to_owned());
         connection.auth(&[Mechanism::Plain, Mechanism::Login], &credentials).await.map_err(to_message)?;
     }
+    if let (Some(user), Some(tokens)) = (&settings.user, tokens) {
+        let credentials = Credentials::new(user.clone(), tokens.token().await.map_err(|error| error.to_string())?);
+        if let Err(error) = connection.auth(&[Mechanism::Xoauth2], &credentials).await {
+            tokens.invalidate();
+            return Err(format!("it rejects the access token for {user}: {error}"));
+        }
+    }
     Ok(connection)
+}
+
+fn tls_parameters(settings: &MailSettings) -> Result<TlsParameters, String> {
+    let mut builder = TlsParameters::builder(settings.server.clone());
+    if let Some(path) = &settings.ca {
+        builder = builder.certificate_store(CertificateStore::None);
+        for ca in lectern_tls::read_certificates(path).map_err(|error| error.to_string())? {
+            builder =
+                builder.add_root_certificate(Certificate::from_der(ca.to_vec()).map_err(|error| error.to_string())?);
+        }
+    }
+    builder.build().map_err(|error| error.to_string())
 }
 
 async fn send_message(connection: &mut AsyncSmtpConnection, message: &Message) -> Result<(), DeliveryError> {
@@ -108,40 +123,35 @@ async fn send_message(connection: &mut AsyncSmtpConnection, message: &Message) -
         Ok(_) => {}
         // The server doesn't support non-ASCII addresses. Fail only this recipient, so that others still get email.
         Err(error) if has_non_ascii_recipient && error.is_permanent() => {
-            return handle_rejection(connection, &error).await;
+            return handle_rejection(connection, &error, false).await;
         }
         Err(error) => return Err(server(error)),
     }
     for to in envelope.to() {
         if let Err(error) = connection.command(Rcpt::new(to.clone(), Vec::new())).await {
-            return handle_rejection(connection, &error).await;
+            return handle_rejection(connection, &error, true).await;
         }
     }
     if let Err(error) = connection.command(Data).await {
-        return handle_rejection(connection, &error).await;
+        return handle_rejection(connection, &error, false).await;
     }
     match connection.message(&message.formatted()).await {
         Ok(_) => Ok(()),
-        // The server rejected the content or is too busy. Both may be temporary, so retry later.
-        Err(error) if error.is_permanent() || error.is_transient() => Err(DeliveryError::Temporary(error.to_string())),
-        Err(error) => Err(server(error)),
+        Err(error) => handle_rejection(connection, &error, false).await,
     }
 }
 
 /// Classifies the server's rejection of an email, and resets the session for the next email. Always returns an error.
-async fn handle_rejection(connection: &mut AsyncSmtpConnection, error: &Error) -> Result<(), DeliveryError> {
-    let problem = error.to_string();
-    let failure = match error {
-        error if error.is_permanent() && !is_relay_rejection(&problem) => DeliveryError::Refused(problem),
-        error if error.is_permanent() || error.is_transient() => DeliveryError::Temporary(problem),
-        _ => return Err(DeliveryError::Server(problem)),
-    };
-    connection.command(Rset).await.map_err(|error| DeliveryError::Server(error.to_string()))?;
+async fn handle_rejection(
+    connection: &mut AsyncSmtpConnection,
+    error: &Error,
+    answers_recipient: bool,
+) -> Result<(), DeliveryError> {
+    let Some(code) = error.status() else { return Err(DeliveryError::Server(error.to_string())) };
+    let text = error.source().map(ToString::to_string).unwrap_or_default();
+    let failure = rejection::classify(code.into(), &text, answers_recipient);
+    if !matches!(failure, DeliveryError::Server(_)) {
+        connection.command(Rset).await.map_err(|error| DeliveryError::Server(error.to_string()))?;
+    }
     Err(failure)
-}
-
-/// Returns true if a rejection is due to relay policy rather than the recipient's address. An example is
-/// `554 5.7.1 Relay access denied`. Reconfiguring this node or the mail server can fix such a rejection.
-fn is_relay_rejection(problem: &str) -> bool {
-    problem.contains(": 5.7.") || problem.to_lowercase().contains("relay")
 }

@@ -1,7 +1,8 @@
 //! Signs in users who were authenticated by an identity provider. The users' claims are written to the log, but the
 //! provider's secrets are not.
 
-use lectern_identity::{Claims, ProviderError, UnknownPeople};
+use lectern_identity::{Claims, GroupList, ProviderError, UnknownPeople};
+use lectern_lms::levels;
 use lectern_proto::internal::v1::{SignInWithClaims, command::Body};
 use lectern_proto::v1::SignInResponse;
 use tonic::{Code, Status};
@@ -10,6 +11,9 @@ use super::Api;
 use super::auth::{SIGN_IN_LIFETIME_MS, new_token};
 use super::errors::{self, reasons};
 use super::metadata::Caller;
+
+/// The message that users see if a setting is wrong, in Lectern or at the provider.
+pub(super) const MISCONFIGURED: &str = "your institution's sign-in is not set up correctly; tell your administrator, who finds the reason in the server's log";
 
 impl Api {
     /// Issues a token to the user that the claims describe. The state machine finds or creates the account, or refuses
@@ -23,7 +27,11 @@ impl Api {
         token_name: String,
     ) -> Result<SignInResponse, Status> {
         let secret = new_token()?;
-        let Claims { subject, sis_user_id, username, name, email, groups } = claims;
+        let Claims { subject, sis_user_id, username, name, email, groups, group_list } = claims;
+        if group_list == GroupList::TooLong {
+            tracing::warn!(username, "the provider omitted the user's groups; send app roles or fewer groups");
+        }
+        let groups_unknown = group_list == GroupList::TooLong && self.node.feature_level() >= levels::PROVIDER_CLAIMS;
         let body = Body::SignInWithClaims(SignInWithClaims {
             provider: provider.into(),
             subject,
@@ -32,6 +40,7 @@ impl Api {
             name,
             email,
             groups,
+            groups_unknown,
             create_unknown: unknown_people == UnknownPeople::Create,
             new_token_id: secret.id,
             token_name,
@@ -45,10 +54,12 @@ impl Api {
 /// Returns the error that users see when the identity provider can't be used. Logs the cause for operators.
 pub(super) fn provider_unavailable(problem: &ProviderError) -> Status {
     tracing::warn!(%problem, "a sign-in with the institution's accounts failed");
-    errors::status(
-        Code::FailedPrecondition,
-        reasons::PROVIDER_UNREACHABLE,
-        "your institution's sign-in does not answer; try again in a few minutes, or ask your administrator for a \
-         one-time code",
-    )
+    let message = match problem {
+        ProviderError::Misconfigured(_) => MISCONFIGURED,
+        _ => {
+            "your institution's sign-in does not answer; try again in a few minutes, or ask your administrator for a \
+             one-time code"
+        }
+    };
+    errors::status(Code::FailedPrecondition, reasons::PROVIDER_UNREACHABLE, message)
 }

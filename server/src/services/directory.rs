@@ -9,7 +9,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use lectern_identity::{Candidate, Claims, Directory, ProviderError};
-use lectern_lms::{auth, identities};
+use lectern_lms::{Reason, auth, identities};
 use lectern_proto::v1::SignInResponse;
 use tonic::Status;
 
@@ -94,6 +94,10 @@ impl ThrottledDirectory {
 fn classify_problem(problem: &ProviderError) -> Result<Option<Claims>, Status> {
     match problem {
         ProviderError::NotAccepted(_) => Ok(None),
+        ProviderError::PasswordExpired(_) => Err(errors::refused(
+            Reason::BadCredentials,
+            "your password has expired; change it at your institution, then sign in again",
+        )),
         ProviderError::Unreachable { .. } | ProviderError::Misconfigured(_) => Err(provider_unavailable(problem)),
     }
 }

@@ -11,7 +11,7 @@ use lectern_proto::v1;
 use tokio::sync::OwnedSemaphorePermit;
 use tonic::{Code, Request, Response, Status};
 
-use super::claims::provider_unavailable;
+use super::claims::{MISCONFIGURED, provider_unavailable};
 use super::errors::{self, reasons};
 use super::metadata::Caller;
 use super::{Api, auth, passwords, service};
@@ -135,8 +135,17 @@ fn to_status(error: &FinishError) -> Status {
         FinishError::MissingCode | FinishError::OtherSignIn => {
             errors::refused(Reason::InvalidArgument, error.to_string())
         }
-        FinishError::Expired | FinishError::Declined(_) => ended(error.to_string()),
+        FinishError::Expired => ended(error.to_string()),
+        FinishError::Declined(reason) | FinishError::Refused(reason) => {
+            tracing::info!(?reason, "the provider refused a sign-in");
+            ended(error.to_string())
+        }
+        FinishError::ClientRejected(problem) => {
+            tracing::warn!(problem, "the provider rejects Lectern's registration");
+            ended(MISCONFIGURED.into())
+        }
         FinishError::Provider(ProviderError::NotAccepted(why)) => {
+            tracing::info!(reason = ?why, "a sign-in with a foreign account was refused");
             ended(format!("{why}; sign in with your own account"))
         }
         FinishError::Provider(problem) => provider_unavailable(problem),

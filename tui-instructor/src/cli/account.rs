@@ -106,6 +106,12 @@ pub enum AccountCommand {
     },
     /// List the accounts whose email address the mail server refuses.
     Refused,
+    /// Send mail to refused addresses again.
+    ResetMail {
+        /// Username or id; by default all refused addresses.
+        #[arg(value_parser = clap::builder::NonEmptyStringValueParser::new())]
+        user: Option<String>,
+    },
     /// Reactivate a suspended account.
     Reactivate {
         /// Username or id.

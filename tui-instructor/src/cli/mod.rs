@@ -114,6 +114,9 @@ pub enum Command {
     /// List dates, or export them to your calendar.
     #[command(subcommand)]
     Calendar(calendar::CalendarCommand),
+    /// Choose which kinds of mail you get.
+    #[command(subcommand)]
+    Mail(lectern_cli::mail::MailCommand),
     /// Search materials, assignments, threads and announcements.
     Search(search::SearchArgs),
     /// List notifications, and mark them as read.

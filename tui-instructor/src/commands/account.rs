@@ -38,6 +38,7 @@ pub async fn run(command: AccountCommand, session: &Session) -> Result<()> {
         AccountCommand::Erase { user, reason, with_work, yes, .. } => {
             erase(user, reason.unwrap_or_default(), with_work, yes, session).await
         }
+        AccountCommand::ResetMail { user } => reset_mail(user, session).await,
         AccountCommand::Refused => list_refused_addresses(session).await,
         AccountCommand::Reactivate { user, reason } => set_state(user, v1::UserState::Active, reason, session).await,
     }
@@ -95,6 +96,15 @@ async fn list_refused_addresses(session: &Session) -> Result<()> {
         });
         let columns = [keep("username"), keep("address"), cut("answer"), spare("when")];
         text::table(&columns, rows, "The mail server refuses no address.")
+    })
+}
+
+async fn reset_mail(user: Option<String>, session: &Session) -> Result<()> {
+    let count = session.call(v1::ResetRefusedAddressesRequest { user: user.unwrap_or_default() }).await?.count;
+    session.show(json!({ "reset": count }), || match count {
+        0 => "There was no refused address to reset.".into(),
+        1 => "Reset 1 address. It gets new mail again.".into(),
+        _ => format!("Reset {count} addresses. They get new mail again."),
     })
 }
 

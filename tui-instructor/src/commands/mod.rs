@@ -73,6 +73,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Status => home::status(&session).await,
         Command::Calendar(command) => calendar::run(command, &session).await,
         Command::Notification(command) => notification::run(command, &session).await,
+        Command::Mail(command) => lectern_cli::mail::run(command, &session).await,
         Command::Search(args) => search::run(args, &session).await,
         Command::Account(command) => account::run(command, &session).await,
         Command::Gate(command) => lectern_cli::ssh::gate(command, &session).await,

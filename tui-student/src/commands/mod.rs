@@ -5,7 +5,6 @@ mod check;
 mod course;
 mod draft;
 mod grade;
-mod mail;
 mod mirror;
 pub mod outbox;
 mod own_data;
@@ -51,7 +50,7 @@ async fn dispatch(command: Command, session: &Session) -> Result<()> {
         Command::Material(command) => material::read(command, session).await,
         Command::Mirror(args) => mirror::run(args, session).await,
         Command::OwnData(args) => own_data::run(args, session).await,
-        Command::Mail(command) => mail::run(command, session).await,
+        Command::Mail(command) => lectern_cli::mail::run(command, session).await,
         Command::Key(command) => ssh::key(command, session).await,
         Command::Assignment(command) => assignment::run(command, session).await,
         Command::Quiz(command) => quiz::run(command, session).await,

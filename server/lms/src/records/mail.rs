@@ -9,6 +9,27 @@ use crate::store::{Store, StoreExt, StoreResult, tables};
 /// The key of the only record in [`tables::Mailing`].
 pub(crate) const MAILING: &[u8] = b"mailing";
 
+/// All kinds of mail.
+pub(crate) const KINDS: [MailKind; 8] = [
+    MailKind::Answer,
+    MailKind::Grade,
+    MailKind::Due,
+    MailKind::Announcement,
+    MailKind::Dates,
+    MailKind::Decision,
+    MailKind::Question,
+    MailKind::Request,
+];
+/// The kinds of mail below feature level 10.
+pub(crate) const LEVEL_9_KINDS: [MailKind; 3] = [MailKind::Answer, MailKind::Grade, MailKind::Due];
+
+/// Returns true if a user has turned off a kind of mail. A user who turned off everything below feature level 10
+/// doesn't get the newer kinds either.
+pub(crate) fn is_off(person: &MailPersonRecord, kind: MailKind) -> bool {
+    let is_listed = |kind: MailKind| person.off().any(|off| off == kind);
+    is_listed(kind) || (!person.knows_all_kinds && LEVEL_9_KINDS.into_iter().all(is_listed))
+}
+
 /// Returns when mail was turned on for the cluster, or `None` if it is off.
 pub(crate) fn since_ms(store: &dyn Store) -> StoreResult<Option<i64>> {
     Ok(store.record(tables::Mailing, MAILING)?.map(|mailing| mailing.since_ms))
@@ -28,6 +49,6 @@ pub(crate) fn recipient(store: &dyn Store, user_id: &str, kind: MailKind) -> Sto
         return Ok(None);
     }
     let settings = person(store, user_id)?;
-    let is_wanted = settings.off().all(|off| off != kind) && settings.refused_address != user.email;
+    let is_wanted = !is_off(&settings, kind) && settings.refused_address != user.email;
     Ok(is_wanted.then_some(user))
 }

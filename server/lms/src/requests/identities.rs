@@ -10,6 +10,8 @@
 
 mod matching;
 
+use std::borrow::Cow;
+
 use lectern_proto::internal::v1::{Identity, SignInWithClaims, UserRecord};
 use lectern_proto::v1::{SignInResponse, User, UserState};
 
@@ -30,6 +32,7 @@ pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims
     if claims.provider.is_empty() || claims.subject.is_empty() {
         return refuse(because::no_subject());
     }
+    let claims = &*with_roster_sis_id(tx, claims)?;
     let before = match link::by_subject(tx.store, &claims.provider, &claims.subject)? {
         Some(record) => record,
         None => link_first_match(tx, claims)?,
@@ -87,6 +90,16 @@ pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims
 /// Normalizes a username as typed by a user. Returns `None` if it is not a valid username.
 pub fn normalize_username(text: &str) -> Option<String> {
     account::validate_username(text).ok()
+}
+
+/// Replaces the provider's SIS id with the roster's, if they differ only in leading zeros.
+fn with_roster_sis_id<'a>(tx: &Tx<'_, '_>, claims: &'a SignInWithClaims) -> Result<Cow<'a, SignInWithClaims>> {
+    if tx.context.feature_level >= levels::PROVIDER_CLAIMS
+        && let Some(sis_user_id) = matching::padded_sis_id(&*tx.store, &claims.sis_user_id)?
+    {
+        return Ok(Cow::Owned(SignInWithClaims { sis_user_id, ..claims.clone() }));
+    }
+    Ok(Cow::Borrowed(claims))
 }
 
 fn has_link_rules(tx: &Tx<'_, '_>) -> bool {
@@ -230,6 +243,9 @@ fn record_sign_in(identity: &mut Identity, before: &User, after: &User, claims: 
 /// Grants the right to create courses if the user is in one of the provider's course-creator groups. Revokes the right
 /// when the user leaves these groups, but only if a group granted it.
 fn sync_course_creator_right(identity: &mut Identity, user: &mut User, claims: &SignInWithClaims) {
+    if claims.groups_unknown {
+        return;
+    }
     let rights = user.rights.get_or_insert_default();
     let is_member = !claims.groups.is_empty();
     if is_member != rights.course_creator && (is_member || identity.gave_course_creator) {

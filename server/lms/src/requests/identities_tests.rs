@@ -142,6 +142,28 @@ fn right_to_create_courses_depends_on_group_membership() {
 }
 
 #[test]
+fn unknown_groups_keep_right_to_create_courses() {
+    let mut world = world();
+    sign_in(&mut world, SignInWithClaims { groups: vec!["staff".into()], ..claims("uuid-2", "bob", "") }).unwrap();
+    let overage = SignInWithClaims { groups_unknown: true, ..claims("uuid-2", "bob", "") };
+    assert!(sign_in(&mut world, overage).unwrap().rights.unwrap().course_creator);
+}
+
+#[test]
+fn sis_id_matches_without_leading_zeros() {
+    let mut world = world();
+    for (username, sis_id) in [("zoe", "0020815"), ("one", "07"), ("two", "007")] {
+        let (username, sis_user_id, name) = (username.into(), sis_id.into(), "A name".into());
+        let request = CreateUserRequest { username, sis_user_id, name, ..CreateUserRequest::default() };
+        world.run::<CreateUserResponse>("root", Body::CreateUser(request)).unwrap();
+    }
+    let zoe = sign_in(&mut world, claims("uuid-1", "zoe", "20815")).unwrap();
+    assert_eq!([zoe.username, zoe.sis_user_id], ["zoe", "0020815"]);
+    assert!(sign_in(&mut world, claims("uuid-2", "other", "7")).is_err(), "two accounts match");
+    assert_eq!(sign_in(&mut world, claims("uuid-2", "other", "007")).unwrap().username, "two");
+}
+
+#[test]
 fn only_last_admin_keeps_local_password() {
     let mut world = world();
     world.person("boss", admin());

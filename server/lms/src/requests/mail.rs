@@ -1,23 +1,24 @@
 //! Email notifications: each user's settings, and the record of which emails were sent or refused.
 
+mod coursework;
 mod emails;
+mod requests;
+mod threads;
 
 use lectern_proto::internal::v1::{MailPersonRecord, MailingRecord, NoteMail, SentMail};
 use lectern_proto::v1::{self, MailKind};
 
 use crate::access::context::{Tx, View};
-use crate::records::mail;
+use crate::records::{account, mail};
+use crate::rules::audit;
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::because;
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, lookup};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, lookup};
 
-pub use emails::{Email, MailTask, emails, reminders, tasks};
-
-/// The kinds of email that users can turn off.
-const KINDS: [MailKind; 3] = [MailKind::Answer, MailKind::Grade, MailKind::Due];
+pub use emails::{Email, MailTask, Request, Topic, emails, reminders, tasks};
 
 /// Turns kinds of mail on or off for the caller.
 pub(crate) fn set_mail_settings(
@@ -25,15 +26,16 @@ pub(crate) fn set_mail_settings(
     request: &v1::SetMailSettingsRequest,
 ) -> Result<v1::SetMailSettingsResponse> {
     let user_id = tx.actor.user()?.user_id.clone();
-    let kinds: Vec<MailKind> = if request.kinds.is_empty() { KINDS.to_vec() } else { request.kinds().collect() };
-    if kinds.iter().any(|kind| !KINDS.contains(kind)) || request.kinds.len() > KINDS.len() {
+    let knows_all_kinds = tx.context.feature_level >= levels::MORE_MAIL;
+    let known: &[MailKind] = if knows_all_kinds { &mail::KINDS } else { &mail::LEVEL_9_KINDS };
+    if request.kinds().any(|kind| kind == MailKind::Unspecified) || request.kinds.len() > known.len() {
         return refuse(because::no_such_mail());
     }
     let before = mail::person(&*tx.store, &user_id)?;
-    let is_off =
-        |kind: &MailKind| if kinds.contains(kind) { request.off } else { before.off().any(|off| off == *kind) };
-    let off = KINDS.into_iter().filter(is_off).map(Into::into).collect();
-    let mut person = MailPersonRecord { off, ..before };
+    let is_named = |kind: MailKind| request.kinds.is_empty() || request.kinds().any(|named| named == kind);
+    let is_off = |kind: &MailKind| if is_named(*kind) { request.off } else { mail::is_off(&before, *kind) };
+    let off = known.iter().copied().filter(is_off).map(Into::into).collect();
+    let mut person = MailPersonRecord { off, knows_all_kinds, ..before };
     if !request.off {
         // Turning mail on also retries an address that the mail server refused.
         person.refused_address.clear();
@@ -55,7 +57,7 @@ fn settings(view: &View<'_>) -> Result<v1::MailSettings> {
     let is_refused = !address.is_empty() && person.refused_address == address;
     Ok(v1::MailSettings {
         address,
-        off: person.off,
+        off: mail::KINDS.into_iter().filter(|kind| mail::is_off(&person, *kind)).map(Into::into).collect(),
         sending: mail::since_ms(view.store)?.is_some(),
         refusal: if is_refused { person.refusal } else { String::new() },
     })
@@ -86,6 +88,32 @@ pub fn list_refused_addresses(
     let (addresses, next_page_token) =
         paging::collect(view.store, tables::MailPeople, &[], Order::Ascending, &page, pick)?;
     Ok(v1::ListRefusedAddressesResponse { addresses, next_page_token })
+}
+
+/// Clears the refusal of one account's address, or of all addresses. Only administrators can make this request.
+pub(crate) fn reset_refused_addresses(
+    tx: &mut Tx<'_, '_>,
+    request: &v1::ResetRefusedAddressesRequest,
+) -> Result<v1::ResetRefusedAddressesResponse> {
+    tx.actor.require_admin()?;
+    let (prefix, subject) = if request.user.is_empty() {
+        (Vec::new(), "all".to_owned())
+    } else {
+        let user = account::existing(&*tx.store, &request.user)?.user.unwrap_or_default();
+        (key1(&user.user_id), user.username)
+    };
+    let mut count = 0;
+    for (key, person) in tx.store.records(tables::MailPeople, &prefix, None, Order::Ascending, usize::MAX)? {
+        if !person.refused_address.is_empty() {
+            let MailPersonRecord { off, knows_all_kinds, .. } = person;
+            tx.put(tables::MailPeople, key, &MailPersonRecord { off, knows_all_kinds, ..MailPersonRecord::default() });
+            count += 1;
+        }
+    }
+    if count > 0 {
+        audit::write(tx, audit::Entry { action: "account.reset-mail", subject: &subject, ..audit::Entry::default() });
+    }
+    Ok(v1::ResetRefusedAddressesResponse { count })
 }
 
 /// Returns true if the cluster has started sending mail.

@@ -24,7 +24,17 @@ fn pending_emails(class: &Class) -> Vec<(String, MailKind, String)> {
     let (store, now_ms) = (&class.world.store, class.world.now_ms);
     let tasks = [tasks(store, now_ms, None).unwrap(), reminders(store, now_ms, "").unwrap().0].concat();
     let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, "").unwrap().0);
-    pending.map(|it| (it.user.username, it.kind, it.slug_or_number)).collect()
+    pending.map(|it| (it.user.username, it.topic.kind(), it.slug_or_number)).collect()
+}
+
+/// Returns the recipient and topic of each email that is waiting to be sent, sorted.
+fn topics(class: &Class) -> Vec<String> {
+    let (store, now_ms) = (&class.world.store, class.world.now_ms);
+    let tasks = tasks(store, now_ms, None).unwrap();
+    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, "").unwrap().0);
+    let mut topics: Vec<String> = pending.map(|it| format!("{} {:?}", it.user.username, it.topic)).collect();
+    topics.sort();
+    topics
 }
 
 /// Records all pending emails as sent, as the leader would.
@@ -54,7 +64,7 @@ fn grade(class: &mut Class, user: &str, base_revision: u64) {
         course: "cs101".into(),
         assignment: "hw1".into(),
         user: user.into(),
-        score: 8 * POINT,
+        score: (8 - i64::from(base_revision > 0)) * POINT,
         base_revision,
         ..Default::default()
     };
@@ -82,7 +92,7 @@ fn grade_email_is_sent_once() {
     assert_eq!((pending_emails(&class), class.world.store.len(Table::MailMarks)), (vec![], 0));
     class.world.now_ms += 1;
     grade(&mut class, "ada", 1);
-    assert_eq!(pending_emails(&class), []);
+    assert_eq!(topics(&class), ["ada ChangedGrade"]);
 }
 
 /// Grades that were posted before the cluster started sending mail cause no email.
@@ -125,6 +135,7 @@ fn unread_staff_answer_causes_email() {
         let request = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "Look again.".into() };
         class.world.run::<v1::ReplyThreadResponse>(who, Body::ReplyThread(request)).unwrap();
     };
+    send(&mut class);
     reply(&mut class, "bob");
     assert_eq!(pending_emails(&class), [], "a classmate's words may be no answer");
     reply(&mut class, "tom");
@@ -174,6 +185,7 @@ fn reminder_is_sent_one_day_before_due() {
     assert_eq!(pending_emails(&class), []);
     let due = Some(v1::OverriddenDate { at_ms: Some(due_at_ms + 48 * HOUR_MS) });
     class.set_override("hw1", "bob", OverrideSettings { due, ..OverrideSettings::default() });
+    send(&mut class);
     class.advance(48 * HOUR_MS);
     assert_eq!(
         pending_emails(&class),
@@ -196,7 +208,7 @@ fn email_is_not_sent_after_opt_out_or_to_refused_address() {
     assert_eq!(set(&mut class, &[MailKind::Unspecified], true), Err("INVALID_ARGUMENT".into()));
     grade(&mut class, "ada", 0);
     assert_eq!(pending_emails(&class), []);
-    assert_eq!(set(&mut class, &[], true).unwrap().len(), 3);
+    assert_eq!(set(&mut class, &[], true).unwrap().len(), 8);
     assert_eq!(set(&mut class, &[], false), Ok(vec![]));
     assert_eq!(pending_emails(&class).len(), 1);
     let refused = SentMail {
@@ -217,4 +229,126 @@ fn email_is_not_sent_after_opt_out_or_to_refused_address() {
     let update = v1::UpdateUserRequest { user: "ada".into(), email, ..Default::default() };
     class.world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(update)).unwrap();
     assert_eq!((pending_emails(&class).len(), list(&class, "root")), (1, Ok(0)));
+}
+
+fn announce(class: &mut Class) -> String {
+    let request =
+        v1::CreateAnnouncementRequest { course: "cs101".into(), title: "Exam moved".into(), body: "To Monday.".into() };
+    let response: v1::CreateAnnouncementResponse = class.world.run("ines", Body::CreateAnnouncement(request)).unwrap();
+    response.announcement.unwrap().announcement_id
+}
+
+#[test]
+fn unread_announcement_is_mailed_once() {
+    let mut class = class();
+    let announcement_id = announce(&mut class);
+    let read =
+        v1::MarkReadRequest { course: "cs101".into(), announcement_id: announcement_id.clone(), ..Default::default() };
+    class.world.run::<v1::MarkReadResponse>("bob", Body::MarkRead(read)).unwrap();
+    assert_eq!(topics(&class), ["ada Announcement"]);
+    send(&mut class);
+    class.world.now_ms += 1;
+    let title = Some("The exam has moved".into());
+    let edit = v1::UpdateAnnouncementRequest { course: "cs101".into(), announcement_id, title, ..Default::default() };
+    class.world.run::<v1::UpdateAnnouncementResponse>("ines", Body::UpdateAnnouncement(edit)).unwrap();
+    assert!(topics(&class).is_empty());
+}
+
+#[test]
+fn moved_date_is_mailed_with_own_due_date() {
+    let mut class = class();
+    let due_at_ms = class.world.now_ms + 100 * HOUR_MS;
+    class.assignment("hw1", 10, |it| it.due_at_ms = Some(due_at_ms));
+    assert!(topics(&class).is_empty());
+    let expected = |user: &str, due_at_ms| format!("{user} {:?}", Topic::Dates { due_at_ms: Some(due_at_ms) });
+    class.postpone("hw1", due_at_ms + HOUR_MS);
+    assert_eq!(topics(&class), [expected("ada", due_at_ms + HOUR_MS), expected("bob", due_at_ms + HOUR_MS)]);
+    send(&mut class);
+    class.world.now_ms += 1;
+    let due = Some(v1::OverriddenDate { at_ms: Some(due_at_ms + 9 * HOUR_MS) });
+    class.set_override("hw1", "bob", OverrideSettings { due, ..OverrideSettings::default() });
+    assert_eq!(topics(&class), [expected("bob", due_at_ms + 9 * HOUR_MS)]);
+}
+
+#[test]
+fn question_is_mailed_to_staff_who_see_the_student() {
+    let mut class = class();
+    let ask = v1::CreateThreadRequest {
+        course: "cs101".into(),
+        title: "My illness".into(),
+        body: "May I?".into(),
+        ..Default::default()
+    };
+    class.world.run::<v1::CreateThreadResponse>("ada", Body::CreateThread(ask)).unwrap();
+    assert_eq!(topics(&class), ["ines Question", "tom Question"]);
+    class.move_to("bob", "B");
+    class.limit_to("tom", &["B"]);
+    assert_eq!(topics(&class), ["ines Question"]);
+}
+
+#[test]
+fn regrade_is_mailed_to_grader_then_student() {
+    let mut class = class();
+    class.assignment("hw1", 10, |it| (it.post_manually, it.due_at_ms) = (false, None));
+    grade(&mut class, "ada", 0);
+    send(&mut class);
+    let ask = v1::RequestRegradeRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        body: "Line 3 is right.".into(),
+        ..Default::default()
+    };
+    class.world.run::<v1::RequestRegradeResponse>("ada", Body::RequestRegrade(ask)).unwrap();
+    assert_eq!(topics(&class), ["ines Requested(Regrade)"]);
+    let deny = v1::DecideRegradeRequest { course: "cs101".into(), number: 1, body: "No.".into(), ..Default::default() };
+    class.world.run::<v1::DecideRegradeResponse>("ines", Body::DecideRegrade(deny)).unwrap();
+    assert_eq!(topics(&class), ["ada Decided(Regrade)"]);
+}
+
+#[test]
+fn late_work_is_mailed_to_instructor_then_student() {
+    let mut class = class();
+    let closed_at_ms = class.world.now_ms - HOUR_MS;
+    class.assignment("hw1", 10, |it| (it.due_at_ms, it.lock_at_ms) = (Some(closed_at_ms), Some(closed_at_ms)));
+    let request_id = class.submit("ada", "hw1", "my words", "").unwrap().extension_request.unwrap().request_id;
+    assert_eq!(topics(&class), ["ines Requested(LateWork)"]);
+    let decline = v1::DecideExtensionRequestRequest { course: "cs101".into(), request_id, ..Default::default() };
+    class.world.run::<v1::DecideExtensionRequestResponse>("ines", Body::DecideExtensionRequest(decline)).unwrap();
+    assert_eq!(topics(&class), ["ada Decided(LateWork)"]);
+}
+
+/// A user who ran `mail off` before the upgrade wanted no mail at all.
+#[test]
+fn old_opt_out_covers_new_kinds() {
+    let mut class = class();
+    let off = mail::LEVEL_9_KINDS.map(Into::into).into();
+    class.put(Table::MailPeople, key1(&class.ada), &MailPersonRecord { off, ..MailPersonRecord::default() });
+    announce(&mut class);
+    assert_eq!(topics(&class), ["bob Announcement"]);
+    let on = v1::SetMailSettingsRequest { kinds: vec![MailKind::Announcement.into()], off: false };
+    let set: v1::SetMailSettingsResponse = class.world.run("ada", Body::SetMailSettings(on)).unwrap();
+    assert_eq!((set.settings.unwrap().off.len(), topics(&class).len()), (7, 2));
+}
+
+#[test]
+fn admin_resets_refused_addresses() {
+    let mut class = class();
+    let refusal = |user_id: &str, address: &str| SentMail {
+        user_id: user_id.into(),
+        address: address.into(),
+        refusal: "550 5.1.0 Sender address rejected".into(),
+        ..SentMail::default()
+    };
+    let sent = vec![refusal(&class.ada, "ada@example.org"), refusal(&class.bob, "bob@example.org")];
+    note(&mut class, NoteMail { sent, ..NoteMail::default() });
+    announce(&mut class);
+    let reset = |class: &mut Class, who: &str, user: &str| -> RunResult<u32> {
+        let request = Body::ResetRefusedAddresses(v1::ResetRefusedAddressesRequest { user: user.into() });
+        Ok(class.world.run::<v1::ResetRefusedAddressesResponse>(who, request)?.count)
+    };
+    assert_eq!(reset(&mut class, "ines", ""), Err("WRONG_ROLE".into()));
+    assert_eq!(reset(&mut class, "root", "bob"), Ok(1));
+    assert_eq!(topics(&class), ["bob Announcement"]);
+    assert_eq!(reset(&mut class, "root", ""), Ok(1));
+    assert_eq!(topics(&class).len(), 2);
 }

@@ -1,4 +1,4 @@
-//! Marks an assignment or thread when a change to it may trigger emails. Each mark is one small record, regardless of
+//! Marks an assignment, thread, announcement or request when a change to it may trigger emails. Each mark is one small record, regardless of
 //! the number of recipients.
 //!
 //! The leader works out the recipients (`requests/mail/emails.rs`), and removes a mark once all its recipients have
@@ -12,11 +12,12 @@ use lectern_proto::v1::EventKind;
 use crate::access::context::{Audience, Event, Tx};
 use crate::records::mail;
 use crate::store::keys::key2;
-use crate::store::{StoreExt, StoreResult, tables};
+use crate::store::{StoreExt, StoreResult, levels, tables};
 
-/// Marks the assignments and threads that the current command changed, if the cluster sends email.
+/// Marks everything that the current command changed, if the cluster sends email.
 pub(crate) fn mark(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
-    let changed: BTreeSet<(String, String)> = tx.events.iter().filter_map(subject).collect();
+    let level = tx.context.feature_level;
+    let changed: BTreeSet<(String, String)> = tx.events.iter().filter_map(|event| subject(event, level)).collect();
     if changed.is_empty() || mail::since_ms(&*tx.store)?.is_none() {
         return Ok(());
     }
@@ -29,8 +30,8 @@ pub(crate) fn mark(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     Ok(())
 }
 
-/// Returns the course id and mark name (such as `grade-<id>`) for a grade or thread event that students can see.
-fn subject(event: &Event) -> Option<(String, String)> {
+/// Returns the course id and mark name (such as `grade-<id>`) for an event that students can see.
+fn subject(event: &Event, level: u32) -> Option<(String, String)> {
     let kind = match (event.kind, &event.audience) {
         (EventKind::Grade, Audience::User(_) | Audience::UserAndStaff(_)) => "grade",
         (EventKind::Thread, Audience::Course | Audience::UserAndStaff(_) | Audience::Case { .. })
@@ -38,6 +39,10 @@ fn subject(event: &Event) -> Option<(String, String)> {
         {
             "thread"
         }
+        _ if level < levels::MORE_MAIL || event.id.is_empty() => return None,
+        (EventKind::Announcement, Audience::Course) => "announcement",
+        (EventKind::Assignment, Audience::Course | Audience::UserAndStaff(_)) => "dates",
+        (EventKind::ExtensionRequest, Audience::UserAndStaff(_)) => "request",
         _ => return None,
     };
     Some((event.course_id.clone(), format!("{kind}-{}", event.id)))

@@ -11,8 +11,8 @@
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord};
 use lectern_proto::v1::{
-    AssignmentSettings, CourseState, EnrollmentState, EnrollmentType, GradeRule, ItemContent, ItemKind, RegradeRule,
-    change_grades_request::What, grade_rule::How,
+    AssignmentSettings, CourseState, EnrollmentState, EnrollmentType, GradeRule, ItemContent, ItemKind, MailKind,
+    RegradeRule, change_grades_request::What, grade_rule::How,
 };
 
 use crate::store::tables::Table;
@@ -89,6 +89,11 @@ pub const LAST_INSTRUCTOR: u32 = 10;
 pub const DERIVED_GRADES: u32 = 10;
 /// From this level, courses can have calculated columns, a result table and prerequisites.
 pub const FORMULAS: u32 = 10;
+/// From this level, mail also reports announcements, moved dates and decisions, and tells staff about questions and
+/// requests.
+pub const MORE_MAIL: u32 = 10;
+/// From this level, a provider can leave a user's groups unknown, and its SIS ids match regardless of leading zeros.
+pub const PROVIDER_CLAIMS: u32 = 10;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = 10;
 
@@ -103,6 +108,8 @@ pub fn required_level(body: &Body) -> u32 {
 /// command. The first matching arm wins, so higher levels come first.
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
+        Body::SetMailSettings(request) if request.kinds().any(|kind| kind > MailKind::Due) => MORE_MAIL,
+        Body::SignInWithClaims(claims) if claims.groups_unknown => PROVIDER_CLAIMS,
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
         Body::SetFinalGrade(request) if !request.label.is_empty() || !request.levels.is_empty() => FINAL_LABELS,
         Body::ChooseAttempt(request) if !request.user.is_empty() => ATTEMPT_LOCK,

@@ -55,6 +55,24 @@ fn by_id_or_username(store: &dyn Store, claims: &SignInWithClaims, username: &st
     Ok(Some(record))
 }
 
+/// Returns the SIS id of the only account whose id equals `id` apart from leading zeros. A provider that stores ids as
+/// numbers drops the zeros, and so does a spreadsheet. Returns `None` if several accounts match.
+pub(super) fn padded_sis_id(store: &dyn Store, id: &str) -> Result<Option<String>> {
+    const MAX_DIGITS: usize = 16;
+    let digits = id.trim_start_matches('0');
+    if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        return Ok(None);
+    }
+    let mut found = Vec::new();
+    for width in digits.len()..=MAX_DIGITS {
+        let padded = format!("{digits:0>width$}");
+        if account::by_sis_id(store, &padded)?.is_some() {
+            found.push(padded);
+        }
+    }
+    Ok(found.pop().filter(|_| found.is_empty()))
+}
+
 /// Like [`find`], but uses the rules from before feature level 10: a matching SIS id always wins.
 pub(super) fn find_at_level_9(store: &dyn Store, claims: &SignInWithClaims) -> Result<Option<UserRecord>> {
     let by_id = if claims.sis_user_id.is_empty() { None } else { account::by_sis_id(store, &claims.sis_user_id)? };

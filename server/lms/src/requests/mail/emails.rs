@@ -1,18 +1,15 @@
 //! Derives the emails to send from the state.
 //!
-//! Users get no email about something they have already read. A grade causes at most one email, which only says that
-//! the grade is available.
+//! Users get no email about something they have already read. This module finds the tasks. Its siblings find each
+//! task's recipients.
 
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, EnrollmentRecord, ThreadMessageRecord};
-use lectern_proto::v1::{CourseState, EnrollmentState, MailKind, User};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, EnrollmentRecord};
+use lectern_proto::v1::{CourseState, MailKind, User};
 
-use crate::access::actor::Actor;
-use crate::access::context::View;
-use crate::access::{cases, enrollment};
-use crate::records::gradebook_rows::Row;
-use crate::records::quizzes::attempt;
-use crate::records::{assignment, dates, grade, mail, submission};
-use crate::requests::search::{self, DocumentId};
+use super::{coursework, requests, threads};
+use crate::access::actor::CourseAccess;
+use crate::access::enrollment;
+use crate::records::{assignment, dates, mail};
 use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
@@ -24,17 +21,15 @@ const REMINDER_MS: i64 = 24 * 60 * 60 * 1000;
 const MAX_EVENT_AGE_MS: i64 = 14 * 24 * 60 * 60 * 1000;
 /// The number of mail tasks to read per query.
 const TASK_BATCH_SIZE: usize = 100;
-const STUDENT_BATCH_SIZE: usize = 200;
+const MEMBER_BATCH_SIZE: usize = 200;
 const COURSE_BATCH_SIZE: usize = 50;
-/// How many of a thread's latest messages are searched for an answer.
-const MAX_MESSAGES_SEARCHED: usize = 20;
 
 /// An event in a course that may require sending emails.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct MailTask {
     /// The course in which the event happened.
     pub course_id: String,
-    /// Identifies the event: `grade-`, `thread-` or `due-`, followed by the assignment or thread id.
+    /// Identifies the event: a prefix such as `grade-` or `thread-`, followed by an id.
     pub subject: String,
     /// The index of the last log entry that affected this task. Reminder tasks are not stored, so their index is 0.
     pub last_index: u64,
@@ -45,18 +40,69 @@ pub struct MailTask {
 pub struct Email {
     /// The recipient.
     pub user: User,
-    /// The kind of event that the email reports.
-    pub kind: MailKind,
-    /// Identifies the email's topic among all emails to this user. It equals the task's `subject`.
+    /// The event that the email reports.
+    pub topic: Topic,
+    /// Identifies the email's topic among all emails to this user.
     pub mail_id: String,
     /// The time of the event. For a reminder, this is the due date.
     pub at_ms: i64,
     /// The course that the email is about.
     pub course: CourseRecord,
-    /// The title of the assignment, or of the recipient's own thread.
+    /// The title of the assignment, the announcement or the recipient's own thread. Empty for others' threads.
     pub title: String,
-    /// The assignment's slug or the thread's number.
+    /// The assignment's slug, the thread's number or the announcement's id.
     pub slug_or_number: String,
+}
+
+/// An event that an email reports. No variant holds a score.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Topic {
+    /// The staff answered the recipient's question.
+    Answer,
+    /// A grade was posted.
+    Grade,
+    /// A posted grade or its feedback changed.
+    ChangedGrade,
+    /// An assignment is due within a day.
+    Due,
+    /// The staff posted an announcement.
+    Announcement,
+    /// An assignment's dates changed.
+    Dates {
+        /// The recipient's new due date.
+        due_at_ms: Option<i64>,
+    },
+    /// The staff decided the recipient's request.
+    Decided(Request),
+    /// A student's question is waiting for the staff.
+    Question,
+    /// A student's request is waiting for the staff.
+    Requested(Request),
+}
+
+/// A kind of request that the staff decide.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Request {
+    /// A regrade request.
+    Regrade,
+    /// Work that was sent after the assignment closed.
+    LateWork,
+}
+
+impl Topic {
+    /// Returns the setting that turns this email off.
+    pub fn kind(self) -> MailKind {
+        match self {
+            Self::Answer => MailKind::Answer,
+            Self::Grade | Self::ChangedGrade => MailKind::Grade,
+            Self::Due => MailKind::Due,
+            Self::Announcement => MailKind::Announcement,
+            Self::Dates { .. } => MailKind::Dates,
+            Self::Decided(_) => MailKind::Decision,
+            Self::Question => MailKind::Question,
+            Self::Requested(_) => MailKind::Request,
+        }
+    }
 }
 
 /// Returns the next batch of tasks after `after`, skipping tasks created later than `until_ms`. The result is only
@@ -121,146 +167,125 @@ fn is_due_soon(store: &dyn Store, assignment: &AssignmentRecord, now_ms: i64) ->
     Ok(false)
 }
 
-fn is_within_a_day(due_at_ms: i64, now_ms: i64) -> bool {
+pub(super) fn is_within_a_day(due_at_ms: i64, now_ms: i64) -> bool {
     due_at_ms > now_ms && due_at_ms - now_ms <= REMINDER_MS
 }
 
-/// Returns a task's emails for the next batch of users, and the user id to continue after (`None` at the end).
-pub fn emails(
-    store: &dyn Store,
-    now_ms: i64,
-    task: &MailTask,
-    after_user_id: &str,
-) -> Result<(Vec<Email>, Option<String>)> {
+/// Some of a task's emails, and the user id to continue after (`None` at the end).
+pub(super) type Batch = (Vec<Email>, Option<String>);
+
+/// Returns a task's emails for the next batch of users.
+pub fn emails(store: &dyn Store, now_ms: i64, task: &MailTask, after_user_id: &str) -> Result<Batch> {
     let since_ms = mail::since_ms(store)?.unwrap_or(i64::MAX).max(now_ms.saturating_sub(MAX_EVENT_AGE_MS));
     let course = store.record(tables::Courses, &key1(&task.course_id))?.unwrap_or_default();
-    let Some((kind, id)) = task.subject.split_once('-') else { return Ok((Vec::new(), None)) };
+    let Some((kind, id)) = task.subject.split_once('-') else { return Ok(Batch::default()) };
     if !matches!(course.state(), CourseState::Available | CourseState::Completed) {
-        return Ok((Vec::new(), None));
+        return Ok(Batch::default());
     }
-    let ctx = TaskContext { store, now_ms, since_ms, course, mail_id: task.subject.clone() };
-    if kind == "thread" {
-        return Ok((ctx.answer_email(id)?.into_iter().collect(), None));
-    }
-    let Some(assignment) = lookup::assignment(store, &task.course_id, id)?.filter(assignment::is_published) else {
-        return Ok((Vec::new(), None));
+    let ctx = TaskContext { store, now_ms, since_ms, course, subject: &task.subject, after_user_id };
+    let per_student = match kind {
+        "thread" => return threads::emails(&ctx, id),
+        "request" => return requests::emails(&ctx, id),
+        "announcement" => return coursework::announcement_emails(&ctx, id),
+        "due" => coursework::reminder,
+        "dates" => coursework::moved_dates,
+        _ => coursework::grade,
     };
-    let after = (!after_user_id.is_empty()).then(|| key2(&task.course_id, after_user_id));
-    let prefix = key1(&task.course_id);
-    let people = store.records(tables::Enrollments, &prefix, after.as_deref(), Order::Ascending, STUDENT_BATCH_SIZE)?;
-    let mut found = Vec::new();
-    for (_, enrollment) in people.iter().filter(|(_, it)| enrollment::is_graded_student(it)) {
-        found.extend(match kind {
-            "due" => ctx.reminder_email(&assignment, enrollment)?,
-            _ => ctx.grade_email(&assignment, &enrollment.user_id)?,
-        });
+    let Some(assignment) = ctx.assignment(id)? else { return Ok(Batch::default()) };
+    ctx.for_members(|member| {
+        if enrollment::is_graded_student(member) { per_student(&ctx, &assignment, member) } else { Ok(None) }
+    })
+}
+
+/// The parts of an email that don't depend on the recipient's account.
+#[derive(Clone)]
+pub(super) struct Content {
+    pub topic: Topic,
+    pub mail_id: String,
+    pub at_ms: i64,
+    pub title: String,
+    pub slug_or_number: String,
+}
+
+impl Content {
+    /// Creates the content of an email about an assignment.
+    pub fn about(assignment: &AssignmentRecord, topic: Topic, mail_id: String, at_ms: i64) -> Self {
+        let title = assignment::title(assignment).to_owned();
+        Self { topic, mail_id, at_ms, title, slug_or_number: assignment.slug.clone() }
     }
-    let last = people.last().filter(|_| people.len() == STUDENT_BATCH_SIZE);
-    Ok((found, last.map(|(_, enrollment)| enrollment.user_id.clone())))
 }
 
 /// The data shared by all emails of one task.
-struct TaskContext<'a> {
-    store: &'a dyn Store,
-    now_ms: i64,
-    since_ms: i64,
-    course: CourseRecord,
-    mail_id: String,
+pub(super) struct TaskContext<'a> {
+    pub store: &'a dyn Store,
+    pub now_ms: i64,
+    /// No email is sent about events before this time.
+    pub since_ms: i64,
+    pub course: CourseRecord,
+    /// The task's subject.
+    pub subject: &'a str,
+    after_user_id: &'a str,
 }
 
 impl TaskContext<'_> {
-    fn grade_email(&self, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<Email>> {
-        let grade = grade::grade(self.store, &assignment.assignment_id, user_id)?.filter(|grade| grade.posted);
-        let Some(grade) = grade else { return Ok(None) };
-        let at_ms = grade.graded_at_ms.max(grade.posted_at_ms.unwrap_or(0));
-        let is_read = self.stored_time(Table::NotificationReads, user_id)? >= Some(at_ms);
-        if at_ms < self.since_ms || is_read || self.stored_time(Table::MailSent, user_id)?.is_some() {
-            return Ok(None);
-        }
-        let title = assignment::title(assignment).to_owned();
-        Ok(self.build_email(user_id, (MailKind::Grade, at_ms), title, &assignment.slug)?)
+    /// Returns an assignment of the course, if it is published.
+    pub fn assignment(&self, id: &str) -> Result<Option<AssignmentRecord>> {
+        Ok(lookup::assignment(self.store, &self.course.course_id, id)?.filter(assignment::is_published))
     }
 
-    fn reminder_email(&self, assignment: &AssignmentRecord, enrollment: &EnrollmentRecord) -> Result<Option<Email>> {
-        let (store, user_id, id) = (self.store, &*enrollment.user_id, &*assignment.assignment_id);
-        let dates = dates::effective(store, &self.course, assignment, user_id)?;
-        let due = dates.due_at_ms.filter(|due| is_within_a_day(*due, self.now_ms) && !dates.excused);
-        let Some(due_at_ms) = due.filter(|_| dates.is_unlocked(self.now_ms)) else { return Ok(None) };
-        let cell = Row::read(store, &self.course.course_id, user_id)?.cell(assignment.number);
-        let has_work = cell.attempts > 0 || cell.score.is_some() || attempt::has_open_attempt(store, id, user_id)?;
-        let view = View { store, actor: &Actor::System, now_ms: self.now_ms, recorder: None };
-        if has_work
-            || enrollment.state() != EnrollmentState::Active
-            || self.stored_time(Table::MailSent, user_id)? == Some(due_at_ms)
-            || submission::is_uploading(&view, id, user_id)?
-        {
-            return Ok(None);
+    /// Calls `email_for` for the next batch of the course's members.
+    pub fn for_members(&self, email_for: impl Fn(&EnrollmentRecord) -> Result<Option<Email>>) -> Result<Batch> {
+        let course_id = &self.course.course_id;
+        let after = (!self.after_user_id.is_empty()).then(|| key2(course_id, self.after_user_id));
+        let (table, prefix) = (tables::Enrollments, key1(course_id));
+        let members = self.store.records(table, &prefix, after.as_deref(), Order::Ascending, MEMBER_BATCH_SIZE)?;
+        let mut found = Vec::new();
+        for (_, member) in &members {
+            found.extend(email_for(member)?);
         }
-        let title = assignment::title(assignment).to_owned();
-        Ok(self.build_email(user_id, (MailKind::Due, due_at_ms), title, &assignment.slug)?)
+        let last = members.last().filter(|_| members.len() == MEMBER_BATCH_SIZE);
+        Ok((found, last.map(|(_, member)| member.user_id.clone())))
     }
 
-    /// Returns an email to a thread's author if the author hasn't read an answer that staff wrote or endorsed.
-    fn answer_email(&self, thread_id: &str) -> Result<Option<Email>> {
-        let Some(DocumentId::Thread(number)) = search::find_thread(self.store, &self.course.course_id, thread_id)?
-        else {
-            return Ok(None);
-        };
-        let thread = self.store.record(tables::Threads, &key2(&self.course.course_id, number))?.unwrap_or_default();
-        let asker = &*thread.author_user_id;
-        if cases::may_read(self.store, &thread, asker, false)? == Some(false) {
-            return Ok(None);
-        }
-        let enrollment = enrollment::find(self.store, &self.course.course_id, asker)?;
-        let last_read = self.store.get(Table::ThreadReads, &key2(asker, thread_id))?.unwrap_or_default();
-        let last_read = <[u8; 4]>::try_from(last_read).map_or(0, u32::from_be_bytes);
-        let is_answer = |message: &ThreadMessageRecord| {
-            let is_visible_reply =
-                !message.held && message.hidden_by_user_id.is_empty() && message.author_user_id != asker;
-            is_visible_reply
-                && message.number > last_read
-                && (message.from_staff || !message.endorsed_by_user_id.is_empty())
-        };
-        let latest = self.store.records(
-            tables::ThreadMessages,
-            &key1(thread_id),
-            None,
-            Order::Descending,
-            MAX_MESSAGES_SEARCHED,
-        )?;
-        let answer = latest.into_iter().map(|(_, message)| message).find(is_answer);
-        let Some(answer) = answer.filter(|_| enrollment.as_ref().is_some_and(enrollment::grants_access)) else {
-            return Ok(None);
-        };
-        let already_sent = self.stored_time(Table::MailSent, asker)? >= Some(answer.created_at_ms);
-        if answer.created_at_ms < self.since_ms || already_sent {
-            return Ok(None);
-        }
-        Ok(self.build_email(asker, (MailKind::Answer, answer.created_at_ms), thread.title, &number.to_string())?)
+    /// Returns a member's access to the course. Being an administrator adds nothing.
+    pub fn access(&self, member: &EnrollmentRecord) -> CourseAccess {
+        let enrollment = Some(member.clone()).filter(enrollment::grants_access);
+        CourseAccess { course: self.course.clone(), enrollment, admin: false }
     }
 
-    /// Returns the timestamp that `table` stores for the given user and this task's topic.
-    fn stored_time(&self, table: Table, user_id: &str) -> StoreResult<Option<i64>> {
-        let bytes = self.store.get(table, &key2(user_id, &self.mail_id))?;
+    /// Returns a mail id that names the course, so that deleting the course's work finds the record.
+    pub fn mail_id(&self, prefix: &str, id: &str) -> String {
+        format!("{prefix}-{}-{id}", self.course.course_id)
+    }
+
+    /// Returns when a user last read a notification.
+    pub fn read_at_ms(&self, user_id: &str, notification_id: &str) -> StoreResult<Option<i64>> {
+        self.stored_time(Table::NotificationReads, user_id, notification_id)
+    }
+
+    /// Returns the time of the latest event that a user was emailed about under this id.
+    pub fn sent_at_ms(&self, user_id: &str, mail_id: &str) -> StoreResult<Option<i64>> {
+        self.stored_time(Table::MailSent, user_id, mail_id)
+    }
+
+    fn stored_time(&self, table: Table, user_id: &str, id: &str) -> StoreResult<Option<i64>> {
+        let bytes = self.store.get(table, &key2(user_id, id))?;
         let time = bytes.and_then(|bytes| <[u8; 8]>::try_from(bytes).ok()).map(u64::from_be_bytes);
         Ok(time.and_then(|time| i64::try_from(time).ok()))
     }
 
-    fn build_email(
-        &self,
-        user_id: &str,
-        (kind, at_ms): (MailKind, i64),
-        title: String,
-        slug_or_number: &str,
-    ) -> StoreResult<Option<Email>> {
-        Ok(mail::recipient(self.store, user_id, kind)?.map(|user| Email {
-            user,
-            kind,
-            mail_id: self.mail_id.clone(),
-            at_ms,
-            course: self.course.clone(),
-            title,
-            slug_or_number: slug_or_number.to_owned(),
-        }))
+    /// Returns an email about a past event, unless the event is too old or was already reported.
+    pub fn email_once(&self, user_id: &str, content: Content) -> Result<Option<Email>> {
+        if content.at_ms < self.since_ms || self.sent_at_ms(user_id, &content.mail_id)? >= Some(content.at_ms) {
+            return Ok(None);
+        }
+        self.email(user_id, content)
+    }
+
+    /// Returns an email, if the user has an address and wants this kind of mail.
+    pub fn email(&self, user_id: &str, content: Content) -> Result<Option<Email>> {
+        let Content { topic, mail_id, at_ms, title, slug_or_number } = content;
+        let user = mail::recipient(self.store, user_id, topic.kind())?;
+        Ok(user.map(|user| Email { user, topic, mail_id, at_ms, course: self.course.clone(), title, slug_or_number }))
     }
 }

@@ -300,7 +300,9 @@ fn delete_read_markers(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> S
             let is_course_assignment = tx.store.contains(tables::Assignments, &key2(course_id, subject_id))?;
             let is_thread = key[ID_BYTES..].starts_with(b"thread-");
             let first_message = || tx.store.prefix(tables::ThreadMessages, subject_id, None, Order::Ascending, 1);
-            if is_course_assignment || (is_thread && first_message()?.is_empty()) {
+            // Newer kinds of mail have the course's id before the subject's id.
+            let names_course = key[ID_BYTES..].windows(ID_BYTES).any(|part| part == course_id.as_bytes());
+            if is_course_assignment || names_course || (is_thread && first_message()?.is_empty()) {
                 tx.delete(table, key);
             }
         }

@@ -50,5 +50,5 @@ refusals! {
         "open it again and repeat your change";
     answer_corrected(by, revision) StaleRevision: "{by} has corrected this answer (revision {revision})",
         "read it again, then decide";
-    no_such_mail() InvalidArgument: "there is no such kind of mail", "choose answer, grade or due";
+    no_such_mail() InvalidArgument: "there is no such kind of mail", "`mail show` lists the kinds";
 }
