@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use lectern_cli::{Error, Result};
 
 use crate::environment::{Environment, PATH, variables};
+use crate::history::{self, History, Unpacked};
 use crate::limits::MAX_WALL_TIME;
 use crate::machine::try_sandbox;
 use crate::process::{Program, ProgramResult, UserMapping};
@@ -28,6 +29,8 @@ const OVERRIDES: &str = "/run/lectern/overrides";
 /// accept packages that are already installed.
 const OFFLINE: [(&str, &str); 3] =
     [("PIP_RETRIES", "0"), ("PIP_BREAK_SYSTEM_PACKAGES", "1"), ("npm_config_fetch_retries", "0")];
+/// Explains the result if the tests read the git history, but the submission has none.
+const NO_HISTORY: &str = "These tests read the git history, but this attempt has none. Submit with `git push`.";
 
 /// The minimum free disk space. A machine with less counts as faulty, because it can't store even one file of the
 /// maximum size.
@@ -52,12 +55,14 @@ pub struct Work<'a> {
     pub metadata: Option<&'a [u8]>,
     /// The total points configured for the checker, or 0 if unknown.
     pub total: i64,
+    /// The git history, if the tests read it.
+    pub history: Option<History<'a>>,
 }
 
 impl<'a> Work<'a> {
     /// Creates a submission from a folder, with placeholder metadata.
     pub fn of(folder: &'a Path) -> Self {
-        Self { folder, metadata: None, total: 0 }
+        Self { folder, metadata: None, total: 0, history: None }
     }
 }
 
@@ -118,10 +123,20 @@ impl Runner {
     pub fn check(&self, bundle: &Bundle, environment: &Environment, work: &Work, limits: &Limits) -> Result<Outcome> {
         let tools = Tools::probe(self, bundle, environment)?;
         let mut stage = Workspace::new(self, bundle, environment, work, limits)?;
+        let history = work.history.map(|history| history::unpack(&mut stage, history)).transpose()?;
+        if history == Some(Unpacked::NoGit) {
+            let reason = "The runner has no `git`, which the history needs. Install it in a setup.sh.".into();
+            return Ok(Outcome::Failed { reason, output: String::new() });
+        }
         tools.add_stand_ins(&mut stage)?;
         let outcome = tools.verify(&stage, bundle.contract.check(&stage)?, work.total)?;
         Ok(match outcome {
-            Outcome::Checked(report) => Outcome::Checked(report.truncate_outputs()),
+            Outcome::Checked(mut report) => {
+                if history == Some(Unpacked::Missing) {
+                    report.output = format!("{NO_HISTORY}\n{}", report.output).trim_end().to_owned();
+                }
+                Outcome::Checked(report.truncate_outputs())
+            }
             failed @ Outcome::Failed { .. } => failed,
         })
     }
@@ -246,6 +261,11 @@ impl<'a> Workspace<'a> {
         self.state().write(&from, script.as_bytes(), true)?;
         self.mounts.push(Mount::ReadOnly { from, at });
         Ok(())
+    }
+
+    /// Makes a file or folder of this machine readable in the sandbox.
+    pub(crate) fn mount_read_only(&mut self, from: &Path, at: &Path) {
+        self.mounts.push(Mount::ReadOnly { from: from.into(), at: at.into() });
     }
 
     /// Returns the limits of the whole check.

@@ -12,6 +12,7 @@ pub mod asker;
 pub mod class;
 pub mod cluster;
 pub mod disk;
+pub mod git;
 pub mod load;
 pub mod machine;
 pub mod mail_server;

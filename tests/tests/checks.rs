@@ -3,10 +3,12 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
 use std::process::Command;
 
 use lectern_client::v1;
 use lectern_tests::cluster::TIMEOUT;
+use lectern_tests::git::Repository;
 use lectern_tests::program::Person;
 use lectern_tests::runners::{Runner, Runners};
 use lectern_tests::{Class, RunResult, load, wait};
@@ -296,7 +298,7 @@ fn git_push_prints_the_results_of_the_check() {
     // On a busy machine, a push may give up waiting for the results. In that case, the next push shows them.
     let output =
         wait::until("results", TIMEOUT, || Some(git("hw1", &["push"])).filter(|output| !output.contains("Push again")));
-    assert!(output.contains("remote: ✓ answers  ✗ is right") && output.contains("remote: 1 of 3 points"), "{output}");
+    assert!(output.contains("✓ answers  ✗ is right") && output.contains("1 of 3 points"), "{output}");
     assert_eq!(fixture.class.attempts(&fixture.class.student, "cs101/hw1"), 1);
 }
 
@@ -321,4 +323,35 @@ fn work_is_graded_with_github_classroom_tests() {
     git("hw1", &["commit", "--all", "--message", "Solve"]);
     git("hw1", &["push"]);
     assert_eq!(checked.await_grade("ada"), "30");
+}
+
+/// An autograder that gives a point for each commit named `step`, and one more if `./program` can be run.
+const HISTORY_AUTOGRADER: &str = r#"#!/bin/bash
+cd submission
+score=$(git log --format=%s | grep -cx step)
+./program && score=$((score + 1))
+echo "{\"score\": $score}" > ../results/results.json
+"#;
+
+#[test]
+fn tests_read_git_history_and_modes() {
+    let fixture = Fixture::new();
+    let class = &fixture.class;
+    class.await_git_history();
+    class.file("tests/run_autograder", HISTORY_AUTOGRADER);
+    fixture.set_checker(&["--total", "3", "--history"]);
+    let clone = Repository::at(&class.student, class.cluster.path("hw1")).cloned(&["lectern::cs101/hw1"]);
+    clone.write("program", "true\n");
+    fs::set_permissions(clone.folder.join("program"), fs::Permissions::from_mode(0o755)).expect("writable");
+    let _runner = fixture.start_runner("first");
+    for content in ["1", "2"] {
+        clone.commit("step", content);
+        clone.ok(&["push"]);
+    }
+    wait::until("full points", TIMEOUT, || (fixture.await_grade("ada") == "30").then_some(()));
+
+    let bob = class.another_student("bob");
+    fixture.submit(&bob, "42", 0);
+    assert_eq!(fixture.await_grade("bob"), "0");
+    assert!(bob.text_output(&["check", "show", "cs101/hw1"]).contains("Submit with `git push`"));
 }

@@ -427,7 +427,7 @@ fn student_cannot_obtain_a_classmates_chunk_by_knowing_its_digest() {
         let request = v1::PledgeRequest {
             course: "cs101".into(),
             assignment: "hw1".into(),
-            files: vec![v1::FileDeclaration { name: "mine.txt".into(), size: 32, digest }],
+            files: vec![v1::FileDeclaration { name: "mine.txt".into(), size: 32, digest, executable: false }],
             ..Default::default()
         };
         let pledge = thief.call(request).await.expect("anyone may declare anything").pledge.expect("a pledge");

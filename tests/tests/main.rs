@@ -12,6 +12,7 @@ mod documents;
 mod failpoints;
 mod faults;
 mod formats;
+mod git_history;
 mod grades;
 mod hand_ins;
 mod in_and_out;

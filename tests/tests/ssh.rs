@@ -3,12 +3,12 @@
 use std::fs;
 use std::io::Write as _;
 use std::net::TcpListener;
-use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 use lectern_client::{Client, ClientOptions, Secret, new_key, now_ms, v1};
 use lectern_rpc::gate::{MAX_CONNECTION_MS, PassKey};
 use lectern_tests::cluster::{PASSWORD, TIMEOUT, make_file};
+use lectern_tests::git::Repository;
 use lectern_tests::machine::{Machine, OPERATOR, run_to_completion};
 use lectern_tests::{Class, Cluster, RunResult, Terminal, wait};
 use serde_json::Value;
@@ -76,10 +76,11 @@ impl Gate {
         ssh.arg(command).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
     }
 
-    fn git(&self, folder: &Path, arguments: &[&str]) -> RunResult {
-        let mut git = self.class.student.git(folder, arguments);
-        git.env("GIT_SSH_COMMAND", format!("ssh {}", self.machine.options(&["ada"]).join(" ")));
-        run_to_completion(git, b"")
+    /// Clones `cs101/hw1` over ssh as Ada.
+    fn git_clone(&self, name: &str) -> Repository {
+        let ssh = format!("ssh {}", self.machine.options(&["ada"]).join(" "));
+        let folder = Repository::at(&self.class.student, self.class.cluster.path(name));
+        folder.over_ssh(ssh).cloned(&["me@127.0.0.1:cs101/hw1"])
     }
 
     fn attempts(&self) -> usize {
@@ -220,17 +221,49 @@ fn submits_text_files_archives_and_git_pushes() {
     }
     assert_eq!(gate.attempts(), 3);
 
-    let starter = gate.class.file("walk.py", "pass\n");
-    gate.class.instructor.run(&["assignment", "update", "cs101/hw1", "--attach", &starter]).ok();
-    let (parent, clone) = (gate.class.cluster.path(""), gate.class.cluster.path("hw1"));
-    gate.git(&parent, &["clone", "me@127.0.0.1:cs101/hw1"]).ok();
-    assert_eq!(fs::read_to_string(clone.join("walk.py")).unwrap(), "pass\n");
-    fs::write(clone.join("walk.py"), "print(2)\n").unwrap();
-    gate.git(&clone, &["commit", "--all", "--message", "Walk"]).ok();
-    let pushed = gate.git(&clone, &["push"]).ok().stderr;
+    // The attempts above appear as commits.
+    let clone = gate.git_clone("hw1");
+    assert_eq!(clone.read("src/main.py").as_deref(), Some("print(1)"));
+    clone.commit("walk.py", "print(2)\n");
+    let pushed = clone.ok(&["push"]);
     assert!(pushed.contains("✓ submitted, on time") && pushed.contains("signature"), "{pushed}");
-    assert_refused(&gate.git(&clone, &["push", "origin", "main:other"]), 1, "only main is submitted");
+    clone.fails(&["push", "origin", "main:other"], "only main is submitted");
     assert_eq!((gate.attempts(), gate.sign_ins()), (4, 0));
+}
+
+#[test]
+fn git_keeps_history_over_ssh() {
+    let Some(gate) = Gate::installed(one_node).map(Gate::with_key) else { return };
+    gate.class.await_git_history();
+    let correct = |content: &str| {
+        let starter = gate.class.file("walk.py", content);
+        gate.class.instructor.run(&["assignment", "update", "cs101/hw1", "--attach", &starter]).ok();
+    };
+    correct("pass\n");
+    let (laptop, desktop) = (gate.git_clone("laptop"), gate.git_clone("desktop"));
+    laptop.fails(&["push"], "unchanged starter files");
+
+    // Release 0.2.0 pushed only the files and the commit's id.
+    laptop.commit("a.py", "one\n");
+    let (folder, comment) = (laptop.folder.to_str().unwrap(), format!("git commit {}", laptop.id("HEAD")));
+    gate.class.student.run(&["submit", "cs101/hw1", folder, "--comment", &comment]).ok();
+    laptop.ok(&["update-ref", "refs/remotes/origin/main", "HEAD"]);
+    laptop.commit("a.py", "one\ntwo\n");
+    laptop.ok(&["pull", "--rebase"]);
+    assert_eq!(laptop.read("a.py").as_deref(), Some("one\ntwo\n"));
+    laptop.ok(&["push"]);
+    let again = laptop.ok(&["push"]);
+    assert!(again.contains("Attempt 2 was submitted already") && again.contains("signature"), "{again}");
+
+    desktop.commit("b.py", "b\n");
+    desktop.fails(&["push"], "rejected");
+    correct("corrected\n");
+    assert!(desktop.ok(&["pull", "--rebase"]).contains("git pull --no-rebase origin starter"));
+    desktop.ok(&["pull", "--no-rebase", "origin", "starter"]);
+    desktop.ok(&["push"]);
+    laptop.ok(&["pull", "--ff-only"]);
+    assert_eq!((laptop.id("HEAD"), laptop.read("walk.py").as_deref()), (desktop.id("HEAD"), Some("corrected\n")));
+    assert_eq!((gate.attempts(), gate.sign_ins()), (3, 0));
 }
 
 /// An ssh connection has no access to a shell, to port forwarding, or to the gate's files and secrets.

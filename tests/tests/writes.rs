@@ -51,7 +51,12 @@ fn create_runner(class: &Class, runtime: &Runtime, admin: &Client, username: &st
 async fn set_checker(instructor: &Client) {
     let data = b"#!/bin/sh";
     let digest = blake3::hash(data).as_bytes().to_vec();
-    let file = v1::FileDeclaration { name: "run_autograder".into(), size: data.len() as u64, digest: digest.clone() };
+    let file = v1::FileDeclaration {
+        name: "run_autograder".into(),
+        size: data.len() as u64,
+        digest: digest.clone(),
+        executable: false,
+    };
     let begin = v1::BeginUploadRequest { course: "cs101".into(), files: vec![file], directory: false };
     let upload_id = instructor.call(begin).await.expect("begun").upload.expect("an upload").upload_id;
     let chunk = v1::PutChunkRequest {

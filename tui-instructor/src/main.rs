@@ -9,6 +9,7 @@
 mod actions;
 mod cli;
 mod commands;
+mod diff;
 mod effects;
 mod end_of_term;
 mod grade_drafts;

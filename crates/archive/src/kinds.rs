@@ -160,6 +160,9 @@ kind! {
         size: u64,
         /// The BLAKE3 digest in lowercase hexadecimal. The content is stored at `files/DIGEST`.
         digest: String,
+        /// True if the file is a program.
+        #[serde(default, skip_serializing_if = "is_default")]
+        executable: bool,
     }
     /// A course material, such as lecture notes.
     Material {

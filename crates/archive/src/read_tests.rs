@@ -16,7 +16,12 @@ const RUBRIC: &str =
     "[[criterion]]\ntitle = \"It is right\"\ndescription = \"For any input.\\nAny.\"\npoints = \"12.5\"\n";
 
 fn stored_file(name: &str, bytes: &[u8]) -> StoredFile {
-    StoredFile { name: name.into(), size: bytes.len() as u64, digest: blake3::hash(bytes).to_hex().to_string() }
+    StoredFile {
+        name: name.into(),
+        size: bytes.len() as u64,
+        digest: blake3::hash(bytes).to_hex().to_string(),
+        executable: false,
+    }
 }
 
 fn course() -> Course {

@@ -6,6 +6,7 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use lectern_client::LocalFile;
+use lectern_proto::v1::CheckerSettings;
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
 
@@ -27,12 +28,14 @@ const ENTRY_POINTS: [&str; 6] = [
 const FIRST_COMMAND_LIST: usize = 2;
 /// The script that installs the tests' dependencies.
 const SETUP: &str = "setup.sh";
-/// Only files up to this size are searched for `ISOLATE_COMMAND`.
+/// Only files up to this size are searched for commands.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
 /// The maximum number of files in a bundle.
 pub const MAX_FILES: usize = 50_000;
 /// The command that tests use to run a student's program in isolation from the tests.
 const ISOLATE_COMMAND: &[u8] = b"lectern-check student";
+/// Signs that tests read the submission's git history, from a shell or through a list of arguments.
+const HISTORY_COMMANDS: [&[u8]; 6] = [b"git log", b"git rev-list", b"git shortlog", b"git show", b"\"git\"", b"'git'"];
 
 /// A zip file with an assignment's tests.
 #[derive(Debug)]
@@ -46,6 +49,8 @@ pub struct Bundle {
     /// True if the tests are protected, meaning that students' programs can't read the tests or write the result. This
     /// is a guess based on the bundle's files. Only running the tests can confirm the guess.
     pub is_protected: bool,
+    /// True if the tests seem to read the submission's git history.
+    reads_history: bool,
 }
 
 impl Bundle {
@@ -70,8 +75,8 @@ impl Bundle {
         LocalFile::named(&self.zip, lectern_proto::PUBLIC_TESTS)
     }
 
-    /// Returns warnings for the instructor about unprotected tests or an unapproved setup script.
-    pub fn warnings(&self, is_approved: bool) -> Vec<&'static str> {
+    /// Returns warnings for the instructor about unprotected tests, an unapproved setup script, or a missing git history.
+    pub fn warnings(&self, settings: &CheckerSettings) -> Vec<&'static str> {
         let mut warnings = Vec::new();
         if !self.is_protected {
             warnings.push(
@@ -79,10 +84,16 @@ impl Bundle {
                  `lectern-check student` (see docs/runner.md).",
             );
         }
-        if self.has_setup && !is_approved {
+        if self.has_setup && !settings.setup_approved {
             warnings.push(
                 "The tests have a setup.sh, which runs with network. Nothing is checked until an administrator \
                  approves it with `checker set COURSE/ASSIGNMENT --allow-setup`.",
+            );
+        }
+        if self.reads_history && !settings.history {
+            warnings.push(
+                "The tests seem to run git, but they get no git history. To give it to them: `checker set \
+                 COURSE/ASSIGNMENT --history`.",
             );
         }
         warnings
@@ -93,20 +104,23 @@ impl Bundle {
         let file = File::open(&zip).map_err(|error| Error::io(display_path, error))?;
         let mut archive = ZipArchive::new(file).map_err(|error| unusable(error.to_string()))?;
         check_size(&mut archive, MAX_FILES).map_err(unusable)?;
-        let (mut names, mut uses_isolation) = (Vec::new(), false);
+        let (mut names, mut uses_isolation, mut reads_history) = (Vec::new(), false, false);
         for index in 0..archive.len() {
             let entry = archive.by_index(index).map_err(|error| unusable(error.to_string()))?;
             let name = decode_entry_name(entry.name_raw());
             if entry.is_dir() || is_os_metadata(&name) {
                 continue;
             }
-            if entry.size() <= MAX_SCRIPT_BYTES && !uses_isolation {
+            if entry.size() <= MAX_SCRIPT_BYTES {
                 let mut content = Vec::new();
                 entry
                     .take(MAX_SCRIPT_BYTES)
                     .read_to_end(&mut content)
                     .map_err(|error| unusable(format!("{name}: {error}")))?;
-                uses_isolation = content.windows(ISOLATE_COMMAND.len()).any(|window| window == ISOLATE_COMMAND);
+                let contains = |command: &[u8]| content.windows(command.len()).any(|window| window == command);
+                uses_isolation = uses_isolation || contains(ISOLATE_COMMAND);
+                reads_history =
+                    reads_history || (!name.contains(".git/") && HISTORY_COMMANDS.into_iter().any(contains));
             }
             names.push(name);
         }
@@ -117,7 +131,7 @@ impl Bundle {
         };
         let has_other_files = names.iter().any(|name| name != SETUP && !ENTRY_POINTS.contains(&name.as_str()));
         let is_protected = if entry_point < FIRST_COMMAND_LIST { uses_isolation } else { !has_other_files };
-        Ok(Self { zip, _packed: packed, has_setup: has(SETUP), is_protected })
+        Ok(Self { zip, _packed: packed, has_setup: has(SETUP), is_protected, reads_history })
     }
 }
 
@@ -188,12 +202,21 @@ mod tests {
         let tests = folder(&[("run_autograder", "python3 test.py"), ("setup.sh", "pip install x"), ("data/a", "1")]);
         let bundle = Bundle::open(tests.path()).unwrap();
         assert!(bundle.has_setup && !bundle.is_protected);
-        assert_eq!((bundle.warnings(false).len(), bundle.warnings(true).len()), (2, 1));
+        let count = |setup_approved| bundle.warnings(&CheckerSettings { setup_approved, ..Default::default() }).len();
+        assert_eq!((count(false), count(true)), (2, 1));
         let packed = fs::read(&bundle.zip).unwrap();
         assert_eq!(packed, fs::read(Bundle::open(tests.path()).unwrap().zip).unwrap());
         let copy = tests.path().join("copy.zip");
         fs::write(&copy, packed).unwrap();
         assert!(Bundle::open(&copy).unwrap().has_setup, "a zip is read the same");
+    }
+
+    #[test]
+    fn warns_if_tests_lack_git_history() {
+        let tests = folder(&[("autograding.json", r#"{"tests": [{"run": "git log | grep -q Merge"}]}"#)]);
+        let bundle = Bundle::open(tests.path()).unwrap();
+        assert!(bundle.warnings(&CheckerSettings::default())[0].contains("--history"));
+        assert!(bundle.warnings(&CheckerSettings { history: true, ..Default::default() }).is_empty());
     }
 
     #[test]

@@ -311,6 +311,9 @@ impl MirrorDir {
                     None => break,
                     Some(one) => {
                         let (wanted, outcome) = one.map_err(|error| Error::io(&self.root, io::Error::other(error)))??;
+                        if matches!(&wanted.content, Content::Stored(file) if file.executable) {
+                            lectern_client::make_executable(&self.root.join(&wanted.path))?;
+                        }
                         self.record_written(&wanted)?;
                         outcomes.push((wanted.path, outcome));
                     }

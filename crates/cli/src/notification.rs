@@ -123,6 +123,7 @@ pub fn summarize(notification: &Notification) -> String {
         },
         NotificationKind::Grading => format!("you grade {}", text::count(notification.count, "student", "students")),
         NotificationKind::Assignment => "new assignment".into(),
+        NotificationKind::Starter => "starter files changed".into(),
         NotificationKind::Material => "new material".into(),
         NotificationKind::Deletion => match notification.due_at_ms {
             Some(at) => format!("students' work is deleted {}", text::time(at)),

@@ -79,7 +79,13 @@ fn write_entry(entry: &mut Entry<'_, impl Read>, into: &Path) -> io::Result<()> 
     let path = local_path(&name);
     fs::create_dir_all(path.parent().unwrap_or(into))?;
     match kind {
-        EntryType::Regular | EntryType::Continuous => io::copy(entry, &mut File::create(&path)?).map(drop),
+        EntryType::Regular | EntryType::Continuous => {
+            io::copy(entry, &mut File::create(&path)?)?;
+            if entry.header().mode().is_ok_and(|mode| mode & 0o100 != 0) {
+                lectern_client::make_executable(&path).map_err(io::Error::other)?;
+            }
+            Ok(())
+        }
         EntryType::Link => {
             let target = zip_file::decode_entry_name(&entry.link_name_bytes().unwrap_or_default());
             fs::hard_link(local_path(&target), &path)

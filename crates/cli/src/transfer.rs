@@ -120,6 +120,9 @@ pub async fn save_all(downloads: &[Download], force: ForceArg, session: &Session
         }
         let progress = |progress| bar.update(progress);
         saved.push(lectern_client::save(session.client(), file, destination, force.force, &progress).await?);
+        if file.executable {
+            lectern_client::make_executable(path)?;
+        }
     }
     bar.finish();
     Ok(saved)

@@ -117,6 +117,7 @@ pub fn unpack(zip: &Path, into: &Path, replace: bool) -> Result<Vec<Unpacked>> {
         if entry.is_dir() || name.ends_with('/') || entry.is_symlink() || is_os_metadata(&name) {
             continue;
         }
+        let is_executable = entry.unix_mode().is_some_and(|mode| mode & 0o100 != 0);
         let relative = transfer::local_name(&name);
         let path = into.join(&relative);
         if let Some(folder) = path.parent() {
@@ -128,6 +129,9 @@ pub fn unpack(zip: &Path, into: &Path, replace: bool) -> Result<Vec<Unpacked>> {
             let kept_existing = !replace && path.exists();
             if !kept_existing {
                 fs::rename(&temp_path, &path).map_err(|error| Error::io(&path, error))?;
+                if is_executable {
+                    lectern_client::make_executable(&path)?;
+                }
             }
             Ok(Unpacked { name: relative.to_string_lossy().into_owned(), digest, kept_existing })
         });

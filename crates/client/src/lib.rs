@@ -70,8 +70,8 @@ pub use lectern_rpc::{Call, Kind};
 pub use lectern_tls::{Fingerprint, OwnCertificate, Trust, is_operator_name};
 pub use link::Link;
 pub use local::{
-    Ignored, LocalFile, STARTER_FILE, Skipped, Walk, declare, open_regular, read_at_most, read_regular, walk_directory,
-    walk_whole_directory,
+    Ignored, LocalFile, STARTER_FILE, Skipped, Walk, declare, make_executable, open_regular, read_at_most,
+    read_regular, walk_directory, walk_whole_directory,
 };
 pub use operator::OperatorKey;
 pub use options::ClientOptions;
@@ -80,7 +80,7 @@ pub use retry::{CreatedSecret, ListedSecret, RetryJournal, WriteOutcome};
 pub use save::{Destination, Saved, save};
 pub use secret::Secret;
 pub use status_probe::{StatusProbe, StatusSample};
-pub use submit::{NewSubmission, OnStage, Stage, SubmitOutcome, submit_work, submit_work_once};
+pub use submit::{NewPush, NewSubmission, OnStage, Stage, SubmitOutcome, submit_work, submit_work_once};
 pub use tonic::Code;
 pub use tutor::{AnswerStream, DraftStream, citation_label, cited_pages, merge_citations, model_disclaimer};
 pub use upload::{OnProgress, Progress, upload, upload_declared, upload_files};

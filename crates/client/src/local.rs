@@ -5,6 +5,7 @@ use std::ffi::OsStr;
 use std::fmt;
 use std::fs::{self, File};
 use std::io::{self, Read as _};
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use ignore::WalkBuilder;
@@ -274,7 +275,7 @@ fn check_limits(files: &[LocalFile]) -> Result<(), ClientError> {
     })
 }
 
-/// Returns the name, size and digest of each file. Calls `progress` with the total number of bytes read so far.
+/// Returns the name, size, digest and mode of each file. Calls `progress` with the total number of bytes read so far.
 pub async fn declare(
     files: &[LocalFile],
     progress: &(dyn Fn(u64) + Send + Sync),
@@ -285,9 +286,26 @@ pub async fn declare(
     for file in files {
         let (size, digest) = digest_file(&file.path, &|read| progress(read_before + read)).await?;
         read_before += size;
-        declarations.push(FileDeclaration { name: file.name.clone(), size, digest: digest.to_vec() });
+        let executable = is_executable(&file.path);
+        declarations.push(FileDeclaration { name: file.name.clone(), size, digest: digest.to_vec(), executable });
     }
     Ok(declarations)
+}
+
+/// Returns true if the file's owner may execute it. Git looks at the same bit.
+fn is_executable(path: &Path) -> bool {
+    path.metadata().is_ok_and(|metadata| metadata.permissions().mode() & 0o100 != 0)
+}
+
+/// Lets everyone who can read a file execute it. Does nothing on a file system that has no permissions.
+pub fn make_executable(path: &Path) -> Result<(), ClientError> {
+    let mode = path.metadata().map_err(|error| ClientError::io(path, error))?.permissions().mode();
+    match fs::set_permissions(path, fs::Permissions::from_mode(mode | ((mode & 0o444) >> 2))) {
+        Err(error) if !matches!(error.kind(), io::ErrorKind::PermissionDenied | io::ErrorKind::Unsupported) => {
+            Err(ClientError::io(path, error))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Returns a file's size and BLAKE3 digest. The file is read on a blocking thread.

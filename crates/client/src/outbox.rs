@@ -130,6 +130,7 @@ impl Queued {
             comment: self.comment.clone(),
             files: self.files.iter().enumerate().map(|(index, name)| stored_file(&self.place, index, name)).collect(),
             directory: self.directory,
+            push: None,
         }
     }
 

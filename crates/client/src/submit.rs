@@ -46,6 +46,34 @@ pub struct NewSubmission {
     pub files: Vec<LocalFile>,
     /// True if the files are submitted as a single directory.
     pub directory: bool,
+    /// Set if the files come from `git push`.
+    pub push: Option<NewPush>,
+}
+
+/// The commit that a submission's files come from. See [`v1::GitPush`].
+#[derive(Clone, Debug)]
+pub struct NewPush {
+    /// The commit's id.
+    pub commit: String,
+    /// The id of the latest submission that the commit builds on, or empty if there is none.
+    pub follows: String,
+    /// The pack with the commit's history, if there is one.
+    pub pack: Option<LocalFile>,
+    /// The attempt whose objects the pack omits, or 0.
+    pub base_attempt: u32,
+    /// True if the branch is called `master`.
+    pub master: bool,
+}
+
+impl NewSubmission {
+    /// Returns true if the work has a pack, but the cluster didn't accept it in this pledge.
+    pub fn is_pack_left_out(&self, pledge: &v1::Pledge) -> bool {
+        self.pack().is_some() && pledge.upload.as_ref().is_some_and(|upload| upload.files.len() == self.files.len())
+    }
+
+    fn pack(&self) -> Option<&LocalFile> {
+        self.push.as_ref()?.pack.as_ref()
+    }
 }
 
 /// The progress of a submission.
@@ -190,6 +218,7 @@ pub(crate) async fn submit_with_journal(
                 if !started_over
                     && (must_start_over(&error, resumed) || (key_seed.is_some() && error.is_permanent_refusal())) =>
             {
+                withdraw_if_behind(client, &error, &journal.keys).await;
                 delete_journal(&path);
                 journal = Journal::begin(&path, None, &declarations, on_stage);
                 (resumed, started_over) = (false, true);
@@ -200,6 +229,7 @@ pub(crate) async fn submit_with_journal(
                 if changed || error.is_refused_for(conflicts::NEWER_WORK) {
                     withdraw(client, &journal.keys.pledge_id).await;
                 }
+                withdraw_if_behind(client, &error, &journal.keys).await;
                 // After a permanent refusal, these keys can't be used to retry. After other errors, keep the keys for
                 // the next run.
                 if changed || error.is_permanent_refusal() {
@@ -220,6 +250,13 @@ async fn withdraw(client: &Client, pledge_id: &str) {
     let request = v1::WithdrawPledgeRequest { pledge_id: pledge_id.into() };
     if let Err(error) = client.call(request).await {
         tracing::debug!(%error, "a pledge could not be withdrawn; it ends by itself");
+    }
+}
+
+/// Withdraws the pledge of a push that lost against another submission.
+async fn withdraw_if_behind(client: &Client, error: &ClientError, keys: &Keys) {
+    if error.is_refused_for("STALE_REVISION") {
+        withdraw(client, &keys.pledge_id).await;
     }
 }
 
@@ -276,7 +313,16 @@ async fn pledge(
     work: &NewSubmission,
     declarations: &[v1::FileDeclaration],
 ) -> Result<v1::Pledge, ClientError> {
+    let pack = declare(&Vec::from_iter(work.pack().cloned()), &|_| {}).await?.pop();
+    let push = work.push.clone().map(|NewPush { commit, follows, base_attempt, master, .. }| v1::GitPush {
+        commit,
+        follows,
+        pack,
+        base_attempt,
+        master,
+    });
     let request = v1::PledgeRequest {
+        push,
         course: work.course.clone(),
         assignment: work.assignment.clone(),
         files: declarations.to_vec(),
@@ -302,7 +348,10 @@ async fn upload_missing(
 ) -> Result<(), ClientError> {
     let session = client.call(v1::GetUploadRequest { upload_id }).await?;
     let session = session.upload.ok_or_else(|| malformed("an upload"))?;
-    upload(client, session, &work.files, &|progress| on_stage(Stage::Uploading(progress))).await
+    // The pack is the upload's last file, if the cluster accepted it.
+    let pack = work.pack().filter(|_| session.files.len() > work.files.len());
+    let sources: Vec<LocalFile> = work.files.iter().chain(pack).cloned().collect();
+    upload(client, session, &sources, &|progress| on_stage(Stage::Uploading(progress))).await
 }
 
 async fn submit(

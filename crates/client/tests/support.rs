@@ -357,7 +357,8 @@ impl FileService for Node {
         let (sender, receiver) = mpsc::channel(1);
         tokio::spawn(async move {
             let size = bytes.len() as u64;
-            let mut file = Some(v1::FileRef { file_id: "F1".into(), name: "notes.pdf".into(), size, digest });
+            let mut file =
+                Some(v1::FileRef { file_id: "F1".into(), name: "notes.pdf".into(), size, digest, executable: false });
             if let Some(delay) = queue_delay {
                 tokio::time::sleep(delay).await;
                 let keepalive = v1::DownloadResponse { file: file.clone(), data: Vec::new() };

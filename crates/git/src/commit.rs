@@ -5,7 +5,6 @@
 //! disk.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read as _, Write};
 use std::ops::Bound;
@@ -13,7 +12,7 @@ use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
 use lectern_cli::{Error, Result, folder, output, text};
-use lectern_client::LocalFile;
+use lectern_client::{LocalFile, make_executable};
 use lectern_proto::{MAX_FILES, MAX_UPLOAD_BYTES};
 
 /// The size limit for symlink targets and Git LFS pointers, which are read into memory.
@@ -25,8 +24,8 @@ const MAX_LINK_DEPTH: usize = 8;
 const MAX_LISTED: usize = 20_000;
 /// The maximum length of a line of `git ls-tree` output.
 const MAX_LINE_BYTES: u64 = 4096;
-/// The maximum number of problems listed in an error message.
-const MAX_LISTED_PROBLEMS: usize = 5;
+/// The maximum number of problems or files that a message lists.
+const MAX_LISTED_ITEMS: usize = 5;
 /// The first bytes of a Git LFS pointer file.
 const LFS_POINTER: &[u8] = b"version https://git-lfs.github.com/spec/";
 
@@ -37,6 +36,7 @@ struct Entry {
     /// The git object id.
     id: String,
     bytes: u64,
+    executable: bool,
     path: String,
 }
 
@@ -57,15 +57,24 @@ enum Target<'a> {
 }
 
 /// Writes the files of a commit to the directory `into`. Fails without writing anything if any file can't be submitted.
-pub fn files(commit: &str, into: &Path, max_file_bytes: u64) -> Result<Vec<LocalFile>> {
+///
+/// Returns the written files, and the paths of those that `is_wanted` rejected.
+pub fn files(
+    commit: &str,
+    into: &Path,
+    max_file_bytes: u64,
+    is_wanted: impl Fn(&str) -> bool,
+) -> Result<(Vec<LocalFile>, Vec<String>)> {
     let entries = list_tree(commit)?;
+    let (candidates, rejected): (Vec<&Entry>, Vec<&Entry>) =
+        entries.iter().partition(|entry| entry.kind == Kind::Submodule || is_wanted(&entry.path));
     let regular: Vec<&str> =
-        entries.iter().filter(|entry| entry.kind == Kind::File).map(|entry| &*entry.path).collect();
+        candidates.iter().filter(|entry| entry.kind == Kind::File).map(|entry| &*entry.path).collect();
     fail_on_problems(check_file_count(&regular).as_slice())?;
     let mut objects = ObjectReader::open()?;
     let by_path: BTreeMap<&str, &Entry> = entries.iter().map(|entry| (&*entry.path, entry)).collect();
     let (mut wanted, mut problems) = (Vec::new(), Vec::new());
-    for entry in &entries {
+    for entry in candidates {
         let content = match entry.kind {
             Kind::File => entry,
             Kind::Submodule => {
@@ -102,14 +111,17 @@ pub fn files(commit: &str, into: &Path, max_file_bytes: u64) -> Result<Vec<Local
     fs::create_dir_all(into).map_err(|error| Error::io(into, error))?;
     let mut files = Vec::new();
     for (entry, content) in wanted {
-        let path = into.join(&content.id);
+        let path = into.join(format!("{}{}", content.id, if content.executable { "x" } else { "" }));
         if !path.exists() {
             let mut file = File::create(&path).map_err(|error| Error::io(&path, error))?;
             objects.copy(&content.id, &mut file)?;
+            if content.executable {
+                make_executable(&path)?;
+            }
         }
         files.push(LocalFile::named(path, &entry.path));
     }
-    Ok(files)
+    Ok((files, rejected.into_iter().map(|entry| entry.path.clone()).collect()))
 }
 
 /// Returns an error message if there are too many files. The message suggests removing the directory with the most
@@ -123,12 +135,14 @@ fn check_file_count(names: &[&str]) -> Option<String> {
 }
 
 fn fail_on_problems(problems: &[String]) -> Result<()> {
-    let more = problems.len().saturating_sub(MAX_LISTED_PROBLEMS);
-    let mut message = problems.iter().take(MAX_LISTED_PROBLEMS).map(String::as_str).collect::<Vec<_>>().join("; ");
-    if more > 0 {
-        let _ = write!(message, "; and {more} more");
-    }
-    if problems.is_empty() { Ok(()) } else { Err(Error::local_file(message)) }
+    if problems.is_empty() { Ok(()) } else { Err(Error::local_file(summarize(problems, "; "))) }
+}
+
+/// Joins the first few items, and counts the rest.
+pub fn summarize(items: &[String], separator: &str) -> String {
+    let (listed, rest) = items.split_at(items.len().min(MAX_LISTED_ITEMS));
+    let listed = listed.join(separator);
+    if rest.is_empty() { listed } else { format!("{listed}{separator}and {} more", rest.len()) }
 }
 
 /// Lists the files, symlinks and submodules of a commit.
@@ -187,7 +201,13 @@ fn parse_entry(line: &[u8]) -> Result<Entry> {
             _ => Kind::File,
         };
         // A submodule has no size.
-        Some(Entry { kind, id: id.into(), bytes: size.parse().unwrap_or(0), path: path.into() })
+        Some(Entry {
+            kind,
+            id: id.into(),
+            bytes: size.parse().unwrap_or(0),
+            executable: mode == "100755",
+            path: path.into(),
+        })
     };
     entry().ok_or_else(|| Error::local_file(format!("git lists a file in an unknown way: {line}")))
 }
@@ -300,7 +320,7 @@ mod tests {
     use super::*;
 
     fn entry(kind: Kind, path: &str) -> Entry {
-        Entry { kind, id: path.into(), bytes: 3, path: path.into() }
+        Entry { kind, id: path.into(), bytes: 3, executable: false, path: path.into() }
     }
 
     #[test]
@@ -308,6 +328,7 @@ mod tests {
         let line = b"100755 blob 3b18e512dba79e4c8300dd08aeb37f8e728b8dad      12\ta b/c\td";
         let file = parse_entry(line).unwrap();
         assert_eq!((file.kind, file.bytes, &*file.path), (Kind::File, 12, "a b/c\td"));
+        assert!(file.executable);
         assert_eq!(parse_entry(b"160000 commit 3b18       -\tlib").unwrap().kind, Kind::Submodule);
         assert!(parse_entry(b"100644 blob 3b18 1\t\xff.py").unwrap_err().to_string().contains("not UTF-8"));
         assert!(parse_entry(b"100644 blob").is_err());

@@ -10,20 +10,22 @@ use std::os::fd::AsFd as _;
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::{Error, Result, Session, output};
 
-use crate::service::{self, Service};
+use crate::local::Local;
+use crate::service::{self, Caller, Service};
 
 /// The maximum length of a command line from git.
 const MAX_LINE_BYTES: usize = 4096;
 
-/// Handles git's remote helper commands for an assignment.
-pub async fn run(assignment: &AssignmentRef, session: &Session) -> Result<()> {
+/// Handles git's remote helper commands for an assignment. `remote` is the user's name for it.
+pub async fn run(remote: String, assignment: &AssignmentRef, session: &Session) -> Result<()> {
     loop {
         let line = read_line()?;
         match (&*line, line.strip_prefix("connect ").map(Service::from_name)) {
             ("", _) => return Ok(()),
             ("capabilities", _) => output::bytes(b"connect\n\n"),
             (_, Some(Some(service))) => {
-                return service::serve(service, assignment, session, || output::bytes(b"\n")).await;
+                let caller = Caller { remote, local: Local::find() };
+                return service::serve(service, assignment, &caller, session, || output::bytes(b"\n")).await;
             }
             (_, Some(None)) => output::bytes(b"fallback\n"),
             _ => return Err(Error::usage("this program is for git: `git remote add lectern lectern::cs101/hw1`")),

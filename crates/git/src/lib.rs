@@ -1,28 +1,35 @@
-//! Git support: students submit work with `git push`, and get an assignment's starter files with `git clone`.
+//! Git support: students submit work with `git push`, and get the starter files and their work with `git clone`.
 //!
 //! For an address such as `lectern::cs101/hw1`, git runs the remote helper `git-remote-lectern` (see
-//! gitremote-helpers(7)). The helper creates a temporary repository for the connection and runs git's standard services
-//! on that repository:
+//! gitremote-helpers(7)). For each connection, the helper rebuilds the student's repository in a temporary folder and
+//! runs git's standard services on it:
 //!
 //! ```text
 //! git push ── git-remote-lectern ── git receive-pack ── hooks/pre-receive ── cluster
 //! ```
 //!
-//! The hook submits the pushed commit. If the submission fails, the hook rejects the push, so every successful push has
-//! been submitted.
+//! The hook submits the pushed commit's files, with a pack of its history. If the submission fails, the hook rejects
+//! the push, so every successful push has been submitted.
 //!
 //! Start with the `service` module, which serves one connection. When git runs locally, the `helper` module calls
 //! `service`. Over ssh, `lectern-ssh` starts `service` by running `git-remote-lectern --serve "$SSH_ORIGINAL_COMMAND"`.
+//! `history` reads the attempts, and `rebuild` and `starter` turn them into commits.
 //! The `pre_receive` module implements the hook, and the `submission` module submits the commit.
 
 mod address;
 mod checks;
 mod commit;
+mod export;
 mod helper;
+mod history;
+mod local;
+mod pack;
 mod pre_receive;
 mod pushed;
+mod rebuild;
 mod repository;
 mod service;
+mod starter;
 mod submission;
 
 use std::path::Path;
@@ -33,9 +40,10 @@ use lectern_cli::args::GlobalArgs;
 use lectern_cli::{Error, Result, Session};
 
 use address::Address;
-use service::Request;
+pub use export::save_history;
+use service::{Caller, Request};
 
-/// Submit work with `git push` and get starter files with `git clone`. Git runs this program for addresses such as
+/// Submit work with `git push` and get it back with `git clone`. Git runs this program for addresses such as
 /// `lectern::cs101/hw1`.
 #[derive(Parser, Debug)]
 #[command(name = "git-remote-lectern", version, about, long_about = None)]
@@ -53,8 +61,8 @@ struct Cli {
 
 /// The mode that the program was invoked in.
 enum Mode {
-    /// Act as the remote helper for git on this machine.
-    RemoteHelper(Address),
+    /// Act as the remote helper for git on this machine. Holds the remote's name and address.
+    RemoteHelper(String, Address),
     /// Serve a git command received over ssh.
     Serve(Request),
     /// Act as the `pre-receive` hook of a temporary repository.
@@ -69,7 +77,9 @@ pub fn main() -> ExitCode {
     } else {
         match lectern_cli::parse() {
             Ok(Cli { serve: Some(request), .. }) => Mode::Serve(request),
-            Ok(Cli { address, .. }) => Mode::RemoteHelper(address.unwrap_or_default()),
+            Ok(Cli { remote, address, .. }) => {
+                Mode::RemoteHelper(remote.unwrap_or_default(), address.unwrap_or_default())
+            }
             Err(code) => return code,
         }
     };
@@ -78,8 +88,10 @@ pub fn main() -> ExitCode {
 
 async fn run(mode: Mode, session: Session) -> Result<()> {
     let result = match mode {
-        Mode::RemoteHelper(Address(assignment)) => helper::run(&assignment, &session).await,
-        Mode::Serve(Request { service, assignment }) => service::serve(service, &assignment, &session, || {}).await,
+        Mode::RemoteHelper(remote, Address(assignment)) => helper::run(remote, &assignment, &session).await,
+        Mode::Serve(Request { service, assignment }) => {
+            service::serve(service, &assignment, &Caller::over_ssh(), &session, || {}).await
+        }
         Mode::PreReceiveHook => pre_receive::run(&session).await,
     };
     result.map_err(|error| match error {

@@ -1,16 +1,88 @@
 //! The `pre-receive` hook, which submits the pushed commit. If the hook fails, git rejects the push.
 
+use std::fs;
 use std::io::{self, Read as _};
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::{Error, Result, Session, output, text, waiting};
+use serde::{Deserialize, Serialize};
 
-use crate::pushed;
-use crate::repository::ASSIGNMENT_ENV;
+use crate::history::History;
+use crate::rebuild::Main;
+use crate::repository::{self, Repository, inherited_git};
 use crate::submission::{self, Push};
+use crate::{pushed, starter};
 
 /// The maximum size of the hook's input, which is git's list of ref updates.
 const MAX_UPDATES_BYTES: u64 = 1 << 20;
+/// The file in the temporary repository that holds the [`Connection`].
+const CONNECTION_FILE: &str = "lectern-connection.json";
+
+/// The state of the student's history when the connection opened.
+///
+/// The hook must not read the history again. Git checked the push against this state, so the cluster must refuse the
+/// push if the state has changed since.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Connection {
+    assignment: String,
+    /// The id of the latest submission, or empty if there is none.
+    pub follows: String,
+    /// The number of the latest attempt.
+    pub attempt: u32,
+    /// The commits of the latest attempt.
+    pub main: Main,
+    /// True if the latest attempt also belongs to teammates.
+    shared: bool,
+    /// True if an earlier push went to `master`.
+    pub master: bool,
+    /// False if the cluster is too old to store packs.
+    pub stores_packs: bool,
+}
+
+impl Connection {
+    /// Records the state of a history whose `main` branch was rebuilt.
+    pub fn new(assignment: &AssignmentRef, history: &History, main: Main) -> Self {
+        Self {
+            assignment: assignment.to_string(),
+            follows: history.latest().map(|latest| latest.submission_id.clone()).unwrap_or_default(),
+            attempt: history.latest().map_or(0, |latest| latest.attempt),
+            main,
+            shared: history.is_shared(),
+            master: history.pushed_to_master(),
+            stores_packs: history.stores_packs,
+        }
+    }
+
+    /// Saves the state for the hook.
+    pub fn save(&self, repository: &Repository) -> Result<()> {
+        let json = serde_json::to_vec(self).map_err(|error| Error::io(CONNECTION_FILE, error.into()))?;
+        repository.write(CONNECTION_FILE, json)
+    }
+
+    /// Returns true if the hook hasn't run.
+    pub fn is_unread(repository: &Repository) -> bool {
+        repository.git_dir().join(CONNECTION_FILE).exists()
+    }
+
+    /// Reads the state and deletes its file. Git runs the hook in the repository's directory.
+    fn take() -> Result<Self> {
+        let read = || -> io::Result<Self> {
+            let json = fs::read(CONNECTION_FILE)?;
+            fs::remove_file(CONNECTION_FILE)?;
+            Ok(serde_json::from_slice(&json)?)
+        };
+        read().map_err(|error| Error::io(CONNECTION_FILE, error))
+    }
+}
+
+/// The options of `git push -o OPTION`.
+#[derive(Debug, Default, PartialEq, Eq)]
+struct Options {
+    /// The user accepts the late penalty.
+    late: bool,
+    /// The user wants to replace a commit that is not stored. Git doesn't tell the hook about `--force`.
+    force: bool,
+}
 
 /// Runs the hook. Git shows the hook's output to the user who is pushing.
 pub async fn run(session: &Session) -> Result<()> {
@@ -20,25 +92,58 @@ pub async fn run(session: &Session) -> Result<()> {
         let timeout = text::span(client.options().call_deadline.as_secs());
         output::note(&format!("No answer yet. Still trying, for {timeout} at most."));
     });
-    let result = submit(session).await;
-    match &result {
-        Ok(()) | Err(Error::OutcomeUnknown { .. }) => {}
-        Err(_) => output::note("NOT submitted."),
+    submit(session).await.map_err(not_submitted)
+}
+
+/// Tells the user that a push has failed, and adds advice to the error.
+pub fn not_submitted(error: Error) -> Error {
+    if !matches!(error, Error::OutcomeUnknown { .. }) {
+        output::note("NOT submitted.");
     }
-    result.map_err(|error| error.with_advice("nothing is queued: push again later; nothing is submitted twice"))
+    error.with_advice("nothing is queued: push again later; nothing is submitted twice")
 }
 
 async fn submit(session: &Session) -> Result<()> {
+    let connection = Connection::take()?;
     let mut updates = String::new();
     io::stdin()
         .take(MAX_UPDATES_BYTES)
         .read_to_string(&mut updates)
         .map_err(|error| Error::io("standard input", error))?;
     let commit = pushed::commit(&updates)?;
-    let given = std::env::var(ASSIGNMENT_ENV).unwrap_or_default();
-    let assignment: AssignmentRef = given.parse().map_err(Error::usage)?;
-    let late = parse_late_option(&push_options())?;
-    submission::submit(&Push { commit, assignment, late }, session).await
+    let assignment: AssignmentRef = connection.assignment.parse().map_err(Error::usage)?;
+    let options = parse_options(&push_options())?;
+    if connection.main.unstored.as_deref() == Some(commit) {
+        return submission::report_latest(&assignment, &connection, session).await;
+    }
+    if starter::is_unchanged(commit)? {
+        return Err(Error::local_file("these are the unchanged starter files; commit your work, then push again"));
+    }
+    require_no_loss(commit, &connection, options.force)?;
+    let master = connection.master || pushed::is_to_master(&updates);
+    submission::submit(&Push { commit, assignment, late: options.late, master }, &connection, session).await
+}
+
+/// Refuses a commit that doesn't descend from the latest attempt, unless a student forces it over their own work.
+fn require_no_loss(commit: &str, connection: &Connection, force: bool) -> Result<()> {
+    let Connection { main: Main { tip, unstored, .. }, attempt, .. } = connection;
+    let is_ancestor = |ancestor: &String| {
+        repository::run(&mut inherited_git(&["merge-base", "--is-ancestor", ancestor, commit])).is_ok()
+    };
+    if tip.is_none() || tip.iter().chain(unstored).any(is_ancestor) {
+        return Ok(());
+    }
+    let advice = "Run `git pull`, then push again";
+    if connection.shared {
+        return Err(Error::local_file(format!("this push would drop your team's attempt {attempt}. {advice}")));
+    }
+    // If the latest commit is stored, git has seen the branch and sends such a push only with `--force`.
+    if unstored.is_none() || force {
+        return Ok(());
+    }
+    Err(Error::local_file(format!(
+        "this push would drop your attempt {attempt}. {advice}. To replace that attempt: git push -o force"
+    )))
 }
 
 /// Returns the options given with `git push -o OPTION`. Git passes them in numbered environment variables.
@@ -47,14 +152,18 @@ fn push_options() -> Vec<String> {
     (0..count).map_while(|number: usize| std::env::var(format!("GIT_PUSH_OPTION_{number}")).ok()).collect()
 }
 
-/// Returns true if the user passed `-o late` to accept the late penalty. Fails on any other option.
-fn parse_late_option(options: &[String]) -> Result<bool> {
-    match options.iter().find(|option| *option != "late") {
-        None => Ok(!options.is_empty()),
-        Some(other) => {
-            Err(Error::local_file(format!("there is no option `{other}`; the only one is `git push -o late`")))
+fn parse_options(given: &[String]) -> Result<Options> {
+    let mut options = Options::default();
+    for option in given {
+        match &**option {
+            "late" => options.late = true,
+            "force" => options.force = true,
+            other => {
+                return Err(Error::local_file(format!("there is no option `{other}`; use `-o late` or `-o force`")));
+            }
         }
     }
+    Ok(options)
 }
 
 #[cfg(test)]
@@ -62,9 +171,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn late_is_the_only_accepted_push_option() {
-        let given = |options: &[&str]| parse_late_option(&options.iter().map(|&it| it.to_owned()).collect::<Vec<_>>());
-        assert!(!given(&[]).unwrap() && given(&["late"]).unwrap() && given(&["late", "late"]).unwrap());
+    fn rejects_unknown_push_options() {
+        let given = |options: &[&str]| parse_options(&options.iter().map(|&it| it.to_owned()).collect::<Vec<_>>());
+        assert_eq!(given(&[]).unwrap(), Options::default());
+        assert_eq!(given(&["late", "late"]).unwrap(), Options { late: true, force: false });
+        assert_eq!(given(&["force"]).unwrap(), Options { late: false, force: true });
         assert!(given(&["late", "ci.skip"]).unwrap_err().to_string().contains("no option `ci.skip`"));
     }
 }

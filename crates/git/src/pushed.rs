@@ -44,6 +44,11 @@ pub fn commit(updates: &str) -> Result<&str> {
     }
 }
 
+/// Returns true if the push updates the branch `master`.
+pub fn is_to_master(updates: &str) -> bool {
+    updates.lines().filter_map(parse_update).any(|update| update.name == "refs/heads/master")
+}
+
 /// Parses a ref update line: `OLD NEW NAME`.
 fn parse_update(line: &str) -> Option<Update<'_>> {
     let mut parts = line.splitn(3, ' ').skip(1);

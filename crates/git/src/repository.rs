@@ -1,95 +1,130 @@
-//! The temporary git repository that is created for each connection.
+//! Runs git in a repository of our own, isolated from the user's repository and configuration.
 
 use std::ffi::OsStr;
-use std::fs;
+use std::fs::{self, File};
+use std::io;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use lectern_cli::args::{AssignmentRef, ForceArg};
-use lectern_cli::{Error, Result, Session, assignment, starter, text};
+use lectern_cli::scratch::Scratch;
+use lectern_cli::{Error, Result};
 
 /// The name of the hook that submits the commit. Git runs the hook before accepting a push.
 pub const HOOK: &str = "pre-receive";
-/// The environment variable that passes the assignment to the hook.
-pub const ASSIGNMENT_ENV: &str = "LECTERN_GIT_ASSIGNMENT";
+/// The email address in the commits that Lectern generates.
+pub const EMAIL: &str = "lectern@localhost";
 
 /// The repository's git configuration. User and system settings can't override it.
+///
+/// The `protect` settings have different defaults on each system, and decide which paths a generated commit can have.
+/// With one thread, a repeated push gives the same pack, so its upload can resume.
 const CONFIG: &str = "[core]
 \thooksPath = hooks
+\tfsync = none
+\tprotectHFS = true
+\tprotectNTFS = true
+[pack]
+\tthreads = 1
 [receive]
 \tadvertisePushOptions = true
 \tshallowUpdate = true
 \tautogc = false
 ";
 
-/// A temporary bare repository whose `pre-receive` hook is this program.
+/// A temporary bare repository. It is deleted on drop.
 pub struct Repository {
-    root: PathBuf,
+    scratch: Scratch,
     git_dir: PathBuf,
+    /// True if object ids are SHA-1 hashes, which all stored packs use.
+    pub is_sha1: bool,
 }
 
 impl Repository {
-    /// Creates an empty repository under `root` and installs the hook.
-    pub fn create(root: &Path) -> Result<Self> {
-        let repository = Self { root: root.into(), git_dir: root.join("repository.git") };
-        let mut init = git();
-        init.args(["init", "--quiet", "--bare", "--template="]);
-        init.args(object_format().map(|format| format!("--object-format={format}")));
-        run(init.arg(&repository.git_dir))?;
+    /// Creates an empty repository with the given hash algorithm, such as `sha1`.
+    pub fn create(object_format: &str) -> Result<Self> {
+        let scratch = Scratch::new()?;
+        let repository =
+            Self { git_dir: scratch.path().join("repository.git"), scratch, is_sha1: object_format == "sha1" };
+        run(init(object_format).arg("--bare").arg(&repository.git_dir))?;
         repository.write("HEAD", "ref: refs/heads/main\n")?;
         let config = repository.git_dir.join("config");
         let before = fs::read_to_string(&config).map_err(|error| Error::io(&config, error))?;
-        repository.write("config", &(before + CONFIG))?;
-        // Install the hook as a symlink, which works even if the temporary directory is mounted `noexec`.
-        let program = std::env::current_exe().and_then(fs::canonicalize);
-        let hook = repository.git_dir.join("hooks").join(HOOK);
-        let linked = program.and_then(|program| {
-            fs::create_dir_all(repository.git_dir.join("hooks"))?;
-            symlink(program, &hook)
-        });
-        linked.map_err(|error| Error::io(&hook, error))?;
+        repository.write("config", before + CONFIG)?;
         Ok(repository)
     }
 
-    fn write(&self, name: &str, text: &str) -> Result<()> {
-        let path = self.git_dir.join(name);
-        fs::write(&path, text).map_err(|error| Error::io(path, error))
+    /// Installs this program as the `pre-receive` hook.
+    pub fn install_hook(&self) -> Result<()> {
+        // Use a symlink, which works even if the temporary directory is mounted `noexec`.
+        let hook = self.git_dir.join("hooks").join(HOOK);
+        let linked = std::env::current_exe().and_then(fs::canonicalize).and_then(|program| {
+            fs::create_dir_all(self.git_dir.join("hooks"))?;
+            symlink(program, &hook)
+        });
+        linked.map_err(|error| Error::io(&hook, error))
     }
 
-    /// Commits the assignment's starter files. The author and date are fixed, so the same files always give the same
-    /// commit id.
-    pub async fn commit_starter_files(&self, assignment: &AssignmentRef, session: &Session) -> Result<()> {
-        session.require_token()?;
-        let found = assignment::get(assignment, session).await?;
-        if found.content_hidden {
-            let opens = text::optional_time(found.mine.and_then(|mine| mine.unlock_at_ms));
-            return Err(Error::local_file(format!("{assignment} is not open yet; it opens at {opens}")));
+    /// Returns the repository's directory.
+    pub fn git_dir(&self) -> &Path {
+        &self.git_dir
+    }
+
+    /// Returns a folder for temporary files. Git commands run in this folder.
+    pub fn scratch(&self) -> &Path {
+        self.scratch.path()
+    }
+
+    /// Writes a file in the repository's directory.
+    pub fn write(&self, name: &str, content: impl AsRef<[u8]>) -> Result<()> {
+        let path = self.git_dir.join(name);
+        fs::write(&path, content).map_err(|error| Error::io(path, error))
+    }
+
+    /// Removes a file from the repository's directory, if it exists.
+    pub fn remove(&self, name: &str) -> Result<()> {
+        let path = self.git_dir.join(name);
+        match fs::remove_file(&path) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => Err(Error::io(path, error)),
+            _ => Ok(()),
         }
-        let folder = self.root.join("files");
-        starter::begin(&folder, assignment, &found, ForceArg::default(), session).await?;
-        let date = format!("{} +0000", found.created_at_ms / 1000);
-        let run_git = |args: &[&str]| {
-            let mut command = git();
-            command.arg("--git-dir").arg(&self.git_dir).arg("--work-tree").arg(&folder).args(args);
-            for role in ["AUTHOR", "COMMITTER"] {
-                command
-                    .env(format!("GIT_{role}_NAME"), "Lectern")
-                    .env(format!("GIT_{role}_EMAIL"), "lectern@localhost");
-                command.env(format!("GIT_{role}_DATE"), &date);
-            }
-            command.current_dir(&folder);
-            run(&mut command)
-        };
-        run_git(&["add", "--all", "--force", "."])?;
-        run_git(&["commit", "--quiet", "--no-verify", "--message", &format!("Starter files of {assignment}")])
+    }
+
+    /// Builds a git command for this repository.
+    pub fn git(&self, args: &[&str]) -> Command {
+        let mut command = git();
+        command.env("GIT_DIR", &self.git_dir).current_dir(self.scratch()).args(args);
+        command
+    }
+
+    /// Runs a git command with `input` on standard input, and returns its output.
+    pub fn run_with_input(&self, args: &[&str], input: &[u8]) -> Result<String> {
+        // Pass the input in a file. With a pipe, both processes could block on writing.
+        self.write("input", input)?;
+        run(self.git(args).stdin(open(&self.git_dir.join("input"))?))
+    }
+
+    /// Creates a commit. The author is fixed, so the same arguments give the same id on every machine.
+    pub fn commit(&self, tree: &str, parent: Option<&str>, at_ms: i64, message: &str) -> Result<String> {
+        let mut command = self.git(&["commit-tree", tree, "-m", message]);
+        command.args(parent.into_iter().flat_map(|parent| ["-p", parent]));
+        for role in ["AUTHOR", "COMMITTER"] {
+            command.env(format!("GIT_{role}_NAME"), "Lectern").env(format!("GIT_{role}_EMAIL"), EMAIL);
+            command.env(format!("GIT_{role}_DATE"), format!("{} +0000", at_ms / 1000));
+        }
+        run(&mut command)
+    }
+
+    /// Points a branch at a commit.
+    pub fn set_branch(&self, name: &str, commit: &str) -> Result<()> {
+        run(&mut self.git(&["update-ref", &format!("refs/heads/{name}"), commit])).map(drop)
     }
 
     /// Runs `git SUBCOMMAND` on this process's standard input and output, and waits for it to exit.
-    pub fn serve(&self, subcommand: &str, assignment: &AssignmentRef) -> Result<()> {
+    pub fn serve(&self, subcommand: &str) -> Result<()> {
         let mut command = git();
-        command.arg(subcommand).arg(&self.git_dir).env(ASSIGNMENT_ENV, assignment.to_string());
-        let status = command.status().map_err(|error| Error::io("git", error))?;
+        let status = command.arg(subcommand).arg(&self.git_dir).stdin(Stdio::inherit()).status();
+        let status = status.map_err(|error| Error::io("git", error))?;
         if status.success() {
             return Ok(());
         }
@@ -97,22 +132,29 @@ impl Repository {
     }
 }
 
-/// Returns the hash algorithm of the user's repository, if it can be determined. The temporary repository must use the
-/// same algorithm.
-fn object_format() -> Option<String> {
-    std::env::var_os("GIT_DIR")?;
-    let output = Command::new("git").args(["rev-parse", "--show-object-format"]).stderr(Stdio::null()).output().ok()?;
-    let format = String::from_utf8(output.stdout).ok()?;
-    Some(format.trim().to_owned()).filter(|format| output.status.success() && !format.is_empty())
-}
-
 /// Builds a git command that ignores the user's repository and all user and system configuration.
-fn git() -> Command {
+pub fn git() -> Command {
     let mut command = Command::new("git");
     for (name, _) in std::env::vars_os().filter(|(name, _)| is_user_git_var(name)) {
         command.env_remove(name);
     }
-    command.env("GIT_CONFIG_NOSYSTEM", "1").env("GIT_CONFIG_GLOBAL", "/dev/null");
+    command.env("GIT_CONFIG_NOSYSTEM", "1").env("GIT_CONFIG_GLOBAL", "/dev/null").stdin(Stdio::null());
+    command
+}
+
+/// Builds a `git init` command. The formats are set in the environment, because old versions of git lack the options.
+pub fn init(object_format: &str) -> Command {
+    let mut command = git();
+    command.env("GIT_DEFAULT_HASH", object_format).env("GIT_DEFAULT_REF_FORMAT", "files");
+    command.args(["init", "--quiet", "--template="]);
+    command
+}
+
+/// Builds a git command for the repository that the environment names. That is the user's repository in the remote
+/// helper, and the temporary repository in the hook.
+pub fn inherited_git(args: &[&str]) -> Command {
+    let mut command = Command::new("git");
+    command.args(args).stdin(Stdio::null());
     command
 }
 
@@ -122,11 +164,21 @@ fn is_user_git_var(name: &OsStr) -> bool {
     name.starts_with("GIT_") && !name.starts_with("GIT_TRACE") && !matches!(&*name, "GIT_EXEC_PATH" | "GIT_PROTOCOL")
 }
 
-/// Runs a command and discards its output. On failure, returns its stderr as the error.
-fn run(command: &mut Command) -> Result<()> {
-    let output = command.stdin(Stdio::null()).output().map_err(|error| Error::io("git", error))?;
+/// Opens a file for reading.
+pub fn open(path: &Path) -> Result<File> {
+    File::open(path).map_err(|error| Error::io(path, error))
+}
+
+/// Runs a command and returns its output, without the final newline.
+pub fn run(command: &mut Command) -> Result<String> {
+    Ok(String::from_utf8_lossy(&run_for_bytes(command)?).trim_end_matches('\n').to_owned())
+}
+
+/// Runs a command and returns its output. On failure, returns its stderr as the error.
+pub fn run_for_bytes(command: &mut Command) -> Result<Vec<u8>> {
+    let output = command.output().map_err(|error| Error::io("git", error))?;
     if output.status.success() {
-        return Ok(());
+        return Ok(output.stdout);
     }
     Err(Error::local_file(format!("git failed: {}", String::from_utf8_lossy(&output.stderr).trim())))
 }

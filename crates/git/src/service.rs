@@ -1,14 +1,18 @@
-//! Runs git's services for an assignment, to receive a push or to send the starter files.
+//! Runs git's services for an assignment, to receive a push or to serve a fetch.
 
 use std::str::FromStr;
 
 use lectern_cli::args::AssignmentRef;
-use lectern_cli::scratch::Scratch;
-use lectern_cli::{Error, Result, Session};
+use lectern_cli::{Error, Result, Session, output};
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::address::Address;
-use crate::repository::Repository;
+use crate::history::History;
+use crate::local::{self, Local};
+use crate::pre_receive::{self, Connection};
+use crate::rebuild::Rebuild;
+use crate::repository::{Repository, run};
+use crate::{commit, submission};
 
 /// A server-side git program that handles a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,14 +30,6 @@ impl Service {
             "git-receive-pack" => Some(Self::Receive),
             "git-upload-pack" => Some(Self::Upload),
             _ => None,
-        }
-    }
-
-    /// Returns the git subcommand that runs the service.
-    pub fn subcommand(self) -> &'static str {
-        match self {
-            Self::Receive => "receive-pack",
-            Self::Upload => "upload-pack",
         }
     }
 }
@@ -63,26 +59,134 @@ impl FromStr for Request {
     }
 }
 
+/// What is known about the user's side of a connection.
+pub struct Caller {
+    /// The user's name for the remote, or its address.
+    pub remote: String,
+    /// The user's repository, if it is on this machine.
+    pub local: Option<Local>,
+}
+
+impl Caller {
+    /// Returns a caller on another machine. Its remote is assumed to have git's default name.
+    pub fn over_ssh() -> Self {
+        Self { remote: "origin".into(), local: None }
+    }
+
+    fn object_format(&self) -> &str {
+        self.local.as_ref().map_or("sha1", |local| local.object_format)
+    }
+}
+
 /// Serves one connection on standard input and output. Calls `ready` once the repository is set up, just before the
 /// service starts.
 pub async fn serve(
     service: Service,
     assignment: &AssignmentRef,
+    caller: &Caller,
     session: &Session,
     ready: impl FnOnce(),
 ) -> Result<()> {
-    // Catch SIGINT and SIGHUP, so that this process survives to delete the repository. Ctrl-C still stops git, which
-    // ends the service.
+    // Catch SIGINT and SIGHUP, so that this process survives to delete the repository. Once the service runs, Ctrl-C
+    // stops git, which ends the service.
     let io_error = |error| Error::io("signals", error);
-    let _signal_handlers =
-        (signal(SignalKind::interrupt()).map_err(io_error)?, signal(SignalKind::hangup()).map_err(io_error)?);
-    let scratch = Scratch::new()?;
-    let repository = Repository::create(scratch.path())?;
-    if service == Service::Upload {
-        repository.commit_starter_files(assignment, session).await?;
+    let mut interrupt = signal(SignalKind::interrupt()).map_err(io_error)?;
+    let mut hangup = signal(SignalKind::hangup()).map_err(io_error)?;
+    let repository = Repository::create(caller.object_format())?;
+    let served = async {
+        match service {
+            Service::Upload => serve_fetch(&repository, assignment, caller, session, ready).await,
+            Service::Receive => serve_push(&repository, assignment, caller, session, ready).await,
+        }
+    };
+    tokio::select! {
+        result = served => result,
+        _ = interrupt.recv() => Err(Error::local_file("interrupted")),
+        _ = hangup.recv() => Err(Error::local_file("the connection was closed")),
+    }
+}
+
+async fn serve_fetch(
+    repository: &Repository,
+    assignment: &AssignmentRef,
+    caller: &Caller,
+    session: &Session,
+    ready: impl FnOnce(),
+) -> Result<()> {
+    let history = History::read(assignment, "", 0, session).await?;
+    let mut rebuild = Rebuild::new(repository, assignment, history, session);
+    let starters = rebuild.starters().await?.to_vec();
+    let (first_starter, starter) = (&starters[0], &starters[starters.len() - 1]);
+    let main = rebuild.main().await?;
+    let tip = match (&main.unstored, &caller.local) {
+        // A clone that still has the pushed commit gets that commit, so a pull changes nothing there.
+        (Some(commit), Some(local)) if local.lend(commit, repository)? => commit,
+        _ => main.tip.as_ref().unwrap_or(starter),
+    };
+    repository.set_branch("main", tip)?;
+    repository.set_branch("starter", starter)?;
+    if rebuild.history.uses_master() {
+        repository.set_branch("master", tip)?;
+    }
+    if starter != first_starter {
+        let common = run(&mut repository.git(&["merge-base", starter, tip])).ok();
+        if common.as_ref() != Some(starter) {
+            let (option, remote) = (if common.is_some() { "" } else { " --allow-unrelated-histories" }, &caller.remote);
+            output::note(&format!(
+                "The starter files have changed. To merge them into your work:\n  git pull --no-rebase{option} {remote} starter"
+            ));
+        }
     }
     ready();
-    repository.serve(service.subcommand(), assignment)
+    repository.serve("upload-pack")
+}
+
+async fn serve_push(
+    repository: &Repository,
+    assignment: &AssignmentRef,
+    caller: &Caller,
+    session: &Session,
+    ready: impl FnOnce(),
+) -> Result<()> {
+    let connection = prepare_push(repository, assignment, session).await.map_err(pre_receive::not_submitted)?;
+    ready();
+    repository.serve("receive-pack")?;
+    let uncommitted = if caller.local.is_some() { local::uncommitted() } else { Vec::new() };
+    if !uncommitted.is_empty() {
+        output::note(&format!("Not committed, so not in this push: {}", commit::summarize(&uncommitted, ", ")));
+    }
+    // Git skips the hook if the push has nothing new, is behind, or is a dry run.
+    match &connection.main.tip {
+        Some(tip) if Connection::is_unread(repository) => {
+            if caller.local.is_some() && connection.main.unstored.is_none() && !local::has_merged(tip) {
+                output::note(&format!("Your branch lacks attempt {}. Run `git pull` to get it.", connection.attempt));
+                return Ok(());
+            }
+            // The push has not failed, so don't let this error make git report a failure.
+            if let Err(error) = submission::report_latest(assignment, &connection, session).await {
+                output::note(&format!("The receipt is not available: {error}"));
+            }
+            Ok(())
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Fills the repository for a push, and leaves the state of the history for the hook.
+async fn prepare_push(repository: &Repository, assignment: &AssignmentRef, session: &Session) -> Result<Connection> {
+    let history = History::read(assignment, "", 0, session).await?;
+    let mut rebuild = Rebuild::new(repository, assignment, history, session);
+    let main = rebuild.main().await?;
+    // With these branches, the user's git refuses a push that is behind. If the latest commit is not stored, they would
+    // also stop its author, so the hook decides instead.
+    if let (Some(tip), None) = (&main.tip, &main.unstored) {
+        repository.set_branch("main", tip)?;
+        repository.set_branch("master", tip)?;
+    }
+    let connection = Connection::new(assignment, &rebuild.history, main);
+    connection.save(repository)?;
+    repository.install_hook()?;
+    Ok(connection)
 }
 
 #[cfg(test)]

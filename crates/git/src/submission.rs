@@ -4,17 +4,21 @@ use std::path::Path;
 use std::time::Duration;
 
 use lectern_cli::args::AssignmentRef;
-use lectern_cli::assignment::{accepted, accepts};
+use lectern_cli::assignment::{accepted, accepts, accepts_file};
 use lectern_cli::{Error, Result, Session, guest, lateness, output, receipt, starter, submission, text};
-use lectern_client::{NewSubmission, Stage, submit_work_once};
+use lectern_client::{LocalFile, NewPush, NewSubmission, STARTER_FILE, Stage, submit_work_once};
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::{self, SubmissionType};
-use serde_json::json;
 
-use crate::{checks, commit};
+use crate::history::COMMENT_PREFIX;
+use crate::pre_receive::Connection;
+use crate::repository::inherited_git;
+use crate::{checks, commit, pack};
 
 /// The directory inside the temporary repository that the commit's files are exported to.
 const FILES_DIR: &str = "lectern-files";
+/// The file inside the temporary repository that the commit's history is written to.
+const PACK_FILE: &str = "lectern-history.pack";
 /// How long to wait for node statuses when counting the servers that have stored the submission.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -26,43 +30,45 @@ pub struct Push<'a> {
     pub assignment: AssignmentRef,
     /// Whether the user accepted the late penalty with `git push -o late`.
     pub late: bool,
+    /// Whether the student's branch is called `master`.
+    pub master: bool,
 }
 
-/// Submits a commit, unless it is already the latest attempt.
-pub async fn submit(push: &Push<'_>, session: &Session) -> Result<()> {
-    let Push { commit, assignment, late } = push;
-    session.require_token()?;
+/// Submits a commit with its history.
+pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session) -> Result<()> {
+    let Push { commit, assignment, late, .. } = push;
     let AssignmentRef { course, assignment: slug } = assignment.clone();
     let response = session.call(v1::GetAssignmentRequest { course: course.clone(), assignment: slug.clone() }).await?;
     let found = response.assignment.clone().unwrap_or_default();
-    let comment = format!("git commit {commit}");
-    let latest = submission::latest(assignment, session).await?;
-    if let Some(latest) = latest.as_ref().filter(|latest| latest.comment == comment) {
-        return report(latest, None, "submitted already", session).await;
-    }
     if let Some(warning) = late_warning(assignment, &response).filter(|_| !late) {
         return Err(Error::local_file(format!("{warning} To submit it late: git push -o late")));
     }
-    let settings = found.settings.clone().unwrap_or_default();
-    if !accepts(&settings, &[SubmissionType::Directory, SubmissionType::Files]) {
-        return Err(Error::local_file(format!("{assignment} accepts {}, and no files", accepted(&settings))));
-    }
-    let max_bytes = if settings.max_file_bytes == 0 { MAX_FILE_BYTES } else { settings.max_file_bytes };
-    let files = commit::files(commit, Path::new(FILES_DIR), max_bytes.min(MAX_FILE_BYTES))?;
-    let (files, directory) = starter::select_files_to_submit(assignment, &found, files)?;
-    if files.is_empty() {
-        return Err(Error::local_file("this commit has no files of yours"));
-    }
-    // Include the latest attempt number in `idempotency_name`, so that pushing an earlier commit again creates a new
-    // attempt.
-    let latest_attempt = latest.map_or(0, |latest| latest.attempt);
-    let idempotency_name = format!("{} {commit} {latest_attempt}", found.assignment_id);
-    let new_submission = NewSubmission { course, assignment: slug, comment, files, directory, text: String::new() };
+    let (files, directory) = export_files(push, &found)?;
+    let new_submission = NewSubmission {
+        course,
+        assignment: slug,
+        comment: format!("{COMMENT_PREFIX}{commit}"),
+        files,
+        directory,
+        text: String::new(),
+        push: pack_history(push, connection),
+    };
+    let on_stage = |stage: Stage<'_>| match stage {
+        Stage::JournalFailed(problem) => output::note(&format!("warning: {problem}")),
+        Stage::Pledged(pledge) if new_submission.is_pack_left_out(pledge) => {
+            note_no_history("your storage is nearly full, or your team has just changed");
+        }
+        _ => {}
+    };
+    // Include the latest submission, so that pushing an earlier commit again creates a new attempt.
+    let key_seed = format!("{} {commit} {}", found.assignment_id, connection.follows);
     let (client, dirs) = (session.client(), session.profiles().dirs());
-    let outcome =
-        submit_work_once(client, dirs, &session.owner(), &new_submission, &idempotency_name, &on_stage).await?;
+    let outcome = submit_work_once(client, dirs, &session.owner(), &new_submission, &key_seed, &on_stage).await?;
     match (outcome.submission, outcome.extension_request) {
-        (Some(submission), _) => report(&submission, outcome.counted, "submitted", session).await,
+        (Some(submission), _) => {
+            report(&submission, outcome.counted, "✓ submitted", session).await;
+            Ok(())
+        }
         (None, Some(request)) => Err(Error::PastLockDate {
             message: format!(
                 "{assignment} is closed. Your work is kept as late-work request {}, and your instructor decides on it.",
@@ -73,10 +79,67 @@ pub async fn submit(push: &Push<'_>, session: &Session) -> Result<()> {
     }
 }
 
-fn on_stage(stage: Stage<'_>) {
-    if let Stage::JournalFailed(problem) = stage {
-        output::note(&format!("warning: {problem}"));
+/// Exports the files to submit. Also returns whether they form a directory.
+fn export_files(push: &Push<'_>, found: &v1::Assignment) -> Result<(Vec<LocalFile>, bool)> {
+    let (assignment, settings) = (&push.assignment, found.settings.clone().unwrap_or_default());
+    if !accepts(&settings, &[SubmissionType::Directory, SubmissionType::Files]) {
+        return Err(Error::local_file(format!("{assignment} accepts {}, and no files", accepted(&settings))));
     }
+    let max_bytes =
+        if settings.max_file_bytes == 0 { MAX_FILE_BYTES } else { settings.max_file_bytes.min(MAX_FILE_BYTES) };
+    let (files, mut left_out) =
+        commit::files(push.commit, Path::new(FILES_DIR), max_bytes, |path| accepts_file(path, &settings))?;
+    left_out.retain(|path| path != STARTER_FILE);
+    if !left_out.is_empty() {
+        let (names, allowed) = (commit::summarize(&left_out, ", "), settings.allowed_extensions.join(", ."));
+        output::note(&format!("left out: {names} ({assignment} accepts only .{allowed})"));
+    }
+    let (files, directory) = starter::select_files_to_submit(assignment, found, files)?;
+    if files.is_empty() {
+        return Err(Error::local_file("this commit has no files of yours"));
+    }
+    Ok((files, directory))
+}
+
+/// Packs the commit's history. A history that can't be stored is left out, and never prevents the submission.
+fn pack_history(push: &Push<'_>, connection: &Connection) -> Option<NewPush> {
+    if !connection.stores_packs {
+        note_no_history("the server is not upgraded yet");
+        return None;
+    }
+    let (base_attempt, base) =
+        connection.main.base.as_ref().map_or((0, None), |(attempt, commit)| (*attempt, Some(&**commit)));
+    let packed = pack::write(inherited_git(&[]), push.commit, base, Path::new(PACK_FILE), MAX_FILE_BYTES);
+    let pack =
+        packed.inspect_err(|reason| note_no_history(reason)).ok().map(|()| LocalFile::named(PACK_FILE, PACK_FILE));
+    Some(NewPush {
+        commit: push.commit.into(),
+        follows: connection.follows.clone(),
+        pack,
+        base_attempt,
+        master: push.master,
+    })
+}
+
+fn note_no_history(reason: &str) {
+    output::note(&format!("The commit's history is not stored: {reason}. Its files are submitted as usual."));
+}
+
+/// Reports the latest attempt after a push that submitted nothing. Over ssh, this is how a student gets the receipt and
+/// the test results again.
+pub async fn report_latest(assignment: &AssignmentRef, connection: &Connection, session: &Session) -> Result<()> {
+    output::note("Nothing new was submitted.");
+    match submission::latest(assignment, session).await? {
+        Some(latest) if latest.submission_id == connection.follows => {
+            report(&latest, None, &format!("Attempt {} was submitted already", latest.attempt), session).await;
+        }
+        Some(latest) if latest.attempt > connection.attempt => {}
+        _ => output::note(&format!(
+            "Your team submitted attempt {} before you joined, so it doesn't count for you. Push a new commit.",
+            connection.attempt
+        )),
+    }
+    Ok(())
 }
 
 /// Describes the consequences of submitting late right now. Returns `None` if there are none.
@@ -90,19 +153,14 @@ fn late_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentResponse
 }
 
 /// Prints the submission's status, receipt and test results. In some cases, prints how to get the receipt instead of
-/// the receipt itself.
-async fn report(
-    submission: &v1::Submission,
-    counted: Option<v1::Counted>,
-    headline: &str,
-    session: &Session,
-) -> Result<()> {
+/// the receipt itself. Uses standard error, because the remote helper's standard output belongs to git.
+async fn report(submission: &v1::Submission, counted: Option<v1::Counted>, headline: &str, session: &Session) {
     let (when, replicas) =
         (text::time_of_day(submission.submitted_at_ms), describe_replication(submission.index, session).await);
     let timeliness = lateness::timeliness(submission);
-    print_message(session, format!("✓ {headline}, {timeliness} ({when}), kept by {replicas}"))?;
+    output::note(&format!("{headline}, {timeliness} ({when}), kept by {replicas}"));
     if let Some(counted) = counted.filter(|counted| counted.attempt != submission.attempt) {
-        print_message(session, submission::explain_still_counts_with_hint(submission, &counted))?;
+        output::note(&submission::explain_still_counts_with_hint(submission, &counted));
     }
     let (assignment, attempt) =
         (format!("{}/{}", submission.course_slug, submission.assignment_slug), submission.attempt);
@@ -115,15 +173,10 @@ async fn report(
             "There is no signed receipt yet: {error}\n`lectern-student receipt save {assignment} --attempt {attempt}` gets it later."
         ),
     };
-    print_message(session, receipt)?;
+    output::note(receipt.trim_end());
     if let Some(results) = checks::wait_for_results(submission, session).await {
-        print_message(session, results)?;
+        output::note(results.trim_end());
     }
-    Ok(())
-}
-
-fn print_message(session: &Session, message: String) -> Result<()> {
-    session.show(json!({}), || message)
 }
 
 /// Describes how many servers have stored the log entry at `index`, e.g. `2 of 3 servers`.

@@ -7,7 +7,9 @@ use std::time::Duration;
 
 use lectern_cli::{Error, zip_file};
 use lectern_client::{Client, now_ms, v1};
-use lectern_runner::{Bundle, Environment, LimitReached, Limits, MAX_WALL_TIME, Outcome, Runner, ScratchDir, Work};
+use lectern_runner::{
+    Bundle, Environment, History, LimitReached, Limits, MAX_WALL_TIME, Outcome, Runner, ScratchDir, Work,
+};
 use tokio::sync::OnceCell;
 
 use super::downloads::{self, Downloads};
@@ -141,10 +143,13 @@ impl Worker {
         let checker = lease.checker.clone().unwrap_or_default();
         let prepared = self.get_or_prepare(&checker).await?;
         let work = self.download_submission(lease).await?;
-        let limits = limits(checker.settings.unwrap_or_default().limits.unwrap_or_default());
+        let settings = checker.settings.unwrap_or_default();
+        let history = if settings.history { Some(self.download_history(lease).await?) } else { None };
+        let limits = limits(settings.limits.unwrap_or_default());
         let (runner, ends_at_ms, total) = (Arc::clone(&self.runner), lease.ends_at_ms, checker.total);
         let outcome = tokio::task::spawn_blocking(move || {
-            let work = Work { total, ..Work::of(work.path()) };
+            let history = history.as_ref().map(|(commit, packs)| History { commit, packs: packs.path() });
+            let work = Work { total, history, ..Work::of(work.path()) };
             let check = || runner.check(&prepared.bundle, &prepared.environment, &work, &limits);
             let began_ms = now_ms();
             let first = check()?;
@@ -222,6 +227,17 @@ impl Worker {
         Ok(folder)
     }
 
+    /// Downloads a submission's packs into a scratch folder, and returns them with the commit. Both are empty if the
+    /// submission has no history.
+    async fn download_history(&self, lease: &v1::CheckLease) -> Result<(String, ScratchDir), Verdict> {
+        let v1::GitHistory { commit, mut packs, .. } = lease.history.clone().unwrap_or_default();
+        for (index, pack) in packs.iter_mut().enumerate() {
+            pack.name = format!("{index:04}.pack");
+        }
+        let uncached = self.runner.state().create_scratch().map_err(runner_failure)?;
+        Ok((commit, self.download_files(&packs, Some(&uncached.path().join("download"))).await?))
+    }
+
     /// Downloads files into a scratch folder, keeping their names. Each file is first downloaded to `temporary`, or to
     /// the cache if `temporary` is `None`.
     async fn download_files(&self, files: &[v1::FileRef], temporary: Option<&Path>) -> Result<ScratchDir, Verdict> {
@@ -240,8 +256,8 @@ impl Worker {
             if let Some(parent) = path.parent() {
                 state.create_folder(parent).map_err(runner_failure)?;
             }
-            // The cluster doesn't store permissions, so make a file executable if it starts with a shebang.
-            state.write(&path, &content, content.starts_with(b"#!")).map_err(runner_failure)?;
+            // Older programs and Windows send no modes, so a shebang also makes a file executable.
+            state.write(&path, &content, file.executable || content.starts_with(b"#!")).map_err(runner_failure)?;
         }
         Ok(folder)
     }

@@ -19,7 +19,7 @@ pub(crate) fn bytes(seed: u8, length: usize) -> Vec<u8> {
 /// Builds the declaration (name, size and digest) that a client sends for a file.
 pub(crate) fn declare(name: &str, data: &[u8]) -> FileDeclaration {
     let digest = blake3::hash(data).as_bytes().to_vec();
-    FileDeclaration { name: name.into(), size: data.len() as u64, digest }
+    FileDeclaration { name: name.into(), size: data.len() as u64, digest, executable: false }
 }
 
 /// Builds the request that uploads one chunk of a file.

@@ -18,7 +18,7 @@ pub use crate::requests::{
     accesses::*, accounts::*, announcements::*, assignments::*, attempts::*, audit::*, auth::*, bulk::*, calendar::*,
     checks::*, codes::*, comments::*, course_grade::*, courses::*, drafts::*, enrollments::*, erasure::*,
     extensions::*, feedback::*, final_grades::*, gates::*, gradebook::*, graders::*, grades::*, grading_policy::*,
-    groups::*, home::*, identities::*, invitations::*, join_codes::*, links::*, mail::*, materials::*,
+    groups::*, history::*, home::*, identities::*, invitations::*, join_codes::*, links::*, mail::*, materials::*,
     notifications::*, outages::*, overrides::*, own_records::*, quizzes::*, recalculation::*, receipts::*,
     registrar::*, regrades::*, retention::*, roster::*, rubrics::*, sections::*, ssh_keys::*, statistics::*,
     submissions::*, teams::*, terms::*, threads::*, time_correction::*, tutors::*, uploads::*, workers::*,

@@ -59,6 +59,7 @@ service! {
                     name: file.name.clone(),
                     size: file.size,
                     digest: file.digest.clone(),
+                    executable: file.executable,
                 });
                 let nothing_yet = v1::DownloadResponse { file: about.clone(), data: Vec::new() };
                 turn.wait(&api.downloads, &out, &nothing_yet).await?;

@@ -55,7 +55,7 @@ impl<'a> Repository<'a> {
             ran.code,
             ran.stderr
         );
-        assert!(ran.stderr.contains("remote: NOT submitted."), "{}", ran.stderr);
+        assert!(ran.stderr.contains("NOT submitted."), "{}", ran.stderr);
     }
 
     fn attempts(&self) -> usize {
@@ -82,7 +82,7 @@ fn pushing_a_commit_twice_submits_it_once() {
     assert!(output.contains("lectern-student receipt show cs101/hw1 --attempt 1"), "{output}");
     assert_eq!(class.student.run(&["receipt", "list"]).json()["receipts"].as_array().map(Vec::len), Some(1));
     let again = clone.push(&[]);
-    assert!(again.contains("remote: ✓ submitted already, on time ("), "{again}");
+    assert!(again.contains("Attempt 1 was submitted already, on time ("), "{again}");
     assert_eq!(clone.attempts(), 1);
     let shown = class.instructor.run(&["submission", "show", "cs101/hw1", "ada"]).json();
     let names = shown["files"].as_array().expect("files").iter().map(|file| file["name"].as_str());

@@ -154,6 +154,16 @@ pub const ATTEMPTS: Action = Action::new(
     "other attempt",
     "Show the previous attempt; after the first, the latest. The grade belongs to the attempt that counts.",
 );
+/// Shows what changed since the previous attempt.
+pub const SHOW_CHANGES: Action =
+    Action::new("changes", &["d"], "changes", "Show what changed since the attempt before this one.");
+/// Compares with an earlier attempt, wrapping around after the first.
+pub const EARLIER_ATTEMPT: Action =
+    Action::new("earlier", &["a"], "earlier attempt", "Compare with the next earlier attempt.").in_bar();
+const ATTEMPT_CHANGES: Group = Group { name: "attempt-changes", title: "Changes", actions: &[EARLIER_ATTEMPT] };
+/// Key bindings for the changes between two attempts.
+pub const ATTEMPT_CHANGES_SCOPE: Scope =
+    Scope { name: "attempt-changes", title: "Grading: changes", groups: &[&ATTEMPT_CHANGES, &READER_MOVES] };
 /// Opens the current file in an external viewer.
 pub const OPEN_IN_VIEWER: Action =
     Action::new("outside", &["o"], "open outside", "Open the file in your own viewer.").in_bar();
@@ -187,6 +197,7 @@ const GRADING: Group = Group {
         REVERT,
         PREVIOUS_PART,
         ATTEMPTS,
+        SHOW_CHANGES,
         NEXT_FROM_TEXT,
         PREVIOUS_FROM_TEXT,
     ],

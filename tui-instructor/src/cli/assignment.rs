@@ -173,6 +173,10 @@ pub enum AssignmentCommand {
         /// A file or folder to attach; may be given several times. Replaces the current attachments.
         #[arg(long = "attach")]
         attachments: Vec<PathBuf>,
+        /// Delete all earlier attachments, for example if they contain the solution. Otherwise `git clone` includes
+        /// them.
+        #[arg(long)]
+        forget_starters: bool,
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,

@@ -86,6 +86,9 @@ pub struct CheckerArgs {
     /// Count the attempt with the best result instead of the latest; --best-counts=false turns this off.
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
     pub best_counts: Option<bool>,
+    /// Give the tests the git history of pushed work, in `.git`; --history=false turns this off.
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
+    pub history: Option<bool>,
     /// Allow the tests' setup.sh to run with network access (administrators).
     #[arg(long)]
     pub allow_setup: bool,

@@ -61,6 +61,19 @@ pub enum SubmissionCommand {
         #[command(flatten)]
         pages: PagesArg,
     },
+    /// Show what changed between two attempts.
+    Diff {
+        /// The assignment, such as `cs101/hw3`.
+        assignment: AssignmentRef,
+        /// Username or id.
+        user: String,
+        /// The old attempt; by default the one before the new attempt.
+        #[arg(long, value_name = "ATTEMPT", value_parser = clap::value_parser!(u32).range(1..))]
+        from: Option<u32>,
+        /// The new attempt; by default the one that counts.
+        #[arg(long, value_name = "ATTEMPT", value_parser = clap::value_parser!(u32).range(1..))]
+        to: Option<u32>,
+    },
     /// Save one student's files, or everyone's work with a folder for each student.
     ///
     /// Run the command again to get newer work.
@@ -75,5 +88,8 @@ pub enum SubmissionCommand {
         /// Selects the nbgrader layout when fetching everyone's work.
         #[command(flatten)]
         nbgrader: NbgraderArg,
+        /// Also save the git history, in `.git` beside the files.
+        #[arg(long)]
+        git: bool,
     },
 }

@@ -16,8 +16,9 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
         AssignmentCommand::Create { assignment, settings, starter, attachments } => {
             create(&assignment, &settings, starter.as_deref(), &attachments, session).await
         }
-        AssignmentCommand::Update { assignment, settings, starter, attachments, reason } => {
-            update(&assignment, &settings, starter.as_deref(), &attachments, reason.reason, session).await
+        AssignmentCommand::Update { assignment, settings, starter, attachments, forget_starters, reason } => {
+            update(&assignment, &settings, starter.as_deref(), &attachments, forget_starters, reason.reason, session)
+                .await
         }
         AssignmentCommand::Remove { assignment, reason } => {
             let request = v1::DeleteAssignmentRequest {
@@ -87,6 +88,7 @@ async fn update(
     args: &SettingsArgs,
     starter: Option<&Path>,
     attachments: &[PathBuf],
+    forget_starters: bool,
     reason: String,
     session: &Session,
 ) -> Result<()> {
@@ -103,13 +105,30 @@ async fn update(
         reason,
         revision: current.revision,
         lower: false,
+        forget_starters,
     };
     let changed = session.call(request).await?.assignment.unwrap_or_default();
+    if changed.attachments != current.attachments {
+        note_earlier_starters(assignment, session).await;
+    }
     let due = changed.settings.as_ref().and_then(|settings| settings.due_at_ms);
     if due != due_before {
         overrides::warn_overtaken_overrides(assignment, due_before, due, session).await;
     }
     assignment::show_settings(&changed, session).await
+}
+
+/// Tells the instructor if students can still get replaced attachments through git.
+async fn note_earlier_starters(assignment: &AssignmentRef, session: &Session) {
+    let AssignmentRef { course, assignment: slug } = assignment.clone();
+    let history = session.call(v1::GetHistoryRequest { course, assignment: slug, ..Default::default() }).await;
+    // An older cluster refuses the call, and keeps no earlier files.
+    if history.is_ok_and(|history| history.starters.len() > 1) {
+        output::note(&format!(
+            "note: The earlier files stay in the students' git history. If they contain the solution, run: \
+             assignment update {assignment} --forget-starters"
+        ));
+    }
 }
 
 /// Returns the default settings of a new assignment. The assignment is published, is worth 100 points, and accepts text

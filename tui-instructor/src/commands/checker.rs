@@ -79,6 +79,9 @@ async fn set(
     if args.total.is_some_and(|total| total != checker.total) {
         return Err(Error::usage("the tests were set, but this server is too old for --total. Ask for an upgrade"));
     }
+    if args.history == Some(true) && !checker.settings.as_ref().is_some_and(|settings| settings.history) {
+        return Err(Error::usage("the tests were set, but this server is too old for --history. Ask for an upgrade"));
+    }
     if before.largest_max_score > 0 && before.total != checker.total {
         output::note(&format!("note: Existing results keep the old total. To change them: checker rerun {target}"));
     }
@@ -86,7 +89,7 @@ async fn set(
         warn_about_attached_folder(target, bundle, session).await?;
     }
     let set = checker.settings.unwrap_or_default();
-    for warning in bundle.iter().flat_map(|bundle| bundle.warnings(set.setup_approved)) {
+    for warning in bundle.iter().flat_map(|bundle| bundle.warnings(&set)) {
         output::note(&format!("note: {}", warning.replace("COURSE/ASSIGNMENT", &target.to_string())));
     }
     if bundle.is_some() && public.is_none() && before.files.iter().any(|file| file.name == PUBLIC_TESTS) {
@@ -182,6 +185,7 @@ fn apply_args(
     }
     settings.results_per_day = args.results_per_day.unwrap_or(settings.results_per_day);
     settings.best_counts = args.best_counts.unwrap_or(settings.best_counts);
+    settings.history = args.history.unwrap_or(settings.history);
     settings.setup_approved |= args.allow_setup;
     let mut limits = settings.limits.unwrap_or_default();
     let seconds = |limit: Option<Duration>, current: u32| {
@@ -239,6 +243,9 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     lines.extend(describe_total(checker));
     if settings.best_counts {
         lines.push("Counts   the attempt with the best result".into());
+    }
+    if settings.history {
+        lines.push("History  the tests can read the git history of pushed work".into());
     }
     if settings.results_per_day > 0 {
         lines.push(format!("Shown    {} a day", text::count(settings.results_per_day, "result", "results")));
@@ -316,7 +323,7 @@ fn to_json(target: &AssignmentRef, found: &v1::GetCheckerResponse) -> Value {
             "total": (checker.total > 0).then(|| text::points(checker.total)),
             "total_source": json::enum_name(checker.total_source().as_str_name(), "TOTAL_SOURCE"),
             "largest_max_score": text::points(checker.largest_max_score), "blocked_by_rubric": checker.blocked_by_rubric,
-            "results_per_day": settings.results_per_day, "best_counts": settings.best_counts,
+            "results_per_day": settings.results_per_day, "best_counts": settings.best_counts, "history": settings.history,
             "has_setup": settings.has_setup, "setup_approved": settings.setup_approved,
             "limits": {
                 "cpu_seconds": limits.cpu_seconds, "wall_seconds": limits.wall_seconds,

@@ -7,6 +7,7 @@ use lectern_proto::v1;
 
 use super::{bulk, rubric};
 use crate::cli::SubmissionCommand;
+use crate::diff::{self, Base};
 
 pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
     match command {
@@ -39,12 +40,20 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
             let found = submission::get(&assignment, &user, attempt, session).await?;
             submission::read_file(&found, file.as_deref(), pages, session).await
         }
-        SubmissionCommand::Fetch { assignment, user: Some(user), into, .. } => {
+        SubmissionCommand::Diff { assignment, user, from, to } => {
+            let base = from.map_or(Base::Before(0), Base::Attempt);
+            let diff = diff::load(&assignment, &user, base, to.unwrap_or(0), session).await?;
+            session.show(diff.to_json(), || diff.describe())
+        }
+        SubmissionCommand::Fetch { assignment, user: Some(user), into, git, .. } => {
             let found = submission::get(&assignment, &user, 0, session).await?;
+            if git {
+                lectern_git::save_history(&assignment, &user, found.attempt, &into.dir, session).await?;
+            }
             transfer::save_files(&found.files, &into, session).await
         }
-        SubmissionCommand::Fetch { assignment, user: None, into, nbgrader } => {
-            bulk::fetch_all(&assignment, &into, &nbgrader, session).await
+        SubmissionCommand::Fetch { assignment, user: None, into, nbgrader, git } => {
+            bulk::fetch_all(&assignment, &into, &nbgrader, git, session).await
         }
     }
 }

@@ -209,9 +209,9 @@ async fn set_tests(
         settings.has_setup = bundle.has_setup;
         settings.setup_approved &= bundle.has_setup;
     }
-    let is_approved = request.settings.as_ref().is_some_and(|settings| settings.setup_approved);
+    let settings = request.settings.clone().unwrap_or_default();
     call_with_key(&env.session, key, request, reply).await?;
-    Ok(bundle.warnings(is_approved))
+    Ok(bundle.warnings(&settings))
 }
 
 // Every write request with an idempotency key automatically gets a `Change` variant. Write requests without such a key

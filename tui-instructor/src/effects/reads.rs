@@ -19,6 +19,7 @@ use crate::commands::grade_file;
 use crate::commands::item::{self, first_line};
 use crate::commands::registrar::{self, RosterImportOptions, RosterImportPlan};
 use crate::commands::whole_course;
+use crate::diff::{self, Base, Diff};
 use crate::end_of_term::{self, Report};
 use crate::grade_drafts::Drafts;
 use crate::model::line_comments::LineRef;
@@ -184,6 +185,10 @@ reads! {
     /// A student's attempt. Attempt 0 selects the one that counts. File contents arrive in separate messages.
     Work(place: WorkRef, attempt: u32) of place: WorkRef => Work {
         work::load_work(env, &place, attempt, reply).await?
+    }
+    /// The differences between an earlier attempt and the given attempt.
+    Diff(work_ref: WorkRef, base: Base, attempt: u32) => Diff {
+        check_auth(diff::load(&work_ref.hw, &work_ref.user, base, attempt, session).await, reply).await?
     }
     /// A student's rubric scores, without the submission.
     Marks(place: WorkRef) of place: WorkRef => Box<v1::GetMarkingResponse> {

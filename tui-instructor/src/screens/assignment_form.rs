@@ -62,6 +62,10 @@ pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
     let before = v1::AssignmentSettings { team_set: assignment.team_set.clone(), ..before };
     let mut fields = settings_fields(&before, model, &assignment.course_slug);
     fields.extend([starter_field(), files_field(&assignment.attachments)]);
+    let has_files = !assignment.attachments.is_empty();
+    if has_files {
+        fields.push(toggle("forget", "Forget earlier files", false).hint("otherwise students get them with git clone"));
+    }
     fields.push(reason());
     let (assignment, is_quiz) = (assignment.clone(), quiz::is_quiz(assignment));
     let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
@@ -76,6 +80,7 @@ pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
             reason: form.text("reason"),
             revision: assignment.revision,
             lower: false,
+            forget_starters: has_files && form.toggle("forget"),
         };
         Ok(match (starter(form)?, form.paths("attachments")) {
             (None, files) if files.is_empty() => Change::UpdateAssignment(request),
@@ -108,6 +113,7 @@ pub fn publish(assignment: &v1::Assignment, published: bool) -> Change {
         reason: String::new(),
         revision: assignment.revision,
         lower: false,
+        forget_starters: false,
     })
 }
 

@@ -226,6 +226,7 @@ fn form(hw: &AssignmentRef, current: Option<v1::Checker>, model: &Model) -> Form
             .hint("that a student sees; empty: all")
             .check(check_number),
         toggle("best", "Best attempt counts", settings.best_counts),
+        toggle("history", "Read git history", settings.history),
         limit("cpu", "Processor time, s", limits.cpu_seconds),
         limit("wall", "Time, s", limits.wall_seconds),
         limit("memory", "Memory, MiB", limits.memory_mib),
@@ -293,6 +294,7 @@ fn parse_settings(form: &Form, before: &v1::CheckerSettings) -> Result<v1::Check
         criteria,
         results_per_day: number(form, "results"),
         best_counts: form.toggle("best"),
+        history: form.toggle("history"),
         setup_approved: before.setup_approved,
         has_setup: before.has_setup,
     })

@@ -182,3 +182,24 @@ fn cache_eviction_keeps_shared_team_files() {
     assert!(grading.work(&work_ref(0)).is_none());
     assert!(grading.file_text("f1").is_some(), "nobody would fetch it again");
 }
+
+#[test]
+fn shows_changes_between_attempts() {
+    let (mut program, mut fake) = open_grading();
+    program.keys("d");
+    program.assert_shows("There are no other attempts.");
+
+    fake.attempts = 3;
+    let mut program = settled(&mut fake);
+    keys(&mut program, &mut fake, "enter enter enter d");
+    program.assert_shows("Attempt 2 to attempt 3: 1 file, 1 line added, 1 removed");
+    program.assert_shows("-    return 0");
+    keys(&mut program, &mut fake, "a");
+    program.assert_shows("Attempt 1 to attempt 3");
+    keys(&mut program, &mut fake, "a");
+    program.assert_shows("Attempt 2 to attempt 3");
+    keys(&mut program, &mut fake, "esc a d");
+    program.assert_shows("Attempt 1 to attempt 2");
+    keys(&mut program, &mut fake, "esc a d");
+    program.assert_shows("This is the first attempt.");
+}

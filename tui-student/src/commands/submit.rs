@@ -55,7 +55,7 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
         return session.show(json!({ "submitted": false }), || "Nothing was submitted.".into());
     }
     let AssignmentRef { course, assignment: slug } = assignment.clone();
-    let work = NewSubmission { course, assignment: slug, text: submission_text, comment, files, directory };
+    let work = NewSubmission { course, assignment: slug, text: submission_text, comment, files, directory, push: None };
     let submitting = async {
         if let Some(error) = connect_error {
             return Err(error);

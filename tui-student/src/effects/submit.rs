@@ -183,6 +183,7 @@ pub(super) async fn send(
         comment,
         files,
         directory,
+        push: None,
     };
     let on_stage = |stage: Stage<'_>| {
         let progress = match stage {

@@ -371,7 +371,12 @@ impl Screen<Student> for AssignmentScreen {
         self.attempts = LiveQuery::with_value(cx.model.attempts.get(&self.assignment_ref).cloned());
         self.rebuild();
         self.load(cx);
-        let kinds = [v1::NotificationKind::Assignment, v1::NotificationKind::Dates, v1::NotificationKind::Extension];
+        let kinds = [
+            v1::NotificationKind::Assignment,
+            v1::NotificationKind::Dates,
+            v1::NotificationKind::Extension,
+            v1::NotificationKind::Starter,
+        ];
         mark_read(&self.assignment_ref, &kinds, cx);
     }
 

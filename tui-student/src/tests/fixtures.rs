@@ -265,7 +265,7 @@ pub fn assignments() -> Vec<v1::Assignment> {
 
 /// Returns a file reference with a fixed, recognisable digest.
 pub fn file(name: &str, size: u64) -> v1::FileRef {
-    v1::FileRef { file_id: format!("file-{name}"), name: name.into(), size, digest: vec![0xab; 32] }
+    v1::FileRef { file_id: format!("file-{name}"), name: name.into(), size, digest: vec![0xab; 32], executable: false }
 }
 
 /// Returns an attempt with a text and a file.

@@ -74,11 +74,13 @@ fn has_same_content(attempt: &v1::Submission, item: &Queued) -> bool {
         comment: attempt.comment.clone(),
         files: Vec::new(),
         directory: attempt.directory,
+        push: None,
     };
     let file = |file: &v1::FileRef| v1::FileDeclaration {
         name: file.name.clone(),
         size: file.size,
         digest: file.digest.clone(),
+        executable: file.executable,
     };
     item_id(&item.owner, &submission, &attempt.files.iter().map(file).collect::<Vec<_>>()) == item.id
 }

@@ -204,6 +204,8 @@ impl Scene {
             }
             ask!(attempts::get_submission, GetSubmissionRequest, |it: v1::GetSubmissionResponse| it.encode_to_vec());
             ask!(attempts::list_attempts, ListAttemptsRequest, |it: v1::ListAttemptsResponse| it.encode_to_vec());
+            ask!(crate::requests::history::get_history, GetHistoryRequest, |it: v1::GetHistoryResponse| it
+                .encode_to_vec());
             ask!(quizzes::get_quiz_attempt, GetQuizAttemptRequest, |it: v1::GetQuizAttemptResponse| it.encode_to_vec());
             ask!(recalculation::explain_scores, ExplainScoresRequest, |it: v1::ExplainScoresResponse| it
                 .encode_to_vec());

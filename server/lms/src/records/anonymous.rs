@@ -23,6 +23,7 @@ use crate::access::actor::{Actor, CourseAccess};
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::assignment_settings::accepts_type;
+use crate::records::checks::checker;
 use crate::records::{assignment_counts, lateness, receipt_key, submission, team};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::lookup::ANONYMOUS_PREFIX as PREFIX;
@@ -47,7 +48,7 @@ fn is_configured(assignment: &AssignmentRecord) -> bool {
 }
 
 /// Returns true if the identity of `user_id` must be hidden from the caller.
-fn hides_identity(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> bool {
+pub(crate) fn hides_identity(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> bool {
     is_active(assignment) && view.actor.user_id() != user_id
 }
 
@@ -466,6 +467,9 @@ fn check_change(store: &dyn Store, before: &AssignmentRecord, settings: &Assignm
     let slug = &before.slug;
     if settings.anonymous_grading && (counts.posted > 0 || before.names_shown_at_ms.is_some()) {
         return refuse(because::too_late_for_anonymous(&slug));
+    }
+    if settings.anonymous_grading && checker::reads_history(store, before)? {
+        return refuse(because::anonymous_tests_read_history(&slug));
     }
     let shares = store.prefix(tables::GradersOf, &key1(&before.assignment_id), None, Order::Ascending, 1)?;
     if settings.anonymous_grading && !shares.is_empty() {

@@ -14,7 +14,13 @@ pub(crate) fn owners(file: &FileRecord) -> impl Iterator<Item = &String> {
 /// Returns the API reference to a file. If the file no longer exists, only the id is set.
 pub fn file_ref(store: &dyn Store, file_id: &str) -> StoreResult<v1::FileRef> {
     let file: FileRecord = store.record(tables::Files, &key1(file_id))?.unwrap_or_default();
-    Ok(v1::FileRef { file_id: file_id.into(), name: file.name, size: file.size, digest: file.digest })
+    Ok(v1::FileRef {
+        file_id: file_id.into(),
+        name: file.name,
+        size: file.size,
+        digest: file.digest,
+        executable: file.executable,
+    })
 }
 
 /// Returns the API references to the given files, in the same order.

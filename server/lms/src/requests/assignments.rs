@@ -27,7 +27,8 @@ use crate::records::{
 use crate::requests::{drafts, teams, uploads};
 use crate::rules::quizzes::closing;
 use crate::rules::{
-    anonymity, audit, checks, deadline_sweep, formulas, missing, schedule, settle, stored_files, unknown_fields,
+    anonymity, audit, checks, deadline_sweep, formulas, missing, schedule, settle, starter_versions, stored_files,
+    unknown_fields,
 };
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
@@ -128,10 +129,8 @@ pub(crate) fn update_assignment(
     if let Some(upload_id) = &request.attachments_upload_id {
         assignment.attachment_file_ids =
             take_attachments(tx, &access.course.course_id, upload_id, &assignment.assignment_id)?;
-        for file_id in &before.attachment_file_ids {
-            stored_files::delete_file(tx, file_id)?;
-        }
     }
+    starter_versions::update(tx, &before, &mut assignment, request.forget_starters)?;
     audit_changes(tx, &access, &before, &assignment, &request.reason);
     if anonymous::is_active(&assignment) && !anonymous::is_active(&before) {
         anonymity::start_numbering(tx, &assignment)?;
@@ -180,6 +179,7 @@ pub(crate) fn delete_assignment(
     for file_id in std::mem::take(&mut assignment.attachment_file_ids) {
         stored_files::delete_file(tx, &file_id)?;
     }
+    starter_versions::delete(tx, &assignment.assignment_id)?;
     checks::bundle::delete_checker(tx, &assignment)?;
     tx.delete(tables::AssignmentsBySlug, key2(&assignment.course_id, &assignment.slug));
     assignment.deleted = true;

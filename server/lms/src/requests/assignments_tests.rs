@@ -44,6 +44,7 @@ fn update(
         reason: "snow".into(),
         revision,
         lower: false,
+        forget_starters: false,
     };
     let updated: v1::UpdateAssignmentResponse = class.world.run("ines", Body::UpdateAssignment(request))?;
     Ok(updated.assignment.unwrap())

@@ -6,10 +6,10 @@ use lectern_proto::v1::{self, Counted, EventKind, ExtensionState};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
-use crate::records::{anonymous, assignment, effective_attempt, lateness, submission, team_dates};
+use crate::records::{anonymous, assignment, effective_attempt, git_history, lateness, submission, team_dates};
 use crate::requests::submissions;
 use crate::rules::new_attempt::Work;
-use crate::rules::{anonymity, audit, counts, level9, stored_files, team_work, usage};
+use crate::rules::{anonymity, audit, counts, level9, pushes, stored_files, team_work, usage};
 use crate::store::keys::{ID_BYTES, key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
@@ -26,7 +26,8 @@ pub(crate) fn create_request(
     let user_id = tx.actor.user_id().to_owned();
     check_request_limit(&*tx.store, assignment, &user_id)?;
     let request_id = tx.ids.next_id();
-    let file_ids = submissions::store_files(tx, &work, FileUse::ExtensionRequest, &request_id)?;
+    let mut file_ids = submissions::store_files(tx, &work, FileUse::ExtensionRequest, &request_id)?;
+    let git = pushes::take_pack(tx, work.session.as_ref(), &mut file_ids)?;
     // Record the team's members now. A student who joins the team between now and the request's acceptance didn't
     // contribute to the work.
     let (team_id, member_user_ids) = team_work::start_team_of(tx, &assignment.assignment_id, &user_id)?;
@@ -39,6 +40,7 @@ pub(crate) fn create_request(
         state: ExtensionState::Pending.into(),
         text: work.text,
         file_ids,
+        git,
         directory: work.directory,
         comment: work.comment,
         idempotency_key: tx.idempotency_key.clone(),
@@ -205,6 +207,12 @@ fn accept(
     let dates = team_dates::Dates::of(&*tx.store, &access.course, assignment, user_id)?;
     let dates = dates.for_submission(&team_id);
     stored_files::reassign(tx, &record.file_ids, FileUse::Submission, &assignment.assignment_id)?;
+    stored_files::reassign(
+        tx,
+        git_history::own_pack(record.git.as_ref()),
+        FileUse::Submission,
+        &assignment.assignment_id,
+    )?;
     // The request keeps its own copy of the text, so the submission's copy counts as additional storage.
     let text_bytes = record.text.len() + record.comment.len();
     usage::add_text(tx, &record.course_id, Some(user_id), text_bytes)?;
@@ -220,6 +228,7 @@ fn accept(
         text: record.text.clone(),
         text_digest: submission::text_digest(&record.text),
         file_ids: record.file_ids.clone(),
+        git: record.git.clone(),
         directory: record.directory,
         comment: record.comment.clone(),
         idempotency_key: record.idempotency_key.clone(),

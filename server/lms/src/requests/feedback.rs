@@ -138,7 +138,7 @@ fn same_files(wanted: &[FileDeclaration], current: &[FileRef]) -> bool {
 }
 
 fn to_file_ref(file: &FileDeclaration) -> FileRef {
-    FileRef { file_id: String::new(), name: file.name.clone(), size: file.size, digest: file.digest.clone() }
+    FileRef { name: file.name.clone(), size: file.size, digest: file.digest.clone(), ..FileRef::default() }
 }
 
 /// Replaces the feedback files of a student's grade with the files from the row's upload session.

@@ -5,7 +5,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, FileRecord, FileUse};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::records::{anonymous, assignment, file};
+use crate::records::{anonymous, assignment, file, git_history};
 use crate::requests::{checks, feedback, materials};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Reason, Result};
@@ -16,7 +16,8 @@ use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 ///
 /// * A material's file is readable while the material is visible to the caller.
 /// * Attachments and public tests are readable once the assignment has opened for the caller.
-/// * A student's work is readable by that student and by the staff who can see the student.
+/// * A student's work is readable by that student and by the staff who can see the student. A team's work is also
+///   readable by members who joined later. Staff can't read a git pack while grading is anonymous.
 pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
     view.actor.user()?;
     let not_found = || because::no_file(&file_id);
@@ -58,6 +59,7 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
             }
             FileUse::Submission | FileUse::ExtensionRequest => {
                 file::owners(&file).any(|owner| owner == view.actor.user_id())
+                    || (access.is_student() && git_history::is_team_file(view.store, &file, view.actor.user_id())?)
             }
             FileUse::Feedback => feedback::is_visible_to_student(view, &access, &file)?,
             FileUse::Unspecified => false,
@@ -65,10 +67,14 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
     if !readable && !is_own_feedback(view, &file)? {
         return Err(not_found().into());
     }
+    let assignment = assignment_of_work(view.store, &file)?;
+    if file.git_pack && readable_as_staff && assignment.as_ref().is_some_and(anonymous::is_active) {
+        return Err(not_found().into());
+    }
     if file.r#use() == FileUse::Submission {
         view.record_read(&access, &file.used_by_id, &file.owner_user_id);
     }
-    match assignment_of_work(view.store, &file)? {
+    match assignment {
         Some(assignment) => Ok(anonymous::file(view, &assignment, file)?),
         None => Ok(file),
     }

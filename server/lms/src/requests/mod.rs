@@ -27,6 +27,7 @@ pub mod graders;
 pub mod grades;
 pub mod grading_policy;
 pub mod groups;
+pub mod history;
 pub mod home;
 pub mod identities;
 pub mod invitations;

@@ -199,6 +199,8 @@ fn student_notifications(
             let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
             found.push(Notification { due_at_ms: dates.due_at_ms, ..notification(NotificationKind::Dates, at_ms) });
         }
+        let corrected_at_ms = fresh::starter_corrected_at_ms(view, access, assignment)?;
+        found.extend(corrected_at_ms.map(|at_ms| notification(NotificationKind::Starter, at_ms)));
         let available_at_ms = fresh::assignment_available_at_ms(view, access, assignment)?;
         found.extend(available_at_ms.map(|at_ms| notification(NotificationKind::Assignment, at_ms)));
     }
@@ -295,6 +297,7 @@ fn id_prefix(kind: NotificationKind) -> &'static str {
         NotificationKind::Grade => "grade",
         NotificationKind::Extension => "extension",
         NotificationKind::Dates => "dates",
+        NotificationKind::Starter => "starter",
         NotificationKind::Grading => "grading",
         NotificationKind::Assignment => "assignment",
         NotificationKind::Material => "material",

@@ -21,7 +21,7 @@ use crate::records::{admission, assignment, attempt_lock, submission, team};
 use crate::requests::extensions;
 use crate::requests::uploads::{self, NewSession};
 use crate::rules::new_attempt::Work;
-use crate::rules::{stored_files, team_work, usage};
+use crate::rules::{pushes, stored_files, team_work, usage};
 use crate::store::keys::{key1, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
@@ -64,6 +64,7 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
             files: &request.files,
         },
     )?;
+    let session = pushes::add(tx, &target.access.course, session, request.push.as_ref())?;
     let pledge = PledgeRecord {
         course_id: target.assignment.course_id.clone(),
         assignment_id: target.assignment.assignment_id.clone(),
@@ -90,6 +91,7 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
 pub(crate) fn submit(tx: &mut Tx<'_, '_>, request: &v1::SubmitRequest) -> Result<v1::SubmitResponse> {
     let target = load_target(tx, &request.course, &request.assignment)?;
     let (work, pledge) = check_work(tx, &target, request)?;
+    pushes::require_latest(tx, work.session.as_ref())?;
     require_unlocked(&target, work.at_ms)?;
     if pledge.is_none() {
         // With a pledge, the student was admitted when the upload began.
@@ -106,7 +108,8 @@ pub(crate) fn submit(tx: &mut Tx<'_, '_>, request: &v1::SubmitRequest) -> Result
         let extension_request = Some(extensions::to_proto(&tx.view(), &target.access, late_request)?);
         return Ok(v1::SubmitResponse { extension_request, ..v1::SubmitResponse::default() });
     }
-    let file_ids = store_files(tx, &work, FileUse::Submission, &target.assignment.assignment_id)?;
+    let mut file_ids = store_files(tx, &work, FileUse::Submission, &target.assignment.assignment_id)?;
+    let git = pushes::take_pack(tx, work.session.as_ref(), &mut file_ids)?;
     let submission = SubmissionRecord {
         submission_id: tx.ids.next_id(),
         course_id: target.assignment.course_id.clone(),
@@ -119,6 +122,7 @@ pub(crate) fn submit(tx: &mut Tx<'_, '_>, request: &v1::SubmitRequest) -> Result
         text_digest: submission::text_digest(&work.text),
         text: work.text,
         file_ids,
+        git,
         directory: work.directory,
         comment: work.comment,
         idempotency_key: tx.idempotency_key.clone(),

@@ -23,7 +23,7 @@ use crate::rules::{schedule, stored_files, usage};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::words::because;
-use crate::store::{Store, StoreExt, StoreResult, limits, tables};
+use crate::store::{Store, StoreExt, StoreResult, levels, limits, tables};
 
 /// The parameters of a new session.
 pub(crate) struct NewSession<'a> {
@@ -51,7 +51,8 @@ pub(crate) fn open_session(tx: &mut Tx<'_, '_>, params: &NewSession<'_>) -> Resu
         assignment_id: params.assignment_id.into(),
         pledge_id: params.pledge_id.into(),
         stored_chunks: vec![0; params.files.len()],
-        files: check_declarations(params.files, params.directory)?,
+        files: check_declarations(params.files, params.directory, tx.context.feature_level)?,
+        push: None,
         created_at_ms: tx.now_ms(),
         expires_at_ms: tx.now_ms() + limits::UPLOAD_WINDOW_MS,
     };
@@ -160,7 +161,7 @@ fn require_role(tx: &Tx<'_, '_>, session: &UploadRecord) -> Result<()> {
     }
 }
 
-fn check_declarations(files: &[FileDeclaration], directory: bool) -> Result<Vec<FileDeclaration>> {
+fn check_declarations(files: &[FileDeclaration], directory: bool, level: u32) -> Result<Vec<FileDeclaration>> {
     if files.is_empty() {
         return refuse(because::no_files());
     }
@@ -183,7 +184,13 @@ fn check_declarations(files: &[FileDeclaration], directory: bool) -> Result<Vec<
         return Err(because::upload_too_large(&total, &limit).with("limit", limit).with("actual", total).into());
     }
     let checked = names.into_iter().zip(files);
-    Ok(checked.map(|(name, file)| FileDeclaration { name, size: file.size, digest: file.digest.clone() }).collect())
+    let has_modes = level >= levels::GIT_HISTORY;
+    let declare = |(name, file): (String, &FileDeclaration)| FileDeclaration {
+        name,
+        executable: file.executable && has_modes,
+        ..file.clone()
+    };
+    Ok(checked.map(declare).collect())
 }
 
 /// Builds the refusal for a file that exceeds the size limit.

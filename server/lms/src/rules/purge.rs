@@ -7,8 +7,8 @@ use lectern_proto::internal::v1::{ScheduleRecord, ScheduledPurge, schedule_recor
 
 use crate::access::context::Tx;
 use crate::records::checks::checker;
-use crate::rules::{schedule, stored_files};
-use crate::store::keys::key1;
+use crate::rules::{schedule, starter_versions, stored_files};
+use crate::store::keys::{ID_BYTES, key1};
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// Schedules the deletion of a deleted course's files.
@@ -24,7 +24,8 @@ fn schedule_batch(tx: &mut Tx<'_, '_>, purge: ScheduledPurge) {
 /// Deletes the files of the next material or assignment. Returns the number of chunks in those files.
 pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, purge: &ScheduledPurge) -> StoreResult<usize> {
     let Some((after_key, file_ids)) = next(&*tx.store, purge)? else { return Ok(0) };
-    let mut chunks = 0;
+    // A material has no starter versions, so its id matches no rows.
+    let mut chunks = starter_versions::delete(tx, &String::from_utf8_lossy(&after_key[ID_BYTES..]))?;
     for file_id in &file_ids {
         chunks += stored_files::delete_file(tx, file_id)?;
     }

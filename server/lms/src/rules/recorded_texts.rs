@@ -64,6 +64,7 @@ impl Encoded {
             lease.text.clear();
             lease.files.clear();
             lease.checker = None;
+            lease.history = None;
         }
         Self { response: whole, recorded: Some(response.encode_to_vec()) }
     }

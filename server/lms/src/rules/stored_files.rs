@@ -52,6 +52,7 @@ pub(crate) fn finish_upload(
             name: declaration.name.clone(),
             size: declaration.size,
             digest: declaration.digest.clone(),
+            executable: declaration.executable,
             chunk_digests: file_chunks.iter().map(|(_, chunk)| chunk.digest.clone()).collect(),
             course_id: session.course_id.clone(),
             owner_user_id: session.user_id.clone(),

@@ -9,7 +9,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::team::{self, member_ids, set_of, team_for_assignment};
-use crate::records::{anonymous, effective_attempt, grade, submission};
+use crate::records::{anonymous, effective_attempt, git_history, grade, submission};
 use crate::rules::{grading, new_attempt, stored_files};
 use crate::store::keys::key2;
 use crate::store::refusal::Result;
@@ -46,6 +46,7 @@ pub(crate) fn submit_for_recorded_team(
         }
     }
     stored_files::share(tx, &submission.file_ids, &members)?;
+    stored_files::share(tx, git_history::own_pack(submission.git.as_ref()), &members)?;
     let mut recorded_and_current_members = member_ids(&*tx.store, id, &submitter_id)?;
     recorded_and_current_members.extend(members.iter().cloned());
     let shared = SubmissionRecord {

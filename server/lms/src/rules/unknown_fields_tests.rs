@@ -59,11 +59,13 @@ const EXEMPT: &[(&str, &str)] = &[
     ("ChooseAttemptRequest.user", "names the student"),
     ("CommentOnLineRequest.cell", "an edit keeps the comment's place"),
     ("EraseUserRequest.with_work", "an option of the action"),
+    ("FileDeclaration.executable", "describes a new file"),
     ("ImportRosterRequest.partial", "an option of the action"),
     ("ImportTeamsRequest.partial", "an option of the action"),
     ("ImportUsersRequest.partial", "an option of the action"),
     ("SetFinalGradeRequest.label", "a percentage is meant to replace it"),
     ("SetFinalGradeRequest.levels", "a percentage is meant to replace it"),
+    ("UpdateAssignmentRequest.forget_starters", "an option of the action"),
     ("UpdateCourseRequest.with_work", "an option of the action"),
     ("UpdateEnrollmentRequest.more_sections", "the handler asks `is_unknown`"),
 ];

@@ -41,6 +41,26 @@ pub(crate) fn open_session(tx: &mut Tx<'_, '_>, course: &CourseRecord, session: 
     Ok(())
 }
 
+/// Reserves quota for one more file in a student's open session. Returns false, and reserves nothing, unless `spare`
+/// bytes of both quotas would remain.
+pub(crate) fn try_reserve(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    student: &str,
+    bytes: u64,
+    spare: u64,
+) -> StoreResult<bool> {
+    for (user_id, quota) in [(student, course.student_quota_bytes), (NO_ID, course.course_quota_bytes)] {
+        if read(tx.store, &course.course_id, user_id)?.bytes.saturating_add(bytes + spare) > quota {
+            return Ok(false);
+        }
+    }
+    for user_id in [student, NO_ID] {
+        change(tx, &course.course_id, user_id, |usage| usage.bytes += bytes)?;
+    }
+    Ok(true)
+}
+
 /// Records the end of an upload session. Frees its reserved bytes unless they were stored as files.
 pub(crate) fn close_session(tx: &mut Tx<'_, '_>, session: &UploadRecord, files_stored: bool) -> StoreResult<()> {
     let bytes = if files_stored { 0 } else { declared_bytes(session) };

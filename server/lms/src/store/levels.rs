@@ -75,6 +75,8 @@ pub const PRIVATE_CASES: u32 = 10;
 pub const FINAL_LABELS: u32 = 10;
 /// From this level, tutors and runners can join with a token.
 pub const WORKER_TOKENS: u32 = 10;
+/// From this level, a push stores its git history, replaced starter files are kept, and files can be executable.
+pub const GIT_HISTORY: u32 = 10;
 /// From this level, runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
 /// From this level, a question's options can have weights.
@@ -113,6 +115,9 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
         Body::SetFinalGrade(request) if !request.label.is_empty() || !request.levels.is_empty() => FINAL_LABELS,
         Body::ChooseAttempt(request) if !request.user.is_empty() => ATTEMPT_LOCK,
+        Body::Pledge(request) if request.push.is_some() => GIT_HISTORY,
+        Body::UpdateAssignment(request) if request.forget_starters => GIT_HISTORY,
+        Body::SetChecker(request) if request.settings.as_ref().is_some_and(|it| it.history) => GIT_HISTORY,
         Body::LeaseChecks(request) if request.pause.is_some() => RUNNER_PAUSES,
         Body::UpdateUser(request) if request.username.is_some() => USERNAME_CHANGES,
         Body::CreateItems(request) if request.items.iter().any(has_weights) => OPTION_WEIGHTS,

@@ -162,6 +162,8 @@ tables! {
     StudentAllowances = 70: [COURSE, USER] => StudentAllowancesRecord,
     /// Recalculations that have batches left.
     Recalculations = 66: [COURSE, Id("recalculation_id")] => RecalculationRecord,
+    /// Replaced versions of the attachments, numbered from 0.
+    StarterVersions = 88: [ASSIGNMENT, U32("version")] => StarterVersionRecord,
     JoinCodes = 150: [COURSE, U32("number")] => JoinCodeRecord,
     JoinCodesByHash = 151: [Secret("code_hash")] => Raw(Key JoinCodes),
     Terms = 152: [Id("term_id")] => TermRecord,

@@ -21,17 +21,23 @@ use crate::commands::submission::summaries;
 const MAX_CONCURRENT_REQUESTS: usize = 4;
 
 /// Saves the attempt that counts for each student. Fetching again adds new work and removes work that no longer counts.
-/// Files that were edited locally are kept.
+/// Files that were edited locally are kept. With `with_history`, each folder also becomes a git repository.
 pub async fn fetch_all(
     assignment: &AssignmentRef,
     into: &SaveDirArg,
     nbgrader: &NbgraderArg,
+    with_history: bool,
     session: &Session,
 ) -> Result<()> {
     let layout = Layout::new(nbgrader, assignment);
     let rows = summaries(assignment, false, session).await?;
     let mut folder = super::open(&into.dir, &layout, assignment)?;
     let submissions = fetch_submissions(assignment, &rows, session).await?;
+    for work in submissions.iter().filter(|_| with_history) {
+        let student = work.submitter.clone().unwrap_or_default();
+        let dir = into.dir.join(layout.submission_dir(&student.username));
+        lectern_git::save_history(assignment, &student.user_id, work.attempt, &dir, session).await?;
+    }
     let wanted: Vec<MirrorFile> = submissions.iter().flat_map(|work| submission_files(work, &layout)).collect();
     let files = folder.sync(wanted, into.force, session).await?;
     if matches!(layout, Layout::Plain) {

@@ -23,21 +23,24 @@ impl Files {
     /// file's original name for uploading.
     pub async fn fetch(&mut self, file: &StoredFile, scratch: &Scratch, session: &Session) -> Result<LocalFile> {
         let missing = || Error::local_file(format!("{} no longer exists; start again", file.name));
+        // The same content can occur with both modes.
+        let path = scratch.path().join(format!("{}{}", file.digest, if file.executable { "x" } else { "" }));
         let path = match self {
             Self::Folder(paths) => paths.get(&file.digest).cloned().ok_or_else(missing)?,
             Self::Archive(archive) => {
-                let path = scratch.path().join(&file.digest);
                 let to = File::create(&path).map_err(|error| Error::io(&path, error))?;
                 archive.extract(file, to).map_err(|problem| Error::local_file(problem.to_string()))?;
                 path
             }
             Self::Cluster(files) => {
-                let path = scratch.path().join(&file.digest);
                 let stored = files.get(&file.digest).ok_or_else(missing)?;
                 lectern_client::save(session.client(), stored, &Destination::at(&path)?, false, &|_| {}).await?;
                 path
             }
         };
+        if file.executable && !matches!(self, Self::Folder(_)) {
+            lectern_client::make_executable(&path)?;
+        }
         Ok(LocalFile { path, name: file.name.clone() })
     }
 

@@ -198,7 +198,7 @@ impl FileCollector<'_> {
         let declared = declare(std::slice::from_ref(&file), &|_| {}).await?.pop().unwrap_or_default();
         let digest = format::hex(&declared.digest);
         self.files.insert(digest.clone(), file.path);
-        Ok(StoredFile { name: declared.name, size: declared.size, digest })
+        Ok(StoredFile { name: declared.name, size: declared.size, digest, executable: declared.executable })
     }
 }
 

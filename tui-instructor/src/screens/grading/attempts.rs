@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use lectern_tui_kit::remote::Remote;
 
 use super::GradingScreen;
+use super::changes::ChangesScreen;
 use crate::effects::{Effect, FileText, Read, Work};
 use crate::model::Model;
 use crate::program::Cx;
@@ -37,6 +38,24 @@ impl GradingScreen {
             Some(work) if work.attempts < 2 => Some("There are no other attempts.".into()),
             Some(_) => None,
         }
+    }
+
+    /// Returns the reason why the attempt being viewed can't be compared with an earlier one, if any.
+    pub(super) fn changes_disabled_reason(&self, model: &Model) -> Option<String> {
+        let is_first = self.viewed_attempt_number(model) < 2;
+        self.attempts_disabled_reason(model)
+            .or_else(|| is_first.then(|| "This is the first attempt. Press a for another one.".into()))
+    }
+
+    /// Opens the changes that led to the attempt being viewed.
+    pub(super) fn show_changes(&self, cx: &mut Cx<'_>) {
+        let attempt = self.viewed_attempt_number(cx.model);
+        cx.push(ChangesScreen::new(self.work_ref(), self.student_name(), attempt));
+    }
+
+    fn viewed_attempt_number(&self, model: &Model) -> u32 {
+        let counted = || self.work(model).map_or(0, |work| work.submission.attempt);
+        self.other_attempt.as_ref().map_or_else(counted, |other| other.attempt)
     }
 
     /// Switches to the previous attempt, wrapping around from the first to the latest.

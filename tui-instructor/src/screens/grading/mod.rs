@@ -5,6 +5,7 @@
 
 mod answers;
 mod attempts;
+mod changes;
 mod lateness;
 mod lines;
 mod marking;
@@ -40,7 +41,8 @@ use super::words;
 use crate::actions::{
     self, ATTEMPTS, COMMENT, EDIT_FEEDBACK, FEEDBACK, FULL_POINTS, FULL_POINTS_FOR_REST, GRADE_BY_CRITERION,
     GRADE_INDIVIDUALLY, NEXT, NEXT_CRITERION, NEXT_FROM_TEXT, NEXT_PART, NEXT_UNGRADED, OPEN_IN_VIEWER, PREVIOUS,
-    PREVIOUS_CRITERION, PREVIOUS_FROM_TEXT, PREVIOUS_PART, REVERT, SAVE, SAVED_COMMENTS, SELECT_LINE, STUDENTS, WAIVE,
+    PREVIOUS_CRITERION, PREVIOUS_FROM_TEXT, PREVIOUS_PART, REVERT, SAVE, SAVED_COMMENTS, SELECT_LINE, SHOW_CHANGES,
+    STUDENTS, WAIVE,
 };
 use crate::effects::{Effect, Message, Read, Work};
 use crate::model::grading_session::GradeState;
@@ -345,6 +347,7 @@ impl Screen<Instructor> for GradingScreen {
             }
             OPEN_IN_VIEWER if self.current_file(model).is_none() => Some("This is not a file.".into()),
             ATTEMPTS => self.attempts_disabled_reason(model),
+            SHOW_CHANGES => self.changes_disabled_reason(model),
             NEXT_PART | PREVIOUS_PART if self.parts(model).len() < 2 => {
                 Some("This submission has no other files.".into())
             }
@@ -433,6 +436,7 @@ impl Screen<Instructor> for GradingScreen {
                 });
             }
             ATTEMPTS => self.cycle_attempt(cx),
+            SHOW_CHANGES => self.show_changes(cx),
             NEXT_PART => self.cycle_part(1, cx.model),
             PREVIOUS_PART => self.cycle_part(-1, cx.model),
             OPEN_IN_VIEWER => self.open_in_viewer(cx),

@@ -20,6 +20,7 @@ use data::{
     library, openings, people, policy, regrades, roster_preview, statistics, terms, thread, tokens, work,
 };
 
+use crate::diff::{Base, Diff, FileDiff};
 use crate::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
 use crate::end_of_term::{Posted, Report, Sources};
 use crate::grade_drafts::Drafts;
@@ -163,6 +164,12 @@ impl Fake {
             }
             Read::Work(place, attempt) => {
                 return self.work(place, if *attempt == 0 { self.attempts } else { *attempt });
+            }
+            Read::Diff(_, Base::Attempt(before) | Base::Before(before), to) => {
+                let hunks =
+                    format!("@@ -1,2 +1,2 @@\n def minutes():\n-\treturn 0\n+    return {}\n", "1 + ".repeat(30));
+                let file = FileDiff { name: "minutes.py".into(), change: "changed", hunks, note: "" };
+                Message::Diff(Ok(Diff { from: before - 1, to: *to, files: vec![file] }))
             }
             Read::Marks(place) => {
                 let marking = self.rubric.marking(&place.user);

@@ -583,7 +583,10 @@ fn open_unread(item: &v1::UnreadItem, cx: &mut Cx<'_, Student>) {
     let assignment_ref = AssignmentRef::new(&item.course_slug, &item.assignment_slug);
     match item.kind() {
         v1::NotificationKind::Grade => return cx.push(GradeScreen::new(assignment_ref)),
-        v1::NotificationKind::Dates | v1::NotificationKind::Extension | v1::NotificationKind::Assignment => {
+        v1::NotificationKind::Dates
+        | v1::NotificationKind::Extension
+        | v1::NotificationKind::Assignment
+        | v1::NotificationKind::Starter => {
             return cx.push(AssignmentScreen::new(assignment_ref));
         }
         v1::NotificationKind::Material => return cx.push(Course::materials(&item.course_slug)),

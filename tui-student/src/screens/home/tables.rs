@@ -43,6 +43,7 @@ pub fn unread_table() -> Table<v1::UnreadItem> {
             v1::NotificationKind::Dates => "other dates".into(),
             v1::NotificationKind::Extension => "decided".into(),
             v1::NotificationKind::Assignment => "assignment".into(),
+            v1::NotificationKind::Starter => "new files".into(),
             v1::NotificationKind::Material => "material".into(),
             _ if item.thread_number == 0 => "announced".into(),
             _ => text::count(item.count, "message"),

@@ -30,6 +30,12 @@ pub(crate) fn settings(version: &CheckerVersionRecord) -> CheckerSettings {
     version.settings.clone().unwrap_or_default()
 }
 
+/// Returns true if the assignment's current tests read the git history.
+pub(crate) fn reads_history(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
+    let Some(checker) = of(store, assignment)?.filter(|checker| !checker.removed) else { return Ok(false) };
+    Ok(settings(&newest(store, &checker)?).history)
+}
+
 /// Returns the ids of a checker version's files. The files may have been uploaded with an earlier version.
 pub(crate) fn file_ids(
     store: &dyn Store,

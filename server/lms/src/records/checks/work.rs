@@ -1,16 +1,16 @@
 //! The submitted work that a check runs on. Submissions with identical content share one check.
 
 use lectern_proto::PUBLIC_TESTS;
-use lectern_proto::internal::v1::{CheckRecord, SubmissionRecord};
+use lectern_proto::internal::v1::{CheckRecord, GitRecord, SubmissionRecord};
 use lectern_proto::v1::CheckLease;
 
 use crate::records::checks::checker;
-use crate::records::{file, team};
+use crate::records::{file, git_history, team};
 use crate::store::keys::{key1, key3};
 use crate::store::{Store, StoreExt, StoreResult, ids, lookup, tables};
 
-/// Derives the check id for a submission and checker version. The id is a digest of the submitted text, the files and
-/// their names, and the version.
+/// Derives the check id for a submission and checker version. The id is a digest of the submitted text, the files with
+/// their names and modes, and the version. It also covers the commit if the tests read the history.
 pub(crate) fn check_id(store: &dyn Store, submission: &SubmissionRecord, version: u32) -> StoreResult<String> {
     let mut files = file::file_refs(store, &submission.file_ids)?;
     files.sort_by(|one, other| one.name.cmp(&other.name));
@@ -20,8 +20,24 @@ pub(crate) fn check_id(store: &dyn Store, submission: &SubmissionRecord, version
     hasher.update(&submission.text_digest);
     for file in files {
         hasher.update(blake3::hash(file.name.as_bytes()).as_bytes()).update(&file.digest);
+        if file.executable {
+            hasher.update(b"executable");
+        }
+    }
+    if let Some(git) = history(store, submission, version)? {
+        hasher.update(git.commit.as_bytes());
     }
     Ok(ids::from_digest(&hasher.finalize()))
+}
+
+/// Returns the submission's git history, if it has one and this version of the tests reads it.
+pub(crate) fn history<'a>(
+    store: &dyn Store,
+    submission: &'a SubmissionRecord,
+    version: u32,
+) -> StoreResult<Option<&'a GitRecord>> {
+    let Some(git) = submission.git.as_ref().filter(|git| !git.pack_file_id.is_empty()) else { return Ok(None) };
+    Ok(checker::settings(&checker::version(store, &submission.assignment_id, version)?).history.then_some(git))
 }
 
 /// Returns a submission that contains the work to be checked.
@@ -40,6 +56,7 @@ pub(crate) fn fill_lease(store: &dyn Store, check: &CheckRecord, lease: &mut Che
     checker.files.retain(|file| file.name != PUBLIC_TESTS);
     lease.checker = Some(checker);
     lease.files = file::file_refs(store, &work.file_ids)?;
+    lease.history = history(store, &work, check.version)?.map(|git| git_history::to_proto(store, git)).transpose()?;
     (lease.text, lease.directory) = (work.text, work.directory);
     Ok(())
 }

@@ -10,7 +10,7 @@ use crate::access::actor::Actor;
 use crate::access::context::{Tx, View};
 use crate::records::checks::queue::{self, Next};
 use crate::records::checks::{check, checker, work};
-use crate::records::file;
+use crate::records::{file, git_history};
 use crate::requests::checks::report;
 use crate::rules::checks::{leases, outcome, storage};
 use crate::store::keys::{key1, key2};
@@ -200,6 +200,10 @@ pub(crate) fn is_leased_file(view: &View<'_>, file: &FileRecord) -> Result<bool>
             FileUse::Checker => {
                 let version = checker::version(view.store, &check.assignment_id, check.version)?;
                 checker::file_ids(view.store, &check.assignment_id, &version)?
+            }
+            FileUse::Submission if file.git_pack => {
+                let work = work::of(view.store, &check)?;
+                work::history(view.store, &work, check.version)?.map(git_history::pack_ids).unwrap_or_default()
             }
             FileUse::Submission if file::owners(file).any(|owner| *owner == check.user_id) => {
                 work::of(view.store, &check)?.file_ids

@@ -10,14 +10,14 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment_settings::accepts_type;
 use crate::records::checks::{checker, total};
-use crate::records::{assignment, file, rubric};
+use crate::records::{anonymous, assignment, file, rubric};
 use crate::requests::checks::{reruns, runners};
 use crate::requests::uploads;
 use crate::rules::checks::leases::MAX_WALL_SECONDS;
 use crate::rules::checks::{bundle, totals, walk};
 use crate::rules::{audit, stored_files, unknown_fields};
 use crate::store::keys::{key1, key2};
-use crate::store::levels::CHECKER_TOTALS;
+use crate::store::levels::{CHECKER_TOTALS, GIT_HISTORY};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{Value, because, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables, validate};
@@ -232,6 +232,10 @@ fn validate_settings(
     if wanted.limits.is_some_and(|limits| limits.wall_seconds > MAX_WALL_SECONDS) {
         return refuse(because::check_takes_too_long(&MAX_WALL_SECONDS));
     }
+    let history = wanted.history && store.feature_level()? >= GIT_HISTORY;
+    if history && anonymous::is_active(assignment) {
+        return refuse(because::anonymous_tests_read_history(&slug));
+    }
     let scores = match CheckScores::try_from(wanted.scores) {
         Ok(CheckScores::Unspecified) => CheckScores::Shown,
         Ok(scores) => scores,
@@ -241,7 +245,7 @@ fn validate_settings(
         check_criteria(store, assignment, wanted)?;
     }
     let criteria = if scores == CheckScores::Criteria { wanted.criteria.clone() } else { Vec::new() };
-    Ok(CheckerSettings { upload_id: String::new(), scores: scores.into(), criteria, ..wanted.clone() })
+    Ok(CheckerSettings { upload_id: String::new(), scores: scores.into(), criteria, history, ..wanted.clone() })
 }
 
 fn check_criteria(store: &dyn Store, assignment: &AssignmentRecord, wanted: &CheckerSettings) -> Result<()> {
@@ -313,8 +317,8 @@ fn to_proto(
         }
         return Ok(checker);
     }
-    let CheckerSettings { limits, results_per_day, best_counts, .. } = full.settings.unwrap_or_default();
-    let settings = CheckerSettings { limits, results_per_day, best_counts, ..CheckerSettings::default() };
+    let CheckerSettings { limits, results_per_day, best_counts, history, .. } = full.settings.unwrap_or_default();
+    let settings = CheckerSettings { limits, results_per_day, best_counts, history, ..CheckerSettings::default() };
     let is_open = assignment::is_open_to(view, access, assignment)?;
     let files = full.files.into_iter().filter(|file| is_open && file.name == PUBLIC_TESTS).collect();
     Ok(v1::Checker { stopped: record.stopped, settings: Some(settings), files, total: 0, ..full })

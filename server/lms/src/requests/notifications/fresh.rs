@@ -45,6 +45,20 @@ pub(crate) fn assignment_available_at_ms(
     Ok(Some(at_ms).filter(|at_ms| *at_ms > since_ms))
 }
 
+/// Returns when an assignment's starter files last changed, or `None` if the caller can't have seen the earlier ones.
+pub(crate) fn starter_corrected_at_ms(
+    view: &View<'_>,
+    access: &CourseAccess,
+    assignment: &AssignmentRecord,
+) -> StoreResult<Option<i64>> {
+    let (Some(at_ms), Some(since_ms)) = (assignment.starter_changed_at_ms, since_ms(view, access)) else {
+        return Ok(None);
+    };
+    let overrides = extension::in_effect(view.store, assignment, view.actor.user_id())?;
+    let was_open = dates::unlock_at_ms(assignment, &overrides).is_none_or(|unlock| unlock <= at_ms);
+    Ok((was_open && at_ms > since_ms).then_some(at_ms))
+}
+
 /// Returns a notification for each new material. Opening a material marks its notification as read.
 pub(crate) fn material_notifications(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
     let mut found = Vec::new();

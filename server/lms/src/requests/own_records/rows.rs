@@ -12,7 +12,9 @@ use super::fields::Record;
 use super::{Owner, Scope, Source, is_hidden_case};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::records::{anonymous, assignment, effective_attempt, file, grade, line_comments, submission, team};
+use crate::records::{
+    anonymous, assignment, effective_attempt, file, git_history, grade, line_comments, submission, team,
+};
 use crate::store::keys::{ID_BYTES, key2};
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
@@ -212,7 +214,10 @@ fn late_work(view: &View<'_>, request: ExtensionRequestRecord) -> Result<Option<
         .text("text", request.text)
         .text("comment", request.comment)
         .text("reason", request.reason)
-        .files(file::file_refs(view.store, &request.file_ids)?);
+        .files(file::file_refs(
+            view.store,
+            &[&request.file_ids, git_history::own_pack(request.git.as_ref())].concat(),
+        )?);
     Ok(Some(record))
 }
 
@@ -244,7 +249,14 @@ fn of_assignment(
                 .flag("by_team", it.member_user_ids.len() > 1)
                 .text("text", it.text)
                 .text("comment", it.comment);
-            vec![record.files(file::file_refs(view.store, &it.file_ids)?)]
+            let mut records = vec![record.files(file::file_refs(view.store, &it.file_ids)?)];
+            if let Some(git) = it.git {
+                let packs = file::file_refs(view.store, &git_history::pack_ids(&git))?;
+                records.push(
+                    Record::new("git_push").number("attempt", it.attempt).text("commit", git.commit).files(packs),
+                );
+            }
+            records
         }
         Table::Pledges => {
             vec![Record::new("upload").time("started_at", decode::<PledgeRecord>(table, value)?.pledged_at_ms)]

@@ -9,7 +9,7 @@ use lectern_proto::internal::v1::{
 };
 
 use crate::access::context::Tx;
-use crate::records::{submission, team};
+use crate::records::{git_history, submission, team};
 use crate::rules::checks::removal;
 use crate::rules::deletion::{is_complete, threads};
 use crate::rules::rubrics::score;
@@ -66,7 +66,7 @@ pub(super) fn delete(
             cursor.submissions += u32::from(record.words_of_user_id.is_empty());
             let bytes = record.text.len() + record.comment.len();
             usage::free_text(tx, &cursor.course_id, Some(submission::user_of(record.submitter.as_ref())), bytes)?;
-            delete_files(tx, &record.file_ids)?
+            delete_files(tx, &record.file_ids)? + delete_files(tx, git_history::own_pack(record.git.as_ref()))?
         }
         Table::NeedsGrading => {
             let assignment = tx.store.record(tables::Assignments, &key2(&cursor.course_id, &cursor.assignment_id))?;
@@ -262,7 +262,7 @@ fn delete_late_work_request(
     if !cursor.user_id.is_empty() && (student != cursor.user_id || record.member_user_ids.len() > 1) {
         return Ok(0);
     }
-    let work = delete_files(tx, &record.file_ids)?;
+    let work = delete_files(tx, &record.file_ids)? + delete_files(tx, git_history::own_pack(record.git.as_ref()))?;
     usage::free_text(tx, &cursor.course_id, Some(student), record.text.len() + record.comment.len())?;
     tx.delete(tables::ExtensionRequestsByUser, key3(&cursor.course_id, student, &record.request_id));
     tx.delete(tables::PendingExtensionRequests, key.to_vec());

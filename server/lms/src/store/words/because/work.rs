@@ -47,6 +47,13 @@ refusals! {
     no_draft(assignment) NotFound: "you have no draft for `{assignment}`";
     no_draft_revision(revision, oldest, latest) NotFound: "your draft has no revision {revision}",
         "{oldest} to {latest} are kept";
+    bad_commit_id() InvalidArgument: "a commit id has 40 or 64 lower-case hexadecimal digits";
+    push_is_behind() StaleRevision: "newer work was submitted during this push", "run `git pull`, then push again";
+    history_needs_upgrade() WrongState: "the server stores git history once all its nodes are upgraded";
+    anonymous_history(slug) WrongRole: "`{slug}` is graded anonymously, and commits contain names",
+        "post its grades first";
+    anonymous_tests_read_history(slug) WrongState:
+        "the tests of `{slug}` can't read the git history while grading is anonymous, because commits contain names";
     no_late_work_request(id, course) NotFound: "{course} has no late-work request `{id}`";
     late_work_decided(state) WrongState: "this request was {state} already, which is final";
     too_many_late_work_requests(requests, assignment) TooMany:

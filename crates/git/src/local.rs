@@ -1,0 +1,57 @@
+//! Inspects the user's own repository. The remote helper can do that, but the service over ssh can't.
+
+use std::fs;
+use std::os::unix::ffi::OsStrExt as _;
+use std::path::PathBuf;
+
+use lectern_cli::{Error, Result};
+
+use crate::repository::{Repository, inherited_git, run};
+
+/// The repository in which the user ran git.
+pub struct Local {
+    /// The directory that holds its objects. Linked work trees share it.
+    common_dir: PathBuf,
+    /// Its hash algorithm: `sha1` or `sha256`.
+    pub object_format: &'static str,
+}
+
+impl Local {
+    /// Returns the user's repository, or `None` if git wasn't run in one.
+    pub fn find() -> Option<Self> {
+        std::env::var_os("GIT_DIR")?;
+        let output = run(&mut inherited_git(&["rev-parse", "--show-object-format", "--git-common-dir"])).ok()?;
+        let (object_format, common_dir) = output.split_once('\n')?;
+        // Old versions of git print an unknown option back.
+        let object_format = if object_format == "sha256" { "sha256" } else { "sha1" };
+        Some(Self { common_dir: fs::canonicalize(common_dir).ok()?, object_format })
+    }
+
+    /// Makes a commit of this repository available in `repository`. Returns false if there is no such commit.
+    pub fn lend(&self, commit: &str, repository: &Repository) -> Result<bool> {
+        const ALTERNATES: &str = "objects/info/alternates";
+        repository.write(ALTERNATES, self.common_dir.join("objects").as_os_str().as_bytes())?;
+        if run(&mut repository.git(&["cat-file", "-e", &format!("{commit}^{{commit}}")])).is_err() {
+            repository.remove(ALTERNATES)?;
+            return Ok(false);
+        }
+        let shallow = self.common_dir.join("shallow");
+        if shallow.exists() {
+            repository.write("shallow", fs::read(&shallow).map_err(|error| Error::io(&shallow, error))?)?;
+        }
+        Ok(true)
+    }
+}
+
+/// Returns true if a branch of the user's repository contains the commit.
+pub fn has_merged(commit: &str) -> bool {
+    run(&mut inherited_git(&["branch", "--contains", commit])).is_ok_and(|branches| !branches.is_empty())
+}
+
+/// Returns the paths in the user's work tree that are changed or new, and not committed.
+pub fn uncommitted() -> Vec<String> {
+    let status =
+        run(&mut inherited_git(&["--no-optional-locks", "-c", "core.quotePath=false", "status", "--porcelain"]));
+    // Each line starts with two status letters and a space.
+    status.unwrap_or_default().lines().filter_map(|line| line.get(3..)).map(str::to_owned).collect()
+}

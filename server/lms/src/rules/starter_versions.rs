@@ -1,0 +1,86 @@
+//! Keeps replaced starter files, so that git can present a correction as a descendant of what students have cloned.
+
+use std::collections::BTreeSet;
+
+use lectern_proto::internal::v1::{AssignmentRecord, StarterVersionRecord};
+
+use crate::access::context::Tx;
+use crate::records::{assignment, file, starter};
+use crate::rules::stored_files;
+use crate::store::keys::{key1, key2};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
+
+/// Handles an update of an assignment. Keeps the previous starter files if students could see them, and deletes the
+/// files that no version lists any more. With `forget`, keeps no earlier version.
+pub(crate) fn update(
+    tx: &mut Tx<'_, '_>,
+    before: &AssignmentRecord,
+    after: &mut AssignmentRecord,
+    forget: bool,
+) -> StoreResult<()> {
+    let mut unused = before.attachment_file_ids.clone();
+    if tx.context.feature_level >= levels::GIT_HISTORY {
+        let (old, new) = (starter::current(before), starter::current(after));
+        let files_changed = old.file_ids != new.file_ids && contents(&*tx.store, &old)? != contents(&*tx.store, &new)?;
+        let settings_changed =
+            old.accepts_directory != new.accepts_directory || old.allowed_extensions != new.allowed_extensions;
+        let is_correction = (files_changed || settings_changed) && is_open(&*tx.store, before, tx.now_ms())?;
+        if is_correction && files_changed {
+            after.starter_changed_at_ms = Some(tx.now_ms());
+        }
+        let count = starter::replaced(&*tx.store, &before.assignment_id)?.len();
+        if forget {
+            unused.extend(delete_rows(tx, &before.assignment_id)?);
+        } else if is_correction && count < starter::MAX_REPLACED {
+            // Beyond the limit, the newest version is overwritten. Clones still share the earlier ones with it.
+            let key = key2(&before.assignment_id, u32::try_from(count).unwrap_or(u32::MAX));
+            tx.put(tables::StarterVersions, key, &StarterVersionRecord { replaced_at_ms: tx.now_ms(), ..old });
+        }
+    }
+    let mut used = BTreeSet::from_iter(starter::replaced_file_ids(&*tx.store, &before.assignment_id)?);
+    used.extend(after.attachment_file_ids.iter().cloned());
+    for file_id in unused.iter().filter(|id| !used.contains(*id)) {
+        stored_files::delete_file(tx, file_id)?;
+    }
+    Ok(())
+}
+
+/// Deletes an assignment's replaced versions with their files. Returns the number of chunks in those files.
+pub(crate) fn delete(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<usize> {
+    let mut chunks = 0;
+    for file_id in delete_rows(tx, assignment_id)? {
+        chunks += stored_files::delete_file(tx, &file_id)?;
+    }
+    Ok(chunks)
+}
+
+/// Deletes the rows of the replaced versions, and returns the ids of their files.
+fn delete_rows(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<Vec<String>> {
+    let mut file_ids = Vec::new();
+    for (key, version) in starter::replaced(&*tx.store, assignment_id)? {
+        tx.delete(tables::StarterVersions, key);
+        file_ids.extend(version.file_ids);
+    }
+    Ok(file_ids)
+}
+
+/// Returns the name, digest and mode of each file.
+fn contents(store: &dyn Store, version: &StarterVersionRecord) -> StoreResult<BTreeSet<(String, Vec<u8>, bool)>> {
+    let files = file::file_refs(store, &version.file_ids)?;
+    Ok(files.into_iter().map(|file| (file.name, file.digest, file.executable)).collect())
+}
+
+/// Returns true if the assignment has opened for any student.
+fn is_open(store: &dyn Store, assignment: &AssignmentRecord, now_ms: i64) -> StoreResult<bool> {
+    let has_passed = |at_ms: Option<i64>| at_ms.is_none_or(|at_ms| at_ms <= now_ms);
+    if !assignment::is_published(assignment) {
+        return Ok(false);
+    }
+    if has_passed(assignment.settings.as_ref().and_then(|settings| settings.unlock_at_ms)) {
+        return Ok(true);
+    }
+    let prefix = key1(&assignment.assignment_id);
+    let extensions = store.records(tables::Overrides, &prefix, None, Order::Ascending, usize::MAX)?;
+    let mut dates = extensions.into_iter().filter_map(|(_, extension)| extension.settings?.unlock);
+    Ok(dates.any(|date| has_passed(date.at_ms)))
+}

@@ -1,0 +1,491 @@
+//! Tests that the git remote keeps its history, using real git. `ssh.rs` and `checks.rs` cover the gate and runners.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::Path;
+use std::process::Child;
+
+use lectern_client::{Dirs, LocalFile, NewPush, NewSubmission, submit_work_once, v1};
+use lectern_tests::cluster::{TIMEOUT, make_file};
+use lectern_tests::git::Repository;
+use lectern_tests::{Class, Person, RunResult, load, wait};
+use serde_json::Value;
+
+/// The content of the starter file `walk.py`.
+const WALK: &str = "first\n2\n3\n4\n5\n6\n7\nlast\n";
+/// Pulls with a merge.
+const MERGE: [&str; 2] = ["pull", "--no-rebase"];
+/// Pulls with a rebase.
+const REBASE: [&str; 2] = ["pull", "--rebase"];
+
+/// An assignment whose starter files are `walk.py` and the program `run.sh`.
+struct Homework<'a> {
+    class: &'a Class,
+    slug: &'static str,
+    name: String,
+    address: String,
+}
+
+impl<'a> Homework<'a> {
+    fn new(class: &'a Class, slug: &'static str, options: &[&str]) -> Self {
+        class.await_git_history();
+        class.file(&format!("{slug}/starter/walk.py"), WALK);
+        make_executable(Path::new(&class.file(&format!("{slug}/starter/run.sh"), "echo run\n")));
+        let homework = Self { class, slug, name: format!("cs101/{slug}"), address: format!("lectern::cs101/{slug}") };
+        class.assignment(slug, &[&["--starter", &homework.path("starter")], options].concat());
+        homework
+    }
+
+    fn path(&self, name: &str) -> String {
+        self.class.cluster.path(&format!("{}/{name}", self.slug)).display().to_string()
+    }
+
+    /// Returns an empty folder of Ada's.
+    fn folder(&self, name: &str) -> Repository {
+        Repository::at(&self.class.student, self.path(name).into())
+    }
+
+    fn clone_as(&self, student: &Person, name: &str) -> Repository {
+        Repository::at(student, self.path(name).into()).cloned(&[&self.address])
+    }
+
+    /// Clones the assignment as Ada.
+    fn clone_to(&self, name: &str) -> Repository {
+        self.clone_as(&self.class.student, name)
+    }
+
+    /// Returns a clone as release 0.2.0 made it, with only the root commit.
+    fn released_clone(&self, student: &Person, name: &str) -> Repository {
+        let clone = self.clone_as(student, name);
+        let root = clone.git(&["rev-list", "--max-parents=0", "HEAD"]).ok().stdout;
+        clone.ok(&["reset", "--hard", root.trim()]);
+        clone.ok(&["update-ref", "refs/remotes/origin/main", root.trim()]);
+        clone
+    }
+
+    /// Submits a clone's commit as release 0.2.0 pushed it: the files, and the commit's id in the comment.
+    fn released_push(&self, clone: &Repository) {
+        let (folder, comment) = (clone.folder.to_str().unwrap(), format!("git commit {}", clone.id("HEAD")));
+        self.class.student.run(&["submit", &self.name, folder, "--comment", &comment]).ok();
+        clone.ok(&["update-ref", "refs/remotes/origin/main", "HEAD"]);
+    }
+
+    /// Submits these files as Ada, without git. Each file contains its name.
+    fn submit(&self, names: &[&str]) {
+        let paths: Vec<String> =
+            names.iter().map(|name| self.class.file(&format!("{}/loose/{name}", self.slug), name)).collect();
+        let args: Vec<&str> = ["submit", &self.name].into_iter().chain(paths.iter().map(String::as_str)).collect();
+        self.class.student.run(&args).ok();
+    }
+
+    /// Corrects the first line of `walk.py`.
+    fn correct(&self, options: &[&str]) -> RunResult {
+        self.class.file(&format!("{}/starter/walk.py", self.slug), WALK.replace("first", "corrected"));
+        let starter = self.path("starter");
+        self.class
+            .instructor
+            .run(&[&["assignment", "update", &self.name, "--starter", &starter], options].concat())
+            .ok()
+    }
+
+    fn attempts(&self) -> usize {
+        self.class.attempts(&self.class.student, &self.name)
+    }
+
+    /// Returns the attempt that counts for Ada.
+    fn counted(&self) -> Value {
+        self.class.instructor.run(&["submission", "show", &self.name, "ada"]).json()
+    }
+
+    /// Returns the names of the files in the attempt that counts for Ada, separated by spaces.
+    fn counted_files(&self) -> String {
+        let counted = self.counted();
+        let mut names: Vec<&str> =
+            counted["files"].as_array().unwrap().iter().map(|it| it["name"].as_str().unwrap()).collect();
+        names.sort_unstable();
+        names.join(" ")
+    }
+
+    /// Asserts that a new clone has the same commit as `pushed`, and a complete history.
+    #[track_caller]
+    fn assert_stored(&self, pushed: &Repository) -> Repository {
+        let clone = self.clone_to(&format!("clone-of-{}", pushed.id("HEAD")));
+        assert_eq!(clone.id("HEAD"), pushed.id("HEAD"));
+        clone.ok(&["fsck"]);
+        clone
+    }
+}
+
+fn make_executable(path: &Path) {
+    fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
+}
+
+fn is_executable(clone: &Repository, name: &str) -> bool {
+    clone.folder.join(name).metadata().unwrap().permissions().mode() & 0o100 != 0
+}
+
+/// Puts Ada and a new student, Bob, into a team of the set `pairs`. Returns Bob.
+fn team_up(class: &Class) -> Person {
+    let bob = class.another_student("bob");
+    class.instructor.run(&["team", "create", "cs101", "pairs"]).ok();
+    class.instructor.run(&["team", "set", "cs101", "pairs", "Red", "ada", "bob"]).ok();
+    bob
+}
+
+/// Starts a push in each clone, runs `meanwhile` once both have passed git's own checks, and then lets both continue.
+/// Returns the clone whose push was refused.
+fn race<'a>(clones: [&'a Repository; 2], meanwhile: impl FnOnce()) -> &'a Repository {
+    const HOOK: &str = "#!/bin/sh\ntouch .git/ready\nwhile [ -e .git/ready ]; do sleep 0.05; done\n";
+    let pushes: [Child; 2] = clones.map(|clone| {
+        clone.write(".git/hooks/pre-push", HOOK);
+        make_executable(&clone.folder.join(".git/hooks/pre-push"));
+        clone.command(&["push"]).spawn().unwrap()
+    });
+    wait::until("both pushes", TIMEOUT, || clones.iter().all(|clone| clone.read(".git/ready").is_some()).then_some(()));
+    meanwhile();
+    for name in [".git/hooks/pre-push", ".git/ready"] {
+        for clone in clones {
+            fs::remove_file(clone.folder.join(name)).unwrap();
+        }
+    }
+    let results = pushes.map(|push| RunResult::new("git push".into(), push.wait_with_output().unwrap()));
+    assert_eq!(results.iter().filter(|result| result.code == 0).count(), 1, "{results:?}");
+    let loser = usize::from(results[0].code == 0);
+    assert!(results[loser].stderr.contains("newer work was submitted"), "{results:?}");
+    clones[loser]
+}
+
+#[test]
+fn one_student_on_two_computers() {
+    let class = Class::shared();
+    let homework = Homework::new(&class, "git-solo", &[]);
+    let laptop = homework.clone_to("laptop");
+    assert!(is_executable(&laptop, "run.sh"));
+    laptop.write("one.py", "1");
+    laptop.fails(&["push"], "unchanged starter files");
+    laptop.ok(&["commit", "--allow-empty", "--message", "Forgot to add"]);
+    laptop.fails(&["push"], "Not committed, so not in this push: one.py");
+    assert_eq!(homework.attempts(), 0);
+
+    make_executable(&laptop.folder.join("one.py"));
+    laptop.commit("two.py", "2");
+    laptop.ok(&["push"]);
+    assert_eq!(homework.counted_files(), "one.py run.sh two.py walk.py");
+    let pushed = laptop.id("HEAD");
+    laptop.ok(&REBASE);
+    assert_eq!(laptop.id("HEAD"), pushed);
+    assert!(laptop.ok(&["push"]).contains("Attempt 1 was submitted already"));
+
+    let desktop = homework.assert_stored(&laptop);
+    assert!(is_executable(&desktop, "one.py"));
+    desktop.commit("three.py", "3");
+    desktop.ok(&["push"]);
+    laptop.commit("four.py", "4");
+    laptop.fails(&["push"], "Your branch lacks attempt 2");
+    laptop.fails(&["push", "origin", "main:master"], "rejected");
+    laptop.fails(&["push", "--force-with-lease"], "stale info");
+    laptop.ok(&["fetch"]);
+    laptop.ok(&["push", "--force-with-lease"]);
+    assert_eq!(homework.attempts(), 3);
+
+    let shallow = homework.folder("shallow").cloned(&["--depth=1", &homework.address]);
+    shallow.commit("five.py", "5");
+    shallow.ok(&["push"]);
+    let whole = homework.assert_stored(&shallow);
+    assert_eq!(whole.git(&["rev-list", "--count", "HEAD"]).ok().stdout, "6\n");
+}
+
+#[test]
+fn corrected_starter_files_merge() {
+    let class = Class::shared();
+    let homework = Homework::new(&class, "git-corrected", &[]);
+    let (pulls, pushes) = (homework.clone_to("pulls"), homework.clone_to("pushes"));
+    for clone in [&pulls, &pushes] {
+        clone.commit("walk.py", WALK.replace("last", "mine"));
+    }
+    let merged = Some(WALK.replace("first", "corrected").replace("last", "mine"));
+    assert!(homework.correct(&[]).stderr.contains("--forget-starters"));
+    assert!(class.student.text_output(&["notification", "list"]).contains("starter files changed"));
+    pulls.ok(&MERGE);
+    assert_eq!(pulls.read("walk.py"), merged);
+
+    // After a push, `main` stays the submission.
+    pushes.ok(&["push"]);
+    assert!(pushes.ok(&["fetch"]).contains("git pull --no-rebase origin starter"));
+    assert_eq!(pushes.id("origin/main"), pushes.id("HEAD"));
+    pushes.ok(&["pull", "--no-rebase", "origin", "starter"]);
+    assert_eq!(pushes.read("walk.py"), merged);
+    pushes.ok(&["push"]);
+    assert!(!pushes.ok(&["fetch"]).contains("starter files"));
+}
+
+/// This is also the state of a clone whose starter files were replaced before the upgrade.
+#[test]
+fn forgotten_starter_never_blocks_a_push() {
+    let class = Class::shared();
+    let homework = Homework::new(&class, "git-forgotten", &[]);
+    let old = homework.clone_to("old");
+    homework.correct(&["--forget-starters"]);
+    assert!(!homework.clone_to("new").git(&["log", "--all", "--patch"]).ok().stdout.contains("first"));
+    old.commit("a.py", "a");
+    old.ok(&["push"]);
+    homework.assert_stored(&old);
+    old.fails(&["pull", "--no-rebase", "origin", "starter"], "unrelated histories");
+}
+
+#[test]
+fn submission_without_git_is_a_commit() {
+    let class = Class::shared();
+    let homework = Homework::new(&class, "git-loose", &[]);
+    homework.submit(&["run.sh", "x.py"]);
+    let (one, other) = (homework.clone_to("one"), homework.clone_to("other"));
+    assert_eq!(one.id("HEAD"), other.id("HEAD"));
+    assert!(one.read(".lectern.toml").is_some() && is_executable(&one, "run.sh"));
+    assert_eq!((one.read("x.py").as_deref(), one.read("walk.py")), (Some("x.py"), None));
+    homework.correct(&[]);
+    homework.assert_stored(&one);
+
+    one.commit("a.py", "a.py");
+    one.ok(&["push"]);
+    homework.submit(&["a.py", "x.py", "y.py"]);
+    homework.submit(&["a.py", "x.py", "y.py", "z.py"]);
+    other.ok(&["pull", "--ff-only"]);
+    assert!(other.read("z.py").is_some());
+    one.commit("w.py", "w");
+    one.fails(&["push"], "rejected");
+    one.ok(&MERGE);
+    one.ok(&["push"]);
+    assert_eq!(homework.counted_files(), "a.py w.py x.py y.py z.py");
+    homework.assert_stored(&one);
+}
+
+#[test]
+fn disallowed_files_stay_in_history() {
+    let class = Class::shared();
+    let homework = Homework::new(&class, "git-python", &["--extension", "py", "--max-file-bytes", "100"]);
+    let clone = homework.clone_to("clone");
+    // Existing clones have this file in their root commit, so its content must never change.
+    let marker = "assignment = \"cs101/git-python\"\nfiles_alone = false\nnot_taken = [\"run.sh\", \".gitignore\", \".ignore\"]\n";
+    assert_eq!(clone.read(".lectern.toml").unwrap(), marker);
+    clone.commit("README.md", "long ".repeat(100));
+    let output = clone.ok(&["push"]);
+    assert!(output.contains("left out: README.md, run.sh (cs101/git-python accepts only .py)"), "{output}");
+    assert_eq!(homework.counted_files(), "walk.py");
+    homework.submit(&["b.py"]);
+    clone.ok(&["pull", "--ff-only"]);
+    assert!(clone.read("README.md").is_some() && clone.read("b.py").is_some());
+}
+
+#[test]
+fn own_repository_on_master() {
+    let class = Class::shared();
+    for (slug, format) in [("git-sha1", "sha1"), ("git-sha256", "sha256")] {
+        let homework = Homework::new(&class, slug, &[]);
+        let own = homework.folder("own");
+        own.ok(&["init", "--initial-branch=master", &format!("--object-format={format}")]);
+        own.ok(&["remote", "add", "origin", &homework.address]);
+        own.commit("a.py", "a");
+        let output = own.ok(&["push", "--set-upstream", "origin", "master"]);
+        assert_eq!(output.contains("history is not stored"), format == "sha256", "{output}");
+        own.commit("b.py", "b");
+        let before = own.id("HEAD");
+        own.ok(&REBASE);
+        assert_eq!(own.id("HEAD"), before);
+        own.ok(&["push"]);
+        assert!(own.ok(&["push"]).contains("Attempt 2 was submitted already"));
+        assert!(homework.clone_to("clone").read("b.py").is_some());
+    }
+}
+
+#[test]
+fn shallow_repository_is_submitted_without_history() {
+    let class = Class::shared();
+    let homework = Homework::new(&class, "git-shallow", &[]);
+    let source = homework.folder("source");
+    source.ok(&["init"]);
+    source.commit("a.py", "a");
+    source.commit("b.py", "b");
+    let shallow = homework.folder("shallow").cloned(&["--depth=1", &format!("file://{}", homework.path("source"))]);
+    assert!(shallow.ok(&["push", &homework.address, "main"]).contains("the repository is shallow"));
+    shallow.commit("c.py", "c");
+    shallow.ok(&["push", &homework.address, "main"]);
+    assert_eq!(homework.counted_files(), "a.py b.py c.py");
+
+    // Git can't protect a commit that it wasn't shown, so the hook does.
+    shallow.ok(&["commit", "--amend", "--message", "Other words"]);
+    shallow.fails(&["push", "--force", &homework.address, "main"], "git push -o force");
+    shallow.ok(&["push", "-o", "force", &homework.address, "main"]);
+    assert_eq!(homework.attempts(), 3);
+}
+
+#[test]
+fn grader_gets_history_and_changes() {
+    let class = Class::shared();
+    let homework = Homework::new(&class, "git-graded", &[]);
+    let (clone, fetched) = (homework.clone_to("clone"), homework.folder("fetched"));
+    let fetch =
+        |options: &[&str]| class.instructor.run(&[&["submission", "fetch", &homework.name, "--git"], options].concat());
+    for (name, content) in [("a.py", "one\n"), ("a.py", "two\n")] {
+        clone.commit(name, content);
+        clone.ok(&["push"]);
+        fetch(&["ada", "--force", "--dir", &homework.path("fetched")]).ok();
+        assert_eq!(fetched.id("HEAD"), clone.id("HEAD"));
+    }
+    assert_eq!(fetched.git(&["status", "--short"]).ok().stdout, " D .lectern.toml\n");
+    fetch(&["--dir", &homework.path("all")]).ok();
+    assert_eq!(homework.folder("all/ada").id("HEAD"), clone.id("HEAD"));
+    assert!(is_executable(&homework.folder("all/ada"), "run.sh"));
+    fetch(&["ada", "--dir", &homework.path("clone")]).refused(1, "LOCAL_FILE");
+
+    let diff = class.instructor.run(&["submission", "diff", &homework.name, "ada"]).json();
+    assert_eq!(diff["files"].as_array().map(Vec::len), Some(1));
+    assert_eq!(
+        (&diff["files"][0]["name"], &diff["files"][0]["hunks"]),
+        (&"a.py".into(), &"@@ -1 +1 @@\n-one\n+two\n".into())
+    );
+}
+
+/// A modified program can send any pack. The submitted files are what counts.
+#[test]
+fn damaged_pack_is_treated_as_absent() {
+    let class = Class::shared();
+    let homework = Homework::new(&class, "git-damaged", &[]);
+    let clone = homework.clone_to("clone");
+    clone.commit("a.py", "a");
+    clone.ok(&["push"]);
+    clone.commit("a.py", "claimed");
+    let client = load::client(&class.student, &class.cluster.endpoints());
+    let file = |name: &str, content: &str| LocalFile::new(class.file(&format!("git-damaged/{name}"), content)).unwrap();
+    tokio::runtime::Runtime::new().unwrap().block_on(async {
+        let (course, assignment) = ("cs101".to_owned(), homework.slug.to_owned());
+        let request =
+            v1::GetHistoryRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
+        let follows = client.call(request).await.unwrap().attempts.remove(0).submission_id;
+        let push = NewPush {
+            commit: clone.id("HEAD"),
+            follows,
+            pack: Some(file("pack", "PACK")),
+            base_attempt: 1,
+            master: false,
+        };
+        let work = NewSubmission {
+            course,
+            assignment,
+            files: vec![file("a.py", "submitted")],
+            push: Some(push),
+            ..Default::default()
+        };
+        let dirs = Dirs { config: homework.path("config").into(), state: homework.path("state").into() };
+        submit_work_once(&client, &dirs, "ada", &work, "damaged", &|_| {}).await.unwrap();
+    });
+    let other = homework.clone_to("other");
+    assert_eq!((other.read("a.py").as_deref(), other.id("HEAD~")), (Some("submitted"), clone.id("HEAD~")));
+    clone.commit("b.py", "b");
+    clone.ok(&["push"]);
+    homework.assert_stored(&clone);
+}
+
+#[test]
+fn teammates_keep_each_others_work() {
+    let class = Class::with_nodes(1);
+    let bob = team_up(&class);
+    let homework = Homework::new(&class, "team", &["--teams", "pairs"]);
+    let (of_ada, of_bob) = (homework.clone_to("ada"), homework.clone_as(&bob, "bob"));
+    of_ada.commit("a.py", "a");
+    of_bob.commit("b.py", "b");
+    let loser = race([&of_ada, &of_bob], || {});
+    loser.fails(&["push"], "rejected");
+    loser.fails(&["push", "--force"], "would drop your team's attempt 1");
+    loser.ok(&MERGE);
+    loser.ok(&["push"]);
+    assert_eq!((homework.attempts(), homework.counted_files().as_str()), (2, "a.py b.py run.sh walk.py"));
+    for student in [&class.student, &bob] {
+        assert_eq!(student.run(&["submission", "list", "cs101/team"]).json()["pledges"], serde_json::json!([]));
+    }
+
+    let carl = class.another_student("carl");
+    class.instructor.run(&["team", "set", "cs101", "pairs", "Red", "ada", "bob", "carl"]).ok();
+    let of_carl = homework.clone_as(&carl, "carl");
+    assert!(of_carl.ok(&["push"]).contains("before you joined"));
+    of_carl.commit("c.py", "c");
+    of_carl.ok(&["push"]);
+    homework.assert_stored(&of_carl);
+
+    // A history that exceeds the quota doesn't prevent a submission.
+    class.admin.run(&["course", "update", "cs101", "--student-quota-bytes", "50000"]).ok();
+    make_file(&of_carl.folder.join("big"), 90_000, 1);
+    of_carl.commit("d.py", "d");
+    of_carl.ok(&["rm", "big"]);
+    of_carl.commit("e.py", "e");
+    assert!(of_carl.ok(&["push"]).contains("history is not stored: your storage is nearly full"));
+    of_ada.ok(&REBASE);
+    assert!(of_ada.read("e.py").is_some());
+}
+
+#[test]
+fn clones_of_release_keep_working() {
+    let class = Class::with_nodes(1);
+    let bob = team_up(&class);
+    let homework = Homework::new(&class, "old", &["--teams", "pairs"]);
+    let (of_ada, of_bob) = (homework.released_clone(&class.student, "ada"), homework.released_clone(&bob, "bob"));
+    let unused = homework.released_clone(&bob, "unused");
+    unused.fails(&["push"], "unchanged starter files");
+    unused.ok(&["pull", "--ff-only"]);
+    assert!(is_executable(&unused, "run.sh"));
+
+    of_ada.commit("a.py", "a");
+    homework.released_push(&of_ada);
+    assert!(homework.clone_as(&bob, "new").read("a.py").is_some());
+    of_ada.commit("a.py", "more");
+    let before = of_ada.id("HEAD");
+    of_ada.ok(&REBASE);
+    assert_eq!(of_ada.id("HEAD"), before);
+    of_bob.commit("b.py", "b");
+    of_bob.fails(&["push"], "would drop your team's attempt 1");
+
+    of_ada.ok(&["push"]);
+    homework.assert_stored(&of_ada);
+    of_bob.ok(&MERGE);
+    of_bob.ok(&["push"]);
+    assert_eq!(homework.counted_files(), "a.py b.py run.sh walk.py");
+}
+
+/// In each round both members commit and push at once. In every other round, the leader is killed after both have
+/// connected, or a node is killed while the loser pushes again. The history also outgrows one chain of packs.
+#[test]
+fn twenty_pushes_survive_killed_nodes() {
+    let mut class = Class::with_nodes(3);
+    let bob = team_up(&class);
+    let (of_ada, of_bob) = {
+        let homework = Homework::new(&class, "team", &["--teams", "pairs"]);
+        (homework.clone_to("ada"), homework.clone_as(&bob, "bob"))
+    };
+    let mut pushed = Vec::new();
+    for round in 0..11 {
+        let pull = if round % 2 == 0 { REBASE } else { MERGE };
+        for (clone, name) in [(&of_ada, "ada"), (&of_bob, "bob")] {
+            clone.commit(&format!("{name}-{round}.py"), name);
+            clone.ok(&pull);
+        }
+        let mut killed = None;
+        let loser = race([&of_ada, &of_bob], || killed = (round % 4 == 1).then(|| class.cluster.kill_leader()));
+        pushed.push(if std::ptr::eq(loser, &raw const of_ada) { &of_bob } else { &of_ada }.id("HEAD"));
+        loser.ok(&pull);
+        let push = loser.command(&["push"]).spawn().unwrap();
+        if round % 4 == 3 {
+            killed = Some(class.cluster.kill_leader());
+        }
+        RunResult::new("git push".into(), push.wait_with_output().unwrap()).ok();
+        pushed.push(loser.id("HEAD"));
+        if let Some(node) = killed {
+            class.cluster.restart_and_catch_up(node);
+        }
+    }
+    let clone = Repository::at(&bob, class.cluster.path("last")).cloned(&["lectern::cs101/team"]);
+    clone.ok(&["fsck"]);
+    for commit in &pushed {
+        clone.ok(&["merge-base", "--is-ancestor", commit, "HEAD"]);
+    }
+    let counted = class.instructor.run(&["submission", "show", "cs101/team", "ada"]).json();
+    assert_eq!((counted["attempt"].as_u64(), counted["files"].as_array().map(Vec::len)), (Some(22), Some(24)));
+}
