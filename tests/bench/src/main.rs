@@ -8,9 +8,9 @@
 //! Exits with 0 if everything was measured, whether or not the targets were met. Exits with 2 if a measurement failed
 //! or etcd is missing.
 //!
-//! Three subcommands measure only Lectern: [`storm`] simulates the rush before a deadline (and exits with 1 if a
-//! guarantee is violated), [`growth`] measures clusters with a lot of data, and [`programs`] measures the full-screen
-//! programs.
+//! Four subcommands measure only Lectern: [`storm`] simulates the rush before a deadline (and exits with 1 if a
+//! guarantee is violated), [`growth`] measures clusters with a lot of data, [`programs`] measures the full-screen
+//! programs, and [`pushes`] measures `git push` with a long history.
 //!
 //! Start reading at `run`, which schedules the comparison. `system` defines the interface that `lectern` and `etcd`
 //! implement, `load` drives the clients, and `report` holds the targets and formats the results.
@@ -25,6 +25,7 @@ mod machine;
 mod memory;
 mod pause;
 mod programs;
+mod pushes;
 mod report;
 mod run;
 mod seeder;
@@ -75,6 +76,7 @@ enum LecternBenchmark {
     Storm(storm::Storm),
     Growth(growth::Growth),
     Programs(programs::Programs),
+    Pushes(pushes::Pushes),
 }
 
 fn main() -> ExitCode {
@@ -95,6 +97,7 @@ fn measure(args: &Args) -> BenchResult<ExitCode> {
         }
         Some(LecternBenchmark::Growth(growth)) => growth.run(&runtime).map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Programs(programs)) => programs.run().map(|()| ExitCode::SUCCESS),
+        Some(LecternBenchmark::Pushes(pushes)) => pushes.run().map(|()| ExitCode::SUCCESS),
         None => Ok(if compare(&runtime, args)? { ExitCode::SUCCESS } else { ExitCode::from(2) }),
     }
 }
