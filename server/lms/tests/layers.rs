@@ -104,3 +104,21 @@ fn finds_imported_modules() {
         "use crate::rules::{audit, counts};\nuse crate::{store::{Table, keys}, access};\nfn f() { crate::jobs::run() }";
     assert_eq!(imported_modules(source), ["rules", "store", "access", "jobs"]);
 }
+
+#[test]
+fn only_settle_writes_grades() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+    let (mut files, mut writers) = (Vec::new(), Vec::new());
+    collect_files(&root, &mut files);
+    for file in files {
+        let name = file.strip_prefix(&root).expect("below the root").display().to_string();
+        let source: String = fs::read_to_string(&file).expect("the source is text").split_whitespace().collect();
+        let writes =
+            |call: &str| ["tables", "Table"].iter().any(|path| source.contains(&format!("{call}({path}::Grades,")));
+        if ["put", "put_raw", "delete"].into_iter().any(writes) && !name.contains("test") && !name.contains("level9/") {
+            writers.push(name);
+        }
+    }
+    writers.sort();
+    assert_eq!(writers, ["rules/deletion/rows.rs", "rules/settle/write.rs"]);
+}

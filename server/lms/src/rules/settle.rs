@@ -175,6 +175,8 @@ pub(crate) fn explain(
 }
 
 #[cfg(test)]
+mod fixture;
+#[cfg(test)]
 mod lateness_tests;
 #[cfg(test)]
 mod order_tests;

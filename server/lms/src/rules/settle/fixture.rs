@@ -1,0 +1,174 @@
+//! Test helpers that change rules and grades as the instructor.
+
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, command::Body, outcome};
+use lectern_proto::v1::{
+    self, AssignmentSettings, GradingPolicy, LateInterval, OverrideSettings, rule_change::Request,
+};
+
+use crate::fixture::Class;
+use crate::records::{grade, policy};
+use crate::requests::recalculation;
+use crate::store::keys::key2;
+use crate::store::tables::{self, Table};
+use crate::store::{Order, Rows, StoreExt, lookup};
+
+/// Returns a policy that deducts `percent` a day after `late_days`.
+pub(super) fn daily(percent: u32, late_days: u32) -> GradingPolicy {
+    let late = v1::LatePolicy { deduct: percent * 100, interval: LateInterval::Day.into(), floor: 0 };
+    GradingPolicy { late: Some(late), late_days, ..GradingPolicy::default() }
+}
+
+pub(super) fn assignment(class: &Class, slug: &str) -> AssignmentRecord {
+    lookup::assignment(&class.world.store, &class.course_id, slug).unwrap().unwrap()
+}
+
+fn user_id(class: &Class, user: &str) -> String {
+    lookup::user(&class.world.store, user).unwrap().unwrap().user.unwrap().user_id
+}
+
+pub(super) fn stored(class: &Class, slug: &str, user: &str) -> Option<GradeRecord> {
+    grade::grade(&class.world.store, &assignment(class, slug).assignment_id, &user_id(class, user)).unwrap()
+}
+
+/// Returns a score in whole points, and whether it is frozen.
+pub(super) fn score(class: &Class, slug: &str, user: &str) -> Option<(i64, bool)> {
+    stored(class, slug, user).map(|grade| (grade::score(&grade) / POINT, grade.frozen.is_some()))
+}
+
+pub(super) fn set_grade(class: &mut Class, slug: &str, user: &str, attempt: u32, points: i64, waive_late: bool) {
+    let request = v1::SetGradeRequest {
+        course: "cs101".into(),
+        assignment: slug.into(),
+        user: user.into(),
+        score: points * POINT,
+        attempt,
+        waive_late,
+        base_revision: stored(class, slug, user).map_or(0, |grade| grade.revision),
+        ..Default::default()
+    };
+    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+}
+
+pub(super) fn post(class: &mut Class, slug: &str) {
+    let request = v1::PostGradesRequest { course: "cs101".into(), assignment: slug.into(), ..Default::default() };
+    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+}
+
+pub(super) fn new_policy(class: &Class, policy: GradingPolicy, lower: bool) -> Request {
+    Request::UpdateGradingPolicy(v1::UpdateGradingPolicyRequest {
+        course: "cs101".into(),
+        policy: Some(policy),
+        revision: policy::read(&class.world.store, &class.course_id).unwrap().revision,
+        lower,
+        ..Default::default()
+    })
+}
+
+pub(super) fn update(class: &Class, slug: &str, lower: bool, change: impl FnOnce(&mut AssignmentSettings)) -> Request {
+    let AssignmentRecord { mut settings, revision, .. } = assignment(class, slug);
+    change(settings.as_mut().unwrap());
+    let (course, assignment) = ("cs101".into(), slug.into());
+    Request::UpdateAssignment(v1::UpdateAssignmentRequest {
+        course,
+        assignment,
+        settings,
+        revision,
+        lower,
+        ..Default::default()
+    })
+}
+
+/// Changes Ada's extension. It always grants an extra attempt, so it is never empty.
+pub(super) fn extend(class: &Class, slug: &str, lower: bool, change: impl FnOnce(&mut OverrideSettings)) -> Request {
+    let key = key2(&assignment(class, slug).assignment_id, &class.ada);
+    let before = class.world.store.record(tables::Overrides, &key).unwrap().unwrap_or_default();
+    let mut settings = OverrideSettings { extra_attempts: 1, ..before.settings.unwrap_or_default() };
+    change(&mut settings);
+    Request::SetOverride(v1::SetOverrideRequest {
+        course: "cs101".into(),
+        assignment: slug.into(),
+        user: "ada".into(),
+        settings: Some(settings),
+        base_revision: before.revision,
+        lower,
+        ..Default::default()
+    })
+}
+
+pub(super) fn recalculate(lower: bool) -> Request {
+    Request::RecalculateGrades(v1::RecalculateGradesRequest { course: "cs101".into(), lower, ..Default::default() })
+}
+
+/// Returns all pages of a preview as one.
+pub(super) fn preview(class: &Class, changes: &[Request]) -> v1::PreviewRuleChangesResponse {
+    let changes = changes.iter().map(|request| v1::RuleChange { request: Some(request.clone()) }).collect();
+    let mut request = v1::PreviewRuleChangesRequest { course: "cs101".into(), changes, page_token: String::new() };
+    let mut all = v1::PreviewRuleChangesResponse::default();
+    loop {
+        let page = class.world.query("ines", |view| recalculation::preview_rule_changes(view, &request)).unwrap();
+        (all.up, all.down, all.letters) = (all.up + page.up, all.down + page.down, all.letters + page.letters);
+        (all.posted_down, all.frozen) = (all.posted_down + page.posted_down, all.frozen + page.frozen);
+        all.typed_scores += page.typed_scores;
+        all.scores.extend(page.scores);
+        all.letter_changes.extend(page.letter_changes);
+        if page.next_page_token.is_empty() {
+            return all;
+        }
+        request.page_token = page.next_page_token;
+    }
+}
+
+/// Makes a change without running its later batches.
+pub(super) fn send(class: &mut Class, request: Request) {
+    let body = match request {
+        Request::UpdateAssignment(it) => Body::UpdateAssignment(it),
+        Request::UpdateGradingPolicy(it) => Body::UpdateGradingPolicy(it),
+        Request::SetOverride(it) => Body::SetOverride(it),
+        Request::SetRubric(it) => Body::SetRubric(it),
+        Request::RegradeItem(it) => Body::RegradeItem(it),
+        Request::RerunChecks(it) => Body::RerunChecks(it),
+        Request::ChangeGrades(it) => Body::ChangeGrades(it),
+        Request::RecalculateGrades(it) => Body::RecalculateGrades(it),
+        other => panic!("no test sends {other:?}"),
+    };
+    let result = class.world.run_with_key("ines", "", body).result;
+    assert!(matches!(result, Some(outcome::Result::Response(_))), "{result:?}");
+}
+
+/// Makes a change, and asserts that its preview named exactly the scores that changed. Returns the preview.
+pub(super) fn apply(class: &mut Class, request: impl FnOnce(&Class) -> Request) -> v1::PreviewRuleChangesResponse {
+    let scores = |class: &Class| -> std::collections::BTreeMap<_, _> {
+        let grades = class.world.store.records(tables::Grades, &[], None, Order::Ascending, usize::MAX).unwrap();
+        grades.into_iter().map(|(key, grade)| (key, grade::score(&grade))).collect()
+    };
+    let points = |class: &Class, key: &[u8]| {
+        let id = std::str::from_utf8(&key[..key.len() / 2]).unwrap();
+        assignment(class, id).settings.unwrap().points_possible
+    };
+    let request = request(class);
+    let (previewed, mut expected) = (preview(class, std::slice::from_ref(&request)), scores(class));
+    let former_points: Vec<_> = expected.keys().map(|key| (key.clone(), points(class, key))).collect();
+    send(class, request);
+    class.advance(0);
+    let actual = scores(class);
+    // A score that only follows its points isn't listed.
+    for (key, former) in former_points.into_iter().filter(|(key, former)| *former != points(class, key)) {
+        let scaled = lectern_grading::points::share(expected[&key], former, points(class, &key));
+        expected.extend(scaled.map(|scaled| (key, scaled)));
+    }
+    for change in &previewed.scores {
+        let key =
+            key2(&assignment(class, &change.assignment_slug).assignment_id, &change.student.as_ref().unwrap().user_id);
+        expected.remove(&key);
+        expected.extend(change.after.map(|after| (key, after)));
+    }
+    assert_eq!(actual, expected, "{previewed:?}");
+    previewed
+}
+
+/// Returns the tables that settling writes.
+pub(super) fn caches(class: &Class) -> [Rows; 5] {
+    [Table::Grades, Table::Submissions, Table::Counted, Table::GradebookRows, Table::NeedsGrading]
+        .map(|table| class.world.store.prefix(table, &[], None, Order::Ascending, usize::MAX).unwrap())
+}
