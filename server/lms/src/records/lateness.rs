@@ -1,8 +1,7 @@
 //! Applies a course's late policy: how many late days a submission spends, and how much is deducted from its grade.
 //!
-//! The attempt that counts spends its late days when it is submitted. So the number of remaining days doesn't depend on
-//! the order of grading. The deduction is calculated when a grade is set, using the policy at that time. Postponing the
-//! due date can reduce both the late days spent and the deduction (see `rules/lateness_recalc.rs`).
+//! The functions that spend days and calculate deductions apply below feature level 10 (`rules/level9/`). From that level,
+//! `rules/settle.rs` derives both.
 
 use lectern_grading::late::{self, HOUR_MS, LateRule};
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, JudgementRecord, SubmissionRecord, Words};

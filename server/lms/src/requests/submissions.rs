@@ -5,7 +5,7 @@
 //!   slow connection doesn't make a student late. The window is extended while chunks keep arriving (`uploads.rs`).
 //! * A *submission* exists only once all of its data is stored. The same command creates the submission and its files.
 //! * Work sent after the assignment closes is never discarded. It is saved as a late-work request (`extensions.rs`).
-//! * Each submission is a new attempt and never replaces an earlier one. `rules/what_counts.rs` decides which attempt
+//! * Each submission is a new attempt and never replaces an earlier one. `rules/settle.rs` decides which attempt
 //!   counts.
 //!
 //! The queries for submissions are in `attempts.rs`.
