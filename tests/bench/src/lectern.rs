@@ -38,6 +38,11 @@ impl Lectern {
     pub fn start_with(runtime: &Runtime, config: &str) -> BenchResult<Self> {
         let mut cluster = Cluster::bootstrap(NODES);
         cluster.extra_config = config.into();
+        Self::start_on(runtime, cluster)
+    }
+
+    /// Starts a cluster that has not run yet, and signs the students in.
+    pub fn start_on(runtime: &Runtime, cluster: Cluster) -> BenchResult<Self> {
         let class = Class::with_cluster(cluster);
         class.assignment(ASSIGNMENT, &[]);
         let endpoints = class.cluster.endpoints();

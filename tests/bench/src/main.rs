@@ -8,9 +8,9 @@
 //! Exits with 0 if everything was measured, whether or not the targets were met. Exits with 2 if a measurement failed
 //! or etcd is missing.
 //!
-//! Four subcommands measure only Lectern: [`storm`] simulates the rush before a deadline (and exits with 1 if a
-//! guarantee is violated), [`growth`] measures clusters with a lot of data, [`programs`] measures the full-screen
-//! programs, and [`pushes`] measures `git push` with a long history.
+//! Five subcommands measure only Lectern: [`storm`] simulates the rush before a deadline (and exits with 1 if a
+//! guarantee is violated), [`growth`] measures clusters with a lot of data, [`grades`] measures grading rules,
+//! [`programs`] measures the full-screen programs, and [`pushes`] measures `git push` with a long history.
 //!
 //! Start reading at `run`, which schedules the comparison. `system` defines the interface that `lectern` and `etcd`
 //! implement, `load` drives the clients, and `report` holds the targets and formats the results.
@@ -18,6 +18,7 @@
 mod caller;
 mod empty;
 mod etcd;
+mod grades;
 mod growth;
 mod lectern;
 mod load;
@@ -75,6 +76,7 @@ struct Args {
 enum LecternBenchmark {
     Storm(storm::Storm),
     Growth(growth::Growth),
+    Grades(grades::Grades),
     Programs(programs::Programs),
     Pushes(pushes::Pushes),
 }
@@ -96,6 +98,7 @@ fn measure(args: &Args) -> BenchResult<ExitCode> {
             Ok(if storm.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
         }
         Some(LecternBenchmark::Growth(growth)) => growth.run(&runtime).map(|()| ExitCode::SUCCESS),
+        Some(LecternBenchmark::Grades(grades)) => grades.run(&runtime).map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Programs(programs)) => programs.run().map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Pushes(pushes)) => pushes.run().map(|()| ExitCode::SUCCESS),
         None => Ok(if compare(&runtime, args)? { ExitCode::SUCCESS } else { ExitCode::from(2) }),

@@ -32,7 +32,7 @@ impl Target {
 }
 
 /// The name, unit and target of each measurement that has a target.
-pub const TARGETS: [(&str, &str, Target); 15] = [
+pub const TARGETS: [(&str, &str, Target); 19] = [
     ("write_1", "/s", Target::AtLeast(1.0)),
     ("write_128", "/s", Target::AtLeast(1.0)),
     ("write_512", "/s", Target::AtLeast(1.0)),
@@ -48,6 +48,10 @@ pub const TARGETS: [(&str, &str, Target); 15] = [
     ("growth_write_p50", "ms", Target::AtMost(1.25)),
     ("growth_read_p50", "ms", Target::AtMost(1.25)),
     ("compaction_p99.9", "ms", Target::OursAtMost(100.0)),
+    ("submit_128", "/s", Target::AtLeast(0.95)),
+    ("gradebook_open", "ms", Target::AtMost(2.0)),
+    ("gradebook_read", "ms", Target::AtMost(2.0)),
+    ("rule_change_p99", "ms", Target::OursAtMost(100.0)),
 ];
 
 /// Lectern's result for one measurement, paired with etcd's result or a baseline.

@@ -16,7 +16,7 @@ const GRADED_ONE_IN: u32 = 10;
 /// How many times the gradebook is opened. The median time is reported.
 const RUNS: usize = 5;
 /// The prefix of the generated students' names. These students are listed first in the gradebook.
-const PREFIX: &str = "pupil";
+pub const PREFIX: &str = "pupil";
 
 /// Enrols the students, creates the assignments and adds grades.
 pub fn fill(class: &mut Class, students: u32, assignments: u32) -> BenchResult<()> {

@@ -2,7 +2,7 @@
 //! measures the time to open a large course's gradebook.
 
 mod frames;
-mod gradebook;
+pub mod gradebook;
 
 use std::process::Command;
 use std::time::Duration;
