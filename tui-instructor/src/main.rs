@@ -18,6 +18,7 @@ mod places;
 mod private_files;
 mod program;
 mod retry;
+mod rule_change;
 mod screens;
 #[cfg(test)]
 mod tests;

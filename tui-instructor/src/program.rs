@@ -18,6 +18,7 @@ use crate::grade_drafts::{self, Drafts};
 use crate::model::{AssignmentRef, Model, WorkRef};
 use crate::places;
 use crate::screens::codes::CodesScreen;
+use crate::screens::consent::ConsentScreen;
 use crate::screens::home::HomeScreen;
 use crate::screens::queue::QueueScreen;
 
@@ -58,6 +59,7 @@ impl Program for Instructor {
                     ensure_work_loaded(&work_ref, cx);
                 }
             }
+            Message::Prompt(prompt) if cx.model.account.signed_in => cx.push(ConsentScreen::new(*prompt)),
             Message::FileText(file, text) => cx.model.grading.set_file_text(file, text),
             Message::Submissions(hw, Ok(mut rows)) => cx.model.set_submissions(&hw, &mut rows),
             Message::GradeWaits { place: work_ref, key, failure } => {

@@ -152,6 +152,7 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
         ("Due", date(due)),
         ("Closes", date(lock)),
         ("Regrade", date(settings.regrades_until_ms)),
+        ("Grading", settings.points_for_submitting.then(|| "all points for submitting".into())),
         ("Late", late),
         ("Needs", non_empty(crate::course_grade::one_line(&settings.prerequisite))),
         ("You are", assignment.admission.as_ref().map(crate::course_grade::admission)),

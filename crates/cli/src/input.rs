@@ -102,7 +102,8 @@ pub fn confirm_name(question: &str, name: &str) -> Result<bool> {
     Ok(ask(question, &format!("Type {name} to continue:"))? == name)
 }
 
-fn ask(question: &str, prompt: &str) -> Result<String> {
+/// Asks a question and returns the answer. Fails if standard input isn't a terminal.
+pub fn ask(question: &str, prompt: &str) -> Result<String> {
     if !io::stdin().is_terminal() {
         let question = question.replace('\n', " ");
         return Err(Error::usage(format!(

@@ -192,6 +192,7 @@ pub fn assignment(assignment: &v1::Assignment) -> Value {
         "regrades_until": time(settings.regrades_until_ms),
         "allowed_attempts": settings.allowed_attempts, "post_manually": settings.post_manually,
         "published": settings.published, "group_id": settings.group, "attachments": files(&assignment.attachments), "revision": assignment.revision,
+        "points_for_submitting": settings.points_for_submitting,
         "anonymous_grading": settings.anonymous_grading, "names_hidden": assignment.names_hidden,
         "tutor_ceiling": tutor_ceiling(&settings),
         "prerequisite": string_or_null(&settings.prerequisite),
@@ -222,7 +223,7 @@ pub fn grade(grade: Option<&v1::Grade>) -> Value {
     let Some(grade) = grade else { return Value::Null };
     json!({
         "score": points(grade.score), "entered_score": points(grade.entered_score),
-        "points_deducted": points(grade.points_deducted), "points_possible": points(grade.points_possible),
+        "frozen": grade.frozen, "points_deducted": points(grade.points_deducted), "points_possible": points(grade.points_possible),
         "feedback": grade.feedback, "grader": person(grade.grader.as_ref()), "graded_at": rfc3339(grade.graded_at_ms),
         "posted": grade.posted, "posted_at": time(grade.posted_at_ms), "attempt": grade.attempt,
         "grade_matches_current_submission": grade.grade_matches_current_submission, "revision": grade.revision,
@@ -431,7 +432,7 @@ pub fn gradebook_row(row: &v1::GradebookRow, columns: &[v1::GradebookColumn]) ->
                 "score": score(cell.score), "posted": cell.posted, "late": cell.late, "missing": cell.missing,
                 "needs_grading": cell.needs_grading, "attempts": cell.attempts, "graded_attempt": cell.graded_attempt,
                 "grade_revision": cell.grade_revision, "excused": cell.excused, "dropped": cell.dropped,
-                "dropped_in_final": cell.dropped_in_final, "hidden": cell.hidden,
+                "dropped_in_final": cell.dropped_in_final, "hidden": cell.hidden, "frozen": cell.frozen,
             });
             (column.slug.clone(), value)
         })
@@ -619,7 +620,8 @@ pub fn regrade(regrade: &v1::Regrade) -> Value {
         "state": enum_name(regrade.state().as_str_name(), "REGRADE_STATE"), "outcome": regrade_state(regrade),
         "criterion": regrade.criterion, "routed_to": person(regrade.routed_to.as_ref()), "mine": regrade.mine,
         "score_before": regrade.score_before.map(points), "score_after": regrade.score_after.map(points),
-        "points_possible": points(regrade.points_possible),
+        "points_possible": points(regrade.points_possible), "entered_score": regrade.entered_score.map(points),
+        "points_deducted": points(regrade.points_deducted),
         "team": regrade.team.iter().map(|member| person(Some(member))).collect::<Vec<_>>(),
         "decided_by": person(regrade.decided_by.as_ref()), "decided_at": regrade.decided_at_ms.map(rfc3339),
     })

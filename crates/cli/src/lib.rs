@@ -40,6 +40,7 @@ mod command_line;
 pub mod course;
 pub mod course_grade;
 pub mod dates;
+pub mod explanation;
 pub mod extension;
 pub mod folder;
 pub mod format;

@@ -110,8 +110,15 @@ pub async fn list(
 pub fn show(thread: &v1::Thread, default_reviewer: &str, session: &Session) -> Result<()> {
     session.show(json::thread(thread), || {
         let regrade = thread.regrade.clone().unwrap_or_default();
-        format!("{}/{}: {}.", thread.course_slug, thread.number, describe_status(&regrade, default_reviewer))
+        let deduction = describe_deduction(&regrade).map(|it| format!(" {it}.")).unwrap_or_default();
+        format!("{}/{}: {}.{deduction}", thread.course_slug, thread.number, describe_status(&regrade, default_reviewer))
     })
+}
+
+/// Describes the late deduction in the current grade, such as `85 given, 20 deducted for lateness`.
+pub fn describe_deduction(regrade: &v1::Regrade) -> Option<String> {
+    let (entered_score, points_deducted) = (regrade.entered_score?, regrade.points_deducted);
+    crate::lateness::describe_deduction(&v1::Grade { entered_score, points_deducted, ..Default::default() })
 }
 
 #[cfg(test)]

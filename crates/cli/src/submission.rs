@@ -183,8 +183,9 @@ pub fn describe(submission: &v1::Submission) -> String {
     }
     if let Some(grade) = &submission.grade {
         let posted = if grade.posted { "posted" } else { "hidden" };
+        let frozen = if grade.frozen { ", frozen" } else { "" };
         lines.push(format!(
-            "Grade: {} of {} ({posted})",
+            "Grade: {} of {} ({posted}{frozen})",
             text::points(grade.score),
             text::points(grade.points_possible)
         ));

@@ -117,10 +117,17 @@ impl Grades {
         for number in 0..self.assignments as usize {
             let slug = format!("hw{number}");
             let mut commands = vec![(admin.clone(), assignment(&slug, due_at_ms))];
-            for (score, person) in (50..100).cycle().zip(people.iter().skip(number % GRADED_ONE_IN).step_by(GRADED_ONE_IN)) {
+            for (score, person) in
+                (50..100).cycle().zip(people.iter().skip(number % GRADED_ONE_IN).step_by(GRADED_ONE_IN))
+            {
                 let (course, assignment) = (COURSE.to_owned(), slug.clone());
                 let text = text_of(&person.username);
-                let work = v1::SubmitRequest { course: course.clone(), assignment: assignment.clone(), text, ..Default::default() };
+                let work = v1::SubmitRequest {
+                    course: course.clone(),
+                    assignment: assignment.clone(),
+                    text,
+                    ..Default::default()
+                };
                 let (user, score) = (person.username.clone(), score * POINT);
                 let grade = v1::SetGradeRequest { course, assignment, user, score, attempt: 1, ..Default::default() };
                 commands.extend([(actor(&person.token)?, Body::Submit(work)), (admin.clone(), Body::SetGrade(grade))]);
@@ -135,9 +142,15 @@ impl Grades {
     }
 
     /// Compares the time until the screen shows the gradebook, and the time to read all of its pages.
-    fn compare_columns(&self, runtime: &Runtime, lectern: &Lectern, instructor: &Client) -> BenchResult<[Comparison; 2]> {
+    fn compare_columns(
+        &self,
+        runtime: &Runtime,
+        lectern: &Lectern,
+        instructor: &Client,
+    ) -> BenchResult<[Comparison; 2]> {
         let measure = |columns: &[(&str, &str)]| -> BenchResult<[Option<f64>; 2]> {
-            let column = |&(name, formula): &(&str, &str)| v1::CalculatedColumn { name: name.into(), formula: formula.into() };
+            let column =
+                |&(name, formula): &(&str, &str)| v1::CalculatedColumn { name: name.into(), formula: formula.into() };
             runtime.block_on(set_policy(instructor, |policy| policy.columns = columns.iter().map(column).collect()))?;
             let opened = gradebook::open(&lectern.class)?;
             let read = runtime.block_on(read_gradebook(instructor, columns.len()))?;
@@ -198,7 +211,8 @@ fn submit<T>(
     let leader = lectern.leader(runtime)?;
     let callers = callers(lectern, runtime, (&[leader], clients, CONNECTIONS))?;
     let processes = lectern.processes();
-    let (stats, result) = runtime.block_on(load::run(callers, Workload::Write, (label, pace), &processes, meanwhile))?;
+    let (stats, result) =
+        runtime.block_on(load::run(callers, Workload::Write, (label, pace), &processes, meanwhile))?;
     match stats.failures.keys().next() {
         Some(message) => Err(format!("a submission failed: {message}").into()),
         None => Ok((stats, result)),

@@ -66,6 +66,16 @@ pub const REGISTRAR: Action = Action::new(
     "registrar",
     "Save the final grades as a CSV file for the registrar, by the students' SIS ids.",
 );
+/// Explains the selected student's scores.
+pub const EXPLAIN_SCORES: Action =
+    Action::new("explain-scores", &["X"], "explain scores", "Show how each of the student's scores came about.");
+/// Applies the current rules to frozen grades.
+pub const RECALCULATE: Action = Action::new(
+    "recalculate",
+    &["!"],
+    "recalculate",
+    "Apply the current rules to frozen grades. You see the changes first.",
+);
 /// Opens the final grades.
 pub const FINAL_GRADES: Action = Action::new(
     "final-grades",
@@ -123,6 +133,8 @@ const GRADEBOOK: Group = Group {
         EXPORT_SCORES,
         CURVE,
         CHANGES,
+        EXPLAIN_SCORES,
+        RECALCULATE,
         REGISTRAR,
     ],
 };

@@ -49,6 +49,15 @@ const IMPORTING: Group = Group { name: "preview", title: "Import", actions: &[AP
 /// Key bindings for the import preview.
 pub const IMPORT_SCOPE: Scope = Scope { name: "import", title: "Import: preview", groups: &[&IMPORTING, &ROWS] };
 
+/// Answers yes to a question about a change of rules.
+pub const ANSWER_YES: Action =
+    Action::new("answer-yes", &["y"], "yes", "Save the change, and accept the offer.").in_bar();
+/// Answers no to a question about a change of rules.
+pub const ANSWER_NO: Action = Action::new("answer-no", &["n"], "no", "Decline the offer.").in_bar();
+const ANSWERS: Group = Group { name: "consent", title: "Effect on grades", actions: &[ANSWER_YES, ANSWER_NO] };
+/// Key bindings for the question about a change of rules.
+pub const CONSENT_SCOPE: Scope = Scope { name: "consent", title: "Effect on grades", groups: &[&ANSWERS, &ROWS] };
+
 /// Key bindings for the detail view of one item, such as a late-work request or an audit entry.
 pub const DETAIL_SCOPE: Scope = Scope { name: "detail", title: "Details", groups: &[&READER_MOVES] };
 
@@ -96,6 +105,7 @@ pub const SCOPES: &[Scope] = &[
     FILE_FORM_SCOPE,
     PICKER_SCOPE,
     IMPORT_SCOPE,
+    CONSENT_SCOPE,
     CODES_SCOPE,
     ACCOUNTS_SCOPE,
     LINKS_SCOPE,

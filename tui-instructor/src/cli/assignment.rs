@@ -7,7 +7,7 @@ use lectern_cli::args::AssignmentRef;
 use lectern_cli::{assignment, format};
 use lectern_proto::v1;
 
-use super::ReasonArg;
+use super::{ConsentArgs, ReasonArg};
 
 /// A kind of work that students submit.
 #[derive(ValueEnum, Clone, Copy, Debug)]
@@ -122,6 +122,9 @@ pub struct SettingsArgs {
     /// Whether graders see numbers instead of names until all grades are posted.
     #[arg(long)]
     pub anonymous: Option<bool>,
+    /// Whether submitting earns all points, less any late deduction. A grader's score replaces them.
+    #[arg(long)]
+    pub points_for_submitting: Option<bool>,
     /// The assignment group, such as homework; `none` for no group.
     #[arg(long)]
     pub group: Option<String>,
@@ -180,6 +183,12 @@ pub enum AssignmentCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// If the points change, scale the scores that graders typed.
+        #[arg(long, requires = "points")]
+        scale: bool,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
     /// Remove an assignment that has no submissions.
     Remove {

@@ -119,4 +119,7 @@ pub struct RuleKind {
     /// Give this score to students who have no grade and submitted nothing by their due date.
     #[arg(long, value_parser = format::parse_points)]
     pub missing: Option<i64>,
+    /// Scale the typed scores from this many points to the assignment's points.
+    #[arg(long, value_name = "POINTS", value_parser = format::parse_points)]
+    pub scale_from: Option<i64>,
 }

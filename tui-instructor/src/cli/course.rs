@@ -182,6 +182,9 @@ pub struct UpdateCourseArgs {
     /// has changed the course since that revision.
     #[arg(long)]
     pub base: Option<u64>,
+    /// Whether to preview the change, and whether posted grades may fall.
+    #[command(flatten)]
+    pub consent: super::ConsentArgs,
 }
 
 /// The arguments of `course retention`.

@@ -6,7 +6,7 @@ use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, CourseArg, ScopeArg};
 use lectern_cli::format;
 
-use super::{BulkCommand, ReasonArg};
+use super::{BulkCommand, ConsentArgs, ReasonArg};
 
 /// The `grade` subcommands.
 #[derive(Subcommand, Debug)]
@@ -22,7 +22,7 @@ pub enum GradeCommand {
         assignment: AssignmentRef,
         /// Username or id.
         user: String,
-        /// The score, such as 87.5.
+        /// The score before any late deduction, such as 87.5.
         #[arg(value_parser = format::parse_points)]
         score: i64,
         /// A comment for the student (Markdown); `-` for standard input.
@@ -68,6 +68,29 @@ pub enum GradeCommand {
         /// Take a number as a label, such as the grade 1.3.
         #[arg(long)]
         label: bool,
+        /// The reason, for the audit trail.
+        #[command(flatten)]
+        reason: ReasonArg,
+    },
+    /// Explain how a student's scores came about.
+    Explain {
+        /// A course or an assignment.
+        scope: ScopeArg,
+        /// Username or id.
+        user: String,
+    },
+    /// Apply the current rules to frozen grades.
+    ///
+    /// A posted grade is frozen if a change of rules would have lowered it without your consent. Grades from before
+    /// version 0.3 are frozen too.
+    Recalculate {
+        /// A course or an assignment.
+        scope: ScopeArg,
+        /// Usernames or ids; by default everyone.
+        users: Vec<String>,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,

@@ -9,6 +9,8 @@ use lectern_cli::args::{CourseArg, ForceArg, ScopeArg};
 #[derive(Subcommand, Debug)]
 pub enum GradebookCommand {
     /// Show the gradebook.
+    ///
+    /// Parentheses mark a hidden score, * a dropped one, and ! a frozen one.
     Show {
         /// The course, such as `cs101`.
         course: CourseArg,

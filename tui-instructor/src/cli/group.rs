@@ -4,7 +4,7 @@ use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::format;
 
-use super::ReasonArg;
+use super::{ConsentArgs, ReasonArg};
 
 /// Assignment group settings. An omitted option keeps its current value, or gets its default in a new group.
 #[derive(Args, Debug, Default)]
@@ -57,6 +57,9 @@ pub enum GroupCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
     /// Remove a group that has no assignments.
     Remove {

@@ -146,13 +146,19 @@ pub enum ItemCommand {
     },
     /// Edit a question in your editor ($VISUAL, $EDITOR), or replace it from a file.
     ///
-    /// Existing attempts keep their version of the question.
+    /// Existing attempts keep their version of the question. If the answer key changes, you can regrade them.
     Edit {
         /// The question, such as `cs101/12`.
         item: NumberedArg,
         /// The file; `-` for standard input.
         #[arg(long)]
         file: Option<PathBuf>,
+        /// Regrade the attempts that were scored by the old answer key.
+        #[arg(long)]
+        regrade: bool,
+        /// Let the regrade lower posted grades. Otherwise they are frozen as they are.
+        #[arg(long, requires = "regrade")]
+        lower: bool,
     },
     /// Archive a question.
     ///

@@ -8,6 +8,7 @@ mod audit;
 mod bulk;
 mod checker;
 mod comment;
+mod consent;
 mod course;
 mod extension;
 mod feedback;
@@ -51,6 +52,7 @@ pub use audit::{AuditCommand, AuditFilterArgs};
 pub use bulk::{BulkChangeArgs, BulkCommand, RuleArgs};
 pub use checker::{CheckerArgs, CheckerCommand, CriterionArg, ScoresArg, TestsArgs, parse_total};
 pub use comment::CommentCommand;
+pub use consent::ConsentArgs;
 pub use course::{
     CopyCourseArgs, CourseCommand, CreateCourseArgs, ExportCourseArgs, ImportCourseArgs, RetentionArgs,
     UpdateCourseArgs,

@@ -4,7 +4,7 @@ use clap::{Args, Subcommand, ValueEnum};
 use lectern_cli::args::CourseArg;
 use lectern_cli::format;
 
-use super::ReasonArg;
+use super::{ConsentArgs, ReasonArg};
 
 /// The unit of time in which late deductions are counted.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,5 +60,8 @@ pub enum PolicyCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
 }

@@ -6,13 +6,14 @@ use clap::{Args, Subcommand};
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::quiz;
 
-use super::{ReasonArg, SettingsArgs};
+use super::{ConsentArgs, ReasonArg, SettingsArgs};
 
 const EXAMPLE: &str = concat!("An example of the file:\n\n", include_str!("examples/quiz.toml"));
 
 /// How to regrade a question. Exactly one of these options is required.
 #[derive(Args, Debug, Default)]
 #[group(required = true, multiple = false)]
+#[allow(clippy::struct_excessive_bools, reason = "each is a flag on the command line")]
 pub struct RegradeArgs {
     /// Also count these answer options as correct. Give their numbers, such as 2 or 1,3.
     #[arg(long, value_delimiter = ',')]
@@ -26,6 +27,9 @@ pub struct RegradeArgs {
     /// Drop the question. Its points are shared among the other questions.
     #[arg(long)]
     pub drop: bool,
+    /// Score earlier attempts by the question's current answer key.
+    #[arg(long)]
+    pub new_key: bool,
     /// Undo earlier regrades of the question.
     #[arg(long)]
     pub as_it_says: bool,
@@ -103,6 +107,9 @@ pub enum QuizCommand {
         /// The reason, for the audit trail.
         #[arg(long)]
         reason: String,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
 }
 

@@ -25,7 +25,10 @@ pub enum RegradeCommand {
     Grant {
         /// The request, such as `cs101/12`.
         request: NumberedArg,
-        /// The new score. Not needed if you changed the grade already.
+        /// The new score before any late deduction, as in `grade set`. Not needed if you changed the grade already.
+        #[arg(long, value_name = "SCORE", value_parser = format::parse_points, conflicts_with = "score")]
+        given: Option<i64>,
+        /// The new score after any late deduction.
         #[arg(long, value_parser = format::parse_points)]
         score: Option<i64>,
         /// A message to the student.

@@ -6,7 +6,7 @@ use clap::{Subcommand, ValueEnum};
 use lectern_cli::args::{CourseArg, ForceArg};
 use lectern_proto::v1;
 
-use super::ReasonArg;
+use super::{ConsentArgs, ReasonArg};
 
 /// A role in a course.
 #[derive(ValueEnum, Clone, Copy, Debug)]
@@ -179,6 +179,9 @@ pub enum RosterCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
     /// Give a student extra time in all current and future quizzes of the course.
     ExtraTime {

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use lectern_cli::args::AssignmentRef;
 
-use super::ReasonArg;
+use super::{ConsentArgs, ReasonArg};
 
 /// The `rubric` subcommands. A rubric lists criteria with points and levels. Students see the rubric before they
 /// submit.
@@ -32,6 +32,9 @@ pub enum RubricCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
     /// Edit the rubric in your editor ($VISUAL, $EDITOR).
     Edit {
@@ -40,6 +43,9 @@ pub enum RubricCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
     /// Remove the rubric.
     ///
@@ -50,5 +56,8 @@ pub enum RubricCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
 }

@@ -6,6 +6,8 @@ use clap::Subcommand;
 use lectern_cli::args::CourseArg;
 use lectern_cli::team;
 
+use super::ConsentArgs;
+
 /// The `team` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum TeamCommand {
@@ -52,6 +54,9 @@ pub enum TeamCommand {
         team: String,
         /// All members, by username or id; omit them for an empty team.
         members: Vec<String>,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
     /// Put students without a team into random teams.
     Draw {
@@ -85,5 +90,8 @@ pub enum TeamCommand {
         team_set: String,
         /// The team; by default the whole set.
         team: Option<String>,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
 }

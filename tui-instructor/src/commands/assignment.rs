@@ -8,17 +8,17 @@ use lectern_cli::{Result, Session, assignment, course, folder, input, output, tr
 use lectern_proto::{POINT, v1};
 use serde_json::json;
 
-use super::{dates, group, overrides};
-use crate::cli::{AssignmentCommand, SettingsArgs};
+use super::{dates, group, overrides, rule_change};
+use crate::cli::{AssignmentCommand, ConsentArgs, SettingsArgs};
 
 pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
     match command {
         AssignmentCommand::Create { assignment, settings, starter, attachments } => {
             create(&assignment, &settings, starter.as_deref(), &attachments, session).await
         }
-        AssignmentCommand::Update { assignment, settings, starter, attachments, forget_starters, reason } => {
-            update(&assignment, &settings, starter.as_deref(), &attachments, forget_starters, reason.reason, session)
-                .await
+        AssignmentCommand::Update { assignment, settings, starter, attachments, forget_starters, reason, scale, consent } => {
+            let files = (starter.as_deref(), &*attachments, forget_starters);
+            update(&assignment, &settings, files, reason.reason, (consent, scale), session).await
         }
         AssignmentCommand::Remove { assignment, reason } => {
             let request = v1::DeleteAssignmentRequest {
@@ -86,17 +86,20 @@ pub async fn create_with_settings(
 async fn update(
     assignment: &AssignmentRef,
     args: &SettingsArgs,
-    starter: Option<&Path>,
-    attachments: &[PathBuf],
-    forget_starters: bool,
+    (starter, attachments, forget_starters): (Option<&Path>, &[PathBuf], bool),
     reason: String,
+    (consent, scale): (ConsentArgs, bool),
     session: &Session,
 ) -> Result<()> {
     let course = course::get(&CourseArg::new(&assignment.course), session).await?;
     let current = assignment::get(assignment, session).await?;
     let due_before = current.settings.as_ref().and_then(|settings| settings.due_at_ms);
     let settings = apply_args(args, current.settings.unwrap_or_default(), &dates::zone(&course.time_zone)?)?;
-    let attachments_upload_id = upload_attachments(&assignment.course, starter, attachments, session).await?;
+    let attachments_upload_id = if consent.dry_run {
+        None
+    } else {
+        upload_attachments(&assignment.course, starter, attachments, session).await?
+    };
     let request = v1::UpdateAssignmentRequest {
         course: assignment.course.clone(),
         assignment: assignment.assignment.clone(),
@@ -107,7 +110,10 @@ async fn update(
         lower: false,
         forget_starters,
     };
-    let changed = session.call(request).await?.assignment.unwrap_or_default();
+    let Some(mut responses) = rule_change::apply_all(vec![request], consent, scale, session).await? else {
+        return Ok(());
+    };
+    let changed = responses.pop().and_then(|response| response.assignment).unwrap_or_default();
     if changed.attachments != current.attachments {
         note_earlier_starters(assignment, session).await;
     }
@@ -182,6 +188,7 @@ pub fn apply_args(
     settings.max_text_bytes = args.max_text_bytes.unwrap_or(settings.max_text_bytes);
     settings.post_manually = args.post_at_once.map_or(settings.post_manually, |at_once| !at_once);
     settings.anonymous_grading = args.anonymous.unwrap_or(settings.anonymous_grading);
+    settings.points_for_submitting = args.points_for_submitting.unwrap_or(settings.points_for_submitting);
     if let Some(group) = &args.group {
         settings.group = if group == "none" { String::new() } else { group.clone() };
     }

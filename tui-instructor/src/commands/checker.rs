@@ -15,6 +15,7 @@ use lectern_proto::v1::{self, CheckScores, RerunAction, TotalSource};
 use serde_json::{Value, json};
 
 use crate::cli::{CheckerArgs, CheckerCommand, ScoresArg, TestsArgs};
+use crate::rule_change::{self, Impact};
 
 /// How often to poll the progress of a rerun.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -410,17 +411,30 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
         }
     };
     let done = wait_for_rerun(target, started, session).await?;
-    let changes = done.up + done.down;
-    let preview = format_rerun(&done);
+    // Results and grades differ: a typed score overrides the tests, and late work loses points.
+    let apply = [v1::rule_change::Request::RerunChecks(rerun_request(
+        target,
+        RerunAction::Apply,
+        &done.rerun_id,
+        reason.clone(),
+    ))];
+    let impact = rule_change::preview(&apply, true, session).await?;
+    let changes = done.up + done.down + impact.as_ref().map_or(0, |impact| impact.up + impact.down);
+    let preview = match &impact {
+        Some(impact) => format!("Test results: {}.\nGrades: {}.", format_rerun(&done), impact.summary()),
+        None => format_rerun(&done),
+    };
+    let to_json =
+        |rerun: &v1::Rerun| json!({ "rerun": rerun_json(rerun), "impact": impact.as_ref().map(Impact::to_json) });
     if !yes && !input::is_interactive(session) {
-        return session.show(json!({ "rerun": rerun_json(&done) }), || {
+        return session.show(to_json(&done), || {
             format!("{preview}\nNothing was changed yet. To apply it: checker rerun {target} --yes")
         });
     }
     let should_apply = yes || (changes > 0 && input::confirm(&format!("{preview}\nApply the new results?"))?);
     if !should_apply {
         send_rerun_action(target, RerunAction::Drop, &done.rerun_id, reason, session).await?;
-        return session.show(json!({ "rerun": rerun_json(&done) }), || format!("{preview}\nNothing was changed."));
+        return session.show(to_json(&done), || format!("{preview}\nNothing was changed."));
     }
     let applied = wait_for_rerun(
         target,
@@ -428,7 +442,7 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
         session,
     )
     .await?;
-    session.show(json!({ "rerun": rerun_json(&applied) }), || {
+    session.show(to_json(&applied), || {
         format!("{preview}\nApplied. To bring back the earlier scores: checker rerun {target} --undo")
     })
 }
@@ -453,10 +467,17 @@ async fn send_rerun_action(
     reason: String,
     session: &Session,
 ) -> Result<v1::Rerun> {
+    Ok(session.call(rerun_request(target, action, rerun_id, reason)).await?.rerun.unwrap_or_default())
+}
+
+fn rerun_request(
+    target: &AssignmentRef,
+    action: RerunAction,
+    rerun_id: &str,
+    reason: String,
+) -> v1::RerunChecksRequest {
     let AssignmentRef { course, assignment } = target.clone();
-    let request =
-        v1::RerunChecksRequest { course, assignment, action: action.into(), rerun_id: rerun_id.into(), reason };
-    Ok(session.call(request).await?.rerun.unwrap_or_default())
+    v1::RerunChecksRequest { course, assignment, action: action.into(), rerun_id: rerun_id.into(), reason }
 }
 
 /// Summarises a rerun, such as `12 up, 3 down, 80 the same`.

@@ -5,7 +5,7 @@ use lectern_cli::{Result, Session, course, input, json, text};
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::{final_grades, retention, whole_course};
+use super::{final_grades, retention, rule_change, whole_course};
 use crate::cli::{CourseCommand, CreateCourseArgs, UpdateCourseArgs};
 
 pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
@@ -68,7 +68,8 @@ async fn update(args: UpdateCourseArgs, session: &Session) -> Result<()> {
         with_work: false,
         lower: false,
     };
-    let changed = session.call(request).await?.course.unwrap_or_default();
+    let Some(response) = rule_change::apply(request, args.consent, session).await? else { return Ok(()) };
+    let changed = response.course.unwrap_or_default();
     session.show(json::course(&changed), || course::describe(&changed))
 }
 

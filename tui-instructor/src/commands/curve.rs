@@ -50,6 +50,7 @@ fn grade_rule(args: &RuleArgs) -> v1::GradeRule {
         kind.mean.map(How::Mean),
         kind.at_least.map(How::AtLeast),
         kind.missing.map(How::Missing),
+        kind.scale_from.map(How::ScaleFrom),
     ];
     v1::GradeRule {
         how: how.into_iter().flatten().next(),

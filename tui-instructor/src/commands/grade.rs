@@ -3,11 +3,11 @@
 use std::path::PathBuf;
 
 use lectern_cli::args::{AssignmentRef, ScopeArg};
-use lectern_cli::{Error, Result, Session, input, json, text};
+use lectern_cli::{Error, Result, Session, explanation, input, json, text};
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::{curve, final_grades, rubric, submission, team_work};
+use super::{curve, final_grades, rubric, rule_change, submission, team_work};
 use crate::cli::GradeCommand;
 
 pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
@@ -44,6 +44,10 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
             set(request, session).await?;
             team_work::warn_after_grading(&assignment, &user, session).await;
             Ok(())
+        }
+        GradeCommand::Explain { scope, user } => explain(&scope, &user, session).await,
+        GradeCommand::Recalculate { scope, users, consent, reason } => {
+            rule_change::recalculate(scope, users, consent, reason.reason, session).await
         }
         GradeCommand::Mark(args) => rubric::mark(args, session).await,
         GradeCommand::Final { course, user, percent, label, reason } => {
@@ -92,9 +96,32 @@ async fn set(request: v1::SetGradeRequest, session: &Session) -> Result<()> {
     let mut value = json::grade(Some(&grade));
     value["above_maximum"] = is_above_maximum(&grade).into();
     let also: Vec<&str> = set.also.iter().map(|person| &*person.username).collect();
-    session.show(json!({ "grade": value, "also": also }), || {
-        let others = if also.is_empty() { String::new() } else { format!(" Same grade for {}.", also.join(", ")) };
-        describe_grade(&user, &grade) + &others
+    let also_scores: Vec<String> = set.also_scores.iter().map(|score| text::points(*score)).collect();
+    session.show(json!({ "grade": value, "also": also, "also_scores": also_scores }), || {
+        describe_grade(&user, &grade) + &describe_teammates(&grade, &also, &set.also_scores)
+    })
+}
+
+/// Names the teammates who were graded too. A teammate's score differs if their late deduction does.
+fn describe_teammates(grade: &v1::Grade, usernames: &[&str], scores: &[i64]) -> String {
+    let (mut same, mut others) = (Vec::new(), Vec::new());
+    for (index, username) in usernames.iter().enumerate() {
+        match scores.get(index).filter(|score| **score != grade.score) {
+            None => same.push(*username),
+            Some(&score) => {
+                let deducted = text::points(grade.entered_score - score);
+                others.push(format!(" {username}: {}, with {deducted} deducted for lateness.", text::points(score)));
+            }
+        }
+    }
+    let same = if same.is_empty() { String::new() } else { format!(" Same grade for {}.", same.join(", ")) };
+    same + &others.concat()
+}
+
+async fn explain(scope: &ScopeArg, user: &str, session: &Session) -> Result<()> {
+    let scores = explanation::fetch(&scope.course, &scope.assignment, user, session).await?;
+    session.show(json::list("scores", scores.iter().map(explanation::to_json).collect()), || {
+        if scores.is_empty() { format!("{user} has no score yet.") } else { explanation::describe_all(&scores) }
     })
 }
 
@@ -109,7 +136,9 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     let above = if is_above_maximum(grade) { ". This is above the maximum" } else { "" };
     let late = match grade.points_deducted {
         0 => String::new(),
-        points => format!(", {} deducted for lateness", text::points(points)),
+        points => {
+            format!(": {} given, {} deducted for lateness", text::points(grade.entered_score), text::points(points))
+        }
     };
     let (score, possible) = (text::points(grade.score), text::points(grade.points_possible));
     format!("{user}: {score} of {possible}{late} ({shown}){above}.")
@@ -140,6 +169,14 @@ mod tests {
             "ada: 25 of 20 (hidden until you post it). This is above the maximum."
         );
         assert_eq!(describe_grade("ada", &grade(200_000)), "ada: 20 of 20 (hidden until you post it).");
+    }
+
+    #[test]
+    fn names_each_teammates_deduction() {
+        let grade = v1::Grade { score: 800_000, entered_score: 800_000, ..v1::Grade::default() };
+        let expected = " Same grade for bob. olga: 60, with 20 deducted for lateness.";
+        assert_eq!(describe_teammates(&grade, &["olga", "bob"], &[600_000, 800_000]), expected);
+        assert_eq!(describe_teammates(&grade, &["olga"], &[]), " Same grade for olga.");
     }
 
     #[test]

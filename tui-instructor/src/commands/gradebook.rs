@@ -154,12 +154,13 @@ fn histogram(buckets: &[u32]) -> Vec<String> {
 }
 
 fn cell(cell: &v1::GradebookCell) -> String {
-    let dropped = if cell.dropped { "*" } else { "" };
+    let marks = [(cell.frozen, "!"), (cell.dropped, "*")];
+    let marks: String = marks.into_iter().filter_map(|(is_set, mark)| is_set.then_some(mark)).collect();
     match cell.score {
         _ if cell.excused => "excused".into(),
         _ if cell.hidden => "anonymous".into(),
-        Some(score) if cell.posted => format!("{}{dropped}", text::points(score)),
-        Some(score) => format!("({}){dropped}", text::points(score)),
+        Some(score) if cell.posted => format!("{}{marks}", text::points(score)),
+        Some(score) => format!("({}){marks}", text::points(score)),
         None if cell.needs_grading => "to grade".into(),
         None if cell.missing => "missing".into(),
         None => "–".into(),

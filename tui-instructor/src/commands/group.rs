@@ -7,7 +7,8 @@ use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::json;
 
-use crate::cli::{GroupArgs, GroupCommand};
+use super::rule_change;
+use crate::cli::{ConsentArgs, GroupArgs, GroupCommand};
 
 /// 100 %, in hundredths of a percent.
 const HUNDRED_PERCENT: i64 = 10_000;
@@ -16,7 +17,9 @@ pub async fn run(command: GroupCommand, session: &Session) -> Result<()> {
     match command {
         GroupCommand::List { course } => list(&course, session).await,
         GroupCommand::Create { group, settings } => create(&group, &settings, session).await,
-        GroupCommand::Update { group, settings, reason } => update(&group, &settings, reason.reason, session).await,
+        GroupCommand::Update { group, settings, reason, consent } => {
+            update(&group, &settings, reason.reason, consent, session).await
+        }
         GroupCommand::Remove { group, reason } => {
             let request = v1::DeleteAssignmentGroupRequest {
                 course: group.course.clone(),
@@ -136,7 +139,13 @@ async fn create(group: &AssignmentRef, args: &GroupArgs, session: &Session) -> R
     Ok(())
 }
 
-async fn update(group: &AssignmentRef, args: &GroupArgs, reason: String, session: &Session) -> Result<()> {
+async fn update(
+    group: &AssignmentRef,
+    args: &GroupArgs,
+    reason: String,
+    consent: ConsentArgs,
+    session: &Session,
+) -> Result<()> {
     let groups = session.call(v1::GetGradingPolicyRequest { course: group.course.clone() }).await?.groups;
     let Some(current) = groups.into_iter().find(|it| it.slug == group.assignment) else {
         let message = format!("{} has no group {}", group.course, group.assignment);
@@ -150,7 +159,8 @@ async fn update(group: &AssignmentRef, args: &GroupArgs, reason: String, session
         reason,
         lower: false,
     };
-    let changed = session.call(request).await?.group.unwrap_or_default();
+    let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
+    let changed = response.group.unwrap_or_default();
     show(group, &changed, session)?;
     warn_if_weights_scaled(&group.course, session).await;
     Ok(())

@@ -11,7 +11,7 @@ use lectern_items::{Format, Imported, Note, kind_name, read_question_bytes, read
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::editor;
+use super::{editor, rule_change};
 use crate::cli::{FilterArgs, FormatArg, ItemCommand, ReleaseArgs};
 
 pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
@@ -40,7 +40,9 @@ pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
         }
         ItemCommand::Release(args) => release(args, false, session).await,
         ItemCommand::Withdraw(args) => release(args, true, session).await,
-        ItemCommand::Edit { item, file } => edit(&item, file.as_deref(), session).await,
+        ItemCommand::Edit { item, file, regrade, lower } => {
+            edit(&item, file.as_deref(), (regrade, lower), session).await
+        }
         ItemCommand::Archive { item } => archive(&item, true, session).await,
         ItemCommand::Restore { item } => archive(&item, false, session).await,
     }
@@ -242,7 +244,7 @@ async fn add(course: &CourseArg, items: Vec<v1::ItemContent>, dry_run: bool, ses
     session.show(value, || format!("{}.", added_message(course, added)))
 }
 
-async fn edit(item: &NumberedArg, file: Option<&Path>, session: &Session) -> Result<()> {
+async fn edit(item: &NumberedArg, file: Option<&Path>, regrade: (bool, bool), session: &Session) -> Result<()> {
     let before = get(item, 0, session).await?;
     let name = file.unwrap_or(Path::new("the edited text"));
     let text = if let Some(file) = file {
@@ -264,8 +266,14 @@ async fn edit(item: &NumberedArg, file: Option<&Path>, session: &Session) -> Res
         content: Some(content),
         version: before.version,
     };
-    let version = session.call(request).await?.version;
-    session.show(json!({ "version": version }), || format!("Saved {item} as version {version}."))
+    let response = session.call(request.clone()).await?;
+    let is_regraded = rule_change::offer_regrade(&request, &response, regrade, session).await?;
+    let v1::UpdateItemResponse { version, old_key_quizzes } = response;
+    let value = json!({ "version": version, "old_key_quizzes": old_key_quizzes, "regraded": is_regraded });
+    session.show(value, || {
+        let regraded = if is_regraded { format!(" Regraded {}.", old_key_quizzes.join(", ")) } else { String::new() };
+        format!("Saved {item} as version {version}.{regraded}")
+    })
 }
 
 /// Asks the tutor to draft questions. Each draft is saved as it arrives, so an interruption doesn't lose finished

@@ -38,6 +38,7 @@ mod regrade;
 mod retention;
 mod roster;
 mod rubric;
+mod rule_change;
 mod section;
 mod similar;
 mod submission;

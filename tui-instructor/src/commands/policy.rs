@@ -6,7 +6,7 @@ use lectern_grading::{Percent, Scheme, results};
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::{formulas, group};
+use super::{formulas, group, rule_change};
 use crate::cli::{IntervalArg, PolicyArgs, PolicyCommand};
 
 pub async fn run(command: PolicyCommand, session: &Session) -> Result<()> {
@@ -15,7 +15,7 @@ pub async fn run(command: PolicyCommand, session: &Session) -> Result<()> {
             let current = get(&course, session).await?;
             show(&current.policy.unwrap_or_default(), &current.groups, session)
         }
-        PolicyCommand::Set { course, policy, reason } => {
+        PolicyCommand::Set { course, policy, reason, consent } => {
             let current = get(&course, session).await?;
             let changed = apply_args(&policy, current.policy.unwrap_or_default()).map_err(Error::usage)?;
             let request = v1::UpdateGradingPolicyRequest {
@@ -25,7 +25,7 @@ pub async fn run(command: PolicyCommand, session: &Session) -> Result<()> {
                 reason: reason.reason,
                 lower: false,
             };
-            let set = session.call(request).await?;
+            let Some(set) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
             show(&set.policy.unwrap_or_default(), &current.groups, session)
         }
     }

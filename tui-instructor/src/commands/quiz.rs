@@ -9,8 +9,8 @@ use lectern_proto::v1::{self, QuizAttemptState, RegradeRule};
 use serde_json::json;
 
 use super::item::first_line;
-use super::{assignment, dates, editor, group, overrides};
-use crate::cli::{QuizCommand, RegradeArgs, SettingsArgs};
+use super::{assignment, dates, editor, group, overrides, rule_change};
+use crate::cli::{ConsentArgs, QuizCommand, RegradeArgs, SettingsArgs};
 
 pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
     match command {
@@ -35,7 +35,9 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
             })
         }
         QuizCommand::Statistics { quiz } => statistics(&quiz, session).await,
-        QuizCommand::Regrade { quiz, item, rule, reason } => regrade(&quiz, item, &rule, reason, session).await,
+        QuizCommand::Regrade { quiz, item, rule, reason, consent } => {
+            regrade(&quiz, item, &rule, reason, consent, session).await
+        }
     }
 }
 
@@ -289,10 +291,18 @@ pub fn format_two_decimals(value: i64) -> String {
     format!("{sign}{}.{:02}", rounded / 100, rounded % 100)
 }
 
-async fn regrade(quiz: &AssignmentRef, item: u32, args: &RegradeArgs, reason: String, session: &Session) -> Result<()> {
+async fn regrade(
+    quiz: &AssignmentRef,
+    item: u32,
+    args: &RegradeArgs,
+    reason: String,
+    consent: ConsentArgs,
+    session: &Session,
+) -> Result<()> {
     let rule = match args {
         RegradeArgs { full_points: true, .. } => RegradeRule::FullPoints,
         RegradeArgs { drop: true, .. } => RegradeRule::Drop,
+        RegradeArgs { new_key: true, .. } => RegradeRule::NewKey,
         RegradeArgs { as_it_says: true, .. } => RegradeRule::None,
         _ => RegradeRule::AlsoRight,
     };
@@ -310,7 +320,7 @@ async fn regrade(quiz: &AssignmentRef, item: u32, args: &RegradeArgs, reason: St
         reason,
         lower: false,
     };
-    let response = session.call(request).await?;
+    let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
     session.show(json!({ "changed": response.changed, "more": response.more }), || {
         let changed = text::count(response.changed, "attempt has", "attempts have");
         let more = if response.more { "; the others follow, and the audit trail will list them" } else { "" };

@@ -11,8 +11,10 @@ pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
         RegradeCommand::List { course, open, mine } => {
             regrade::list(&course, open, mine, regrade::INSTRUCTORS, session).await
         }
-        RegradeCommand::Grant { request, score, body } => decide(&request, true, score, body.read()?, session).await,
-        RegradeCommand::Deny { request, body } => decide(&request, false, None, body.read()?, session).await,
+        RegradeCommand::Grant { request, given, score, body } => {
+            decide(&request, true, (given, score), body.read()?, session).await
+        }
+        RegradeCommand::Deny { request, body } => decide(&request, false, (None, None), body.read()?, session).await,
         RegradeCommand::Route { request, to } => {
             let user = if to == "instructors" { String::new() } else { to };
             let request = v1::RouteRegradeRequest { course: request.course, number: request.number, user };
@@ -21,10 +23,20 @@ pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
     }
 }
 
-async fn decide(request: &NumberedArg, grant: bool, score: Option<i64>, body: String, session: &Session) -> Result<()> {
+/// Decides a request. `entered_score` is a new score before the late deduction, and `score` one after it.
+async fn decide(
+    request: &NumberedArg,
+    grant: bool,
+    (entered_score, score): (Option<i64>, Option<i64>),
+    body: String,
+    session: &Session,
+) -> Result<()> {
     let (course, number) = (request.course.clone(), request.number);
     let get = v1::GetThreadRequest { course: course.clone(), number, ..Default::default() };
     let current = session.call(get).await?.thread.and_then(|thread| thread.regrade).unwrap_or_default();
+    if entered_score.is_some() && current.score_before.is_some() && current.entered_score.is_none() {
+        return Err(crate::rule_change::old_server("--given"));
+    }
     let request = v1::DecideRegradeRequest {
         course,
         number,
@@ -32,7 +44,7 @@ async fn decide(request: &NumberedArg, grant: bool, score: Option<i64>, body: St
         body,
         score,
         grade_revision: current.grade_revision,
-        entered_score: None,
+        entered_score,
     };
     regrade::show(&session.call(request).await?.thread.unwrap_or_default(), regrade::INSTRUCTORS, session)
 }

@@ -11,9 +11,9 @@ use serde_json::{Map, Value, json};
 
 use super::account::show_codes;
 use super::codes::{describe_skipped, to_csv};
-use super::latecomers;
 use super::registrar::{self, RosterImportOptions, RosterImportPlan};
 use super::table_file::{self, Export};
+use super::{latecomers, rule_change};
 use crate::cli::{ReasonArg, RosterCommand};
 
 pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
@@ -86,11 +86,14 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             let update = v1::UpdateEnrollmentRequest { only_sections, ..empty_update() };
             update_enrollment(&course, user, reason, update, session).await
         }
-        RosterCommand::Move { course, user, section, reason } => {
+        RosterCommand::Move { course, user, section, reason, consent } => {
             let mut sections = section.into_iter();
             let (section, more_sections) = (sections.next(), sections.collect());
-            let moved = v1::UpdateEnrollmentRequest { section, more_sections, ..empty_update() };
-            update_enrollment(&course, user, reason, moved, session).await
+            let (course, reason) = (course.to_string(), reason.reason);
+            let request =
+                v1::UpdateEnrollmentRequest { course, user, reason, section, more_sections, ..empty_update() };
+            let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
+            show(&response.enrollment.unwrap_or_default(), session)
         }
         RosterCommand::State { course, user, state, reason } => {
             let state = Some(v1::EnrollmentState::from(state).into());

@@ -7,9 +7,9 @@ use lectern_cli::{Error, Result, Session, input, json, output, rubric, text};
 use lectern_proto::v1::{self, Criterion, MarkChange};
 use serde_json::json;
 
-use super::editor;
 use super::grade::graded_attempt;
-use crate::cli::{MarkArg, MarkArgs, RubricCommand};
+use super::{editor, rule_change};
+use crate::cli::{ConsentArgs, MarkArg, MarkArgs, RubricCommand};
 
 pub async fn run(command: RubricCommand, session: &Session) -> Result<()> {
     match command {
@@ -22,21 +22,21 @@ pub async fn run(command: RubricCommand, session: &Session) -> Result<()> {
             output::verbatim(&to_toml(found.criteria));
             Ok(())
         }
-        RubricCommand::Set { assignment, file, reason } => {
+        RubricCommand::Set { assignment, file, reason, consent } => {
             let criteria = parse_criteria(&file, &input::read_text(&file)?)?;
             let before = rubric::get(&assignment, session).await?;
-            set(&assignment, criteria, before.revision, reason.reason, session).await
+            set(&assignment, criteria, before.revision, reason.reason, consent, session).await
         }
-        RubricCommand::Edit { assignment, reason } => {
+        RubricCommand::Edit { assignment, reason, consent } => {
             let before = rubric::get(&assignment, session).await?;
             let name = Path::new("the edited text");
             let text =
                 editor::edit(&to_toml(before.criteria), session, |text| parse_criteria(name, text).map(drop)).await?;
-            set(&assignment, parse_criteria(name, &text)?, before.revision, reason.reason, session).await
+            set(&assignment, parse_criteria(name, &text)?, before.revision, reason.reason, consent, session).await
         }
-        RubricCommand::Remove { assignment, reason } => {
+        RubricCommand::Remove { assignment, reason, consent } => {
             let before = rubric::get(&assignment, session).await?;
-            set(&assignment, Vec::new(), before.revision, reason.reason, session).await
+            set(&assignment, Vec::new(), before.revision, reason.reason, consent, session).await
         }
     }
 }
@@ -60,6 +60,7 @@ async fn set(
     criteria: Vec<Criterion>,
     base_revision: u64,
     reason: String,
+    consent: ConsentArgs,
     session: &Session,
 ) -> Result<()> {
     let request = v1::SetRubricRequest {
@@ -71,7 +72,7 @@ async fn set(
         lower: false,
     };
     let before = lectern_cli::assignment::get(assignment, session).await?.settings.unwrap_or_default().points_possible;
-    let set = session.call(request).await?;
+    let Some(set) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
     let found = set.rubric.clone().unwrap_or_default();
     if !found.criteria.is_empty() && before != 0 && before != found.points_possible {
         let (before, now) = (text::points(before), text::points(found.points_possible));

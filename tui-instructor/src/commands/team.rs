@@ -1,13 +1,13 @@
 //! The `team` subcommands, which manage teams of students who submit work together.
 
-use lectern_cli::{Result, Session, team};
+use lectern_cli::{Error, Result, Session, team};
 use lectern_proto::v1;
 use lectern_sis::{Teams, read_teams};
 use serde_json::json;
 
 use super::registrar;
 use super::roster::show_import;
-use super::team_work;
+use super::{rule_change, team_work};
 use crate::cli::TeamCommand;
 
 pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
@@ -23,7 +23,7 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
             let request = v1::UpdateTeamSetRequest { course, team_set, max_size, self_sign_up: sign_up };
             show_set(&session.call(request).await?.team_set.unwrap_or_default(), session)
         }
-        TeamCommand::Set { course, team_set, team, members } => {
+        TeamCommand::Set { course, team_set, team, members, consent } => {
             let request = v1::SetTeamRequest {
                 course: course.to_string(),
                 team_set: team_set.clone(),
@@ -32,7 +32,8 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
                 base_revision: None,
                 lower: false,
             };
-            let set = session.call(request).await?.team.unwrap_or_default();
+            let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
+            let set = response.team.unwrap_or_default();
             team::show(&set, session)?;
             team_work::warn_after_team_change(&course, &team_set, &set, session).await;
             Ok(())
@@ -52,14 +53,17 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
             let totals = [("teams", response.teams), ("moved", response.moved), ("unchanged", response.unchanged)];
             show_import(&response.rows, &totals, &notes, preview, session)
         }
-        TeamCommand::Delete { course, team_set, team: None } => {
+        TeamCommand::Delete { team: None, consent, .. } if consent.dry_run => {
+            Err(Error::usage("--dry-run needs the name of a team"))
+        }
+        TeamCommand::Delete { course, team_set, team: None, .. } => {
             let request = v1::DeleteTeamSetRequest { course: course.to_string(), team_set: team_set.clone() };
             session.call(request).await?;
             session.show(json!({"deleted": team_set}), || format!("Deleted the set {team_set} and its teams."))
         }
-        TeamCommand::Delete { course, team_set, team: Some(team) } => {
+        TeamCommand::Delete { course, team_set, team: Some(team), consent } => {
             let request = v1::DeleteTeamRequest { course: course.to_string(), team_set, team: team.clone() };
-            session.call(request).await?;
+            let Some(_) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
             session.show(json!({"deleted": team}), || format!("Deleted team {team}."))
         }
     }

@@ -2,6 +2,7 @@
 //! its result in messages.
 
 mod changes;
+mod consent;
 mod reads;
 mod work;
 
@@ -25,6 +26,7 @@ use crate::grade_drafts::{self, Drafts};
 use crate::model::line_comments::LineRef;
 use crate::model::{AssignmentRef, WorkRef};
 use crate::program::Instructor;
+use crate::rule_change::Plan;
 use crate::{private_files, retry};
 
 pub use changes::{Change, Made};
@@ -270,6 +272,8 @@ pub struct Env {
     download_lock: tokio::sync::Mutex<()>,
     /// The ids of completed uploads, keyed by the idempotency key of the change that needed the upload.
     uploaded: Mutex<BTreeMap<String, String>>,
+    /// The user's decisions about changes of rules, by idempotency key.
+    plans: Mutex<BTreeMap<String, Plan>>,
 }
 
 impl Env {
@@ -280,6 +284,7 @@ impl Env {
             follower: ChangeWatcher::default(),
             download_lock: tokio::sync::Mutex::default(),
             uploaded: Mutex::default(),
+            plans: Mutex::default(),
         }
     }
 
@@ -312,7 +317,7 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Instructor>) {
     let message = match effect {
         Effect::Read(read) => reads::answer(env, read, reply).await,
         Effect::Change { key, change } => {
-            let attempt = || changes::make(env, &key, change.clone(), reply);
+            let attempt = || consent::make(env, &key, change.clone(), reply);
             Message::Changed(Box::pin(reply.retry_if_closed(attempt)).await.map(Box::new))
         }
         Effect::Grade { key, work_ref, request } => {

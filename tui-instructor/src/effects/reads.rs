@@ -25,6 +25,7 @@ use crate::grade_drafts::Drafts;
 use crate::model::line_comments::LineRef;
 use crate::model::{AssignmentRef, WorkRef};
 use crate::program::Instructor;
+use crate::rule_change::Prompt;
 
 /// Declares the `Read` and `Message` enums and the `answer` function.
 ///
@@ -47,6 +48,8 @@ macro_rules! reads {
             $($(#[$doc])* $name($($of_type,)? Result<$answer, Failure>),)*
             /// A submitted file's id and content.
             FileText(String, FileText),
+            /// A change of rules is waiting for the user's answer.
+            Prompt(Box<Prompt>),
             /// The delay of an `Effect::Pause` has elapsed.
             Paused,
             /// The result of writing a local file.
@@ -418,6 +421,10 @@ reads! {
         let request = v1::GetFinalGradesRequest { course: course.clone(), without_others: false };
         let csv = call(session, request, reply).await?.csv;
         (csv, check_auth(end_of_term::fetch(&course, session).await, reply).await?.summary(" "))
+    }
+    /// The explanations of a student's scores in a course.
+    Scores(course: String, user: String) of user: String => Vec<v1::ScoreExplanation> {
+        check_auth(lectern_cli::explanation::fetch(&course, "", &user, session).await, reply).await?
     }
     /// Each student's final grade in a course, and the unfinished work.
     EndOfTerm(course: String) => Report {

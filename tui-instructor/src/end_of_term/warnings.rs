@@ -29,6 +29,7 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
         ("not_graded_or_posted", "Not graded or not posted yet", not_graded_or_posted(sources)),
         ("not_due", "Not due yet, and counted as 0", not_due(sources)),
         ("not_counted", "Not counted in the grade", not_counted(sources)),
+        ("frozen", "Frozen above what the rules give", frozen(sources.book)),
         ("undecided", "Not decided yet", undecided(sources.home)),
         (
             "differs",
@@ -124,6 +125,15 @@ fn not_counted(sources: &Sources<'_>) -> Vec<String> {
             && it.counts.is_some_and(|counts| counts.graded + counts.needs_grading > 0)
     });
     unweighted.chain(unpublished.map(|it| format!("{} (not published)", it.slug))).collect()
+}
+
+fn frozen(book: &v1::GetGradebookResponse) -> Vec<String> {
+    let describe = |(index, column): (usize, &v1::GradebookColumn)| {
+        let cells = book.rows.iter().filter_map(|row| row.cells.get(index));
+        let count = cells.filter(|cell| cell.frozen && !cell.excused).count();
+        (count > 0).then(|| format!("{} ({})", column.slug, text::count(count, "grade", "grades")))
+    };
+    book.columns.iter().enumerate().filter_map(describe).collect()
 }
 
 /// Lists the open requests. Once the course is completed, they can no longer be decided.

@@ -138,6 +138,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
     ];
     if !accepts(v1::SubmissionType::Quiz) {
         fields.extend(SUBMISSION_TYPES.map(|(name, label, kind)| toggle(name, label, accepts(kind))));
+        fields.push(toggle("for-submitting", "Points for submitting", settings.points_for_submitting));
     }
     fields.extend([
         Field::text("attempts", "Attempts")
@@ -272,6 +273,7 @@ fn settings(
         team_set: form.text("teams"),
         topics: split_commas(&form.text("topics")),
         anonymous_grading: form.toggle("anonymous"),
+        points_for_submitting: !is_quiz && form.toggle("for-submitting"),
         regrades_until_ms: form.date("regrades"),
         prerequisite: form.text("prerequisite"),
         tutor_ceiling: chosen(form, "tutor", &TUTOR_CEILINGS).into(),

@@ -174,6 +174,9 @@ impl BankScreen {
         let message = match on_change_saved {
             Made::CreateItems(it) if it.count == 1 => format!("Question {} added.", it.first_number),
             Made::CreateItems(it) => format!("{} questions added, from number {} on.", it.count, it.first_number),
+            Made::UpdateItem(it) if !it.old_key_quizzes.is_empty() => {
+                format!("Saved as version {}. Not regraded: {}.", it.version, it.old_key_quizzes.join(", "))
+            }
             Made::UpdateItem(it) => format!("Saved as version {}. Earlier attempts keep their version.", it.version),
             Made::ReleaseItems(it) => match it.held_back.first() {
                 Some(held) => {

@@ -5,6 +5,7 @@ mod rows;
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::confirmed_change::ConfirmedChange;
 use lectern_tui_kit::program::{Change, concerns};
 use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::render_context::Canvas;
@@ -16,6 +17,7 @@ use ratatui::text::Line;
 
 use super::bulk::ChangesScreen;
 use super::course_grade::CourseGradeScreen;
+use super::detail::DetailScreen;
 use super::final_grades::{self, FinalGradesScreen};
 use super::formulas::Formulas;
 use super::grading::GradingScreen;
@@ -25,11 +27,11 @@ use super::listing::screen_of;
 use super::statistics::StatisticsScreen;
 use super::{bulk, final_grade, form, overrides};
 use crate::actions::{
-    self, CHANGES, CURVE, EXPLAIN_GRADE, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES, FORMULAS,
+    self, EXPLAIN_SCORES, RECALCULATE, CHANGES, CURVE, EXPLAIN_GRADE, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES, FORMULAS,
     GROUPS, IMPORT_GRADES, OVERRIDE, REGISTRAR, STATISTICS,
 };
 use crate::commands::table_file::Export;
-use crate::effects::{Effect, Message, Read};
+use crate::effects::{self, Effect, Message, Read};
 use crate::end_of_term;
 use crate::model::{AssignmentRef, Model, names};
 use crate::program::{Cx, Instructor};
@@ -48,6 +50,7 @@ pub struct GradebookSection {
     requested_page: usize,
     reading: Remote<()>,
     exporting: Option<RequestId>,
+    recalculation: ConfirmedChange<effects::Change>,
     /// The short names of assignments that don't count towards the course grade. If groups are weighted, these are the
     /// assignments without a group.
     uncounted: Vec<String>,
@@ -66,6 +69,7 @@ impl GradebookSection {
             requested_page: 0,
             reading: Remote::default(),
             exporting: None,
+            recalculation: ConfirmedChange::default(),
             uncounted: Vec::new(),
             extension_lookup: overrides::ExtensionLoader::default(),
         }
@@ -167,7 +171,8 @@ impl Screen<Instructor> for GradebookSection {
         match *action {
             EXPORT | REGISTRAR if self.exporting.is_some() => Some("The export is being fetched.".into()),
             OPEN if self.grid.selected().is_none() => Some("There are no students to grade.".into()),
-            OVERRIDE | FINAL_GRADE | EXPLAIN_GRADE if self.grid.selected().is_none() => {
+            RECALCULATE if self.recalculation.is_under_way() => Some("The grades are being recalculated.".into()),
+            OVERRIDE | FINAL_GRADE | EXPLAIN_GRADE | EXPLAIN_SCORES if self.grid.selected().is_none() => {
                 Some("No student is selected.".into())
             }
             OPEN if self.is_anonymous() => {
@@ -198,6 +203,15 @@ impl Screen<Instructor> for GradebookSection {
             EXPORT => self.exporting = Some(cx.request(Effect::Read(Read::GradebookCsv(self.course.clone())))),
             REGISTRAR => self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone())))),
             FINAL_GRADES => cx.push(FinalGradesScreen::new(&self.course)),
+            EXPLAIN_SCORES => {
+                if let Some(row) = self.grid.selected() {
+                    cx.request(Effect::Read(Read::Scores(self.course.clone(), row.key().to_owned())));
+                }
+            }
+            RECALCULATE => {
+                let request = v1::RecalculateGradesRequest { course: self.course.clone(), ..Default::default() };
+                self.recalculation.send(effects::Change::RecalculateGrades(request), cx);
+            }
             IMPORT_GRADES => cx.push(bulk::import(&self.course)),
             EXPORT_LIKE => cx.push(bulk::export_like(&self.course)),
             EXPORT_SCORES => {
@@ -272,6 +286,20 @@ impl Screen<Instructor> for GradebookSection {
                     self.pages.mark_failed(self.requested_page);
                 }
             }
+            Message::Scores(user, Ok(scores)) => {
+                let body = if scores.is_empty() {
+                    "No scores yet.".into()
+                } else {
+                    lectern_cli::explanation::describe_all(&scores)
+                };
+                cx.push(DetailScreen::new(&format!("Scores of {user}"), Vec::new(), body));
+            }
+            Message::Scores(_, Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
+            Message::Changed(result) => {
+                if self.recalculation.finish(request, result, cx).is_some() {
+                    cx.toast(Tone::Good, "The grades are recalculated.");
+                }
+            }
             Message::Overrides(result) => self.extension_lookup.finish(request, result, cx),
             Message::ScoresCsv(Ok((slug, csv))) => {
                 let name = format!("{}-{slug}.csv", self.course);
@@ -324,7 +352,10 @@ impl Screen<Instructor> for GradebookSection {
         };
         let theme = canvas.ctx.theme;
         let uncounted = self.uncounted_warning().into_iter().map(|warning| Line::styled(warning, theme.warn));
-        let footer = footer.into_iter().map(|footer| Line::styled(footer, theme.dim));
+        let is_frozen = |row: &v1::GradebookRow| row.cells.iter().any(|cell| cell.frozen);
+        let has_frozen = self.grid.on_screen().iter().any(|index| is_frozen(&self.grid.rows()[*index]));
+        let footer = has_frozen.then(|| "! frozen".to_owned()).into_iter().chain(footer);
+        let footer = footer.map(|footer| Line::styled(footer, theme.dim));
         let lines = canvas.ctx.facts(uncounted.chain(footer), content_area.width);
         canvas.lines(legend, lines);
         let above = Rect { height: content_area.height.saturating_sub(1), ..content_area };

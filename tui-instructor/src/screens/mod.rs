@@ -11,6 +11,7 @@ mod bulk;
 pub mod checker;
 pub mod codes;
 mod comments;
+pub mod consent;
 pub mod course;
 mod course_form;
 mod course_grade;

@@ -132,10 +132,11 @@ fn quiz_settings(form: &Form) -> Result<v1::QuizSettings, FieldError> {
 }
 
 /// The choices for how to regrade a question.
-const RULES: [Choice<RegradeRule>; 4] = [
+const RULES: [Choice<RegradeRule>; 5] = [
     ("also", "accept another answer", RegradeRule::AlsoRight),
     ("full", "give all students full points", RegradeRule::FullPoints),
     ("drop", "do not count it", RegradeRule::Drop),
+    ("key", "use the corrected answer key", RegradeRule::NewKey),
     ("none", "score it as written", RegradeRule::None),
 ];
 

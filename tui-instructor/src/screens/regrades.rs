@@ -158,12 +158,19 @@ fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> For
     let who = words::name(thread.author.as_ref());
     let mut fields = Vec::new();
     if grant {
-        let before = regrade.score_before.map(points).unwrap_or_default();
-        let hint = format!("it is {before} of {}", points(regrade.points_possible));
+        let before = regrade.entered_score.or(regrade.score_before).map(points).unwrap_or_default();
+        let basis = match regrade.entered_score {
+            Some(_) if regrade.points_deducted == 0 => String::new(),
+            Some(_) => format!(", before {} off for lateness", points(regrade.points_deducted)),
+            None => ", after any late deduction".into(),
+        };
+        let hint = format!("it is {before} of {}{basis}", points(regrade.points_possible));
         fields.push(Field::points("score", "New score").required().hint(hint));
     }
     fields.push(Field::body("body", "Words").required().hint("for the student (Markdown)").rows(6));
     let (course, number, revision) = (thread.course_slug.clone(), thread.number, regrade.grade_revision);
+    // Servers before 0.3 take only the score after the deduction.
+    let is_before_deduction = regrade.entered_score.is_some();
     let verb = if grant { "Grant" } else { "Deny" };
     FormScreen::new(format!("{verb}: {} of {who}", thread.assignment_slug), "this", Form::new(fields), move |form| {
         let score = if grant {
@@ -177,9 +184,9 @@ fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> For
             number,
             grant,
             body,
-            score,
+            score: score.filter(|_| !is_before_deduction),
             grade_revision: revision,
-            entered_score: None,
+            entered_score: score.filter(|_| is_before_deduction),
         };
         Ok(FormAction::from(Change::DecideRegrade(request)))
     })

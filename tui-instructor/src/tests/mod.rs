@@ -2,6 +2,7 @@
 //! resulting effects and rendered screens.
 
 mod attempts;
+mod consent;
 pub mod fake;
 mod final_grades;
 mod flows;

@@ -2,7 +2,7 @@
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::course_grade::{self, current_grade, final_grade};
-use lectern_cli::{Error, Result, Session, format, json, lateness, rubric, text, transfer, what_if};
+use lectern_cli::{Error, Result, Session, explanation, format, json, lateness, rubric, text, transfer, what_if};
 use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::json;
@@ -115,9 +115,11 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     };
     let mut value = json::my_grade(&row);
     value["line_comments"] = json::submission(&comments)["line_comments"].clone();
+    let explanation = if row.grade.is_some() { explanation::try_fetch(assignment, "", session).await } else { None };
+    value["explanation"] = explanation.as_ref().map(explanation::to_json).into();
     session.show(value, || {
         let comments = rubric::line_comments(&comments);
-        [vec![describe(&row, assignment)], comments].concat().join("\n")
+        [vec![describe(&row, explanation.as_ref(), assignment)], comments].concat().join("\n")
     })
 }
 
@@ -133,10 +135,10 @@ async fn fetch_attempt(assignment: &AssignmentRef, attempt: u32, session: &Sessi
 }
 
 /// Formats a grade with its deductions, rubric scores and feedback.
-fn describe(row: &v1::MyGrade, assignment: &AssignmentRef) -> String {
+fn describe(row: &v1::MyGrade, explanation: Option<&v1::ScoreExplanation>, assignment: &AssignmentRef) -> String {
     let grade = row.grade.clone().unwrap_or_default();
     let mut lines = vec![format!("{}: {} ({})", text::clean(&row.title), score(row), status(row))];
-    lines.extend(lateness::describe_deduction(&grade));
+    lines.extend(explanation::of_grade(&grade, explanation));
     lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
     if !grade.feedback.is_empty() {
         lines.push(text::clean_body(&grade.feedback));
@@ -228,7 +230,7 @@ mod tests {
         };
         let assignment = AssignmentRef { course: "cs101".into(), assignment: "hw2".into() };
         assert_eq!(
-            describe(&row, &assignment),
+            describe(&row, None, &assignment),
             "Sorting: 7 / 10 (graded)\n9 given, 2 deducted for lateness\nWell argued."
         );
     }

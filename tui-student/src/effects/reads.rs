@@ -135,6 +135,10 @@ reads! {
     CourseGrade(course: String) => Box<v1::ExplainCourseGradeResponse> {
         Box::new(call(session, v1::ExplainCourseGradeRequest { course, ..Default::default() }, reply).await?)
     }
+    /// How the student's score in an assignment came about, if the server says.
+    Explanation(place: AssignmentRef) => Option<v1::ScoreExplanation> {
+        lectern_cli::explanation::try_fetch(&place, "", session).await
+    }
     /// The student's regrade requests in a course.
     Regrades(course: String) => Vec<v1::Thread> {
         let request = |page_token| v1::ListRegradesRequest { course: course.clone(), page_token, ..Default::default() };

@@ -1,7 +1,7 @@
 //! The screen that shows one grade and its feedback.
 
 use lectern_cli::format::regrade_state;
-use lectern_cli::{lateness, rubric};
+use lectern_cli::{explanation, rubric};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
 use lectern_tui_kit::live_query::LiveQuery;
@@ -16,6 +16,7 @@ use lectern_tui_kit::widgets::markdown::MarkdownView;
 use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::actions::{GRADE_SCOPE, NEXT_FILE, REGRADE, TO_ASSIGNMENT};
@@ -36,6 +37,7 @@ pub struct GradeScreen {
     regrade_requests: LiveQuery<Vec<v1::Thread>>,
     /// The student's attempts, which carry the graders' line comments.
     attempts: LiveQuery<Attempts>,
+    explanation: LiveQuery<Option<v1::ScoreExplanation>>,
     feedback: MarkdownView,
     /// The index of the selected feedback file.
     selected: usize,
@@ -50,6 +52,7 @@ impl GradeScreen {
             grades: LiveQuery::default(),
             regrade_requests: LiveQuery::default(),
             attempts: LiveQuery::default(),
+            explanation: LiveQuery::default(),
             feedback: MarkdownView::new(""),
             selected: 0,
             saver: Saver::default(),
@@ -60,6 +63,11 @@ impl GradeScreen {
         self.load_grades(cx);
         self.load_regrade_requests(cx);
         self.load_attempts(cx);
+        self.load_explanation(cx);
+    }
+
+    fn load_explanation(&mut self, cx: &mut Cx<'_, Student>) {
+        self.explanation.load(cx, Effect::Read(Read::Explanation(self.assignment_ref.clone())));
     }
 
     fn load_grades(&mut self, cx: &mut Cx<'_, Student>) {
@@ -123,7 +131,7 @@ impl GradeScreen {
         self.feedback.set(&markdown);
     }
 
-    fn header_lines(row: &v1::MyGrade, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+    fn header_lines(&self, row: &v1::MyGrade, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
         let theme = ctx.theme;
         let mut lines = vec![Line::styled(text::clean(&row.title), theme.title)];
         let Some(grade) = &row.grade else {
@@ -136,7 +144,9 @@ impl GradeScreen {
             Span::raw("  "),
             words::grade_status(row, ctx),
         ]));
-        lines.extend(lateness::describe_deduction(grade).map(Line::raw));
+        if let Some(sentences) = explanation::of_grade(grade, self.explanation.value().and_then(Option::as_ref)) {
+            lines.extend(text::wrapped(&sentences, area.width, Style::default()));
+        }
         let grader = match &grade.grader {
             None if grade.by_checker => Some("graded by the automatic tests".into()),
             grader => grader.as_ref().map(|who| format!("graded by {}", text::clean(&who.name))),
@@ -225,6 +235,13 @@ impl Screen<Student> for GradeScreen {
                 }
                 return;
             }
+            Message::Explanation(explanation) => {
+                self.explanation.finish(request, explanation);
+                if self.explanation.is_stale() {
+                    self.load_explanation(cx);
+                }
+                return;
+            }
             Message::Attempts(attempts) => {
                 self.attempts.finish(request, attempts);
                 if self.attempts.is_stale() {
@@ -264,7 +281,7 @@ impl Screen<Student> for GradeScreen {
             let message = format!("There is no grade for {}.", self.assignment_ref);
             return canvas.line(area, Line::styled(message, canvas.ctx.theme.dim));
         };
-        let mut lines = Self::header_lines(row, area, canvas.ctx);
+        let mut lines = self.header_lines(row, area, canvas.ctx);
         let requests = self.regrade_requests.value().map(Vec::as_slice).unwrap_or_default();
         let threads = requests.iter().filter(|thread| thread.assignment_slug == self.assignment_ref.assignment);
         lines.extend(threads.filter_map(|thread| Some((thread, thread.regrade.as_ref()?))).map(|(thread, regrade)| {

@@ -87,6 +87,7 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
             Message::Assignment(answer)
         }
         Effect::Read(Read::Attempts(_)) => Message::Attempts(result_for(mode, attempts)),
+        Effect::Read(Read::Explanation(_)) => Message::Explanation(result_for(mode, || None)),
         Effect::Read(Read::Check(..)) => Message::Check(result_for(mode, || None)),
         Effect::Read(Read::Grades(_)) => Message::Grades(result_for(mode, grades)),
         Effect::Read(Read::CourseGrade(_)) => Message::CourseGrade(result_for(mode, course_grade)),

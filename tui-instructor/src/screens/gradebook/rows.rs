@@ -181,5 +181,6 @@ fn assignment_cell(cell: &v1::GradebookCell) -> GridCell {
     };
     let late = if cell.late && cell.score.is_some() { "L " } else { "" };
     let dropped = if cell.dropped { "*" } else { "" };
-    GridCell { text: format!("{late}{label}{dropped}"), kind }
+    let frozen = if cell.frozen { "!" } else { "" };
+    GridCell { text: format!("{late}{label}{frozen}{dropped}"), kind }
 }

@@ -223,6 +223,7 @@ impl GradingScreen {
             (Some(_), _) => "Rubric",
             (None, Some(true)) => "Score of this one alone",
             (None, Some(false)) => "Score of the team",
+            (None, None) if self.work(model).is_some_and(|work| work.submission.late) => "Score before deductions",
             (None, None) => "Score",
         };
         let inner = canvas.pane(score, title, !self.writing && self.selected_line.is_none());
@@ -246,11 +247,16 @@ impl GradingScreen {
     fn score_details(&self, model: &Model, work_ref: &WorkRef, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let mut lines = state_lines(model, work_ref, ctx);
         lines.extend(self.lateness_line(model, work_ref, ctx));
+        if self.is_individual_grade(model) == Some(false) && self.work(model).is_some_and(|work| work.submission.late) {
+            lines.push(Line::styled("each member has their own deduction", ctx.theme.dim));
+        }
         if let Some(grade) = model.grading.grade(work_ref) {
             let grader = if grade.by_checker {
                 "the tests".into()
             } else if grade.automatic && grade.attempt > 0 {
-                "the quiz".into()
+                // A quiz has neither files nor a text.
+                let has_content = |work: &Work| !work.submission.files.is_empty() || !work.submission.text.is_empty();
+                if self.work(model).is_some_and(has_content) { "submitting".into() } else { "the quiz".into() }
             } else if grade.automatic {
                 "the policy for missing work".into()
             } else {
@@ -258,6 +264,9 @@ impl GradingScreen {
             };
             let visibility = if grade.posted { "the student sees it" } else { "hidden from the student" };
             lines.push(Line::styled(format!("{} by {grader}, {visibility}", points(grade.score)), ctx.theme.dim));
+            if grade.frozen {
+                lines.push(Line::styled("frozen: the current rules give less", ctx.theme.warn));
+            }
             if !grade.grade_matches_current_submission {
                 lines.push(Line::styled(format!("graded attempt {}", grade.attempt), ctx.theme.warn));
             }

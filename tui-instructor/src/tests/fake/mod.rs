@@ -240,6 +240,7 @@ impl Fake {
             Read::Regrades(_) => Message::Regrades(Ok(if busy { regrades() } else { Vec::new() })),
             Read::GradeChanges(_) => Message::GradeChanges(Ok(if busy { grade_changes() } else { Vec::new() })),
             Read::FinalGrades(_) => Message::FinalGrades(Ok((b"sis_user_id\n".to_vec(), self.report().summary(" ")))),
+            Read::Scores(_, user) => Message::Scores(user.clone(), Ok(Vec::new())),
             Read::EndOfTerm(_) => Message::EndOfTerm(Ok(if busy { self.report() } else { Report::default() })),
         };
         vec![message]
@@ -379,6 +380,7 @@ fn change_result(change: &Change) -> Made {
             Made::UpdateAssignment(v1::UpdateAssignmentResponse { assignment: assignments().pop() })
         }
         Change::DeleteAssignment(_) => Made::DeleteAssignment(v1::DeleteAssignmentResponse::default()),
+        Change::RecalculateGrades(_) => Made::RecalculateGrades(v1::RecalculateGradesResponse {}),
         Change::PostAll(_) => Made::PostAll(Posted { changed: 3, skipped: Vec::new() }),
         Change::PostGrades(_) => Made::PostGrades(v1::PostGradesResponse { changed: 1 }),
         Change::ChangeGrades(_) | Change::ImportGrades { .. } => {

@@ -12,7 +12,7 @@ use crate::requests::threads;
 use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, lookup, tables};
+use crate::store::{Order, StoreExt, levels, lookup, tables};
 
 /// The maximum number of open requests to count per course.
 const MAX_COUNTED: usize = 1_000;
@@ -85,7 +85,11 @@ pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRe
     let routed_to = &*regrade.routed_to_user_id;
     let is_routed = access.is_staff() && may_decide(view.store, access, routed_to, affected_students(thread))?;
     let assignment = lookup::assignment(view.store, &thread.course_id, &thread.assignment_id)?;
+    let has_deductions = sees_scores && view.store.feature_level()? >= levels::DERIVED_GRADES;
+    let current = grade.as_ref().filter(|_| has_deductions);
     Ok(Some(v1::Regrade {
+        entered_score: current.map(|grade| grade::score(grade) + grade.points_deducted),
+        points_deducted: current.map_or(0, |grade| grade.points_deducted),
         state: if active { RegradeState::Active } else { RegradeState::Resolved }.into(),
         outcome: regrade.outcome,
         criterion: regrade.criterion.clone(),

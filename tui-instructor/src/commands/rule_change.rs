@@ -1,0 +1,171 @@
+//! Sends a subcommand's change of rules after showing its effect on grades. Also runs `grade recalculate`.
+//!
+//! Only a person at a terminal is asked. Notes go to standard error, so a subcommand's own output stays the same.
+
+use std::io::IsTerminal as _;
+
+use lectern_cli::args::ScopeArg;
+use lectern_cli::{Result, Session, input, output, text};
+use lectern_client::Call;
+use lectern_proto::v1::{self, rule_change::Request};
+use serde_json::json;
+
+use super::final_grades;
+use crate::cli::ConsentArgs;
+use crate::rule_change::{self, Answer, Consent, Plan, Question, RuleWrite, User};
+
+/// Previews a write, asks if needed, and sends it. Returns `None` after a dry run or if the user cancels. The result
+/// has then been printed.
+pub async fn apply<Q: Call + RuleWrite>(
+    request: Q,
+    args: ConsentArgs,
+    session: &Session,
+) -> Result<Option<Q::Response>> {
+    Ok(apply_all(vec![request], args, false, session).await?.and_then(|mut responses| responses.pop()))
+}
+
+/// Like [`apply`], for several writes to one course. `scale` lets typed scores follow a change of points.
+pub async fn apply_all<Q: Call + RuleWrite>(
+    requests: Vec<Q>,
+    args: ConsentArgs,
+    scale: bool,
+    session: &Session,
+) -> Result<Option<Vec<Q::Response>>> {
+    let writes: Vec<Request> = requests.iter().map(RuleWrite::to_request).collect();
+    let Some(plan) = Box::pin(confirm(&writes, args, scale, session)).await? else { return Ok(None) };
+    let mut responses = Vec::new();
+    for mut request in requests {
+        request.set_lower(plan.lower);
+        responses.push(session.call(request).await?);
+    }
+    if let Some(scaling) = plan.scaling.clone() {
+        session.call(scaling).await?;
+    }
+    if !session.is_json() {
+        for note in notes(&writes, &plan) {
+            output::note(&note);
+        }
+    }
+    Ok(Some(responses))
+}
+
+fn user(args: ConsentArgs, session: &Session) -> User<'static> {
+    let is_terminal = input::is_interactive(session) && std::io::stdout().is_terminal() && output::stderr_is_terminal();
+    if is_terminal && !(args.yes || args.lower || args.dry_run) { User::Terminal } else { User::Absent }
+}
+
+/// Returns how to make the change, or prints why nothing is changed.
+async fn confirm(writes: &[Request], args: ConsentArgs, scale: bool, session: &Session) -> Result<Option<Plan>> {
+    if session.is_json() && !args.dry_run && !scale {
+        // Nobody would see the preview.
+        return Ok(Some(Plan { lower: args.lower, ..Plan::default() }));
+    }
+    let consent = Consent { lower: args.lower, scale };
+    let Some(plan) = rule_change::review(writes, consent, &user(args, session), session).await? else {
+        return session.show(json!({}), || "Nothing was changed.".into()).map(|()| None);
+    };
+    match &plan.impact {
+        None if args.dry_run => Err(rule_change::old_server("--dry-run")),
+        None if scale => Err(rule_change::old_server("--scale")),
+        Some(impact) if args.dry_run => {
+            session.show(json!({"dry_run": true, "impact": impact.to_json()}), || {
+                let mut lines = vec![impact.describe(usize::MAX)];
+                if impact.frozen > 0 && !args.lower {
+                    lines.push("Posted grades are frozen instead of falling. Add --lower to let them fall.".into());
+                }
+                if plan.unscaled_from.is_some() {
+                    let scores = text::count(
+                        impact.typed_scores,
+                        "typed score keeps its number",
+                        "typed scores keep their numbers",
+                    );
+                    lines.push(format!("{scores}. Add --scale to follow the points."));
+                }
+                lines.push("Nothing was changed.".into());
+                lines.join("\n")
+            })?;
+            Ok(None)
+        }
+        _ => Ok(Some(plan)),
+    }
+}
+
+/// Returns the notes about a change that has been made.
+fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
+    let (Some(impact), Some(first)) = (&plan.impact, writes.first()) else { return Vec::new() };
+    let course = rule_change::course(first);
+    let mut notes = Vec::new();
+    if !impact.is_empty() && !plan.is_confirmed {
+        notes.push(format!("Grades: {}.", impact.summary()));
+    }
+    if impact.frozen > 0 {
+        let frozen = text::count(impact.frozen, "grade is", "grades are");
+        notes.push(format!(
+            "{frozen} frozen above what the rules give. To lower them: grade recalculate {course} --lower"
+        ));
+    }
+    if plan.scaling.is_some() {
+        notes.push(format!("Scaled the typed scores. To undo that: grade undo {course}"));
+    }
+    if let (Some(from), Request::UpdateAssignment(update)) = (plan.unscaled_from, first) {
+        let (scores, from) = (text::count(impact.typed_scores, "score was", "scores were"), text::points(from));
+        notes.push(format!(
+            "{scores} typed out of {from} points. To scale them: grade curve {course}/{} --scale-from {from} --reason TEXT",
+            update.assignment
+        ));
+    }
+    notes
+}
+
+/// Offers to regrade the quizzes that used a question's old answer key. Returns true if they were regraded.
+pub async fn offer_regrade(
+    update: &v1::UpdateItemRequest,
+    response: &v1::UpdateItemResponse,
+    (regrade, lower): (bool, bool),
+    session: &Session,
+) -> Result<bool> {
+    let quizzes = &response.old_key_quizzes;
+    if quizzes.is_empty() {
+        return Ok(false);
+    }
+    let args = ConsentArgs { lower, ..ConsentArgs::default() };
+    if regrade || user(args, session).ask(Question::regrade(quizzes)).await? == Answer::Yes {
+        return Ok(apply_all(rule_change::regrades(update, response), args, false, session).await?.is_some());
+    }
+    if !session.is_json() {
+        for quiz in quizzes {
+            output::note(&format!(
+                "Attempts in {quiz} were scored by the old answer key. To regrade them: quiz regrade {}/{quiz} {} --new-key --reason TEXT",
+                update.course, update.number
+            ));
+        }
+    }
+    Ok(false)
+}
+
+/// Applies the current rules to frozen grades, and waits until the server has done so.
+pub async fn recalculate(
+    scope: ScopeArg,
+    users: Vec<String>,
+    args: ConsentArgs,
+    reason: String,
+    session: &Session,
+) -> Result<()> {
+    let ScopeArg { course, assignment } = scope;
+    let mut request = v1::RecalculateGradesRequest { course: course.clone(), assignment, users, reason, lower: false };
+    let writes = [request.to_request()];
+    let plan = if args.dry_run || !session.is_json() {
+        confirm(&writes, args, false, session).await?
+    } else {
+        rule_change::review(&writes, Consent { lower: args.lower, scale: false }, &User::Absent, session).await?
+    };
+    let Some(plan) = plan else { return Ok(()) };
+    let impact = plan.impact.ok_or_else(|| rule_change::old_server("recalculating"))?;
+    request.lower = plan.lower;
+    session.call(request).await?;
+    final_grades::wait(&lectern_cli::args::CourseArg::new(&course), session).await?;
+    session.show(json!({ "impact": impact.to_json() }), || match impact.frozen {
+        0 => format!("Recalculated: {}.", impact.summary()),
+        _ => format!("Recalculated: {}. To lower the frozen grades, add --lower.", impact.summary()),
+    })
+}

@@ -1,0 +1,61 @@
+//! Previews a screen's change of rules and asks the user, so that no screen has to.
+
+use std::sync::PoisonError;
+
+use lectern_proto::v1::rule_change::Request;
+use lectern_tui_kit::program::Reply;
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::shared::{call_with_key, check_auth};
+
+use super::{Change, Env, Made, changes};
+use crate::program::Instructor;
+use crate::rule_change::{self, Answer, Consent, Plan, Question, RuleWrite, User};
+
+/// Makes a change. If it can change grades, asks the user first.
+pub(super) async fn make(env: &Env, key: &str, mut change: Change, reply: &Reply<Instructor>) -> Result<Made, Failure> {
+    let mut scaling = None;
+    if let Some(write) = rule_change::in_change(&mut change) {
+        let plan = review(env, key, &[write.to_request()], reply).await?;
+        let plan = plan.ok_or_else(|| Failure::local("you cancelled the change"))?;
+        write.set_lower(plan.lower);
+        scaling = plan.scaling;
+    }
+    let edited_question = if let Change::UpdateItem(update) = &change { Some(update.clone()) } else { None };
+    let mut made = Box::pin(changes::make(env, key, change, reply)).await?;
+    if let Some(scaling) = scaling {
+        call_with_key(&env.session, &format!("{key}-scale"), scaling, reply).await?;
+    }
+    if let (Some(update), Made::UpdateItem(response)) = (edited_question, &mut made)
+        && !response.old_key_quizzes.is_empty()
+    {
+        let answer =
+            check_auth(User::Screen(reply).ask(Question::regrade(&response.old_key_quizzes)).await, reply).await?;
+        let regrades = rule_change::regrades(&update, response);
+        let writes: Vec<Request> = regrades.iter().map(RuleWrite::to_request).collect();
+        if answer == Answer::Yes
+            && let Some(plan) = review(env, key, &writes, reply).await?
+        {
+            for (index, mut regrade) in regrades.into_iter().enumerate() {
+                regrade.lower = plan.lower;
+                call_with_key(&env.session, &format!("{key}-regrade{index}"), regrade, reply).await?;
+            }
+            response.old_key_quizzes.clear();
+        }
+    }
+    Ok(made)
+}
+
+/// Asks once for each idempotency key. A retry must send the same request, and its preview would be refused if the
+/// first attempt had succeeded.
+async fn review(env: &Env, key: &str, writes: &[Request], reply: &Reply<Instructor>) -> Result<Option<Plan>, Failure> {
+    let known = env.plans.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned();
+    if known.is_some() {
+        return Ok(known);
+    }
+    let plan = rule_change::review(writes, Consent::default(), &User::Screen(reply), &env.session).await;
+    let plan = check_auth(plan, reply).await?.map(|plan| Plan { impact: None, ..plan });
+    if let Some(plan) = &plan {
+        env.plans.lock().unwrap_or_else(PoisonError::into_inner).insert(key.to_owned(), plan.clone());
+    }
+    Ok(plan)
+}

@@ -1,0 +1,149 @@
+//! The questions about a change of rules, and the ways of asking them.
+
+use lectern_cli::table::{cut, keep};
+use lectern_cli::{Result, input, text};
+use lectern_tui_kit::program::{Incoming, Reply};
+use lectern_tui_kit::remote::RequestId;
+use tokio::sync::mpsc;
+
+use super::Impact;
+use crate::effects::Message;
+use crate::program::Instructor;
+
+/// The number of changed grades that a question in the terminal lists.
+const MAX_LISTED: usize = 10;
+
+/// A question about a change of rules.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Question {
+    /// The question, with the facts that lead to it.
+    pub text: String,
+    /// What `Answer::Yes` does, such as `lower them`.
+    pub yes: &'static str,
+    /// What `Answer::No` does. `None` if the only alternative is to cancel.
+    pub no: Option<&'static str>,
+    /// The grades that change if the answer is yes.
+    pub impact: Option<Impact>,
+}
+
+/// The answer to a [`Question`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Answer {
+    Yes,
+    No,
+    /// Leave everything as it is.
+    Cancel,
+}
+
+impl Question {
+    /// Asks whether to make a change that lowers no posted grade by itself.
+    pub fn save(impact: Impact) -> Self {
+        Self { text: "Save this change?".into(), yes: "save", no: None, impact: Some(impact) }
+    }
+
+    /// Asks whether `count` posted grades may fall.
+    pub fn lower(count: u32, impact: Impact) -> Self {
+        let text =
+            format!("{} would fall. Students have seen them.", text::count(count, "posted grade", "posted grades"));
+        Self { text, yes: "save and lower them", no: Some("save and freeze them as they are"), impact: Some(impact) }
+    }
+
+    /// Asks whether `count` typed scores should follow a change of points.
+    pub fn scale(count: u32, from: i64, to: i64) -> Self {
+        let scores = text::count(count, "score was", "scores were");
+        let text = format!("{scores} typed out of {} points. Scale to {}?", text::points(from), text::points(to));
+        Self { text, yes: "scale", no: Some("keep the numbers"), impact: None }
+    }
+
+    /// Asks whether to regrade the quizzes whose attempts were scored by an old answer key.
+    pub fn regrade(quizzes: &[String]) -> Self {
+        let text = format!("The question is saved. Attempts in {} used the old answer key.", quizzes.join(", "));
+        Self { text, yes: "regrade by the new key", no: Some("keep their scores"), impact: None }
+    }
+}
+
+/// Who answers the questions.
+pub enum User<'a> {
+    /// A script. It declines every offer.
+    Absent,
+    /// A person who runs a subcommand in a terminal.
+    Terminal,
+    /// A person at the full screen. The handle is that of the effect that makes the change.
+    Screen(&'a Reply<Instructor>),
+}
+
+impl User<'_> {
+    /// Returns true if somebody can answer.
+    pub fn is_present(&self) -> bool {
+        !matches!(self, Self::Absent)
+    }
+
+    /// Asks a question and waits for the answer.
+    pub async fn ask(&self, question: Question) -> Result<Answer> {
+        match self {
+            Self::Absent => Ok(Answer::No),
+            Self::Terminal => ask_in_terminal(&question),
+            Self::Screen(reply) => {
+                let (prompt, mut answers) = Prompt::new(question);
+                let message = Message::Prompt(Box::new(prompt));
+                reply.feed().send(Incoming::Message { to: None, request: RequestId::default(), message }).await;
+                Ok(answers.recv().await.unwrap_or(Answer::Cancel))
+            }
+        }
+    }
+}
+
+fn ask_in_terminal(question: &Question) -> Result<Answer> {
+    if let Some(impact) = &question.impact {
+        lectern_cli::output::note(&impact.describe(MAX_LISTED));
+    }
+    let choices = match question.no {
+        Some(no) => format!("y: {}. n: {no}. Enter: cancel.", question.yes),
+        None => "[y/N]".into(),
+    };
+    Ok(match &*input::ask(&question.text, &choices)?.to_lowercase() {
+        "y" | "yes" => Answer::Yes,
+        "n" | "no" if question.no.is_some() => Answer::No,
+        _ => Answer::Cancel,
+    })
+}
+
+impl Impact {
+    /// Formats up to `max_rows` changed grades as a table, followed by the counts.
+    pub fn describe(&self, max_rows: usize) -> String {
+        let rows = self.rows();
+        let more = rows.len().saturating_sub(max_rows);
+        let head = [keep("student"), keep("grade"), cut("change")];
+        let table = text::table(&head, rows.into_iter().take(max_rows).map(Vec::from), "");
+        let more = if more > 0 { format!("and {more} more, which --dry-run lists") } else { String::new() };
+        let lines = [table.trim_end().to_owned(), more, format!("{}.", self.summary())];
+        lines.into_iter().filter(|line| !line.is_empty()).collect::<Vec<_>>().join("\n")
+    }
+}
+
+/// A question that an effect is waiting on. Dropping it cancels the change.
+#[derive(Clone, Debug)]
+pub struct Prompt {
+    /// The question to show.
+    pub question: Question,
+    answers: mpsc::Sender<Answer>,
+}
+
+impl Prompt {
+    /// Creates a prompt, and the receiver of its answer.
+    pub fn new(question: Question) -> (Self, mpsc::Receiver<Answer>) {
+        let (answers, receiver) = mpsc::channel(1);
+        (Self { question, answers }, receiver)
+    }
+
+    /// Passes the answer to the effect. Never blocks. Only the first answer counts.
+    pub fn answer(&self, answer: Answer) {
+        let _ = self.answers.try_send(answer);
+    }
+}
+
+impl PartialEq for Prompt {
+    fn eq(&self, other: &Self) -> bool {
+        self.answers.same_channel(&other.answers)
+    }
+}

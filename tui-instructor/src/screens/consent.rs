@@ -1,0 +1,102 @@
+//! The screen that shows what a change of rules does to grades, and asks before it is saved.
+
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::{Outcome, Part};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use crate::actions::{self, ANSWER_NO, ANSWER_YES};
+use crate::effects::Message;
+use crate::model::Model;
+use crate::program::{Cx, Instructor};
+use crate::rule_change::{Answer, Prompt};
+
+/// A student, the grade and how it changes.
+type Row = [String; 3];
+
+/// Asks the question that a change is waiting on. Leaving the screen cancels the change.
+pub struct ConsentScreen {
+    prompt: Prompt,
+    table: Table<Row>,
+    has_rows: bool,
+}
+
+impl ConsentScreen {
+    /// Creates the screen.
+    pub fn new(prompt: Prompt) -> Self {
+        let columns = vec![
+            Column::new("student", Width::Fill(2), |row: &Row, _| Line::raw(row[0].clone())),
+            Column::new("grade", Width::Fixed(12), |row: &Row, _| Line::raw(row[1].clone())).drop_order(1),
+            Column::new("change", Width::Fill(3), |row: &Row, _| Line::raw(row[2].clone())),
+        ];
+        let mut table = Table::new(columns, |row: &Row| format!("{} {}", row[0], row[1]), "No row matches.");
+        let rows = prompt.question.impact.as_ref().map(crate::rule_change::Impact::rows).unwrap_or_default();
+        let has_rows = !rows.is_empty();
+        table.set_rows(rows);
+        Self { prompt, table, has_rows }
+    }
+}
+
+impl Screen<Instructor> for ConsentScreen {
+    fn scope(&self) -> &'static Scope {
+        &actions::CONSENT_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "effect on grades".into()
+    }
+
+    fn opened(&mut self, _cx: &mut Cx<'_>) {}
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        self.prompt.answer(match *action {
+            ANSWER_YES => Answer::Yes,
+            ANSWER_NO if self.prompt.question.no.is_some() => Answer::No,
+            ANSWER_NO => Answer::Cancel,
+            _ => return self.table.act(action),
+        });
+        cx.pop();
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.table)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.table)
+    }
+
+    fn on_outcome(&mut self, _outcome: Outcome, _cx: &mut Cx<'_>) {}
+
+    fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
+
+    /// The program waits for changes before it exits, so this one must not wait for an answer.
+    fn on_quit(&mut self, _cx: &mut Cx<'_>) {
+        self.prompt.answer(Answer::Cancel);
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, "Effect on grades", true);
+        let (question, theme) = (&self.prompt.question, canvas.ctx.theme);
+        let mut lines: Vec<Line<'static>> = Vec::new();
+        if let Some(impact) = &question.impact {
+            lines.extend(text::wrapped(&format!("{}.", impact.summary()), inner.width, theme.title));
+        }
+        lines.extend(text::wrapped(&text::clean(&question.text), inner.width, theme.warn));
+        let choices =
+            [Some(format!("y {}", question.yes)), question.no.map(|no| format!("n {no}")), Some("esc cancel".into())];
+        lines.extend(canvas.ctx.facts(choices.into_iter().flatten(), inner.width));
+        // The question comes first on a small screen, so this doesn't use `Canvas::header`.
+        let used = u16::try_from(lines.len() + 1).unwrap_or(u16::MAX).min(inner.height);
+        canvas.lines(inner, lines);
+        if self.has_rows {
+            self.table.view(Rect { y: inner.y + used, height: inner.height - used, ..inner }, canvas, true);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+//! Tests of the question that a change of rules asks.
+
+use lectern_proto::{POINT, v1};
+use lectern_tui_kit::app::Input;
+use lectern_tui_kit::program::Incoming;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::testkit::Harness;
+use tokio::sync::mpsc::Receiver;
+use tokio::sync::mpsc::error::TryRecvError;
+
+use super::fake::person;
+use super::start_and_press;
+use crate::effects::Message;
+use crate::program::Instructor;
+use crate::rule_change::{Answer, Impact, Prompt, Question};
+
+fn impact() -> Impact {
+    let score = v1::ScoreChange {
+        student: Some(person(0)),
+        assignment_slug: "hw1".into(),
+        before: Some(9 * POINT),
+        after: Some(7 * POINT),
+        posted: true,
+        ..Default::default()
+    };
+    Impact { up: 12, down: 3, letters: 2, scores: vec![score], ..Impact::default() }
+}
+
+fn ask(question: Question) -> (Harness<Instructor>, Receiver<Answer>) {
+    let (mut program, _) = start_and_press("enter 6");
+    let (prompt, answers) = Prompt::new(question);
+    let message = Message::Prompt(Box::new(prompt));
+    program.input(Input::Incoming(Incoming::Message { to: None, request: RequestId::default(), message }));
+    (program, answers)
+}
+
+#[test]
+fn shows_effect_before_saving() {
+    let (program, mut answers) = ask(Question::lower(3, impact()));
+    program.assert_shows("12 up, 3 down, 2 letters change.");
+    program.assert_shows("3 posted grades would fall.");
+    program.assert_shows("9 becomes 7 (posted)");
+    assert_eq!(answers.try_recv(), Err(TryRecvError::Empty));
+}
+
+#[test]
+fn keys_answer_the_question() {
+    for (question, key, expected) in [
+        (Question::lower(3, impact()), "y", Ok(Answer::Yes)),
+        (Question::lower(3, impact()), "n", Ok(Answer::No)),
+        (Question::save(impact()), "n", Ok(Answer::Cancel)),
+        (Question::lower(3, impact()), "enter", Err(TryRecvError::Empty)),
+        (Question::lower(3, impact()), "esc", Err(TryRecvError::Disconnected)),
+    ] {
+        let (mut program, mut answers) = ask(question);
+        program.keys(key);
+        assert_eq!(answers.try_recv(), expected, "{key}");
+    }
+}
