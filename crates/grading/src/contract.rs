@@ -69,3 +69,8 @@ pub fn final_percent(total: &CourseTotal) -> Option<i64> {
 pub fn is_set_by_hand(total: &CourseTotal) -> bool {
     total.r#override.is_some() || !total.override_label.is_empty()
 }
+
+/// Returns true if the registrar would get no grade, because a formula fails and no grade was set by hand.
+pub fn is_not_calculable(total: &CourseTotal) -> bool {
+    !total.problem.is_empty() && !is_set_by_hand(total)
+}

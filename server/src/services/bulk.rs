@@ -1,11 +1,12 @@
 //! The bulk grade service: changing many grades at once, and final grades for the registrar.
 
-use lectern_lms::bulk;
+use lectern_lms::{bulk, registrar};
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1;
 use tonic::{Request, Response, Status};
 
-use super::service;
+use super::metadata::Caller;
+use super::{errors, service};
 
 service! {
     BulkGradeService {
@@ -17,6 +18,17 @@ service! {
                 return self.read(request, bulk::preview_grades).await;
             }
             self.write(request, Body::ChangeGrades).await
+        }
+
+        async fn get_final_grades(
+            &self,
+            request: Request<v1::GetFinalGradesRequest>,
+        ) -> Result<Response<v1::GetFinalGradesResponse>, Status> {
+            let caller = Caller::of(&request)?;
+            let request = request.into_inner();
+            let grades = self.query(&caller, move |view| registrar::settled_final_grades(view, &request)).await?;
+            // Clients of every release retry after this answer.
+            grades.map(Response::new).ok_or_else(|| errors::busy("the grades are being recalculated; try again"))
         }
     }
 }

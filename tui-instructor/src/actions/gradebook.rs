@@ -68,7 +68,7 @@ pub const REGISTRAR: Action = Action::new(
 );
 /// Explains the selected student's scores.
 pub const EXPLAIN_SCORES: Action =
-    Action::new("explain-scores", &["X"], "explain scores", "Show how each of the student's scores came about.");
+    Action::new("explain-scores", &["D"], "explain scores", "Show how each of the student's scores came about.");
 /// Applies the current rules to frozen grades.
 pub const RECALCULATE: Action = Action::new(
     "recalculate",

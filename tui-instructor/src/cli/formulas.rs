@@ -14,6 +14,9 @@ pub struct FormulaChangeArgs {
     /// The reason, for the audit trail.
     #[command(flatten)]
     pub reason: ReasonArg,
+    /// Whether to preview the change.
+    #[command(flatten)]
+    pub consent: super::ConsentArgs,
 }
 
 /// The `column` subcommands.

@@ -72,7 +72,7 @@ pub enum GradeCommand {
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// Explain how a student's scores came about.
+    /// Explain how a student's scores and course grade came about.
     Explain {
         /// A course or an assignment.
         scope: ScopeArg,

@@ -16,7 +16,16 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
         AssignmentCommand::Create { assignment, settings, starter, attachments } => {
             create(&assignment, &settings, starter.as_deref(), &attachments, session).await
         }
-        AssignmentCommand::Update { assignment, settings, starter, attachments, forget_starters, reason, scale, consent } => {
+        AssignmentCommand::Update {
+            assignment,
+            settings,
+            starter,
+            attachments,
+            forget_starters,
+            reason,
+            scale,
+            consent,
+        } => {
             let files = (starter.as_deref(), &*attachments, forget_starters);
             update(&assignment, &settings, files, reason.reason, (consent, scale), session).await
         }

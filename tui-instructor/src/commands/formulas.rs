@@ -10,6 +10,7 @@ use lectern_grading::results;
 use lectern_proto::v1;
 use serde_json::json;
 
+use super::rule_change;
 use crate::cli::{AdmissionCommand, ColumnCommand, FormulaChangeArgs, ResultCommand};
 
 pub async fn column(command: ColumnCommand, session: &Session) -> Result<()> {
@@ -121,8 +122,8 @@ async fn update(
     let mut policy = current.policy.unwrap_or_default();
     edit(&mut policy)?;
     let (policy, revision, reason) = (Some(policy), current.revision, change.reason.reason);
-    let request = v1::UpdateGradingPolicyRequest { course, policy, revision, reason };
-    let response = session.call(request).await?;
+    let request = v1::UpdateGradingPolicyRequest { course, policy, revision, reason, lower: false };
+    let Some(response) = rule_change::apply(request, change.consent, session).await? else { return Ok(()) };
     show(&response.policy.unwrap_or_default(), session)
 }
 

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use lectern_cli::args::{AssignmentRef, ScopeArg};
-use lectern_cli::{Error, Result, Session, explanation, input, json, text};
+use lectern_cli::{Error, Result, Session, course_grade, explanation, input, json, text};
 use lectern_proto::v1;
 use serde_json::json;
 
@@ -120,9 +120,17 @@ fn describe_teammates(grade: &v1::Grade, usernames: &[&str], scores: &[i64]) -> 
 
 async fn explain(scope: &ScopeArg, user: &str, session: &Session) -> Result<()> {
     let scores = explanation::fetch(&scope.course, &scope.assignment, user, session).await?;
-    session.show(json::list("scores", scores.iter().map(explanation::to_json).collect()), || {
-        if scores.is_empty() { format!("{user} has no score yet.") } else { explanation::describe_all(&scores) }
-    })
+    let mut value = json::list("scores", scores.iter().map(explanation::to_json).collect());
+    let mut parts =
+        vec![if scores.is_empty() { format!("{user} has no score yet.") } else { explanation::describe_all(&scores) }];
+    if scope.assignment.is_empty() {
+        let request =
+            v1::ExplainCourseGradeRequest { course: scope.course.clone(), user: user.into(), posted_only: false };
+        let course_grade = session.call(request).await?;
+        value["course_grade"] = course_grade::explanation_json(&course_grade);
+        parts.push(course_grade::explain_as_text(&course_grade));
+    }
+    session.show(value, || parts.join("\n\n"))
 }
 
 /// Returns true if the score exceeds the points possible. Such a score may be extra credit or a typo, so the command

@@ -1,6 +1,6 @@
 //! The warnings about a course's unfinished work.
 
-use lectern_cli::{format, text};
+use lectern_cli::{course_grade, text};
 use lectern_grading::contract;
 use lectern_proto::v1;
 
@@ -25,6 +25,11 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
         message: "Grades are being recalculated after a change of rules.".into(),
     });
     let lists = [
+        (
+            "not_calculable",
+            "The export is blocked, because these grades cannot be calculated",
+            not_calculable(sources.book),
+        ),
         ("open_extensions", "Open extensions", open_extensions(sources)),
         ("not_graded_or_posted", "Not graded or not posted yet", not_graded_or_posted(sources)),
         ("not_due", "Not due yet, and counted as 0", not_due(sources)),
@@ -51,6 +56,14 @@ fn join(items: &[String]) -> String {
 
 fn username(row: &v1::GradebookRow) -> &str {
     row.student.as_ref().map_or("", |student| &student.username)
+}
+
+fn not_calculable(book: &v1::GetGradebookResponse) -> Vec<String> {
+    let describe = |row: &v1::GradebookRow| {
+        let total = row.total.as_ref().filter(|total| contract::is_not_calculable(total))?;
+        Some(format!("{} ({})", username(row), text::clean(&total.problem)))
+    };
+    book.rows.iter().filter_map(describe).collect()
 }
 
 fn open_extensions(sources: &Sources<'_>) -> Vec<String> {
@@ -151,8 +164,14 @@ fn undecided(course: Option<&v1::HomeCourse>) -> Vec<String> {
 fn differences(book: &v1::GetGradebookResponse) -> Vec<String> {
     let describe = |row: &v1::GradebookRow| {
         let total = row.total.as_ref().filter(|total| total.current.is_some() && !contract::is_set_by_hand(total))?;
-        let (current, r#final) = if total.final_level.is_empty() {
-            (format::percent(total.current), format::percent(total.r#final))
+        if contract::is_not_calculable(total) {
+            return None;
+        }
+        let (current, r#final) = if total.final_level.is_empty() || total.current_level.is_empty() {
+            if total.current == total.r#final {
+                return None;
+            }
+            (course_grade::current_grade(total), course_grade::final_grade(total))
         } else {
             (text::clean(&total.current_level), text::clean(&total.final_level))
         };

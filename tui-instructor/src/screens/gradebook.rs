@@ -27,8 +27,8 @@ use super::listing::screen_of;
 use super::statistics::StatisticsScreen;
 use super::{bulk, final_grade, form, overrides};
 use crate::actions::{
-    self, EXPLAIN_SCORES, RECALCULATE, CHANGES, CURVE, EXPLAIN_GRADE, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES, FORMULAS,
-    GROUPS, IMPORT_GRADES, OVERRIDE, REGISTRAR, STATISTICS,
+    self, CHANGES, CURVE, EXPLAIN_GRADE, EXPLAIN_SCORES, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES,
+    FORMULAS, GROUPS, IMPORT_GRADES, OVERRIDE, RECALCULATE, REGISTRAR, STATISTICS,
 };
 use crate::commands::table_file::Export;
 use crate::effects::{self, Effect, Message, Read};

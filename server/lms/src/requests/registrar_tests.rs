@@ -71,3 +71,19 @@ fn export_is_refused_while_anonymous_grades_are_unposted() {
     class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
     assert_eq!(export(&class, "ines", false).unwrap_err(), "WRONG_STATE");
 }
+
+#[test]
+fn export_is_refused_until_every_grade_is_known() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    let columns = vec![v1::CalculatedColumn { name: "score".into(), formula: "1 / hw1".into() }];
+    class.set_policy(v1::GradingPolicy { columns, ..Default::default() }).unwrap();
+    for (user, label, percent) in [("ada", "I", None), ("bob", "", Some(5_000))] {
+        assert_eq!(export(&class, "ines", false).unwrap_err(), "WRONG_STATE");
+        let (course, user, label) = ("cs101".into(), user.into(), label.into());
+        let set = v1::SetFinalGradeRequest { course, user, label, percent, ..Default::default() };
+        class.world.run::<v1::SetFinalGradeResponse>("ines", Body::SetFinalGrade(set)).unwrap();
+    }
+    let (csv, _) = export(&class, "ines", false).unwrap();
+    assert!(csv.ends_with("Name of ada,,,I\nsis-bob,bob,Name of bob,,50.00,\n"), "{csv}");
+}

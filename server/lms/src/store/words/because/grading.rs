@@ -104,6 +104,8 @@ refusals! {
     bad_final_grade() InvalidArgument: "a final grade must be from 0 to 1000 %";
     several_final_grades() InvalidArgument: "a final grade is a percentage, a label or a scheme", "give only one";
     long_final_label(max) InvalidArgument: "a final grade can have at most {max} characters";
+    grades_not_calculable(students) WrongState: "the final grade cannot be calculated for {students}",
+        "`gradebook final` says why; correct the formula, or set the grade with `grade final`";
     gradebook_changed() StaleRevision: "the assignments changed during the export", "export the gradebook again";
     sections_tell_names(slug) WrongState: "`{slug}` is graded anonymously, and a section would show who is who",
         "divide the work evenly";
