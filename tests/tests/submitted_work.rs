@@ -142,13 +142,16 @@ fn error_about_too_many_files_mentions_the_folder() {
 #[test]
 fn asks_before_using_late_days_only_in_terminal() {
     let class = Class::with_nodes(1);
-    class.instructor.run(&["policy", "set", "cs101", "--late-days", "3"]).ok();
+    class
+        .instructor
+        .run(&["policy", "set", "cs101", "--late-days", "3", "--late-percent", "10", "--late-every", "day"])
+        .ok();
     create_assignment(&class, "lab2", "files", &["--due", "2020-01-01 12:00"]);
     let work = class.file("minutes.py", "1");
     let submit_in_terminal =
         || ["submit", "cs101/lab2", &work].iter().fold(class.student.full_screen(), |launch, arg| launch.arg(*arg));
     let mut terminal = submit_in_terminal().size(120, 30).start();
-    terminal.wait_for("Submitting now uses late days: 3 late days left.");
+    terminal.wait_for("Submitting now uses 3 late days");
     terminal.type_text("n\n");
     terminal.wait_for("Nothing was submitted.");
     assert_eq!(terminal.exit().code, 0);

@@ -242,6 +242,10 @@ impl SharedScreens for Instructor {
         cx.run(Effect::Follow);
     }
 
+    fn open_time_requests(cx: &mut Cx<'_>, course: &str, _assignment: &str) {
+        cx.push(crate::screens::listing::screen_of(crate::screens::time_requests::TimeRequests::new(course)));
+    }
+
     fn open_assignment(cx: &mut Cx<'_>, course: &str, assignment: &str) {
         let known = cx.model.cache.assignments.get(course).and_then(|all| all.iter().find(|it| it.slug == assignment));
         let placeholder =

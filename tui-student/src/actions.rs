@@ -2,8 +2,8 @@
 //! declarations.
 
 use lectern_tui_kit::action::{
-    Action, BOTTOM, DOWN, EDITING, FIND, Group, LIST, NEXT_MATCH, OPEN, PREVIOUS_MATCH, READER, READER_MOVES, ROWS,
-    SEND, Scope, TOP, UP,
+    Action, BOTTOM, DOWN, EDITING, FIND, FORM, Group, LIST, NEXT_MATCH, OPEN, PREVIOUS_MATCH, READER, READER_MOVES,
+    ROWS, SEND, Scope, TOP, UP,
 };
 use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 use lectern_tui_kit::widgets::file_picker::PICKER;
@@ -128,6 +128,9 @@ pub const CHOOSE_ATTEMPT: Action = Action::new(
 /// Opens the teams screen for the assignment.
 pub const TEAM: Action = Action::new("team", &["t"], "team", "Show who is in your team, and sign up where you may.");
 
+/// Opens the form that asks for an extension.
+pub const MORE_TIME: Action = Action::new("more-time", &["m"], "extension …", "Ask for an extension.");
+
 /// The actions on the assignment screen.
 pub const ASSIGNMENT: Group = Group {
     name: "assignment",
@@ -139,6 +142,7 @@ pub const ASSIGNMENT: Group = Group {
         SWITCH_FOCUS,
         ASK,
         TEAM,
+        MORE_TIME,
         CHOOSE_ATTEMPT,
         WITHDRAW,
         FIND,
@@ -243,7 +247,7 @@ pub const START_ATTEMPT: Action =
     Action::new("begin", &["b"], "start", "Start an attempt, or continue the one that is under way.").in_bar();
 
 /// The actions on a quiz's overview screen.
-pub const QUIZ: Group = Group { name: "quiz", title: "A quiz", actions: &[START_ATTEMPT] };
+pub const QUIZ: Group = Group { name: "quiz", title: "A quiz", actions: &[START_ATTEMPT, MORE_TIME] };
 
 /// Moves to the next quiz question.
 pub const NEXT_QUESTION: Action =
@@ -372,6 +376,9 @@ pub const SYLLABUS_SCOPE: Scope = Scope { name: "syllabus", title: "Syllabus", g
 /// The screen that shows one assignment.
 pub const ASSIGNMENT_SCOPE: Scope =
     Scope { name: "assignment", title: "Assignment", groups: &[&ASSIGNMENT, &material::FILES, &READER_MOVES] };
+/// The form that asks for an extension.
+pub const MORE_TIME_SCOPE: Scope =
+    Scope { name: "more-time", title: "Asking for an extension", groups: &[&FORM, &EDITING] };
 /// The draft editor.
 pub const DRAFT_SCOPE: Scope = Scope { name: "draft", title: "Draft", groups: &[&DRAFT, &EDITING] };
 /// The screen that lists a draft's versions.
@@ -441,6 +448,7 @@ pub const SCOPES: &[Scope] = &[
     SYLLABUS_SCOPE,
     material::READER_SCOPE,
     ASSIGNMENT_SCOPE,
+    MORE_TIME_SCOPE,
     TEAM_SCOPE,
     DRAFT_SCOPE,
     HISTORY_SCOPE,

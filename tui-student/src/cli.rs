@@ -109,6 +109,9 @@ pub enum Command {
     /// Ask for a regrade.
     #[command(subcommand)]
     Regrade(RegradeCommand),
+    /// Ask for an extension before the due date.
+    #[command(subcommand)]
+    Extend(ExtendCommand),
     /// Late-work requests: work that you sent after an assignment closed.
     #[command(subcommand, name = "late-work", alias = "extension")]
     Extension(ExtensionCommand),
@@ -216,6 +219,9 @@ pub enum QuizCommand {
         /// The access code, if the quiz has one; `-` for standard input.
         #[arg(long)]
         code: Option<String>,
+        /// Don't ask for confirmation if the attempt is late or is a retake.
+        #[arg(long)]
+        yes: bool,
     },
     /// Show an attempt, with your answers and your score.
     Attempt {
@@ -568,6 +574,32 @@ pub enum ThreadCommand {
     /// Pass a thread from the tutor to the staff.
     #[command(flatten)]
     HandOver(tutor::HandOverCommand),
+}
+
+/// The `extend` subcommands.
+#[derive(Subcommand, Debug)]
+pub enum ExtendCommand {
+    /// Ask for more time. Some courses grant short extensions at once; otherwise your instructor decides.
+    Request {
+        /// The assignment, such as `cs101/hw3`.
+        assignment: AssignmentRef,
+        /// How much more time you need, such as 12h or 2d.
+        #[arg(long, value_parser = lectern_grading::late_text::parse_length)]
+        by: u32,
+        /// Why you need it. Only your instructors can read this.
+        #[arg(long, default_value = "")]
+        reason: String,
+    },
+    /// Withdraw a request that isn't decided yet.
+    Withdraw {
+        /// The assignment, such as `cs101/hw3`.
+        assignment: AssignmentRef,
+    },
+    /// List your requests and their answers.
+    List {
+        /// The course, such as `cs101`, or an assignment, such as `cs101/hw3`.
+        scope: ScopeArg,
+    },
 }
 
 /// Subcommands for regrade requests.

@@ -116,6 +116,13 @@ pub enum Effect {
     ScanFiles(Vec<PathBuf>),
     /// Submits work to an assignment.
     Submit(SubmitRequest),
+    /// Asks for an extension.
+    RequestTime {
+        /// Idempotency key.
+        key: String,
+        /// The request.
+        request: v1::RequestTimeRequest,
+    },
     /// Selects the attempt that counts.
     ChooseAttempt {
         /// Idempotency key.
@@ -289,6 +296,7 @@ pub fn is_change(effect: &Effect) -> bool {
         | Effect::CancelUpload { .. }
         | Effect::SignUp { .. }
         | Effect::ChooseAttempt { .. }
+        | Effect::RequestTime { .. }
         | Effect::StartQuiz { .. }
         | Effect::SaveLocalAnswer { .. }
         | Effect::SaveAnswer { .. }
@@ -359,6 +367,10 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
             // Refresh the queue whatever the outcome: the work may have been added to the outbox, or sent from it.
             queued::notify_queued(session, reply).await;
             Message::HandedIn { outcome, place: assignment_ref }
+        }
+        Effect::RequestTime { key, request } => {
+            let made = call_with_key(session, &key, request, reply).await;
+            Message::TimeRequested(made.map(|made| Box::new(made.request.unwrap_or_default())))
         }
         Effect::ChooseAttempt { key, assignment_ref, attempt } => {
             let request = v1::ChooseAttemptRequest {

@@ -67,6 +67,7 @@ fn require_allowed_command(command: &Command) -> Result<()> {
         | Command::Check(_)
         | Command::Grade(_)
         | Command::Regrade(_)
+        | Command::Extend(_)
         | Command::Extension(_)
         | Command::Ask(_)
         | Command::Thread(_)

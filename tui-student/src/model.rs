@@ -47,6 +47,8 @@ pub struct Grades {
     pub policy: v1::GradingPolicy,
     /// The number of unused late days, or `None` if the course doesn't offer late days.
     pub late_days_left: Option<u32>,
+    /// What is left of each allowance.
+    pub allowances: Vec<v1::AllowanceBalance>,
 }
 
 /// A result that a screen passes back to the screen below it on the stack.

@@ -96,7 +96,7 @@ pub fn is_done(mine: &v1::MySubmissionState) -> bool {
 
 /// Describes the student's late penalty for an assignment. Returns `None` if there is no penalty.
 pub fn late_penalty(assignment: &v1::Assignment) -> Option<String> {
-    assignment.mine.and_then(|mine| lateness::describe_penalty(mine.late_policy, mine.late_days_left))
+    lectern_cli::late_rule::describe_for_student(assignment)
 }
 
 /// Returns a label that says whether an attempt was on time, and how many late days it used.

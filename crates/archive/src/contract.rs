@@ -6,7 +6,7 @@ use lectern_proto::v1::{self, LateInterval, SubmissionType, TutorCeiling, TutorM
 
 use crate::kinds::{
     About, Assignment, Column, Group, Item, LatePolicy, Level, Moved, Override, Policy, Quiz, Rubric, StoredFile,
-    TeamSet,
+    TeamSet, Units,
 };
 
 const SUBMISSION_TYPE_PREFIX: &str = "SUBMISSION_TYPE_";
@@ -25,6 +25,7 @@ impl Group {
             drop_highest: settings.drop_highest,
             never_drop: settings.never_drop.iter().filter_map(|id| slug_of(id)).collect(),
             bonus: settings.bonus,
+            late_rule: settings.late_rule,
         }
     }
 
@@ -37,7 +38,7 @@ impl Group {
             drop_highest: self.drop_highest,
             never_drop: self.never_drop.clone(),
             bonus: self.bonus,
-            late_rule: None,
+            late_rule: self.late_rule.clone(),
         }
     }
 }
@@ -64,6 +65,14 @@ impl Policy {
             late: policy.late.as_ref().filter(|late| late.deduct > 0).map(late),
             missing: policy.missing_percent,
             late_days: policy.late_days,
+            late_rule: policy.late_rule.clone(),
+            allowances: policy
+                .allowances
+                .iter()
+                .map(|it| Units { allowance: it.name.clone(), units: it.units })
+                .collect(),
+            weekend: policy.days_off.clone().unwrap_or_default().weekend,
+            holidays: policy.days_off.clone().unwrap_or_default().holidays,
         }
     }
 
@@ -90,9 +99,14 @@ impl Policy {
             show_points: self.show_points,
             missing_percent: self.missing,
             late_days: self.late_days,
-            late_rule: None,
-            allowances: Vec::new(),
-            days_off: None,
+            late_rule: self.late_rule.clone(),
+            allowances: self
+                .allowances
+                .iter()
+                .map(|it| v1::Allowance { name: it.allowance.clone(), units: it.units })
+                .collect(),
+            days_off: Some(v1::DaysOff { weekend: self.weekend.clone(), holidays: self.holidays.clone() })
+                .filter(|days| *days != v1::DaysOff::default()),
         }
     }
 }
@@ -131,6 +145,8 @@ impl Assignment {
             attachments: assignment.attachments.iter().map(StoredFile::new).collect(),
             tutor_ceiling: short_enum_name(ceiling.as_str_name(), TUTOR_CEILING_PREFIX),
             topics: settings.topics,
+            late_rule: settings.late_rule,
+            retake: settings.retake.map(|it| Units { allowance: it.allowance, units: it.units }),
             anonymous_grading: settings.anonymous_grading,
             points_for_submitting: settings.points_for_submitting,
             prerequisite: settings.prerequisite,
@@ -159,8 +175,8 @@ impl Assignment {
             tutor_ceiling: self.ceiling()?.into(),
             topics: self.topics.clone(),
             team_set: self.team_set.clone().unwrap_or_default(),
-            late_rule: None,
-            retake: None,
+            late_rule: self.late_rule.clone(),
+            retake: self.retake.clone().map(|it| v1::Retake { allowance: it.allowance, units: it.units }),
             anonymous_grading: self.anonymous_grading,
             // A prerequisite can name any assignment or column, so an import sets it last.
             prerequisite: String::new(),

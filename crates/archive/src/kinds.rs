@@ -4,6 +4,7 @@
 //! stay readable, and adding the field doesn't change their JSON. Unknown fields are rejected, so that exported data is
 //! never silently lost.
 
+use lectern_proto::v1::LateRule;
 use serde::{Deserialize, Serialize};
 
 use crate::values::{percent, points, time};
@@ -91,6 +92,9 @@ kind! {
         /// Whether the group is extra credit, which can only raise a grade.
         #[serde(default, skip_serializing_if = "is_default")]
         bonus: bool,
+        /// The late rule, if the group has its own.
+        #[serde(default, skip_serializing_if = "Option::is_none", with = "crate::late_rule")]
+        late_rule: Option<LateRule>,
     }
     /// The rules for calculating grades.
     Policy {
@@ -115,6 +119,25 @@ kind! {
         /// The number of late days that each student may use.
         #[serde(default, skip_serializing_if = "is_default")]
         late_days: u32,
+        /// The course's late rule, if `late` can't express it.
+        #[serde(default, skip_serializing_if = "Option::is_none", with = "crate::late_rule")]
+        late_rule: Option<LateRule>,
+        /// The allowances besides the late days.
+        #[serde(default, skip_serializing_if = "is_default")]
+        allowances: Vec<Units>,
+        /// The days of the weekend, from 1 for Monday. Empty means Saturday and Sunday.
+        #[serde(default, skip_serializing_if = "is_default")]
+        weekend: Vec<u32>,
+        /// The holidays, such as `2026-12-25`. Shifting a course's dates doesn't move them.
+        #[serde(default, skip_serializing_if = "is_default")]
+        holidays: Vec<String>,
+    }
+    /// A number of units of an allowance.
+    Units {
+        /// The allowance's name.
+        allowance: String,
+        /// The number of units.
+        units: u32,
     }
     /// A calculated column.
     Column {
@@ -248,6 +271,12 @@ kind! {
         /// The name of the team set whose teams submit together. `None` for individual work.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         team_set: Option<String>,
+        /// The late rule, if the assignment has its own.
+        #[serde(default, skip_serializing_if = "Option::is_none", with = "crate::late_rule")]
+        late_rule: Option<LateRule>,
+        /// What the assignment costs, if it is a retake.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        retake: Option<Units>,
     }
     /// An assignment's grading criteria.
     Rubric {

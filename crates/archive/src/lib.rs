@@ -27,6 +27,7 @@ mod check;
 mod contract;
 mod course;
 mod kinds;
+mod late_rule;
 mod manifest;
 mod read;
 mod shift;
@@ -36,7 +37,7 @@ mod write;
 pub use course::{Course, KINDS};
 pub use kinds::{
     About, Announcement, Assignment, Column, Comment, Group, Item, LatePolicy, Level, Material, Module, Moved,
-    Override, Policy, Quiz, Rubric, Section, StoredFile, TeamSet,
+    Override, Policy, Quiz, Rubric, Section, StoredFile, TeamSet, Units,
 };
 pub use manifest::{FORMAT, VERSION};
 pub use read::Archive;

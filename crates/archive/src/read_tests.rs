@@ -49,6 +49,11 @@ fn course() -> Course {
             weight: 6_667,
             never_drop: vec!["hw1".into()],
             bonus: true,
+            late_rule: Some(lectern_proto::v1::LateRule {
+                steps: vec![lectern_proto::v1::LateStep { cap: Some(0), ..Default::default() }],
+                closes_after_seconds: Some(0),
+                ..Default::default()
+            }),
             ..Group::default()
         }],
         sections: vec![Section { name: "Monday".into() }],

@@ -5,7 +5,7 @@ use lectern_proto::v1;
 
 use crate::args::{AssignmentRef, CourseArg};
 use crate::table::{cut, keep, spare};
-use crate::{Result, Session, json, lateness, pages, rubric, team, text, tutor};
+use crate::{Result, Session, json, late_rule, pages, rubric, team, text, tutor};
 
 /// Commands for viewing assignments.
 #[derive(Subcommand, Debug)]
@@ -143,7 +143,8 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
         None => (settings.unlock_at_ms, settings.due_at_ms, settings.lock_at_ms),
     };
     let date = |date: Option<i64>| date.map(|at| format!("{} ({})", text::time(at), text::relative_time(at, now_ms)));
-    let late = assignment.mine.and_then(|mine| lateness::describe_penalty(mine.late_policy, mine.late_days_left));
+    let late = late_rule::describe_for_student(assignment);
+    let terms = assignment.late_terms.as_ref();
     let non_empty = |text: String| Some(text).filter(|text| !text.is_empty());
     let hidden_note =
         if assignment.names_hidden { ": you see numbers instead until all grades are posted" } else { "" };
@@ -156,6 +157,9 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
         ("Late", late),
         ("Needs", non_empty(crate::course_grade::one_line(&settings.prerequisite))),
         ("You are", assignment.admission.as_ref().map(crate::course_grade::admission)),
+        ("Retake", late_rule::retake_notice(assignment)),
+        ("Extend", terms.and_then(|terms| late_rule::describe_extensions(terms.rule.as_ref()?))),
+        ("Request", terms.and_then(|terms| terms.request.as_ref()).map(crate::time_request::describe)),
         ("Takes", Some(json::submission_types(&settings).join(", "))),
         ("Files", non_empty(settings.allowed_extensions.join(", "))),
         ("Attempts", attempts(assignment, &settings)),

@@ -84,7 +84,12 @@ pub fn new_password(prompt: &str, from_stdin: bool) -> Result<String> {
 /// Asks the user to confirm an irreversible change. Returns true only for `y` or `yes`. Fails if standard input isn't a
 /// terminal.
 pub fn confirm(question: &str) -> Result<bool> {
-    Ok(matches!(&*ask(question, "Continue? [y/N]")?.to_lowercase(), "y" | "yes"))
+    confirm_with(question, "Continue?")
+}
+
+/// Asks a yes/no question with its own `prompt`. Returns true only for `y` or `yes`.
+pub fn confirm_with(question: &str, prompt: &str) -> Result<bool> {
+    Ok(matches!(&*ask(question, &format!("{prompt} [y/N]"))?.to_lowercase(), "y" | "yes"))
 }
 
 /// Returns true if the user can be prompted: standard input is a terminal and the output isn't JSON.

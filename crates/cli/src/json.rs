@@ -197,6 +197,7 @@ pub fn assignment(assignment: &v1::Assignment) -> Value {
         "tutor_ceiling": tutor_ceiling(&settings),
         "prerequisite": string_or_null(&settings.prerequisite),
         "admission": assignment.admission.as_ref().map(crate::course_grade::admission_json),
+        "late_rule": crate::late_rule::to_json(settings.late_rule.as_ref()), "retake": retake(settings.retake.as_ref()),
         "content_hidden": assignment.content_hidden, "has_rubric": assignment.has_rubric, "has_checker": assignment.has_checker,
         "rubric": assignment.rubric.as_ref().map(rubric), "mine": assignment.mine.as_ref().map(my_state),
         "team_set": assignment.team_set, "team": assignment.team.as_ref().map(team), "topics": settings.topics,
@@ -368,6 +369,7 @@ pub fn group(group: &v1::AssignmentGroup) -> Value {
         "id": group.group_id, "slug": group.slug, "name": settings.name, "weight": percent(Some(settings.weight.into())),
         "drop_lowest": settings.drop_lowest, "drop_highest": settings.drop_highest, "never_drop": settings.never_drop,
         "bonus": settings.bonus, "revision": group.revision,
+        "late_rule": crate::late_rule::to_json(settings.late_rule.as_ref()),
     })
 }
 
@@ -380,7 +382,14 @@ pub fn policy(policy: &v1::GradingPolicy) -> Value {
         "columns": columns.collect::<Vec<_>>(), "results": results.collect::<Vec<_>>(), "show_points": policy.show_points,
         "levels": levels.collect::<Vec<_>>(), "late": policy.late.map(late_policy),
         "missing": percent(policy.missing_percent.map(i64::from)), "late_days": policy.late_days,
+        "late_rule": crate::late_rule::to_json(policy.late_rule.as_ref()),
+        "allowances": policy.allowances.iter().map(|it| json!({"name": it.name, "units": it.units})).collect::<Vec<_>>(),
     })
+}
+
+/// Converts the cost of a retake to JSON, or `None` to `null`.
+pub fn retake(retake: Option<&v1::Retake>) -> Value {
+    retake.map_or(Value::Null, |retake| json!({"allowance": retake.allowance, "units": retake.units}))
 }
 
 fn late_policy(late: v1::LatePolicy) -> Value {

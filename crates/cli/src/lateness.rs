@@ -3,7 +3,7 @@
 use lectern_proto::v1;
 
 use crate::args::AssignmentRef;
-use crate::{format, text};
+use crate::{format, late_rule, text};
 
 /// Describes the penalty for late work, such as `2 late days left, then 10 % off for each day begun`. Returns `None` if
 /// there are no late days and no deduction.
@@ -48,16 +48,23 @@ pub fn timeliness(submission: &v1::Submission) -> String {
 /// There is no warning after the assignment closes, because work can no longer be submitted. There is also no warning
 /// if an earlier attempt was on time, because that attempt still counts.
 pub fn penalty_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentResponse) -> Option<String> {
-    let mine = response.assignment.as_ref()?.mine?;
+    let found = response.assignment.as_ref()?;
+    let mine = found.mine?;
     let due = mine.due_at_ms.filter(|due| *due < response.now_ms)?;
     let is_closed = mine.lock_at_ms.is_some_and(|lock| lock < response.now_ms);
-    let has_on_time_attempt = mine.submitted_at_ms.is_some() && !mine.late;
-    let has_late_days = mine.late_days_left.is_some_and(|days| days > 0);
-    if is_closed || has_on_time_attempt || !(has_late_days || mine.late_policy.is_some_and(|policy| policy.deduct > 0))
-    {
+    if is_closed || late_rule::keeps_on_time_attempt(found) {
         return None;
     }
     let (at, ago) = (text::time(due), text::relative_time(due, response.now_ms));
+    if found.late_terms.is_some() {
+        let cost = late_rule::cost_at(found, response.now_ms, "Submitting now")?;
+        return Some(format!("{assignment} was due {at} ({ago}). {cost}"));
+    }
+    // A cluster below feature level 10 only says what its policy is.
+    let has_late_days = mine.late_days_left.is_some_and(|days| days > 0);
+    if !has_late_days && mine.late_policy.is_none_or(|policy| policy.deduct == 0) {
+        return None;
+    }
     let consequence = if has_late_days { "uses late days" } else { "costs points" };
     let cost = describe_penalty(mine.late_policy, mine.late_days_left)?;
     Some(format!("{assignment} was due {at} ({ago}). Submitting now {consequence}: {cost}."))

@@ -117,6 +117,10 @@ pub fn summarize(notification: &Notification) -> String {
         }
         NotificationKind::Extension if notification.accepted => "late work accepted".into(),
         NotificationKind::Extension => "late work declined".into(),
+        NotificationKind::TimeRequested => {
+            format!("{} for an extension", text::count(notification.count, "request", "requests"))
+        }
+        NotificationKind::TimeDeclined => "extension declined".into(),
         NotificationKind::Dates => match notification.due_at_ms {
             Some(due) => format!("due {} now", text::time(due)),
             None => "other dates now".into(),

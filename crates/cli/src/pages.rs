@@ -44,6 +44,8 @@ pages! {
     ListSubmissionsResponse.submissions: SubmissionSummary;
     ListDraftRevisionsResponse.revisions: DraftRevision;
     ListExtensionRequestsResponse.requests: ExtensionRequest;
+    ListAllowancesResponse.students: StudentAllowances;
+    ListTimeRequestsResponse.requests: TimeRequest;
     ListOverridesResponse.overrides: Override;
     ListAdmissionsResponse.students: StudentAdmission;
     ListItemsResponse.items: Item;

@@ -5,7 +5,7 @@
 //! real grade. All functions are pure.
 //!
 //! Start with `Plan`, which describes a course's assignment groups and calculates each student's `Totals`. `Scheme`
-//! maps percentages to letter grades, `late` calculates late deductions, and `contract` converts to and from API
+//! maps percentages to letter grades, `late_rule` calculates late deductions, and `contract` converts to and from API
 //! messages. `results` turns totals into the course grade, with the calculated columns of `formula`.
 //!
 //! # Numbers
@@ -39,7 +39,9 @@ pub mod derive;
 pub mod drops;
 pub mod formula;
 pub mod late;
+pub mod late_quote;
 pub mod late_rule;
+pub mod late_text;
 mod percent;
 pub mod plan;
 pub mod points;

@@ -23,3 +23,5 @@ pub use crate::requests::{
     registrar::*, regrades::*, retention::*, roster::*, rubrics::*, sections::*, ssh_keys::*, statistics::*,
     submissions::*, teams::*, terms::*, threads::*, time_correction::*, tutors::*, uploads::*, workers::*,
 };
+#[doc(no_inline)]
+pub use crate::requests::{allowances::*, postponing::*, time_requests::*};

@@ -51,6 +51,8 @@ mod clock;
 mod fixture;
 #[cfg(test)]
 mod fixture_files;
+#[cfg(test)]
+mod fixture_late;
 pub mod handlers;
 pub mod jobs;
 #[cfg(test)]

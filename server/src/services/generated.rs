@@ -51,6 +51,7 @@ service! { GradingService {} }
 service! { HomeService {} }
 service! { MailService {} }
 service! { PracticeService {} }
+service! { LatenessService {} }
 service! { RegradeService {} }
 service! { RetentionService {} }
 service! { RubricService {} }

@@ -22,6 +22,7 @@ use lectern_rpc::v1::grade_service_server::GradeServiceServer;
 use lectern_rpc::v1::grader_service_server::GraderServiceServer;
 use lectern_rpc::v1::grading_service_server::GradingServiceServer;
 use lectern_rpc::v1::home_service_server::HomeServiceServer;
+use lectern_rpc::v1::lateness_service_server::LatenessServiceServer;
 use lectern_rpc::v1::mail_service_server::MailServiceServer;
 use lectern_rpc::v1::material_service_server::MaterialServiceServer;
 use lectern_rpc::v1::membership_service_server::MembershipServiceServer;
@@ -170,6 +171,7 @@ fn services(api: &Api) -> Services {
         .with(server!(GradeServiceServer))
         .with(server!(GradingServiceServer))
         .with(server!(HomeServiceServer))
+        .with(server!(LatenessServiceServer))
         .with(server!(MailServiceServer))
         .with(server!(MaterialServiceServer))
         .with(server!(MembershipServiceServer))

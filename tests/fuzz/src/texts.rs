@@ -10,7 +10,7 @@ use lectern_fingerprint::{Fingerprint, numbers, words};
 use lectern_grading::contract::{self, AssignmentInfo};
 use lectern_grading::decimal::Decimal;
 use lectern_grading::results::{self, CourseRules};
-use lectern_grading::{Level, Mark, Percent, Scheme, points};
+use lectern_grading::{Level, Mark, Percent, Scheme, late_text, points};
 use lectern_items::{format_span, parse_span};
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::code;
@@ -48,6 +48,12 @@ pub(crate) fn typed(bytes: &[u8]) {
     assert_round_trip_if_valid(text, |text| parse_span(text).ok(), |seconds| format_span(*seconds));
     assert_round_trip_if_valid(text, |text| text.parse::<AssignmentRef>().ok(), ToString::to_string);
     assert_round_trip_if_valid(text, |text| text.parse::<ClusterAddress>().ok(), ToString::to_string);
+    assert_round_trip_if_valid(text, |text| late_text::parse_duration(text).ok(), |it| late_text::format_duration(*it));
+    let steps = |text: &str| {
+        let mut rule = lectern_proto::v1::LateRule::default();
+        late_text::set_option(&mut rule, "steps", text).ok().map(|()| rule)
+    };
+    assert_round_trip_if_valid(text, steps, |rule| late_text::options(rule).swap_remove(0).1);
     let level = |level: &Level| format!("{}={}", level.name, level.from);
     let levels = |scheme: &Scheme| scheme.levels().iter().map(level).collect::<Vec<_>>().join(" ");
     assert_round_trip_if_valid(text, |text| Scheme::parse(text).ok(), levels);

@@ -124,8 +124,7 @@ fn invalid_push_fails_with_reason() {
     repository.commit_all();
     class.instructor.run(&["policy", "set", "cs101", "--late-percent", "10", "--late-every", "day"]).ok();
     class.instructor.run(&["assignment", "update", "cs101/hw1", "--due", "2020-01-01 12:00"]).ok();
-    repository
-        .assert_push_refused(&["lectern", "main"], "10 % off for each day begun. To submit it late: git push -o late");
+    repository.assert_push_refused(&["lectern", "main"], "points. To submit it late: git push -o late");
     let late = repository.push(&["-o", "late", "lectern", "main"]);
     assert!(late.contains("remote: ✓ submitted, late ("), "{late}");
     class.instructor.run(&["assignment", "update", "cs101/hw1", "--lock", "2020-01-02 12:00"]).ok();

@@ -3,7 +3,7 @@
 use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
 use lectern_tui_kit::shared::{discussion, search};
 
-use super::{ADD, BANK, DELETE, EDIT, QUIZ, TOPICS};
+use super::{ADD, BANK, DELETE, EDIT, LATE_RULES, QUIZ, TOPICS};
 
 /// One action per tab of the course screen. The keys 1 to 8 switch to these tabs.
 pub const SECTIONS: [Action; 8] = [
@@ -100,7 +100,7 @@ pub const ADMISSIONS_SCOPE: Scope =
 const ASSIGNMENTS: Group = Group {
     name: "assignments",
     title: "Assignments",
-    actions: &[ADD, EDIT, PUBLISH, DELETE, BANK, TOPICS, QUIZ, OVERRIDES, ADMISSIONS],
+    actions: &[ADD, EDIT, PUBLISH, DELETE, BANK, TOPICS, QUIZ, OVERRIDES, ADMISSIONS, LATE_RULES],
 };
 const OVERRIDES_GROUP: Group = Group { name: "overrides", title: "Extensions", actions: &[ADD, EDIT, DELETE] };
 /// Key bindings for an assignment's list of extensions.

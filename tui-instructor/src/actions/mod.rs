@@ -7,6 +7,7 @@ mod course;
 mod gradebook;
 mod grading;
 mod home;
+mod late;
 mod people;
 mod quizzes;
 mod requests;
@@ -19,6 +20,7 @@ pub use course::*;
 pub use gradebook::*;
 pub use grading::*;
 pub use home::*;
+pub use late::*;
 pub use people::*;
 pub use quizzes::*;
 pub use requests::*;
@@ -69,6 +71,9 @@ pub const SCOPES: &[Scope] = &[
     WAITING_SCOPE,
     ASSIGNMENTS_SCOPE,
     OVERRIDES_SCOPE,
+    LATE_RULES_SCOPE,
+    BALANCES_SCOPE,
+    TIME_REQUESTS_SCOPE,
     BANK_SCOPE,
     TOPICS_SCOPE,
     QUIZ_SCOPE,

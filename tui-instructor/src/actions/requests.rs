@@ -2,7 +2,7 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 
-use super::COURSE;
+use super::{COURSE, TIME_REQUESTS};
 
 /// Accepts a late-work request, which turns the work into a submission.
 pub const ACCEPT: Action =
@@ -36,8 +36,11 @@ const REGRADES_GROUP: Group =
 pub const REGRADES_SCOPE: Scope =
     Scope { name: "regrades", title: "Regrade requests", groups: &[&REGRADES_GROUP, &LIST] };
 
-const REQUESTS_GROUP: Group =
-    Group { name: "requests", title: "Late-work requests", actions: &[ACCEPT, DECLINE, PENDING_ONLY, REGRADES] };
+const REQUESTS_GROUP: Group = Group {
+    name: "requests",
+    title: "Late-work requests",
+    actions: &[ACCEPT, DECLINE, PENDING_ONLY, REGRADES, TIME_REQUESTS],
+};
 const REQUEST_GROUP: Group = Group { name: "request", title: "Late-work request", actions: &[ACCEPT, DECLINE] };
 /// Key bindings for the detail view of a late-work request.
 pub const REQUEST_SCOPE: Scope =

@@ -19,6 +19,7 @@ mod grader;
 mod group;
 mod item;
 mod join_code;
+mod late;
 mod mastery;
 mod material;
 mod module;
@@ -66,11 +67,12 @@ pub use grader::GraderCommand;
 pub use group::{GroupArgs, GroupCommand};
 pub use item::{FilterArgs, FormatArg, ItemCommand, ReleaseArgs};
 pub use join_code::JoinCodeCommand;
+pub use late::{AllowanceCommand, LateCommand, RuleOwnerArgs};
 pub use mastery::MasteryCommand;
 pub use material::MaterialCommand;
 pub use module::ModuleCommand;
 pub use outage::{OutageCommand, TimeArgs};
-pub use overrides::{ExtensionTargetArgs, OverrideArgs, OverrideCommand};
+pub use overrides::{ExtensionTargetArgs, OverrideArgs, OverrideCommand, TimeRequestArgs};
 pub use policy::{IntervalArg, PolicyArgs, PolicyCommand};
 pub use quiz::{QuizCommand, RegradeArgs};
 pub use receipt::ReceiptCommand;
@@ -211,6 +213,12 @@ pub enum Command {
     /// Who is admitted to an assignment that has a prerequisite.
     #[command(subcommand)]
     Admission(AdmissionCommand),
+    /// Late rules of a course, its groups and its assignments.
+    #[command(subcommand)]
+    Late(LateCommand),
+    /// Late days, retakes and other counters that each student has.
+    #[command(subcommand)]
+    Allowance(AllowanceCommand),
     /// Extensions, extra attempts and excused work, for a student or a section.
     #[command(subcommand, name = "extend", alias = "override")]
     Override(OverrideCommand),

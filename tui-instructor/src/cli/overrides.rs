@@ -2,7 +2,8 @@
 //! student or section, or excuse a student.
 
 use clap::{Args, Subcommand};
-use lectern_cli::args::AssignmentRef;
+use lectern_cli::args::{AssignmentRef, ScopeArg};
+use lectern_grading::late_text::parse_length;
 
 use super::ReasonArg;
 
@@ -21,6 +22,13 @@ pub struct ExtensionTargetArgs {
 /// Extension settings. Omitted options keep their current value.
 #[derive(Args, Debug, Default)]
 pub struct OverrideArgs {
+    /// More time, such as 2d or "a week". Moves the due and closing dates, at the same time of day.
+    #[arg(long, value_parser = parse_length)]
+    #[arg(conflicts_with_all = ["unlock", "due", "lock", "extra_attempts", "extra_time", "add_time", "excused", "admitted"])]
+    pub by: Option<u32>,
+    /// With --by: more assignments of the course, such as hw4,hw5.
+    #[arg(long, requires = "by", value_delimiter = ',')]
+    pub also: Vec<String>,
     /// When the assignment opens: a date, `none` for immediately, or `assignment` for the assignment's own date.
     #[arg(long)]
     pub unlock: Option<String>,
@@ -48,6 +56,18 @@ pub struct OverrideArgs {
     pub admitted: Option<bool>,
 }
 
+/// A request for an extension, and the answer to it.
+#[derive(Args, Debug)]
+pub struct TimeRequestArgs {
+    /// The assignment, such as `cs101/hw3`.
+    pub assignment: AssignmentRef,
+    /// The student's username or id.
+    pub student: String,
+    /// A message for the student.
+    #[arg(long, default_value = "")]
+    pub answer: String,
+}
+
 /// The `extend` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum OverrideCommand {
@@ -70,6 +90,25 @@ pub enum OverrideCommand {
         #[command(flatten)]
         reason: ReasonArg,
     },
+    /// List students' requests for an extension.
+    Requests {
+        /// The course, such as `cs101`, or an assignment, such as `cs101/hw3`.
+        scope: ScopeArg,
+        /// Also list the decided and withdrawn requests.
+        #[arg(long)]
+        all: bool,
+    },
+    /// Grant a student's request for an extension.
+    Grant {
+        /// The request.
+        #[command(flatten)]
+        request: TimeRequestArgs,
+        /// Grant this much time instead, such as 2d.
+        #[arg(long, value_parser = parse_length)]
+        by: Option<u32>,
+    },
+    /// Decline a student's request for an extension.
+    Decline(TimeRequestArgs),
     /// End an extension, so that the assignment's own dates apply.
     End {
         /// The assignment, such as `cs101/hw3`.

@@ -24,6 +24,7 @@ mod grader;
 pub mod group;
 pub mod item;
 pub mod join_code;
+pub mod late;
 mod latecomers;
 pub mod link;
 mod mastery;
@@ -105,6 +106,8 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Column(command) => formulas::column(command, &session).await,
         Command::Result(command) => formulas::result(command, &session).await,
         Command::Admission(command) => formulas::admission(command, &session).await,
+        Command::Late(command) => Box::pin(late::run(command, &session)).await,
+        Command::Allowance(command) => Box::pin(late::allowance(command, &session)).await,
         Command::Override(command) => overrides::run(command, &session).await,
         Command::Outage(command) => outage::run(command, &session).await,
         Command::Extension(command) => extension::run(command, &session).await,

@@ -6,17 +6,31 @@ use std::time::Duration;
 use jiff::tz::TimeZone;
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::table::{cut, keep};
-use lectern_cli::{Error, Result, Session, course, json, output, pages, text};
+use lectern_cli::{Error, Result, Session, course, json, output, pages, text, time_request};
 use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::json;
 
 use super::dates;
-use crate::cli::{ExtensionTargetArgs, OverrideArgs, OverrideCommand};
+use crate::cli::{ExtensionTargetArgs, OverrideArgs, OverrideCommand, TimeRequestArgs};
 
 pub async fn run(command: OverrideCommand, session: &Session) -> Result<()> {
     match command {
         OverrideCommand::List { assignment } => list(&assignment, session).await,
+        OverrideCommand::Requests { scope, all } => time_request::list(&scope, !all, session).await,
+        OverrideCommand::Grant { request, by } => decide(request, true, by.unwrap_or(0), session).await,
+        OverrideCommand::Decline(request) => decide(request, false, 0, session).await,
+        OverrideCommand::Set { assignment, whom, settings: OverrideArgs { by: Some(seconds), also, .. }, reason } => {
+            let request = v1::PostponeDatesRequest {
+                course: assignment.course,
+                assignments: [assignment.assignment].into_iter().chain(also).collect(),
+                user: whom.student.unwrap_or_default(),
+                section: whom.section.unwrap_or_default(),
+                seconds,
+                reason: reason.reason,
+            };
+            postpone(request, session).await
+        }
         OverrideCommand::Set { assignment, whom, settings, reason } => {
             let course = course::get(&CourseArg::new(&assignment.course), session).await?;
             let current = current(&assignment, &whom, session).await?;
@@ -38,6 +52,24 @@ pub async fn run(command: OverrideCommand, session: &Session) -> Result<()> {
             set(&assignment, &whom, cleared, current.as_ref(), reason.reason, session).await
         }
     }
+}
+
+async fn postpone(request: v1::PostponeDatesRequest, session: &Session) -> Result<()> {
+    let course = request.course.clone();
+    let all = session.call(request).await?.overrides;
+    let each: Vec<_> = all.iter().map(json::extension).collect();
+    session.show(json!({ "override": each.first(), "overrides": each }), || {
+        let line =
+            |it: &v1::Override| format!("{course}/{} for {}: {}.", it.assignment_slug, target_name(it), describe(it));
+        all.iter().map(line).collect::<Vec<_>>().join("\n")
+    })
+}
+
+async fn decide(args: TimeRequestArgs, grant: bool, seconds: u32, session: &Session) -> Result<()> {
+    let TimeRequestArgs { assignment: AssignmentRef { course, assignment }, student: user, answer } = args;
+    let request =
+        v1::DecideTimeRequestRequest { course, assignment, user, grant, seconds, answer, requested_at_ms: None };
+    time_request::show(&session.call(request).await?.request.unwrap_or_default(), session)
 }
 
 async fn fetch_all(assignment: &AssignmentRef, session: &Session) -> Result<Vec<v1::Override>> {
@@ -183,7 +215,10 @@ async fn warn_if_earlier(assignment: &AssignmentRef, own_due_ms: i64, session: &
     // Ignore read errors: the override has already been saved.
     let read = lectern_cli::assignment::get(assignment, session).await.unwrap_or_default();
     if let Some(due_ms) = read.settings.and_then(|settings| settings.due_at_ms).filter(|due_ms| own_due_ms < *due_ms) {
-        output::note(&format!("This is earlier than everyone else's due date, {}.", text::time(due_ms)));
+        output::note(&format!(
+            "This is earlier than everyone else's due date, {}. To give more time, use `--by 7d`.",
+            text::time(due_ms)
+        ));
     }
 }
 

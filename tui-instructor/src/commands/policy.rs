@@ -65,11 +65,15 @@ fn apply_args(args: &PolicyArgs, mut policy: v1::GradingPolicy) -> std::result::
 
 /// Describes the policy's late deduction, late days and score for missing work, one line each.
 fn penalty_lines(policy: &v1::GradingPolicy) -> Vec<String> {
-    let late = lateness::describe_penalty(policy.late, None).unwrap_or_else(|| "nothing is deducted".into());
+    let late = match &policy.late_rule {
+        Some(rule) => lectern_cli::late_rule::describe(rule, policy),
+        None => lateness::describe_penalty(policy.late, None).unwrap_or_else(|| "nothing is deducted".into()),
+    };
     let mut lines = vec![format!("Late    {late}")];
     if policy.late_days > 0 {
         lines.push(format!("Days    {} for each student", text::count(policy.late_days, "late day", "late days")));
     }
+    lines.extend(policy.allowances.iter().map(|it| format!("Allows  {}: {} for each student", it.name, it.units)));
     if let Some(missing) = policy.missing_percent {
         lines.push(format!("Missing {} of the points", format::percent(Some(missing.into()))));
     }

@@ -396,6 +396,32 @@ reads! {
     Preview(files: ImportFiles) => Preview {
         preview(session, files, reply).await?
     }
+    /// A course's late rules.
+    LateRules(course: String) => Box<crate::model::late_rules::LateRules> {
+        Box::new(check_auth(crate::commands::late::read(&course, session).await, reply).await?)
+    }
+    /// The names of a course's allowances besides late days, and what each student has left.
+    Allowances(course: String) => (Vec<String>, Vec<v1::StudentAllowances>) {
+        let policy = call(session, v1::GetGradingPolicyRequest { course: course.clone() }, reply).await?.policy;
+        let names = policy.unwrap_or_default().allowances.into_iter().map(|allowance| allowance.name).collect();
+        let request = |page_token| v1::ListAllowancesRequest {
+            course: course.clone(),
+            page_size: PAGE_SIZE,
+            page_token,
+            ..Default::default()
+        };
+        (names, list_all(session, request, reply).await?)
+    }
+    /// A course's requests for an extension.
+    TimeRequests(course: String) => Vec<v1::TimeRequest> {
+        let request = |page_token| v1::ListTimeRequestsRequest {
+            course: course.clone(),
+            page_size: PAGE_SIZE,
+            page_token,
+            ..Default::default()
+        };
+        list_all(session, request, reply).await?
+    }
     /// A course's regrade requests.
     Regrades(course: String) => Vec<v1::Thread> {
         let request = |page_token| v1::ListRegradesRequest {

@@ -1,6 +1,7 @@
 //! The state shared by all screens: the signed-in user, cached data and the grading session.
 
 pub mod grading_session;
+pub mod late_rules;
 pub mod line_comments;
 pub mod names;
 pub mod save;

@@ -18,13 +18,14 @@ use super::assignment_form;
 use super::bank::BankScreen;
 use super::fields::{name_confirmation, reason};
 use super::form::{FormAction, FormScreen};
+use super::late_rules::LateRuleList;
 use super::listing::screen_of;
 use super::overrides::Overrides;
 use super::queue::QueueScreen;
 use super::quiz::QuizScreen;
 use super::topics::Topics;
 use super::words;
-use crate::actions::{self, ADD, ADMISSIONS, BANK, DELETE, EDIT, OVERRIDES, PUBLISH, QUIZ, TOPICS};
+use crate::actions::{self, ADD, ADMISSIONS, BANK, DELETE, EDIT, LATE_RULES, OVERRIDES, PUBLISH, QUIZ, TOPICS};
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
@@ -163,6 +164,7 @@ impl Listing<Instructor> for Assignments {
             (DELETE, Some(assignment)) => cx.push(delete_form(assignment)),
             (PUBLISH, Some(assignment)) => self.confirm_publish(assignment, cx),
             (BANK, _) => cx.push(BankScreen::new(&self.course)),
+            (LATE_RULES, _) => cx.push(screen_of(LateRuleList { course: self.course.clone() })),
             (TOPICS, _) => cx.push(screen_of(Topics { course: self.course.clone() })),
             (OVERRIDES, Some(assignment)) => cx.push(screen_of(Overrides { hw: hw(assignment) })),
             (ADMISSIONS, Some(assignment)) => cx.push(screen_of(Admissions { hw: hw(assignment) })),

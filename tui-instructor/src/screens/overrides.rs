@@ -3,6 +3,7 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use lectern_grading::late_text::parse_length;
 use lectern_items::{format_span, parse_span};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
@@ -132,6 +133,17 @@ pub fn form(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     FormScreen::new(title, "this", Form::new(fields), move |form| {
         let (user, section) = target(&extension, form);
         let (settings, reason) = (Some(settings(form)?), form.text("reason"));
+        if let Ok(seconds) = parse_length(&form.text("by")) {
+            if settings != Some(extension.settings.unwrap_or_default()) {
+                return Err(FieldError {
+                    field: "by",
+                    message: "Save this and the other changes one at a time.".into(),
+                });
+            }
+            let (course, assignments) = (hw.course.clone(), vec![hw.assignment.clone()]);
+            let request = v1::PostponeDatesRequest { course, assignments, user, section, seconds, reason };
+            return Ok(Change::PostponeDates(request).into());
+        }
         Ok(Change::SetOverride(v1::SetOverrideRequest {
             user,
             section,
@@ -222,6 +234,9 @@ fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSet
     [
         toggle("excused", "Excused", settings.excused),
         date(Field::date("due", "Due"), settings.due, defaults.due_at_ms),
+        Field::text("by", "Or more time")
+            .hint("such as a week or 2d; moves the due and closing dates")
+            .check(|typed| parse_length(typed).map(|_| ())),
         toggle("no-due", "No due date at all", never(settings.due)),
         date(Field::date("lock", "Closes"), settings.lock, defaults.lock_at_ms),
         toggle("no-lock", "Never closes", never(settings.lock)),

@@ -14,8 +14,9 @@ use super::detail::DetailScreen;
 use super::form::{FormAction, FormScreen};
 use super::listing::{Listing, Rows, screen_of};
 use super::regrades::Regrades;
+use super::time_requests::TimeRequests;
 use super::words;
-use crate::actions::{self, ACCEPT, DECLINE, PENDING_ONLY, REGRADES};
+use crate::actions::{self, ACCEPT, DECLINE, PENDING_ONLY, REGRADES, TIME_REQUESTS};
 use crate::commands::accepted_message;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::program::Cx;
@@ -92,6 +93,7 @@ impl Listing for Requests {
                 let empty = if only { "No late-work request waits for a decision." } else { NO_REQUESTS };
                 rows.keep_only(move |request| !only || is_pending(request), empty);
             }
+            TIME_REQUESTS => cx.push(screen_of(TimeRequests::new(&self.course))),
             REGRADES => cx.push(screen_of(Regrades::new(&self.course))),
             _ => return false,
         }

@@ -9,6 +9,7 @@ mod flows;
 mod formulas;
 mod grading;
 mod guide;
+mod late;
 mod marking;
 mod people;
 mod pictures;

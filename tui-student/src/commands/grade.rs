@@ -36,6 +36,7 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
         "group_totals": last_page.group_totals.iter().map(json::group_total).collect::<Vec<_>>(),
         "total": json::total(last_page.total.as_ref()),
         "policy": json::policy(&last_page.policy.clone().unwrap_or_default()), "late_days_left": last_page.late_days_left,
+        "allowances": lectern_cli::late_rule::balances_json(&last_page.allowances),
     });
     session.show(value, || {
         let rows =
@@ -45,6 +46,7 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
         lines.extend(group_lines(&last_page.groups, &last_page.group_totals));
         let late = last_page.policy.as_ref().and_then(|policy| policy.late);
         lines.extend(lateness::describe_penalty(late, last_page.late_days_left).map(|cost| format!("Late: {cost}.")));
+        lines.extend(lectern_cli::late_rule::other_balances(&last_page.allowances).map(|left| format!("{left}.")));
         lines.push(total_line(&last_page.total.clone().unwrap_or_default()));
         lines.join("\n")
     })

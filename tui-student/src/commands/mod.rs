@@ -4,6 +4,7 @@ mod assignment;
 mod check;
 mod course;
 mod draft;
+mod extend;
 mod grade;
 mod mirror;
 pub mod outbox;
@@ -66,6 +67,7 @@ async fn dispatch(command: Command, session: &Session) -> Result<()> {
         Command::Check(command) => check::run(command, session).await,
         Command::Outbox(command) => outbox::run(command, session).await,
         Command::Receipt(command) => receipt::run(command, session).await,
+        Command::Extend(command) => extend::run(command, session).await,
         Command::Grade(command) => grade::run(command, session).await,
         Command::Regrade(command) => regrade::run(command, session).await,
         Command::Extension(ExtensionCommand::List { scope }) => {

@@ -1,7 +1,7 @@
 //! The `quiz` subcommands, which let a student take a quiz from the command line, one answer per command.
 
 use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Error, Result, Session, input, json, output, quiz, quiz_json, text};
+use lectern_cli::{Error, Result, Session, input, json, late_rule, output, quiz, quiz_json, text};
 use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::json;
@@ -11,7 +11,16 @@ use crate::cli::QuizCommand;
 pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
     match command {
         QuizCommand::Read(command) => quiz::read(&command, session).await,
-        QuizCommand::Start { quiz, code } => start(&quiz, code, session).await,
+        QuizCommand::Start { quiz, code, yes } => {
+            if let Some(warning) = cost_warning(&quiz, session).await? {
+                if yes || !input::is_interactive(session) {
+                    output::note(&warning);
+                } else if !input::confirm(&warning)? {
+                    return session.show(json!({ "started": false }), || "No attempt was started.".into());
+                }
+            }
+            start(&quiz, code, session).await
+        }
         QuizCommand::Attempt { quiz, attempt } => {
             let (found, now_ms) = quiz::attempt(&quiz, attempt, "", session).await?;
             session.show(quiz_json::attempt(&found), || quiz::describe_attempt(&found, now_ms))
@@ -25,6 +34,16 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
         }
         QuizCommand::Finish { quiz, yes } => finish(&quiz, yes, session).await,
     }
+}
+
+/// Says what a new attempt costs. Resuming an attempt costs nothing more.
+async fn cost_warning(quiz: &AssignmentRef, session: &Session) -> Result<Option<String>> {
+    let AssignmentRef { course, assignment } = quiz.clone();
+    let found = session.call(v1::GetQuizRequest { course: course.clone(), assignment: assignment.clone() }).await?;
+    let limit_seconds = found.quiz.map_or(0, |quiz| quiz.time_limit_seconds);
+    let found = session.call(v1::GetAssignmentRequest { course, assignment }).await?;
+    let assignment = found.assignment.filter(|assignment| assignment.mine.is_some_and(|mine| !mine.under_way));
+    Ok(assignment.and_then(|assignment| late_rule::quiz_warning(&assignment, limit_seconds, found.now_ms)))
 }
 
 async fn start(quiz: &AssignmentRef, code: Option<String>, session: &Session) -> Result<()> {

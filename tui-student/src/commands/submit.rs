@@ -8,7 +8,8 @@ use lectern_cli::args::{AssignmentRef, ForceArg};
 use lectern_cli::scratch::Scratch;
 use lectern_cli::starter::{self, WorkFolder};
 use lectern_cli::{
-    Error, Result, Session, folder, guest, input, json, lateness, output, receipt, submission, text, transfer, zip_file,
+    Error, Result, Session, folder, guest, input, json, late_rule, lateness, output, receipt, submission, text,
+    transfer, zip_file,
 };
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_client::receipt::SignedReceipt;
@@ -48,8 +49,8 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
         Some(piped) => collect_piped(piped, &args, details.as_ref(), &mut submission_text, session)?,
         None => collect(&args, started, details.as_ref(), session)?,
     };
-    if let Some(question) =
-        details.as_ref().filter(|_| may_prompt).and_then(|details| lateness::penalty_warning(&assignment, details))
+    let details = details.filter(|_| may_prompt);
+    if let Some(question) = details.as_ref().and_then(|details| cost_warning(&assignment, details))
         && !input::confirm(&question)?
     {
         return session.show(json!({ "submitted": false }), || "Nothing was submitted.".into());
@@ -79,7 +80,34 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
         }
         Ok(response) => response,
     };
-    report(response, &assignment, receipt_destination.as_ref(), session).await
+    let choice = details.and_then(|details| choice_question(&details, &response));
+    report(response, &assignment, receipt_destination.as_ref(), session).await?;
+    if let Some((attempt, question)) = choice
+        && input::confirm_with(&question, "Make it count?")?
+    {
+        let AssignmentRef { course, assignment } = assignment;
+        session.call(v1::ChooseAttemptRequest { course, assignment, attempt, ..Default::default() }).await?;
+        output::note(&format!("Attempt {attempt} counts."));
+    }
+    Ok(())
+}
+
+/// Says what submitting now costs, as a retake and as late work.
+fn cost_warning(assignment: &AssignmentRef, details: &v1::GetAssignmentResponse) -> Option<String> {
+    let retake = details.assignment.as_ref().and_then(late_rule::retake_notice);
+    retake.into_iter().chain(lateness::penalty_warning(assignment, details)).reduce(|all, next| format!("{all} {next}"))
+}
+
+/// If a late attempt doesn't count because an earlier one was on time, returns its number and the offer to choose it.
+fn choice_question(details: &v1::GetAssignmentResponse, outcome: &SubmitOutcome) -> Option<(u32, String)> {
+    let (submission, counted) = (outcome.submission.as_ref()?, outcome.counted?);
+    if !submission.late || counted.locked || counted.because() != v1::CountsBecause::OnTime {
+        return None;
+    }
+    let assignment = details.assignment.as_ref().filter(|assignment| assignment.late_terms.is_some())?;
+    let cost = late_rule::cost_at(assignment, submission.submitted_at_ms, "That");
+    let (new, cost) = (submission.attempt, cost.unwrap_or_else(|| "That costs nothing.".into()));
+    Some((new, format!("Attempt {new} can count instead of attempt {}. {cost}", counted.attempt)))
 }
 
 /// Prints the result of a submission, including its receipt. Fails if the work arrived after the assignment closed.

@@ -67,6 +67,8 @@ macro_rules! reads {
                 /// The result of the submission.
                 outcome: Result<SubmitResult, Failure>,
             },
+            /// The result of asking for an extension.
+            TimeRequested(Result<Box<v1::TimeRequest>, Failure>),
             /// The result of choosing which attempt counts.
             Chosen(Result<v1::Counted, Failure>),
             /// The result of starting or resuming a quiz attempt.
@@ -253,6 +255,7 @@ async fn grades(session: &Session, course: String) -> Result<Grades, Error> {
                 total: page.total.unwrap_or_default(),
                 policy: page.policy.unwrap_or_default(),
                 late_days_left: page.late_days_left,
+                allowances: page.allowances,
                 ..grades
             });
         }

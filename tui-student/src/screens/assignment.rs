@@ -21,7 +21,9 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{ASK, ASSIGNMENT_SCOPE, CHOOSE_ATTEMPT, PICK_FILES, SWITCH_FOCUS, TEAM, WITHDRAW, WRITE};
+use crate::actions::{
+    ASK, ASSIGNMENT_SCOPE, CHOOSE_ATTEMPT, MORE_TIME, PICK_FILES, SWITCH_FOCUS, TEAM, WITHDRAW, WRITE,
+};
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Attempts, Model};
 use crate::program::Student;
@@ -33,6 +35,7 @@ use crate::screens::draft::Draft;
 use crate::screens::files::{AfterPick, FilesScreen};
 use crate::screens::header;
 use crate::screens::mark_read::mark_read;
+use crate::screens::more_time::{self, MoreTimeScreen};
 use crate::screens::quiz::QuizScreen;
 use crate::screens::team::TeamSignUp;
 use crate::words;
@@ -232,6 +235,11 @@ impl AssignmentScreen {
             );
             lines.extend(text::wrapped(&label, area.width, style).take(max_lines));
         }
+        for notice in
+            lectern_cli::late_rule::retake_notice(assignment).into_iter().chain(more_time::request_status(assignment))
+        {
+            lines.extend(text::wrapped(&notice, area.width, theme.info).take(max_lines));
+        }
         lines.extend(lay_out(self.status_spans(assignment, &settings, model, ctx)));
         if let Some(found) = self.check.value() {
             lines.push(Line::from(check::status(found, ctx)));
@@ -361,6 +369,7 @@ impl Screen<Student> for AssignmentScreen {
                 _ => Some("Select an attempt in the list.".into()),
             },
             OPEN if self.items.selected().is_none() => Some("There is nothing to open.".into()),
+            MORE_TIME => MoreTimeScreen::unavailable(self.assignment.value()),
             TEAM if self.team_set().is_empty() => Some("This assignment has no teams.".into()),
             _ => self.submit_disabled_reason(action, model).or_else(|| self.saver.disabled(action, self.file())),
         }
@@ -376,6 +385,7 @@ impl Screen<Student> for AssignmentScreen {
             v1::NotificationKind::Dates,
             v1::NotificationKind::Extension,
             v1::NotificationKind::Starter,
+            v1::NotificationKind::TimeDeclined,
         ];
         mark_read(&self.assignment_ref, &kinds, cx);
     }
@@ -402,6 +412,11 @@ impl Screen<Student> for AssignmentScreen {
                 Role::Student,
             )),
             TEAM => cx.push(ListingScreen::new(TeamSignUp::new(&self.assignment_ref.course, &self.team_set()))),
+            MORE_TIME => {
+                if let Some(assignment) = self.assignment.value() {
+                    cx.push(MoreTimeScreen::new(assignment));
+                }
+            }
             SWITCH_FOCUS => self.list_focused = !self.list_focused,
             OPEN => self.open(cx),
             REFRESH => self.load(cx),

@@ -40,6 +40,7 @@ pub const EVENTS: &[v1::EventKind] = &[
     v1::EventKind::Draft,
     v1::EventKind::ExtensionRequest,
     v1::EventKind::Grade,
+    v1::EventKind::Grading,
     v1::EventKind::Pledge,
     v1::EventKind::Submission,
 ];

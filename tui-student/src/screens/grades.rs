@@ -111,6 +111,9 @@ impl GradesTab {
         if let Some(cost) = lateness::describe_penalty(grades.policy.late, grades.late_days_left) {
             lines.extend(text::wrapped(&format!("Late: {cost}"), width, theme.dim));
         }
+        if let Some(left) = lectern_cli::late_rule::other_balances(&grades.allowances) {
+            lines.extend(text::wrapped(&left, width, theme.dim));
+        }
         lines.extend(ctx.facts(total_facts(&projection.total, !self.what_if_scores.is_empty(), ctx), width));
         lines
     }

@@ -16,6 +16,7 @@ pub mod history;
 pub mod home;
 pub mod keys;
 pub mod mark_read;
+pub mod more_time;
 pub mod outbox;
 pub mod practice;
 pub mod quiz;

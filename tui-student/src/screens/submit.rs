@@ -145,7 +145,8 @@ impl SubmitScreen {
         // instead of a late one, so don't promise that this attempt will count.
         let fallback = || "Earlier attempts are kept.".into();
         let notice = known.map_or_else(fallback, |assignment| consequence(assignment, cx.now_ms));
-        let consequence = format!("Your work: {}. {notice}", self.summary());
+        let retake = known.and_then(lectern_cli::late_rule::retake_notice).map(|cost| format!(" {cost}"));
+        let consequence = format!("Your work: {}. {notice}{}", self.summary(), retake.unwrap_or_default());
         self.submit_prompt = cx.confirm(Confirm {
             question: format!("Submit {}?", self.assignment_ref),
             consequence,
@@ -399,11 +400,15 @@ fn consequence(assignment: &v1::Assignment, now_ms: i64) -> String {
             _ => last.map_or_else(|| RESUBMIT_NOTICE.into(), |last| format!("{last} {RESUBMIT_NOTICE}")),
         };
     }
-    if mine.submitted_at_ms.is_some() && !mine.late {
+    if lectern_cli::late_rule::keeps_on_time_attempt(assignment) {
         let unless = if mine.score.is_some() { "the staff choose" } else { "you choose" };
         return format!(
             "The due date has passed. Your earlier attempt was on time and still counts, unless {unless} this one."
         );
+    }
+    if assignment.late_terms.is_some() {
+        let cost = lectern_cli::late_rule::cost_at(assignment, now_ms, "Submitting now");
+        return format!("The due date has passed. {}", cost.unwrap_or_else(|| "Submitting now costs nothing.".into()));
     }
     let cost = words::late_penalty(assignment).map_or_else(String::new, |cost| format!(": {cost}"));
     format!("The due date has passed, so it will be late{cost}.")

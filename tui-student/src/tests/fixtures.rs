@@ -366,6 +366,7 @@ pub fn grades() -> Grades {
             ..Default::default()
         },
         late_days_left: Some(2),
+        allowances: Vec::new(),
     }
 }
 

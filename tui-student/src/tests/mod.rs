@@ -7,6 +7,7 @@ mod drafts;
 mod fixtures;
 mod flows;
 mod home;
+mod late;
 mod more_pictures;
 mod pictures;
 mod practice;

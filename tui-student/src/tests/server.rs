@@ -117,6 +117,9 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
             Message::SshKeys(result_for(mode, || vec![v1::SshKey { name: "laptop".into(), ..Default::default() }]))
         }
         Effect::ChangeSshKeys { .. } => Message::SshKeysChanged(result_for(mode, || ())),
+        Effect::RequestTime { request, .. } => Message::TimeRequested(result_for(mode, || {
+            Box::new(v1::TimeRequest { due_at_ms: NOW_MS + i64::from(request.seconds) * 1000, ..Default::default() })
+        })),
         Effect::ChooseAttempt { attempt, .. } => Message::Chosen(result_for(mode, || chosen(*attempt))),
         Effect::Read(Read::Quiz(_)) => Message::Quiz(result_for(mode, quizzes::quiz)),
         Effect::StartQuiz { .. } => Message::QuizStarted(result_for(mode, || quizzes::start_response(NOW_MS))),

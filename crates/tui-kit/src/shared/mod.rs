@@ -47,6 +47,10 @@ pub trait SharedScreens: Program {
     fn open_grade(cx: &mut Cx<'_, Self>, course: &str, assignment: &str) {
         Self::open_assignment(cx, course, assignment);
     }
+    /// Opens the requests for an extension of an assignment. `course` and `assignment` are slugs.
+    fn open_time_requests(cx: &mut Cx<'_, Self>, course: &str, assignment: &str) {
+        Self::open_assignment(cx, course, assignment);
+    }
     /// Opens an assignment. `course` and `assignment` are slugs.
     fn open_assignment(cx: &mut Cx<'_, Self>, course: &str, assignment: &str);
 }

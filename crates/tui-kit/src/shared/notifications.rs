@@ -118,6 +118,7 @@ impl NotificationList {
             }
             // A deletion notice has nothing to open.
             NotificationKind::Deletion => {}
+            NotificationKind::TimeRequested => P::open_time_requests(cx, &course, &notification.assignment_slug),
             NotificationKind::Grade => P::open_grade(cx, &course, &notification.assignment_slug),
             _ => P::open_assignment(cx, &course, &notification.assignment_slug),
         }

@@ -63,6 +63,8 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     // Grades and related administrative records. Erasure deletes the feedback.
     (Kept, Deleted, Listed, &[Grades, FinalGrades, Overrides, Announcements, SavedComments]),
     (Kept, Deleted, Listed, &[StudentAllowances]),
+    (Deleted, Deleted, Listed, &[TimeRequests]),
+    (Deleted, Deleted, Derived, &[PendingTimeRequests]),
     (Kept, Deleted, Separately, &[Teams]),
     (Kept, Deleted, Derived, &[GradebookRows, RemovedGrades, TeamsByName, TeamsByMember, Topics]),
     (Kept, Deleted, Withheld, &[BulkChanges, BulkGrades, AnonymousNumbers, AnonymousPeople, OutageExtensions]),

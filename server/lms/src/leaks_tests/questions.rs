@@ -13,6 +13,7 @@ use crate::requests::{
     recalculation, receipts, registrar, regrades, retention, rubrics, search, sections, ssh_keys, statistics, teams,
     terms, threads, tutors, uploads,
 };
+use crate::requests::{allowances, time_requests};
 use crate::store::refusal;
 
 pub(crate) const ASSIGNMENTS: [&str; 9] =
@@ -176,6 +177,9 @@ impl Scene {
         ask!(tutors::list_tutors, ListTutorsRequest {});
         ask!(bulk::list_grade_changes, ListGradeChangesRequest { course: course() });
         ask!(registrar::get_final_grades, GetFinalGradesRequest { course: course() });
+        ask!(allowances::list_allowances, ListAllowancesRequest { course: course() });
+        ask!(allowances::list_allowances, ListAllowancesRequest { course: course(), user: "bob".into() });
+        ask!(time_requests::list_time_requests, ListTimeRequestsRequest { course: course() });
         ask!(regrades::list_regrades, ListRegradesRequest { course: course() });
         ask!(retention::get_retention, GetRetentionRequest { course: course() });
         ask!(retention::preview_deletion, PreviewDeletionRequest { course: course() });

@@ -5,12 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use lectern_grading::late_rule::LATE_DAYS;
+use lectern_grading::late_rule::{self, LATE_DAYS};
 use lectern_proto::internal::v1::{AssignmentRecord, StudentAllowancesRecord};
-use lectern_proto::v1::GradingPolicy;
+use lectern_proto::v1::{AllowanceBalance, GradingPolicy};
 
-use crate::records::dates;
-use crate::records::gradebook_rows::Row;
+use crate::records::gradebook_rows::{Cell, Row};
+use crate::records::quizzes::{attempt, quiz};
+use crate::records::{assignment, dates, group};
 use crate::store::keys::{key1, key2};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
@@ -26,36 +27,118 @@ pub(crate) fn for_late_work(
     policy: &GradingPolicy,
     user_id: &str,
 ) -> StoreResult<BTreeMap<String, u32>> {
-    let named = policy.allowances.iter().map(|allowance| (allowance.name.clone(), allowance.units));
-    let mut units: BTreeMap<String, u32> = named.chain([(LATE_DAYS.into(), policy.late_days)]).collect();
-    let record = read(store, course_id, user_id)?;
-    for extra in &record.extra {
-        units.entry(extra.name.clone()).and_modify(|units| *units = units.saturating_add(extra.units));
-    }
-    let mut payments: Vec<_> = record.payments.into_iter().map(|paid| (paid.allowance, paid.units)).collect();
-    // Retakes can't spend late days, so most courses skip reading their assignments.
-    if !policy.allowances.is_empty() {
-        let row = Row::read(store, course_id, user_id)?;
-        let assignments = assignments(store, course_id)?;
-        payments.extend(assignments.iter().filter_map(|assignment| retake_payment(assignment, &row)));
-    }
-    for (name, paid) in payments {
-        units.entry(name).and_modify(|units| *units = units.saturating_sub(paid));
-    }
-    Ok(units)
+    let book = Book::open(store, course_id, policy)?;
+    let account = book.account(store, user_id)?;
+    Ok(account.balances.into_iter().map(|balance| (balance.name, balance.left)).collect())
 }
 
-fn assignments(store: &dyn Store, course_id: &str) -> StoreResult<Vec<AssignmentRecord>> {
+/// Returns a course's assignments, except the deleted ones.
+pub(crate) fn assignments(store: &dyn Store, course_id: &str) -> StoreResult<Vec<AssignmentRecord>> {
     let limit = limits::ASSIGNMENTS_PER_COURSE;
     let rows = store.records(tables::Assignments, &key1(course_id), None, Order::Ascending, limit)?;
     Ok(rows.into_iter().map(|(_, assignment)| assignment).filter(|assignment| !assignment.deleted).collect())
 }
 
-/// Returns the allowance and the units that a student has paid, if the assignment is a retake that the student took.
-fn retake_payment(assignment: &AssignmentRecord, row: &Row) -> Option<(String, u32)> {
-    let settings = assignment.settings.as_ref()?;
-    let retake = settings.retake.as_ref()?;
-    let cell = row.cell(assignment.number);
-    let is_taken = if dates::takes_submissions(settings) { cell.attempts > 0 } else { cell.score.is_some() };
-    (is_taken && !cell.excused).then(|| (retake.allowance.clone(), retake.units))
+/// A course's allowances and the assignments that spend them.
+pub(crate) struct Book {
+    course_id: String,
+    /// The units that every student has, starting with the late days.
+    sizes: Vec<(String, u32)>,
+    /// The allowance that pays for lateness, by assignment number. Assignments that aren't listed spend late days.
+    late_allowances: BTreeMap<u32, String>,
+    retakes: Vec<AssignmentRecord>,
+}
+
+impl Book {
+    pub(crate) fn open(store: &dyn Store, course_id: &str, policy: &GradingPolicy) -> StoreResult<Self> {
+        let named = policy.allowances.iter().map(|allowance| (allowance.name.clone(), allowance.units));
+        let sizes = [(LATE_DAYS.into(), policy.late_days)].into_iter().chain(named).collect();
+        let mut book =
+            Self { course_id: course_id.into(), sizes, late_allowances: BTreeMap::new(), retakes: Vec::new() };
+        // Retakes can't spend late days, so a course without other allowances doesn't have to read its assignments.
+        if policy.allowances.is_empty() {
+            return Ok(book);
+        }
+        let groups = group::list(store, course_id)?;
+        for assignment in assignments(store, course_id)? {
+            let group = groups.iter().find(|group| group.group_id == assignment::group_id(&assignment));
+            let group = group.and_then(|group| group.settings.as_ref());
+            let rule = late_rule::resolve(policy, group, assignment.settings.as_ref());
+            book.late_allowances.insert(assignment.number, rule.allowance);
+            if assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some()) {
+                book.retakes.push(assignment);
+            }
+        }
+        Ok(book)
+    }
+
+    /// Reads a student's allowances.
+    pub(crate) fn account(&self, store: &dyn Store, user_id: &str) -> StoreResult<Account> {
+        let (record, row) = (read(store, &self.course_id, user_id)?, Row::read(store, &self.course_id, user_id)?);
+        let mut payments: Vec<(&str, u32)> = record.payments.iter().map(|it| (&*it.allowance, it.units)).collect();
+        let mut taken = Vec::new();
+        for assignment in &self.retakes {
+            if let Some(retake) = assignment.settings.as_ref().and_then(|settings| settings.retake.as_ref())
+                && is_taken(store, assignment, user_id, row.cell(assignment.number))?
+            {
+                payments.push((&retake.allowance, retake.units));
+                taken.push(assignment.number);
+            }
+        }
+        let balance = |(name, size): &(String, u32)| {
+            let extra = record.extra.iter().find(|extra| extra.name == *name).map_or(0, |extra| extra.units);
+            let paid: u32 = payments.iter().filter(|(from, _)| from == name).map(|(_, units)| units).sum();
+            let units = size.saturating_add(extra);
+            AllowanceBalance { name: name.clone(), units, extra, left: units.saturating_sub(paid) }
+        };
+        // Waived lateness is free, unless a newer attempt is waiting for a grade.
+        let spends = |cell: &Cell| cell.late_days > 0 && !cell.excused && (!cell.late_waived || cell.needs_grading);
+        let late = row.cells().filter(|(_, cell)| spends(cell)).map(|(number, cell)| {
+            (number, self.late_allowances.get(&number).map_or(LATE_DAYS, String::as_str).to_owned(), cell.late_days)
+        });
+        Ok(Account { balances: self.sizes.iter().map(balance).collect(), late: late.collect(), taken })
+    }
+}
+
+/// Returns true if a student has begun a retake, or has a grade for one that takes no submissions.
+fn is_taken(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str, cell: Cell) -> StoreResult<bool> {
+    Ok(if cell.excused {
+        false
+    } else if !assignment.settings.as_ref().is_some_and(dates::takes_submissions) {
+        cell.score.is_some()
+    } else {
+        cell.attempts > 0
+            || (quiz::is_quiz(assignment) && attempt::has_open_attempt(store, &assignment.assignment_id, user_id)?)
+    })
+}
+
+/// One student's allowances.
+pub(crate) struct Account {
+    /// The balances before late work is paid for.
+    balances: Vec<AllowanceBalance>,
+    /// The assignment number, allowance and units of each payment for late work.
+    late: Vec<(u32, String, u32)>,
+    /// The numbers of the retakes that the student has paid for.
+    taken: Vec<u32>,
+}
+
+impl Account {
+    /// Returns the allowances in which the student ever had units.
+    pub(crate) fn balances(&self) -> Vec<AllowanceBalance> {
+        let current = |it: &AllowanceBalance| Some(AllowanceBalance { left: self.left(&it.name, None)?, ..it.clone() });
+        self.balances.iter().filter_map(current).collect()
+    }
+
+    /// Returns the units that are left, or `None` if the student never had any. Units that pay for the lateness of the
+    /// assignment numbered `except` count as left.
+    pub(crate) fn left(&self, name: &str, except: Option<u32>) -> Option<u32> {
+        let balance = self.balances.iter().find(|balance| balance.name == name && balance.units > 0)?;
+        let late = self.late.iter().filter(|(number, from, _)| from == name && Some(*number) != except);
+        Some(balance.left.saturating_sub(late.map(|(.., units)| units).sum()))
+    }
+
+    /// Returns true if the student has paid for this retake.
+    pub(crate) fn has_taken(&self, retake: &AssignmentRecord) -> bool {
+        self.taken.contains(&retake.number)
+    }
 }

@@ -39,7 +39,7 @@ pub(crate) fn of(
     if !posted_grades(store, assignment, user_id)?.is_empty() {
         return Ok(Some(Lock::Posted));
     }
-    let lock_at_ms = assignment.settings.as_ref().and_then(|settings| settings.lock_at_ms);
+    let lock_at_ms = dates::with_override(store, course, assignment, &OverrideSettings::default())?.lock_at_ms;
     if assignment.overrides == 0 && lock_at_ms.is_none_or(|lock_at_ms| now_ms <= lock_at_ms) {
         return Ok(None);
     }

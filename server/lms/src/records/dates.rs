@@ -4,13 +4,14 @@
 //! * Work is missing if the assignment takes submissions, the grace period is over and nothing was submitted. Excused
 //!   work is never missing.
 //! * An extension for the student or their section (`extension.rs`) replaces the assignment's own dates.
+//! * Without a closing date, the late rule can close the assignment some time after the student's due date.
 //! * Students aren't penalised for outages, such as a leader election. A due or closing date that falls in an outage
 //!   moves to the end of the outage plus [`OUTAGE_CREDIT_MS`]. Opening dates never move.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, OutageRecord};
 use lectern_proto::v1::{AssignmentSettings, OverriddenDate, OverrideSettings, SubmissionType};
 
-use crate::records::{extension, retention};
+use crate::records::{extension, late_rules, retention};
 use crate::store::keys::key1;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Table;
@@ -94,6 +95,14 @@ pub(crate) fn with_override(
     overrides: &OverrideSettings,
 ) -> StoreResult<EffectiveDates> {
     let (due, lock) = configured_due_and_lock(assignment, overrides);
+    let grace_ms = i64::from(course.grace_seconds) * 1000;
+    let lock = match (due, lock, overrides.lock) {
+        // The late rule never closes an assignment during the grace period.
+        (Some(due), None, None) => {
+            late_rules::closes_at_ms(store, course, assignment, due)?.map(|lock| lock.max(due + grace_ms))
+        }
+        _ => lock,
+    };
     let skip_outages = |date: Option<i64>| date.map(|date| after_outages(store, date)).transpose();
     let due_at_ms = skip_outages(due)?;
     // An outage can move the due date past the closing date. If so, move the closing date too.
@@ -103,7 +112,7 @@ pub(crate) fn with_override(
         unlock_at_ms: unlock_at_ms(assignment, overrides),
         due_at_ms,
         lock_at_ms,
-        grace_ms: i64::from(course.grace_seconds) * 1000,
+        grace_ms,
         extra_attempts: overrides.extra_attempts,
         excused: overrides.excused,
         work_is_deleted: retention::is_deleted(course),

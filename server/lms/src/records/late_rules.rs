@@ -5,7 +5,7 @@ use lectern_grading::late_rule::{self, Rule};
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{GradingPolicy, LateRule};
 
-use crate::records::time_zone;
+use crate::records::{policy, time_zone};
 use crate::store::keys::key2;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
@@ -37,4 +37,19 @@ pub(crate) fn of(
     assignment: &AssignmentRecord,
 ) -> StoreResult<Rule> {
     Ok(Rule { settings: settings(store, policy, assignment)?, calendar: calendar(course, policy) })
+}
+
+/// Returns when the late rule closes an assignment that is due at `due_ms`.
+pub(crate) fn closes_at_ms(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    due_ms: i64,
+) -> StoreResult<Option<i64>> {
+    let policy = policy::read(store, &assignment.course_id)?.policy.unwrap_or_default();
+    let settings = settings(store, &policy, assignment)?;
+    if settings.closes_after_seconds.is_none() {
+        return Ok(None);
+    }
+    Ok(Rule { settings, calendar: calendar(course, &policy) }.closes_at_ms(due_ms))
 }

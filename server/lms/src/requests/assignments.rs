@@ -18,11 +18,12 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment_settings::{accepts_type, check_settings, format_dates};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::former_students::FormerStudents;
+use crate::records::late_terms::Terms;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
 use crate::records::{
-    admission, anonymous, assignment, assignment_counts, attempt_lock, effective_attempt, file, group, late_work,
-    lateness, policy, rubric, submission, team,
+    admission, anonymous, assignment, assignment_counts, attempt_lock, effective_attempt, file, group, late_settings,
+    late_work, lateness, policy, rubric, submission, team,
 };
 use crate::requests::{drafts, teams, uploads};
 use crate::rules::quizzes::closing;
@@ -57,6 +58,7 @@ pub(crate) fn create_assignment(
         return refuse(because::too_many_assignments(&access.course.slug, &limit));
     }
     check_quiz(&*tx.store, None, &settings)?;
+    check_late_settings(&*tx.store, &access, None, &settings)?;
     settings.team_set = team::set_id(&*tx.store, &access.course, &settings.team_set)?;
     anonymous::check(&*tx.store, &access, None, &settings)?;
     formulas::check_prerequisite(&*tx.store, &access, &request.slug, None, &mut settings)?;
@@ -95,6 +97,7 @@ pub(crate) fn update_assignment(
     let mut settings = check_settings(settings.as_ref())?;
     settings.group = group::resolve_id(&*tx.store, &access.course.course_id, &settings.group)?;
     check_quiz(&*tx.store, Some(&before), &settings)?;
+    check_late_settings(&*tx.store, &access, before.settings.as_ref(), &settings)?;
     settings.team_set = team::set_id(&*tx.store, &access.course, &settings.team_set)?;
     team::check_set(&*tx.store, &before, &settings.team_set, assignment::has_work(&*tx.store, &before)?)?;
     anonymous::check(&*tx.store, &access, Some(&before), &settings)?;
@@ -163,6 +166,21 @@ fn recalculate(tx: &mut Tx<'_, '_>, before: &AssignmentRecord, after: &Assignmen
     Ok(())
 }
 
+/// Validates a changed late rule or retake. Both are grading rules, so only instructors can change them.
+fn check_late_settings(
+    store: &dyn Store,
+    access: &CourseAccess,
+    before: Option<&v1::AssignmentSettings>,
+    after: &v1::AssignmentSettings,
+) -> Result<()> {
+    let old = before.map_or((None, None), |before| (before.late_rule.as_ref(), before.retake.as_ref()));
+    if old == (after.late_rule.as_ref(), after.retake.as_ref()) {
+        return Ok(());
+    }
+    access.require_instructor()?;
+    late_settings::check_assignment(store, &access.course.course_id, after)
+}
+
 /// Deletes an assignment that has no submissions or grades. Its slug can then be reused.
 pub(crate) fn delete_assignment(
     tx: &mut Tx<'_, '_>,
@@ -203,8 +221,11 @@ pub fn get_assignment(view: &View<'_>, request: &v1::GetAssignmentRequest) -> Re
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let rubric = rubric::of_assignment(view, &access, &assignment)?;
-    let assignment = Some(v1::Assignment { rubric, ..to_proto(view, &access, assignment)? });
-    Ok(v1::GetAssignmentResponse { assignment, now_ms: view.now_ms })
+    let mut found = v1::Assignment { rubric, ..to_proto(view, &access, assignment.clone())? };
+    if let Some(terms) = Terms::of_caller(view, &access)? {
+        terms.add_to_assignment(view, &access, &assignment, &mut found)?;
+    }
+    Ok(v1::GetAssignmentResponse { assignment: Some(found), now_ms: view.now_ms })
 }
 
 /// Returns the assignments of a course that the caller may see, oldest first.
@@ -213,12 +234,19 @@ pub fn list_assignments(view: &View<'_>, request: &v1::ListAssignmentsRequest) -
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let section_view = SectionView::for_caller(view.store, &access)?;
     let former = FormerStudents::for_caller(view.store, &access)?;
+    let terms = Terms::of_caller(view, &access)?;
     let prefix = key1(&access.course.course_id);
     let (assignments, next_page_token) =
         paging::collect(view.store, tables::Assignments, &prefix, Order::Ascending, &page, |_, bytes| {
             let assignment: AssignmentRecord = decode(Table::Assignments, bytes)?;
-            let visible = assignment::is_visible(&access, &assignment);
-            visible.then(|| to_proto_with(view, &access, assignment, section_view.as_ref(), &former)).transpose()
+            if !assignment::is_visible(&access, &assignment) {
+                return Ok(None);
+            }
+            let mut found = to_proto_with(view, &access, assignment.clone(), section_view.as_ref(), &former)?;
+            if let Some(terms) = &terms {
+                terms.add_to_assignment(view, &access, &assignment, &mut found)?;
+            }
+            Ok(Some(found))
         })?;
     Ok(v1::ListAssignmentsResponse { assignments, next_page_token, now_ms: view.now_ms })
 }
@@ -372,6 +400,11 @@ fn audit_changes(
         ("assignment.posting", describe_posting(&old), describe_posting(&new)),
         ("assignment.group", old.group.to_words(), new.group.to_words()),
         ("assignment.prerequisite", old.prerequisite.to_words(), new.prerequisite.to_words()),
+        (
+            "assignment.late",
+            late_settings::assignment_text(&old).to_words(),
+            late_settings::assignment_text(&new).to_words(),
+        ),
         ("assignment.teams", old.team_set.to_words(), new.team_set.to_words()),
         ("assignment.anonymous", describe_anonymity(&old), describe_anonymity(&new)),
     ] {
@@ -465,6 +498,7 @@ fn to_proto_with(
         has_rubric: assignment.rubric,
         has_checker: assignment.checker,
         rubric: None,
+        late_terms: None,
         admission,
     })
 }

@@ -24,7 +24,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
-use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, group, late_work, lateness};
+use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, group, late_terms, late_work, lateness};
 use crate::rules::{grading, settle, team_work};
 use crate::store::hex::to_hex;
 use crate::store::keys::key1;
@@ -46,6 +46,8 @@ pub(crate) fn set_grade_with_reason(
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = grade::gradable_assignment(tx.store, &access, &request.assignment)?;
     let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
+    let graded = [(&assignment, student.user_id.as_str())];
+    late_terms::require_graded_retakes_paid(&*tx.store, &assignment.course_id, graded.into_iter())?;
     let record = grading::set_one_grade(tx, &access, &assignment, &student, request, reason)?;
     let also = if request.only_this_student {
         Vec::new()
@@ -101,6 +103,9 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
     }
     response.groups = group::without_unpublished(ledger.groups, &ledger.assignments);
     response.policy = Some(ledger.policy);
+    if let Some(terms) = late_terms::Terms::of_caller(view, &access)? {
+        terms.add_to_grades(&mut response);
+    }
     Ok(response)
 }
 

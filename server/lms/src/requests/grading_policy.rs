@@ -7,7 +7,8 @@ use lectern_proto::v1::{self, EventKind, GradingPolicy};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
-use crate::records::{assignment, group, lateness, policy};
+use crate::records::{assignment, group, late_settings, lateness, policy};
+use crate::rules::quizzes::closing;
 use crate::rules::{audit, formulas, missing, settle, unknown_fields};
 use crate::store::keys::key1;
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -44,9 +45,13 @@ pub(crate) fn update_grading_policy(
     let before = policy::read(&*tx.store, course_id)?;
     check_revision(request.revision, before.revision, || Ok(because::policy_changed()))?;
     let Some(policy) = &request.policy else { return refuse(because::no_policy()) };
-    let mut policy = unknown_fields::keep(tx, policy, before.policy.as_ref())?;
+    let policy = unknown_fields::keep(tx, policy, before.policy.as_ref())?;
     check_scheme(&policy)?;
     lateness::check(&policy)?;
+    let mut policy = late_settings::check_policy(&*tx.store, course_id, before.policy.as_ref(), policy)?;
+    if policy.late_rule.is_some() || policy.days_off.is_some() {
+        closing::reschedule_for_late_rule(tx, &access.course)?;
+    }
     let old = before.policy.clone().unwrap_or_default();
     formulas::check_policy(&*tx.store, course_id, &old, &mut policy)?;
     formulas::audit_changes(tx, &access, &old, &policy, &reason);
@@ -119,6 +124,7 @@ fn describe_for_audit(policy: &GradingPolicy) -> Words {
     if policy.show_points {
         parts.push(trail::totals_in_points());
     }
+    parts.extend(late_settings::policy_texts(policy).iter().map(words::Value::to_words));
     words::joined("; ", parts)
 }
 

@@ -8,7 +8,8 @@ use lectern_proto::v1::{self, AssignmentGroup, AssignmentGroupSettings, EventKin
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx};
-use crate::records::{assignment, group};
+use crate::records::{assignment, group, late_settings};
+use crate::rules::quizzes::closing;
 use crate::rules::{audit, formulas, settle, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -65,6 +66,7 @@ pub(crate) fn update_assignment_group(
         let members = assignment::published_assignments(&*tx.store, course_id)?.into_iter();
         let members = members.filter(|it| assignment::group_id(it) == group.group_id).map(|it| it.assignment_id);
         settle::rules_changed(tx, course_id, members.collect(), None)?;
+        closing::reschedule_for_late_rule(tx, &access.course)?;
     }
     write_audit(tx, &access, "group.update", &reason, Some(&before), Some(&group));
     put(tx, course_id, &group);
@@ -115,6 +117,7 @@ fn validate_settings(
     let Some(settings) = settings else { return refuse(because::no_assignment_settings()) };
     let mut settings = settings.clone();
     settings.name = validate::line("name", &settings.name)?;
+    late_settings::check_group(store, course_id, settings.late_rule.as_ref())?;
     if settings.weight > FULL_WEIGHT {
         return refuse(because::group_weight());
     }
@@ -173,7 +176,11 @@ fn describe_for_audit(group: &AssignmentGroup) -> Words {
     let weight = lectern_grading::Percent(settings.weight.into()).to_string();
     let (lowest, highest) = (settings.drop_lowest, settings.drop_highest);
     let group = trail::group(&settings.name, &weight, &lowest, &highest, &settings.never_drop.len());
-    if settings.bonus { words::joined(", ", vec![group, trail::a_bonus()]) } else { group }
+    let group = if settings.bonus { words::joined(", ", vec![group, trail::a_bonus()]) } else { group };
+    match late_settings::rule_text(settings.late_rule.as_ref()) {
+        Some(rule) => words::joined(", ", vec![group, words::Value::to_words(&rule)]),
+        None => group,
+    }
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 pub mod accesses;
 pub mod accounts;
+pub mod allowances;
 pub mod announcements;
 pub mod assignments;
 pub mod attempts;
@@ -39,6 +40,7 @@ pub mod notifications;
 pub mod outages;
 pub mod overrides;
 pub mod own_records;
+pub mod postponing;
 pub mod quizzes;
 pub mod recalculation;
 pub mod receipts;
@@ -58,6 +60,7 @@ pub mod teams;
 pub mod terms;
 pub mod threads;
 pub(crate) mod time_correction;
+pub mod time_requests;
 pub mod tutors;
 pub mod uploads;
 pub mod workers;

@@ -6,6 +6,7 @@
 //! Notifications expire after [`MAX_AGE_MS`].
 
 mod checkers;
+mod extensions;
 pub(crate) mod fresh;
 
 use std::collections::BTreeMap;
@@ -205,6 +206,7 @@ fn student_notifications(
         found.extend(available_at_ms.map(|at_ms| notification(NotificationKind::Assignment, at_ms)));
     }
     found.extend(late_work_decisions(view, access, assignments)?);
+    found.extend(extensions::declined(view, access, assignments)?);
     let mut found = recent_with_read_state(view, found)?;
     found.extend(fresh::material_notifications(view, access)?);
     Ok(found)
@@ -226,6 +228,7 @@ fn staff_notifications(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Not
     }
     found.extend(retention::deletion_notice(view, access)?);
     found.extend(checkers::problems(view, access)?);
+    found.extend(extensions::requested(view, access)?);
     recent_with_read_state(view, found)
 }
 
@@ -298,6 +301,8 @@ fn id_prefix(kind: NotificationKind) -> &'static str {
         NotificationKind::Extension => "extension",
         NotificationKind::Dates => "dates",
         NotificationKind::Starter => "starter",
+        NotificationKind::TimeRequested => "time-requested",
+        NotificationKind::TimeDeclined => "time-declined",
         NotificationKind::Grading => "grading",
         NotificationKind::Assignment => "assignment",
         NotificationKind::Material => "material",

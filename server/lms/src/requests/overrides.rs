@@ -37,9 +37,18 @@ const MAX_EXTRA_SECONDS: u32 = 7 * 24 * 60 * 60;
 /// only.
 pub(crate) fn set_override(tx: &mut Tx<'_, '_>, request: &v1::SetOverrideRequest) -> Result<v1::SetOverrideResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
+    save_override(tx, &access, request)
+}
+
+/// Saves an override without checking the caller's role.
+pub(super) fn save_override(
+    tx: &mut Tx<'_, '_>,
+    access: &CourseAccess,
+    request: &v1::SetOverrideRequest,
+) -> Result<v1::SetOverrideResponse> {
     let reason = validate::optional_line("reason", &request.reason)?;
-    let mut assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
-    let target = Target::from_request(&*tx.store, &access, request)?;
+    let mut assignment = assignment::open(&*tx.store, access, &request.assignment)?;
+    let target = Target::from_request(&*tx.store, access, request)?;
     let key = key2(&assignment.assignment_id, target.id());
     let before = tx.store.record(tables::Overrides, &key)?;
     require_revision(request.base_revision, before.as_ref())?;
@@ -133,13 +142,17 @@ pub fn list_overrides(view: &View<'_>, request: &v1::ListOverridesRequest) -> Re
 }
 
 /// The student or section that an override applies to.
-enum Target {
+pub(super) enum Target {
     Student(PersonRef),
     Section(SectionRecord),
 }
 
 impl Target {
-    fn from_request(store: &dyn Store, access: &CourseAccess, request: &v1::SetOverrideRequest) -> Result<Self> {
+    pub(super) fn from_request(
+        store: &dyn Store,
+        access: &CourseAccess,
+        request: &v1::SetOverrideRequest,
+    ) -> Result<Self> {
         match (&*request.user, &*request.section) {
             ("", "") => refuse(because::extension_for_nobody()),
             (user, "") => Ok(Self::Student(enrollment::require_student(store, access, user)?)),
@@ -155,7 +168,7 @@ impl Target {
         found.map(Self::Section).ok_or_else(|| because::no_section_in_roster(&name, &access.course.slug).into())
     }
 
-    fn id(&self) -> &str {
+    pub(super) fn id(&self) -> &str {
         match self {
             Self::Student(student) => &student.user_id,
             Self::Section(section) => &section.section_id,

@@ -17,7 +17,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx};
 use crate::records::assignment_settings::{accepts_type, max_file_bytes, max_text_bytes};
 use crate::records::dates::{self, EffectiveDates};
-use crate::records::{admission, assignment, attempt_lock, submission, team};
+use crate::records::{admission, assignment, attempt_lock, late_terms, submission, team};
 use crate::requests::extensions;
 use crate::requests::uploads::{self, NewSession};
 use crate::rules::new_attempt::Work;
@@ -73,7 +73,7 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
         expires_at_ms: session.expires_at_ms,
         upload_id: session.upload_id.clone(),
         directory: request.directory,
-        after_lock: target.dates.is_past_lock(now_ms),
+        after_lock: needs_consent(tx, &target, now_ms)?,
         text_digest: request.text_digest.clone(),
         comment_digest: request.comment_digest.clone(),
         unconfirmed_at_ms: tx.context.unconfirmed_at_ms,
@@ -103,7 +103,7 @@ pub(crate) fn submit(tx: &mut Tx<'_, '_>, request: &v1::SubmitRequest) -> Result
     }
     let user_id = tx.actor.user_id().to_owned();
     usage::charge_text(tx, &target.access.course, Some(&user_id), work.text.len() + work.comment.len())?;
-    if target.dates.is_past_lock(work.at_ms) {
+    if needs_consent(tx, &target, work.at_ms)? {
         let late_request = extensions::create_request(tx, &target.assignment, work)?;
         let extension_request = Some(extensions::to_proto(&tx.view(), &target.access, late_request)?);
         return Ok(v1::SubmitResponse { extension_request, ..v1::SubmitResponse::default() });
@@ -202,7 +202,17 @@ fn require_unlocked(target: &SubmissionTarget, at_ms: i64) -> Result<()> {
     Err(because::not_open_yet(&slug, &when).with("unlock_at_ms", unlock).into())
 }
 
+/// Returns true if work at `at_ms` becomes a late-work request: the assignment has closed, or the student can't pay for
+/// the lateness.
+fn needs_consent(tx: &Tx<'_, '_>, target: &SubmissionTarget, at_ms: i64) -> StoreResult<bool> {
+    let SubmissionTarget { access, assignment, dates, .. } = target;
+    let user_id = tx.actor.user_id();
+    Ok(dates.is_past_lock(at_ms)
+        || late_terms::unpaid_allowance(&*tx.store, &access.course, assignment, user_id, dates, at_ms)?.is_some())
+}
+
 fn require_attempts_left(tx: &Tx<'_, '_>, target: &SubmissionTarget) -> Result<()> {
+    late_terms::require_retake_paid(&*tx.store, &target.assignment, tx.actor.user_id())?;
     let allowed = target.dates.allowed_attempts(&target.settings);
     if allowed == 0 {
         return Ok(());

@@ -9,7 +9,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::team::{self, member_ids, set_of, team_for_assignment};
-use crate::records::{anonymous, effective_attempt, git_history, grade, submission};
+use crate::records::{anonymous, effective_attempt, git_history, grade, late_terms, submission};
 use crate::rules::{grading, new_attempt, stored_files};
 use crate::store::keys::key2;
 use crate::store::refusal::Result;
@@ -54,6 +54,7 @@ pub(crate) fn submit_for_recorded_team(
         member_user_ids: members.iter().cloned().collect(),
         ..submission
     };
+    let shared = SubmissionRecord { team_units: late_terms::team_units(&*tx.store, assignment, &shared)?, ..shared };
     let mut submitter_result = None;
     for user_id in &members {
         let before = effective_attempt::of(&*tx.store, id, user_id)?;

@@ -11,7 +11,7 @@
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord};
 use lectern_proto::v1::{
-    AssignmentSettings, CourseState, EnrollmentState, EnrollmentType, GradeRule, ItemContent, ItemKind, MailKind,
+    self, AssignmentSettings, CourseState, EnrollmentState, EnrollmentType, GradeRule, ItemContent, ItemKind, MailKind,
     RegradeRule, change_grades_request::What, grade_rule::How,
 };
 
@@ -112,6 +112,7 @@ fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::SetMailSettings(request) if request.kinds().any(|kind| kind > MailKind::Due) => MORE_MAIL,
         Body::SignInWithClaims(claims) if claims.groups_unknown => PROVIDER_CLAIMS,
+        _ if has_late_rules(body) => LATE_RULES,
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
         Body::SetFinalGrade(request) if !request.label.is_empty() || !request.levels.is_empty() => FINAL_LABELS,
         Body::ChooseAttempt(request) if !request.user.is_empty() => ATTEMPT_LOCK,
@@ -252,6 +253,22 @@ fn has_essays(body: &Body) -> bool {
     match body {
         Body::CreateItems(request) => request.items.iter().any(is_essay),
         Body::UpdateItem(request) => request.content.as_ref().is_some_and(is_essay),
+        _ => false,
+    }
+}
+
+/// Returns true if the command sets a late rule, an allowance, days off or a retake.
+fn has_late_rules(body: &Body) -> bool {
+    let of_assignment = |it: &AssignmentSettings| it.late_rule.is_some() || it.retake.is_some();
+    let of_group = |it: &v1::AssignmentGroupSettings| it.late_rule.is_some();
+    let of_policy =
+        |it: &v1::GradingPolicy| it.late_rule.is_some() || !it.allowances.is_empty() || it.days_off.is_some();
+    match body {
+        Body::CreateAssignment(request) => request.settings.as_ref().is_some_and(of_assignment),
+        Body::UpdateAssignment(request) => request.settings.as_ref().is_some_and(of_assignment),
+        Body::CreateAssignmentGroup(request) => request.settings.as_ref().is_some_and(of_group),
+        Body::UpdateAssignmentGroup(request) => request.settings.as_ref().is_some_and(of_group),
+        Body::UpdateGradingPolicy(request) => request.policy.as_ref().is_some_and(of_policy),
         _ => false,
     }
 }

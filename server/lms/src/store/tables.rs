@@ -160,6 +160,9 @@ tables! {
     /// Exam attempts in progress. The value is the course id.
     RunningExams = 65: [USER, ASSIGNMENT] => Raw(Text),
     StudentAllowances = 70: [COURSE, USER] => StudentAllowancesRecord,
+    /// Requests for an extension.
+    TimeRequests = 71: [COURSE, USER, ASSIGNMENT] => TimeRequestRecord,
+    PendingTimeRequests = 72: [COURSE, USER, ASSIGNMENT] => Raw(Nothing),
     /// Recalculations that have batches left.
     Recalculations = 66: [COURSE, Id("recalculation_id")] => RecalculationRecord,
     /// Replaced versions of the attachments, numbered from 0.

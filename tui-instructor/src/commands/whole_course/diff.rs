@@ -11,7 +11,7 @@ pub fn missing_parts(wanted: &Course, existing: &Course) -> Course {
         sections: missing(&wanted.sections, &existing.sections, |it| &it.name),
         team_sets: missing(&wanted.team_sets, &existing.team_sets, |it| &it.name),
         groups: missing(&wanted.groups, &existing.groups, |it| &it.slug),
-        policy: if existing.policy == Policy::default() { wanted.policy.clone() } else { Policy::default() },
+        policy: if is_unset(&existing.policy, &wanted.policy) { wanted.policy.clone() } else { Policy::default() },
         modules: missing(&wanted.modules, &existing.modules, |it| &it.name),
         materials: missing(&wanted.materials, &existing.materials, |it| &it.slug),
         assignments: missing(&wanted.assignments, &existing.assignments, |it| &it.slug),
@@ -62,6 +62,12 @@ pub fn describe_contents(course: &Course) -> Vec<String> {
     ];
     let present = counts.into_iter().filter(|(count, ..)| *count > 0);
     present.map(|(count, one, many)| text::count(count, one, many)).collect()
+}
+
+/// Returns true if a course has no policy yet. An interrupted import may have created only the wanted allowances.
+fn is_unset(existing: &Policy, wanted: &Policy) -> bool {
+    let allowances_only = Policy { allowances: wanted.allowances.clone(), ..Policy::default() };
+    *existing == Policy::default() || (*existing == allowances_only && existing != wanted)
 }
 
 #[cfg(test)]

@@ -163,6 +163,7 @@ pub async fn create_contents(
     let mut creator = CourseCreator { course, before, existing, files, scratch, session, progress };
     creator.create_sections(&missing.sections).await?;
     creator.create_team_sets(&missing.team_sets).await?;
+    creator.create_allowances(&wanted.policy).await?;
     creator.create_groups(&missing.groups).await?;
     let modules = creator.create_modules(&wanted.modules).await?;
     creator.create_materials(&missing.materials, &modules).await?;
@@ -278,6 +279,21 @@ impl CourseCreator<'_> {
             self.session.call(request).await?;
         }
         Ok(())
+    }
+
+    /// Adds the allowances that the course lacks. Groups and assignments can spend only allowances that exist.
+    async fn create_allowances(&self, wanted: &Policy) -> Result<()> {
+        let mut missing = wanted.to_message().allowances;
+        missing.retain(|it| self.existing.course.policy.allowances.iter().all(|known| known.allowance != it.name));
+        if missing.is_empty() {
+            return Ok(());
+        }
+        let current = self.current_policy().await?;
+        let mut policy = current.policy.unwrap_or_default();
+        policy.allowances.extend(missing);
+        let (course, revision) = (self.course.to_string(), current.revision);
+        let request = v1::UpdateGradingPolicyRequest { course, policy: Some(policy), revision, ..Default::default() };
+        self.session.call(request).await.map(drop)
     }
 
     async fn set_policy(&self, missing: &Policy) -> Result<()> {

@@ -1,7 +1,8 @@
 //! Shows and waives the late deduction for the current submission.
 
 use lectern_cli::format::{parse_points, points};
-use lectern_grading::late::LateRule;
+use lectern_grading::calendar::Calendar;
+use lectern_grading::late_rule::{self, Rule};
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
@@ -10,6 +11,7 @@ use ratatui::text::Line;
 use super::GradingScreen;
 use crate::model::{Model, WorkRef};
 use crate::program::{self, Cx};
+use crate::screens::course_form::zone_of;
 
 impl GradingScreen {
     /// Returns the reason why the late deduction can't be waived, if any.
@@ -68,9 +70,22 @@ impl GradingScreen {
             return Some(grade.points_deducted).filter(|points| *points > 0);
         }
         let submission = &self.work(model)?.submission;
-        let policy = model.cache.policies.get(&self.hw.course)?.policy.as_ref()?.late?;
-        let late_ms = submission.submitted_at_ms - submission.due_at_ms.filter(|_| submission.late)?;
-        let deducted = LateRule { policy }.deduction(entered, self.points_possible, late_ms, submission.late_days);
+        let rule = self.late_rule(model)?;
+        let late_ms = rule.late_ms(submission.due_at_ms.filter(|_| submission.late)?, submission.submitted_at_ms);
+        let deducted = rule.price(entered, self.points_possible, late_ms, submission.late_days).deducted;
         (deducted > 0).then_some(deducted)
+    }
+
+    /// Returns the assignment's late rule, if the course's policy is loaded.
+    fn late_rule(&self, model: &Model) -> Option<Rule> {
+        let grading = model.cache.policies.get(&self.hw.course)?;
+        let policy = grading.policy.as_ref()?;
+        let assignments = model.cache.assignments.get(&self.hw.course).map(Vec::as_slice).unwrap_or_default();
+        let settings = assignments.iter().find(|it| it.slug == self.hw.assignment).and_then(|it| it.settings.as_ref());
+        let group = grading.groups.iter().find(|group| settings.is_some_and(|it| it.group == group.group_id));
+        Some(Rule {
+            settings: late_rule::resolve(policy, group.and_then(|group| group.settings.as_ref()), settings),
+            calendar: Calendar::new(zone_of(&self.hw.course, model), policy.days_off.as_ref()),
+        })
     }
 }

@@ -262,6 +262,23 @@ pub(super) fn gradebook(students: usize, page_token: &str) -> v1::GetGradebookRe
     }
 }
 
+pub(super) fn allowances() -> v1::StudentAllowances {
+    let balance = v1::AllowanceBalance { name: "late-days".into(), units: 3, extra: 0, left: 1 };
+    v1::StudentAllowances { student: Some(person(0)), allowances: vec![balance] }
+}
+
+pub(super) fn time_request() -> v1::TimeRequest {
+    v1::TimeRequest {
+        course_slug: "cs101".into(),
+        assignment_slug: "hw1".into(),
+        student: Some(person(0)),
+        state: v1::TimeRequestState::Pending.into(),
+        seconds: 172_800,
+        reason: "I have the flu.".into(),
+        ..Default::default()
+    }
+}
+
 pub(super) fn regrades() -> Vec<v1::Thread> {
     let request = |number: u64, criterion: &str, regrade: v1::Regrade| v1::Thread {
         course_slug: "cs101".into(),

@@ -237,6 +237,13 @@ impl Fake {
             }
             Read::Preview(ImportFiles::Copy(wanted)) => Message::Preview(Ok(data::copy_preview(wanted))),
             Read::Preview(_) => Message::Preview(Ok(roster_preview())),
+            Read::LateRules(course) => Message::LateRules(Ok(Box::new(crate::model::late_rules::LateRules {
+                course: course.clone(),
+                grading: policy(),
+                assignments: assignments(),
+            }))),
+            Read::Allowances(_) => Message::Allowances(Ok((Vec::new(), vec![data::allowances()]))),
+            Read::TimeRequests(_) => Message::TimeRequests(Ok(vec![data::time_request()])),
             Read::Regrades(_) => Message::Regrades(Ok(if busy { regrades() } else { Vec::new() })),
             Read::GradeChanges(_) => Message::GradeChanges(Ok(if busy { grade_changes() } else { Vec::new() })),
             Read::FinalGrades(_) => Message::FinalGrades(Ok((b"sis_user_id\n".to_vec(), self.report().summary(" ")))),
@@ -413,6 +420,9 @@ fn change_result(change: &Change) -> Made {
         Change::SetOverride(it) => Made::SetOverride(v1::SetOverrideResponse {
             r#override: Some(v1::Override { settings: it.settings, ..Default::default() }),
         }),
+        Change::GiveUnits(_) => Made::GiveUnits(v1::GiveUnitsResponse::default()),
+        Change::PostponeDates(_) => Made::PostponeDates(v1::PostponeDatesResponse::default()),
+        Change::DecideTimeRequest(_) => Made::DecideTimeRequest(v1::DecideTimeRequestResponse::default()),
         Change::SetFinalGrade(_) => Made::SetFinalGrade(v1::SetFinalGradeResponse::default()),
         Change::DecideExtensionRequest(_) => {
             Made::DecideExtensionRequest(v1::DecideExtensionRequestResponse::default())

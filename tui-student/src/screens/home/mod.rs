@@ -585,6 +585,7 @@ fn open_unread(item: &v1::UnreadItem, cx: &mut Cx<'_, Student>) {
         v1::NotificationKind::Grade => return cx.push(GradeScreen::new(assignment_ref)),
         v1::NotificationKind::Dates
         | v1::NotificationKind::Extension
+        | v1::NotificationKind::TimeDeclined
         | v1::NotificationKind::Assignment
         | v1::NotificationKind::Starter => {
             return cx.push(AssignmentScreen::new(assignment_ref));

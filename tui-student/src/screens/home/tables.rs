@@ -41,7 +41,7 @@ pub fn unread_table() -> Table<v1::UnreadItem> {
         let label = match item.kind() {
             v1::NotificationKind::Grade => "graded".into(),
             v1::NotificationKind::Dates => "other dates".into(),
-            v1::NotificationKind::Extension => "decided".into(),
+            v1::NotificationKind::Extension | v1::NotificationKind::TimeDeclined => "decided".into(),
             v1::NotificationKind::Assignment => "assignment".into(),
             v1::NotificationKind::Starter => "new files".into(),
             v1::NotificationKind::Material => "material".into(),

@@ -23,11 +23,12 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{QUIZ_SCOPE, START_ATTEMPT};
+use crate::actions::{MORE_TIME, QUIZ_SCOPE, START_ATTEMPT};
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::header;
+use crate::screens::more_time::{self, MoreTimeScreen};
 use crate::words;
 use take::QuizAttemptScreen;
 
@@ -35,6 +36,8 @@ use take::QuizAttemptScreen;
 pub struct QuizScreen {
     assignment_ref: AssignmentRef,
     quiz: LiveQuery<v1::GetQuizResponse>,
+    /// The quiz as an assignment, with its due date and what late work costs.
+    assignment: LiveQuery<v1::Assignment>,
     attempts: Table<v1::QuizAttempt>,
     /// The input field for the access code, while it is open.
     code_input: Option<LineInput>,
@@ -49,6 +52,7 @@ impl QuizScreen {
         Self {
             assignment_ref,
             quiz: LiveQuery::default(),
+            assignment: LiveQuery::default(),
             attempts: table(),
             code_input: None,
             start_prompt: None,
@@ -58,6 +62,16 @@ impl QuizScreen {
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
         self.quiz.load(cx, Effect::Read(Read::Quiz(self.assignment_ref.clone())));
+    }
+
+    fn load_assignment(&mut self, cx: &mut Cx<'_, Student>) {
+        self.assignment.load(cx, Effect::Read(Read::Assignment(self.assignment_ref.clone())));
+    }
+
+    /// Says what a new attempt costs, as a retake and as late work.
+    fn cost_warning(&self, now_ms: i64) -> Option<String> {
+        let limit_seconds = self.quiz().filter(|_| self.running_attempt().is_none())?.time_limit_seconds;
+        lectern_cli::late_rule::quiz_warning(self.assignment.value()?, limit_seconds, now_ms)
     }
 
     fn quiz(&self) -> Option<&v1::Quiz> {
@@ -100,6 +114,8 @@ impl QuizScreen {
             Some(last) => format!("{warning} {last}"),
             None => warning,
         };
+        let consequence =
+            self.cost_warning(cx.now_ms).map_or(consequence.clone(), |cost| format!("{consequence} {cost}"));
         let question = format!("Start a new attempt at {}?", self.assignment_ref);
         self.start_prompt = Some(cx.confirm(Confirm { question, consequence, yes: "start".into() }));
     }
@@ -120,6 +136,12 @@ impl QuizScreen {
             let left = attempt.ends_at_ms.map_or_else(|| "under way".into(), |end| view::time_left(end, ctx.now_ms));
             let message = format!("Attempt {}: {left}. Press b to continue.", attempt.attempt);
             lines.extend(text::wrapped(&message, width, theme.warn));
+        }
+        if let Some(cost) = self.cost_warning(ctx.now_ms) {
+            lines.extend(text::wrapped(&cost, width, theme.warn));
+        }
+        if let Some(status) = self.assignment.value().and_then(more_time::request_status) {
+            lines.extend(text::wrapped(&status, width, theme.info));
         }
         for fact in quiz::describe_rules(quiz) {
             let wrapped = text::wrap(&fact, usize::from(width).saturating_sub(2));
@@ -142,6 +164,7 @@ impl Screen<Student> for QuizScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
+            MORE_TIME => MoreTimeScreen::unavailable(self.assignment.value()),
             START_ATTEMPT if self.quiz().is_none() => Some("The quiz is not loaded yet.".into()),
             START_ATTEMPT if self.start_request.is_under_way() => Some("It is starting.".into()),
             START_ATTEMPT if self.running_attempt().is_none() => {
@@ -154,16 +177,23 @@ impl Screen<Student> for QuizScreen {
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
         self.load(cx);
+        self.load_assignment(cx);
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
         self.load(cx);
+        self.load_assignment(cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
         match *action {
             BACK if self.code_input.is_some() => self.code_input = None,
             START_ATTEMPT => self.begin(cx),
+            MORE_TIME => {
+                if let Some(assignment) = self.assignment.value() {
+                    cx.push(MoreTimeScreen::new(assignment));
+                }
+            }
             OPEN => match self.attempts.selected() {
                 Some(attempt) => cx.push(QuizAttemptScreen::new(self.assignment_ref.clone(), attempt.attempt)),
                 None => self.try_act(&START_ATTEMPT, cx),
@@ -210,6 +240,13 @@ impl Screen<Student> for QuizScreen {
                     self.attempts.set_rows(found.attempts.iter().rev().cloned().collect());
                 }
             }
+            Message::Assignment(answer) => {
+                self.assignment.finish(request, answer.map(|(assignment, _)| assignment));
+                if self.assignment.is_stale() {
+                    self.load_assignment(cx);
+                }
+                return;
+            }
             Message::QuizStarted(answer) => match self.start_request.finish(request, answer) {
                 Some(begun) => {
                     self.code_input = None;
@@ -239,6 +276,9 @@ impl Screen<Student> for QuizScreen {
         use v1::EventKind::{Assignment, Grade, Quiz};
         if program::concerns(change, None, &[Assignment, Grade, Quiz]) {
             self.load(cx);
+        }
+        if program::concerns(change, None, &[Assignment, v1::EventKind::ExtensionRequest, v1::EventKind::Grading]) {
+            self.load_assignment(cx);
         }
     }
 

@@ -24,7 +24,8 @@ pub(crate) fn ends_at(
     let end = earliest_end(lock)
         .map(|end| dates::after_outages(store, end.saturating_add(extra_ms(&overrides))))
         .transpose()?;
-    let (_, lock) = dates::configured_due_and_lock(assignment, &overrides);
+    // A closing time from the late rule is only among the effective dates.
+    let lock = dates::configured_due_and_lock(assignment, &overrides).1.or(lock);
     let extended_end = earliest_end(lock).map(|end| extend_deadline(store, attempt, &overrides, end)).transpose()?;
     match end.max(extended_end) {
         None => end_if_course_completed(store, course, assignment, attempt),

@@ -24,6 +24,7 @@ use lectern_proto::v1::{self, EventKind, PersonRef, change_grades_request::What}
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx, View};
 use crate::records::gradebook_rows::Row;
+use crate::records::late_terms;
 use crate::records::{anonymous, assignment, effective_attempt, grade};
 use crate::requests::rubrics;
 use crate::rules::settle::batches;
@@ -126,6 +127,9 @@ fn plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<Plan> {
         None => refuse(because::no_grade_change()),
     }?;
     check_change_limit(&plan)?;
+    let first_grades = plan.changes.iter().filter(|change| change.before.is_none() && change.after.score().is_some());
+    let first_grades = first_grades.map(|change| (&plan.assignments[change.assignment], change.user_id.as_str()));
+    late_terms::require_graded_retakes_paid(view.store, &plan.access.course.course_id, first_grades)?;
     if !matches!(&request.what, Some(What::Rule(rule)) if rule.users.is_empty()) {
         teams::mark_individual_grades(view, &mut plan)?;
     }

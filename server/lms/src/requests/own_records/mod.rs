@@ -43,6 +43,7 @@ pub(crate) const BY_COURSE_AND_PERSON: &[Table] = &[
     Table::FinalGrades,
     Table::Usage,
     Table::StudentAllowances,
+    Table::TimeRequests,
     Table::Learners,
     Table::Skills,
     Table::Practice,

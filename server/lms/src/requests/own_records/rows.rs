@@ -116,6 +116,12 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
             let record: FinalGradeRecord = decode(table, value)?;
             final_grade(&record)
         }
+        Table::TimeRequests => {
+            let it: lectern_proto::internal::v1::TimeRequestRecord = decode(table, value)?;
+            let record = Record::new("extension_request").text("assignment", slug(it.assignment_id.as_bytes()));
+            let record = record.time("requested_at", it.requested_at_ms).number("seconds", it.seconds);
+            Some(record.text("reason", it.reason).text("answer", it.answer))
+        }
         Table::StudentAllowances => {
             let record: lectern_proto::internal::v1::StudentAllowancesRecord = decode(table, value)?;
             let added: u32 = record.extra.iter().map(|extra| extra.units).sum();

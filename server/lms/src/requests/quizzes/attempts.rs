@@ -8,6 +8,7 @@ use lectern_proto::v1::{self, EventKind, ItemKind, QuizAttemptState};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
+use crate::records::late_terms;
 use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::{attempt, bank, quiz, results, time};
 use crate::records::submission::resolve_user;
@@ -42,6 +43,8 @@ pub(crate) fn start_quiz_attempt(
     require_quiz_open(&assignment, &dates, tx.now_ms())?;
     admission::require(&*tx.store, &assignment, &user_id)?;
     require_attempts_left(&assignment, &dates, used)?;
+    late_terms::require_retake_paid(&*tx.store, &assignment, &user_id)?;
+    late_terms::require_lateness_paid(&*tx.store, &access.course, &assignment, &user_id, tx.now_ms())?;
     let slug = &assignment.slug;
     let Some(quiz) = quiz::read(&*tx.store, &assignment)? else {
         return refuse(because::quiz_is_empty(&slug));

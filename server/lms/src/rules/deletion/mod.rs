@@ -80,6 +80,8 @@ const MORE_OF_COURSE: &[Table] = &[
     Table::TeamSets,
     Table::StudentAllowances,
 ];
+/// Tables from feature level [`levels::LATE_RULES`] whose keys start with a course id and a student id.
+const TIME_REQUEST_TABLES: &[Table] = &[Table::PendingTimeRequests, Table::TimeRequests];
 /// Tables whose keys start with a user id.
 const USER_TABLES: &[Table] = &[
     Table::ItemsSeen,
@@ -167,7 +169,8 @@ fn step(tx: &mut Tx<'_, '_>, cursor: &mut ScheduledDeletion) -> Result<Option<us
         _ => return next_assignment(tx, cursor).map(Some),
     };
     let more = if cursor.with_grades && is_complete(tx) { more } else { &[] };
-    let Some(&table) = tables.iter().chain(more).nth(cursor.table as usize) else {
+    let newer = if cursor.in_course && is_complete(tx) { TIME_REQUEST_TABLES } else { &[] };
+    let Some(&table) = tables.iter().chain(more).chain(newer).nth(cursor.table as usize) else {
         return if is_at_assignment { next_assignment(tx, cursor).map(Some) } else { Ok(None) };
     };
     if cursor.in_course && !rows::includes_course_table(cursor, table) {

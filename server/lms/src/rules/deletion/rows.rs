@@ -37,7 +37,10 @@ pub(super) fn includes_course_table(cursor: &ScheduledDeletion, table: Table) ->
 
 /// Returns true if the table's keys have a user id right after the course id.
 pub(super) fn is_keyed_by_user(table: Table) -> bool {
-    matches!(table, Table::Learners | Table::Skills | Table::Practice)
+    matches!(
+        table,
+        Table::Learners | Table::Skills | Table::Practice | Table::TimeRequests | Table::PendingTimeRequests
+    )
 }
 
 /// Deletes a row, unless it belongs to another user. Returns the amount of work done.

@@ -93,6 +93,14 @@ pub(crate) fn reschedule(
     Ok(())
 }
 
+/// Reschedules the open attempts of all quizzes in a course, because a late rule may close them at another time.
+pub(crate) fn reschedule_for_late_rule(tx: &mut Tx<'_, '_>, course: &CourseRecord) -> Result<()> {
+    for assignment in crate::records::assignment::published_assignments(&*tx.store, &course.course_id)? {
+        reschedule(tx, course, &assignment, None)?;
+    }
+    Ok(())
+}
+
 /// Adds a job that reschedules the next batch of a quiz's open attempts, starting after `after_user_id`.
 fn schedule_batch(tx: &mut Tx<'_, '_>, quiz: &AssignmentRecord, after_user_id: &str) {
     let (course_id, assignment_id) = (quiz.course_id.clone(), quiz.assignment_id.clone());

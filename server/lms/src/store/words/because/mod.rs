@@ -7,6 +7,7 @@ mod courses;
 mod general;
 mod grading;
 mod imports;
+mod lateness;
 mod people;
 mod quizzes;
 mod ssh;
@@ -18,6 +19,7 @@ pub(crate) use courses::*;
 pub(crate) use general::*;
 pub(crate) use grading::*;
 pub(crate) use imports::*;
+pub(crate) use lateness::*;
 pub(crate) use people::*;
 pub(crate) use quizzes::*;
 pub(crate) use ssh::*;
@@ -26,12 +28,13 @@ pub(crate) use work::*;
 
 use crate::store::words::Phrase;
 
-const SUBJECTS: [&[Phrase]; 10] = [
+const SUBJECTS: [&[Phrase]; 11] = [
     checks::PHRASES,
     courses::PHRASES,
     general::PHRASES,
     grading::PHRASES,
     imports::PHRASES,
+    lateness::PHRASES,
     people::PHRASES,
     quizzes::PHRASES,
     ssh::PHRASES,

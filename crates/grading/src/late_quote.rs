@@ -1,0 +1,40 @@
+//! Says what a late submission would cost, before it is made. The server refuses work by the same calculation.
+
+use lectern_proto::v1::LatePayer;
+
+use crate::late_rule::Rule;
+
+/// The cost of a late submission for a student or a team.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Quote {
+    /// The cost for each payer, in their order.
+    pub shares: Vec<Share>,
+    /// True if the work needs the staff's consent, because a payer has too few units.
+    pub refused: bool,
+}
+
+/// The cost of a late submission for one student.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Share {
+    /// The units that the student spends.
+    pub units: u32,
+    /// The deduction from full marks. A lower score never loses more.
+    pub deducted: i64,
+}
+
+/// Returns the units that a team can spend, if the rule makes all members pay.
+pub fn team_units(rule: &Rule, payers: &[LatePayer]) -> Option<u32> {
+    let fewest = payers.iter().map(|payer| payer.units.unwrap_or(0)).min();
+    fewest.filter(|_| rule.settings.all_members_pay && payers.len() > 1)
+}
+
+/// Prices work that is `late_ms` late and worth `possible`.
+pub fn quote(rule: &Rule, payers: &[LatePayer], possible: i64, late_ms: i64) -> Quote {
+    let wanted = rule.units_wanted(late_ms, possible).min(team_units(rule, payers).unwrap_or(u32::MAX));
+    let share = |payer: &LatePayer| {
+        let units = wanted.min(payer.units.unwrap_or(0));
+        Share { units, deducted: rule.price(possible, possible, late_ms, units).deducted }
+    };
+    let shares: Vec<Share> = payers.iter().map(share).collect();
+    Quote { refused: shares.iter().any(|share| rule.refuses(late_ms, share.units)), shares }
+}

@@ -1,0 +1,40 @@
+//! Test helpers for late rules and allowances.
+
+use lectern_grading::late_rule::LATE_DAYS;
+use lectern_grading::late_text;
+use lectern_proto::v1;
+
+use crate::fixture::Class;
+use crate::records::policy;
+use crate::requests::assignments;
+
+/// Returns a rule that spends late days, changed by these options.
+pub(crate) fn rule(options: &[(&str, &str)]) -> v1::LateRule {
+    let mut rule = v1::LateRule { allowance: LATE_DAYS.into(), ..Default::default() };
+    for (name, value) in options {
+        late_text::set_option(&mut rule, name, value).unwrap();
+    }
+    rule
+}
+
+impl Class {
+    /// Changes the grading policy, and returns the stored one.
+    pub(crate) fn change_policy(
+        &mut self,
+        change: impl FnOnce(&mut v1::GradingPolicy),
+    ) -> Result<v1::GradingPolicy, String> {
+        let mut policy = policy::read(&self.world.store, &self.course_id).unwrap().policy.unwrap_or_default();
+        change(&mut policy);
+        self.set_policy(policy).map(|response| response.policy.unwrap())
+    }
+
+    pub(crate) fn set_allowance(&mut self, name: &str, units: u32) -> Result<v1::GradingPolicy, String> {
+        self.change_policy(|policy| policy.allowances.push(v1::Allowance { name: name.into(), units }))
+    }
+
+    /// Returns an assignment as a user sees it.
+    pub(crate) fn seen_by(&self, who: &str, slug: &str) -> v1::Assignment {
+        let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: slug.into() };
+        self.world.query(who, |view| assignments::get_assignment(view, &request)).unwrap().assignment.unwrap()
+    }
+}

@@ -1,0 +1,207 @@
+//! Decides whether students can pay for a submission, and tells a student the terms beforehand.
+
+use std::collections::BTreeMap;
+
+use lectern_grading::late_quote::{self, Quote};
+use lectern_grading::late_rule::{self, LATE_DAYS, Rule};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, SubmissionRecord};
+use lectern_proto::v1::{self, GradingPolicy, LatePayer, LateRule};
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::access::enrollment;
+use crate::records::allowances::{Account, Book};
+use crate::records::assignment::points_possible;
+use crate::records::dates::{self, EffectiveDates};
+use crate::records::{late_rules, policy, team, time_request};
+use crate::store::refusal::{Result, refuse};
+use crate::store::words::because;
+use crate::store::{Store, StoreResult, levels, lookup};
+
+/// Returns the students who share a student's next submission, beginning with that student.
+fn submitters(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<String>> {
+    let mut ids = vec![user_id.to_owned()];
+    for id in team::member_ids(store, &assignment.assignment_id, user_id)? {
+        if id != user_id && team::enrollment_matches(store, &assignment.course_id, &id, enrollment::is_current_student)?
+        {
+            ids.push(id);
+        }
+    }
+    Ok(ids)
+}
+
+fn payers(
+    store: &dyn Store,
+    book: &Book,
+    assignment: &AssignmentRecord,
+    rule: &LateRule,
+    user_ids: &[String],
+) -> StoreResult<Vec<LatePayer>> {
+    let payer = |user_id: &String| {
+        let units = book.account(store, user_id)?.left(&rule.allowance, Some(assignment.number));
+        Ok(LatePayer { student: Some(lookup::person(store, user_id)?), units })
+    };
+    user_ids.iter().map(payer).collect()
+}
+
+/// Returns the name of the allowance that can't pay for work submitted at `at_ms`, if the late rule refuses such work.
+pub(crate) fn unpaid_allowance(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    dates: &EffectiveDates,
+    at_ms: i64,
+) -> StoreResult<Option<String>> {
+    let Some(due_ms) = dates.due_at_ms.filter(|_| dates.is_late(at_ms) && !dates.excused) else { return Ok(None) };
+    let policy = policy::read(store, &course.course_id)?.policy.unwrap_or_default();
+    let settings = late_rules::settings(store, &policy, assignment)?;
+    if !settings.refuse_unpaid {
+        return Ok(None);
+    }
+    let book = Book::open(store, &course.course_id, &policy)?;
+    let payers = payers(store, &book, assignment, &settings, &submitters(store, assignment, user_id)?)?;
+    let rule = Rule { settings, calendar: late_rules::calendar(course, &policy) };
+    let Quote { refused, .. } =
+        late_quote::quote(&rule, &payers, points_possible(assignment), rule.late_ms(due_ms, at_ms));
+    Ok(refused.then_some(rule.settings.allowance))
+}
+
+/// Refuses work at `at_ms` that the late rule accepts only if it is paid for.
+pub(crate) fn require_lateness_paid(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    at_ms: i64,
+) -> Result<()> {
+    let dates = dates::effective(store, course, assignment, user_id)?;
+    match unpaid_allowance(store, course, assignment, user_id, &dates, at_ms)? {
+        Some(allowance) => refuse(because::lateness_unpaid(&assignment.slug, &allowance)),
+        None => Ok(()),
+    }
+}
+
+/// Returns the units that every member can spend on a team's late submission, if the rule makes all of them pay.
+pub(crate) fn team_units(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    submission: &SubmissionRecord,
+) -> StoreResult<Option<u32>> {
+    if !submission.late {
+        return Ok(None);
+    }
+    let policy = policy::read(store, &assignment.course_id)?.policy.unwrap_or_default();
+    let settings = late_rules::settings(store, &policy, assignment)?;
+    if !settings.all_members_pay {
+        return Ok(None);
+    }
+    let book = Book::open(store, &assignment.course_id, &policy)?;
+    let payers = payers(store, &book, assignment, &settings, &submission.member_user_ids)?;
+    Ok(late_quote::team_units(&Rule { settings, ..Rule::default() }, &payers))
+}
+
+/// Refuses an attempt at a retake if the student or a teammate can't pay for it.
+pub(crate) fn require_retake_paid(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+    if retake(assignment).is_none() {
+        return Ok(());
+    }
+    let ids = submitters(store, assignment, user_id)?;
+    require_paid(store, &assignment.course_id, ids.iter().map(|id| (assignment, id.as_str())).collect())
+}
+
+/// Refuses grades for retakes on paper that their students can't pay for. Other retakes are paid on submitting.
+pub(crate) fn require_graded_retakes_paid<'a>(
+    store: &dyn Store,
+    course_id: &str,
+    grades: impl Iterator<Item = (&'a AssignmentRecord, &'a str)>,
+) -> Result<()> {
+    let is_paid_by_grade =
+        |it: &AssignmentRecord| retake(it).is_some() && !it.settings.as_ref().is_some_and(dates::takes_submissions);
+    require_paid(store, course_id, grades.filter(|(assignment, _)| is_paid_by_grade(assignment)).collect())
+}
+
+/// Refuses unless each student can pay for all of their listed retakes together.
+fn require_paid(store: &dyn Store, course_id: &str, taken: Vec<(&AssignmentRecord, &str)>) -> Result<()> {
+    if taken.is_empty() {
+        return Ok(());
+    }
+    let book = Book::open(store, course_id, &policy::read(store, course_id)?.policy.unwrap_or_default())?;
+    let mut spent: BTreeMap<(&str, &str), u32> = BTreeMap::new();
+    for (assignment, user_id) in taken {
+        let account = book.account(store, user_id)?;
+        let Some(retake) = retake(assignment).filter(|_| !account.has_taken(assignment)) else { continue };
+        let spent = spent.entry((user_id, retake.allowance.as_str())).or_default();
+        let left = account.left(&retake.allowance, None).unwrap_or(0).saturating_sub(*spent);
+        if left < retake.units {
+            let name = lookup::person(store, user_id)?.username;
+            return refuse(because::retake_unpaid(&assignment.slug, &retake.units, &retake.allowance, &name, &left));
+        }
+        *spent += retake.units;
+    }
+    Ok(())
+}
+
+fn retake(assignment: &AssignmentRecord) -> Option<&v1::Retake> {
+    assignment.settings.as_ref()?.retake.as_ref()
+}
+
+/// The calling student's terms in a course.
+pub(crate) struct Terms {
+    policy: GradingPolicy,
+    book: Book,
+    account: Account,
+}
+
+impl Terms {
+    /// Returns `None` for staff, and in a cluster that has no late rules yet.
+    pub(crate) fn of_caller(view: &View<'_>, access: &CourseAccess) -> StoreResult<Option<Self>> {
+        if access.is_staff() || view.store.feature_level()? < levels::LATE_RULES {
+            return Ok(None);
+        }
+        let policy = policy::read(view.store, &access.course.course_id)?.policy.unwrap_or_default();
+        let book = Book::open(view.store, &access.course.course_id, &policy)?;
+        let account = book.account(view.store, view.actor.user_id())?;
+        Ok(Some(Self { policy, book, account }))
+    }
+
+    /// Adds the student's allowances to their grades.
+    pub(crate) fn add_to_grades(&self, grades: &mut v1::ListMyGradesResponse) {
+        grades.late_days_left = self.account.left(LATE_DAYS, None);
+        grades.allowances = self.account.balances();
+    }
+
+    /// Adds the terms of an assignment to its API message.
+    pub(crate) fn add_to_assignment(
+        &self,
+        view: &View<'_>,
+        access: &CourseAccess,
+        record: &AssignmentRecord,
+        assignment: &mut v1::Assignment,
+    ) -> StoreResult<()> {
+        let (store, user_id, course) = (view.store, view.actor.user_id(), &access.course);
+        let (Some(mine), Some(settings)) = (&mut assignment.mine, &record.settings) else { return Ok(()) };
+        let rule = late_rules::settings(store, &self.policy, record)?;
+        let mut all = Vec::new();
+        if mine.due_at_ms.is_some() && !mine.excused && dates::takes_submissions(settings) {
+            // Released programs read only these two fields.
+            mine.late_policy = late_rule::simple_policy(&rule.steps);
+            mine.late_days_left = self.account.left(&rule.allowance, None);
+            let units = self.account.left(&rule.allowance, Some(record.number));
+            all.push(LatePayer { student: Some(lookup::person(store, user_id)?), units });
+            all.extend(payers(store, &self.book, record, &rule, &submitters(store, record, user_id)?[1..])?);
+        }
+        let retake = settings.retake.as_ref().filter(|_| !self.account.has_taken(record));
+        let request = time_request::read(store, record, user_id)?;
+        assignment.late_terms = Some(v1::LateTerms {
+            time_zone: course.time_zone.clone(),
+            days_off: self.policy.days_off.clone().filter(|_| rule.working_days),
+            grace_seconds: course.grace_seconds,
+            payers: all,
+            retake_units_left: retake.map(|retake| self.account.left(&retake.allowance, None).unwrap_or(0)),
+            request: request.map(|request| time_request::to_proto(store, course, record, request)).transpose()?,
+            rule: Some(rule),
+        });
+        Ok(())
+    }
+}

@@ -1,0 +1,44 @@
+//! Reads students' requests for an extension. A student has at most one for each assignment.
+
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, TimeRequestRecord};
+use lectern_proto::v1;
+
+use crate::store::keys::key3;
+use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
+
+/// Returns the key of a student's request, in both of its tables.
+pub(crate) fn key(assignment: &AssignmentRecord, user_id: &str) -> Vec<u8> {
+    key3(&assignment.course_id, user_id, &assignment.assignment_id)
+}
+
+/// Returns a student's latest request for an assignment.
+pub(crate) fn read(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> StoreResult<Option<TimeRequestRecord>> {
+    store.record(tables::TimeRequests, &key(assignment, user_id))
+}
+
+pub(crate) fn to_proto(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    record: TimeRequestRecord,
+) -> StoreResult<v1::TimeRequest> {
+    let decider = Some(&record.decided_by_user_id).filter(|id| !id.is_empty());
+    Ok(v1::TimeRequest {
+        course_slug: course.slug.clone(),
+        assignment_slug: assignment.slug.clone(),
+        student: Some(lookup::person(store, &record.user_id)?),
+        decided_by: decider.map(|id| lookup::person(store, id)).transpose()?,
+        state: record.state,
+        requested_at_ms: record.requested_at_ms,
+        seconds: record.seconds,
+        reason: record.reason,
+        due_at_ms: record.due_at_ms,
+        decided_at_ms: record.decided_at_ms,
+        answer: record.answer,
+        paid: record.paid,
+    })
+}

@@ -1,0 +1,256 @@
+use lectern_grading::calendar::DAY_MS;
+use lectern_grading::late_rule::{self, LATE_DAYS};
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+
+use crate::fixture::{Class, HOUR_MS};
+use crate::fixture_late::rule;
+use crate::requests::quizzes::fixture::Exam;
+use crate::store::levels;
+
+use super::*;
+
+type TestResult<T> = std::result::Result<T, String>;
+
+fn give(class: &mut Class, who: &str, allowance: &str, units: i32) -> TestResult<v1::GiveUnitsResponse> {
+    let (course, user, allowance) = ("cs101".into(), "ada".into(), allowance.into());
+    class
+        .world
+        .run(who, Body::GiveUnits(v1::GiveUnitsRequest { course, user, allowance, units, reason: String::new() }))
+}
+
+fn left(class: &Class, who: &str) -> Vec<u32> {
+    let request = v1::ListAllowancesRequest { course: "cs101".into(), ..Default::default() };
+    let page = class.world.query(who, |view| list_allowances(view, &request)).unwrap();
+    page.students.iter().flat_map(|student| &student.allowances).map(|balance| balance.left).collect()
+}
+
+/// Submits as ada, and returns false if the work became a late-work request.
+fn is_accepted(class: &mut Class, slug: &str) -> bool {
+    class.submit("ada", slug, "work", "").unwrap().submission.is_some()
+}
+
+fn grade(class: &mut Class, slug: &str, attempt: u32, points: i64) -> TestResult<i64> {
+    let (course, assignment, user) = ("cs101".into(), slug.into(), "ada".into());
+    let request =
+        v1::SetGradeRequest { course, assignment, user, attempt, score: points * POINT, ..Default::default() };
+    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).map(|it| it.grade.unwrap().score / POINT)
+}
+
+fn retake() -> v1::Retake {
+    v1::Retake { allowance: "retakes".into(), units: 1 }
+}
+
+#[test]
+fn instructor_adds_units_for_one_student() {
+    let mut class = Class::new();
+    assert!(give(&mut class, "tom", LATE_DAYS, 2).is_err());
+    assert!(give(&mut class, "ines", "tokens", 2).unwrap_err().contains("use one of late-days"));
+    give(&mut class, "ines", LATE_DAYS, 3).unwrap();
+    give(&mut class, "ines", LATE_DAYS, -1).unwrap();
+    assert!(give(&mut class, "ines", LATE_DAYS, -3).unwrap_err().contains("only 2 more"));
+    assert_eq!([left(&class, "ada"), left(&class, "bob"), left(&class, "tom")], [vec![2], vec![], vec![2]]);
+}
+
+#[test]
+fn rule_closes_after_the_due_date() {
+    let mut class = Class::new();
+    class.change_policy(|policy| policy.late_rule = Some(rule(&[("closes", "2d")]))).unwrap();
+    let due = class.world.now_ms + HOUR_MS;
+    class.assignment("hw1", 10, |_| {});
+    class.assignment("own-date", 10, |settings| settings.lock_at_ms = Some(due + 3 * DAY_MS));
+    class.assignment("own-rule", 10, |settings| settings.late_rule = Some(rule(&[])));
+    class.world.now_ms = due + 2 * DAY_MS;
+    assert!(is_accepted(&mut class, "hw1"));
+    class.world.now_ms += 1;
+    assert_eq!(["hw1", "own-date", "own-rule"].map(|slug| is_accepted(&mut class, slug)), [false, true, true]);
+}
+
+#[test]
+fn rule_ends_a_running_quiz() {
+    let mut exam = Exam::new();
+    let due = exam.class.world.now_ms + 60_000;
+    exam.change_assignment(|settings| {
+        (settings.due_at_ms, settings.lock_at_ms, settings.late_rule) =
+            (Some(due), None, Some(rule(&[("closes", "1m")])));
+    });
+    assert_eq!(exam.start("ada").unwrap().ends_at_ms, Some(due + 60_000));
+}
+
+#[test]
+fn unpaid_work_needs_consent() {
+    let mut class = Class::new();
+    let strict = rule(&[("when-empty", "refuse")]);
+    class.change_policy(|policy| (policy.late_days, policy.late_rule) = (3, Some(strict))).unwrap();
+    class.assignment("hw1", 10, |_| {});
+    class.assignment("hw2", 10, |_| {});
+    class.world.now_ms += 30 * HOUR_MS;
+    assert_eq!(["hw1", "hw1", "hw2"].map(|slug| is_accepted(&mut class, slug)), [true, true, false]);
+    assert_eq!(left(&class, "ada"), [1]);
+    give(&mut class, "ines", LATE_DAYS, 1).unwrap();
+    assert!(is_accepted(&mut class, "hw2"));
+}
+
+#[test]
+fn team_needs_every_members_units() {
+    let mut class = Class::new();
+    class.change_policy(|policy| policy.late_rule = Some(rule(&[("when-empty", "refuse"), ("team", "all")]))).unwrap();
+    class.team_up();
+    class.submit_as_team("lab");
+    give(&mut class, "ines", LATE_DAYS, 1).unwrap();
+    class.world.now_ms += 2 * HOUR_MS;
+    let payers = class.seen_by("ada", "lab").late_terms.unwrap().payers;
+    assert_eq!(payers.iter().map(|payer| payer.units).collect::<Vec<_>>(), [Some(1), None]);
+    assert!(!is_accepted(&mut class, "lab"));
+}
+
+#[test]
+fn retakes_are_limited() {
+    let mut class = Class::new();
+    class.set_allowance("retakes", 2).unwrap();
+    for slug in ["redo1", "redo2"] {
+        class.assignment(slug, 10, |settings| settings.retake = Some(retake()));
+    }
+    for slug in ["paper1", "paper2"] {
+        let submission_types = vec![v1::SubmissionType::OnPaper.into()];
+        class.assignment(slug, 10, |it| (it.retake, it.submission_types) = (Some(retake()), submission_types));
+    }
+    assert!(is_accepted(&mut class, "redo1") && is_accepted(&mut class, "redo1"), "a student pays once");
+    assert_eq!(grade(&mut class, "paper1", 0, 7), Ok(7));
+    assert!(class.submit("ada", "redo2", "work", "").unwrap_err().contains("ada has 0 left"));
+    assert!(grade(&mut class, "paper2", 0, 7).unwrap_err().contains("ada has 0 left"));
+
+    class.set_override("redo1", "ada", v1::OverrideSettings { excused: true, ..Default::default() });
+    assert!(is_accepted(&mut class, "redo2"), "excused work is free");
+}
+
+#[test]
+fn running_quiz_pays_for_its_retake() {
+    let mut exam = Exam::new();
+    exam.class.set_allowance("retakes", 1).unwrap();
+    exam.change_assignment(|settings| settings.retake = Some(retake()));
+    exam.start("ada").unwrap();
+    assert_eq!(left(&exam.class, "ada"), [0]);
+}
+
+#[test]
+fn refuses_invalid_rules() {
+    let mut class = Class::new();
+    for (options, cause) in [
+        (&[("steps", "deduct=101")][..], "at most 100 %"),
+        (&[("steps", "deduct=1; deduct=2")], "must begin later"),
+        (&[("closes", "400d")], "at most 366 days"),
+        (&[("allowance", "tokens")], "no allowance `tokens`"),
+        (&[("allowance", "none"), ("when-empty", "refuse")], "has no allowance"),
+    ] {
+        let error = class.change_policy(|policy| policy.late_rule = Some(rule(options))).unwrap_err();
+        assert!(error.contains(cause), "{error}");
+    }
+    let days_off = Some(v1::DaysOff { holidays: vec!["2026-02-30".into()], weekend: vec![] });
+    assert!(class.change_policy(|policy| policy.days_off = days_off).unwrap_err().contains("not a date"));
+    assert!(class.set_allowance(LATE_DAYS, 1).unwrap_err().contains("is taken"));
+}
+
+#[test]
+fn keeps_an_allowance_that_is_in_use() {
+    let mut class = Class::new();
+    class.set_allowance("retakes", 2).unwrap();
+    class.assignment("redo", 10, |settings| settings.retake = Some(retake()));
+    assert!(class.change_policy(|policy| policy.allowances.clear()).unwrap_err().contains("`redo` still spends"));
+}
+
+/// `policy set --late-percent` and released programs change only the simple policy.
+#[test]
+fn simple_policy_replaces_the_steps() {
+    let mut class = Class::new();
+    let hourly = rule(&[("steps", "deduct=1,every=1h"), ("closes", "2d")]);
+    let policy = class.change_policy(|policy| policy.late_rule = Some(hourly.clone())).unwrap();
+    assert_eq!(policy.late, late_rule::simple_policy(&hourly.steps));
+    let policy = class.change_policy(|policy| policy.late.as_mut().unwrap().deduct = 200).unwrap();
+    assert_eq!(policy.late_rule, Some(rule(&[("steps", "deduct=2,every=1h"), ("closes", "2d")])));
+
+    let capped = Some(rule(&[("steps", "cap=40")]));
+    class.change_policy(|policy| policy.late_rule.clone_from(&capped)).unwrap();
+    let policy = class.change_policy(|policy| policy.late_days = 1).unwrap();
+    assert_eq!((policy.late, policy.late_rule), (None, capped));
+}
+
+#[test]
+fn only_instructors_set_rules() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    let settings =
+        v1::AssignmentSettings { late_rule: Some(rule(&[])), ..class.seen_by("tom", "hw1").settings.unwrap() };
+    let (course, assignment, settings) = ("cs101".into(), "hw1".into(), Some(settings));
+    let update = Body::UpdateAssignment(v1::UpdateAssignmentRequest {
+        course,
+        assignment,
+        settings,
+        revision: 1,
+        ..Default::default()
+    });
+    assert_eq!(levels::required_level(&update), levels::LATE_RULES);
+    assert!(class.world.run::<v1::UpdateAssignmentResponse>("tom", update.clone()).is_err());
+    class.world.run::<v1::UpdateAssignmentResponse>("ines", update).unwrap();
+}
+
+/// Four late days, at most two for one assignment, and none for the report.
+#[test]
+fn limits_late_days_by_assignment() {
+    let mut class = Class::new();
+    let steps = ("steps", "deduct=25,every=1d");
+    let capped = rule(&[steps, ("max-units", "2")]);
+    class.change_policy(|policy| (policy.late_days, policy.late_rule) = (4, Some(capped))).unwrap();
+    class.assignment("hw1", 100, |_| {});
+    class.assignment("report", 100, |settings| settings.late_rule = Some(rule(&[steps, ("allowance", "none")])));
+    class.world.now_ms += 2 * HOUR_MS;
+    assert!(is_accepted(&mut class, "report"));
+    class.world.now_ms += 2 * DAY_MS;
+    assert!(is_accepted(&mut class, "hw1"));
+    assert_eq!(["hw1", "report"].map(|slug| grade(&mut class, slug, 1, 100)), [Ok(75), Ok(75)]);
+    assert_eq!(left(&class, "ada"), [2]);
+}
+
+#[test]
+fn added_units_reach_graded_work() {
+    let mut class = Class::new();
+    class.change_policy(|policy| policy.late_rule = Some(rule(&[("steps", "deduct=25,every=1d")]))).unwrap();
+    class.assignment("hw1", 100, |settings| settings.post_manually = false);
+    class.world.now_ms += HOUR_MS + DAY_MS + HOUR_MS / 2;
+    assert!(is_accepted(&mut class, "hw1"));
+    assert_eq!(grade(&mut class, "hw1", 1, 100), Ok(50), "24.5 hours are two days");
+    give(&mut class, "ines", LATE_DAYS, 1).unwrap();
+    class.advance(0);
+    assert_eq!(class.seen_by("ada", "hw1").mine.unwrap().score, Some(75 * POINT));
+}
+
+#[test]
+fn team_pays_alone_or_together() {
+    for (team, expected) in [("each", [10, 8]), ("all", [8, 8])] {
+        let mut class = Class::new();
+        let rule = rule(&[("steps", "deduct=20,every=1d"), ("team", team), ("latest-counts", "true")]);
+        class.change_policy(|policy| policy.late_rule = Some(rule)).unwrap();
+        class.team_up();
+        class.submit_as_team("lab");
+        give(&mut class, "ines", LATE_DAYS, 1).unwrap();
+        class.world.now_ms += 2 * HOUR_MS;
+        assert!(is_accepted(&mut class, "lab"));
+        grade(&mut class, "lab", 2, 10).unwrap();
+        let scores = ["ada", "bob"].map(|who| class.seen_by(who, "lab").mine.unwrap().score.unwrap() / POINT);
+        assert_eq!(scores, expected, "{team}");
+    }
+}
+
+#[test]
+fn lateness_and_retakes_share_an_allowance() {
+    let mut class = Class::new();
+    class.set_allowance("retakes", 2).unwrap();
+    let paid = rule(&[("steps", "deduct=10,every=1d"), ("allowance", "retakes")]);
+    class.assignment("hw1", 100, |settings| settings.late_rule = Some(paid));
+    class.assignment("redo", 10, |settings| settings.retake = Some(retake()));
+    assert!(is_accepted(&mut class, "redo"));
+    class.world.now_ms += 30 * HOUR_MS;
+    assert!(is_accepted(&mut class, "hw1"));
+    assert_eq!(grade(&mut class, "hw1", 1, 100), Ok(90));
+    assert_eq!(left(&class, "ada"), [0]);
+}

@@ -1,0 +1,174 @@
+use lectern_grading::calendar::DAY_MS;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::NotificationKind;
+use lectern_proto::v1::TimeRequestState::{Declined, Granted, Pending, Withdrawn};
+
+use crate::fixture::{Class, HOUR_MS};
+use crate::fixture_late::rule;
+use crate::requests::notifications;
+
+use super::*;
+
+type TestResult<T> = std::result::Result<T, String>;
+
+fn ask(class: &mut Class, who: &str, slug: &str, hours: u32, reason: &str) -> TestResult<v1::TimeRequest> {
+    let (course, assignment, reason) = ("cs101".into(), slug.into(), reason.into());
+    let request = v1::RequestTimeRequest { course, assignment, seconds: hours * 3_600, reason };
+    class.world.run::<v1::RequestTimeResponse>(who, Body::RequestTime(request)).map(|it| it.request.unwrap())
+}
+
+fn decision(grant: bool) -> v1::DecideTimeRequestRequest {
+    let (course, assignment, user) = ("cs101".into(), "hw1".into(), "ada".into());
+    v1::DecideTimeRequestRequest { course, assignment, user, grant, ..Default::default() }
+}
+
+fn decide(class: &mut Class, who: &str, request: v1::DecideTimeRequestRequest) -> TestResult<TimeRequestState> {
+    let response: v1::DecideTimeRequestResponse = class.world.run(who, Body::DecideTimeRequest(request))?;
+    Ok(response.request.unwrap().state())
+}
+
+fn postpone(class: &mut Class, slugs: &[&str], days: u32) -> TestResult<v1::PostponeDatesResponse> {
+    let request = v1::PostponeDatesRequest {
+        course: "cs101".into(),
+        assignments: slugs.iter().map(|slug| (*slug).into()).collect(),
+        user: "ada".into(),
+        seconds: days * DAY_SECONDS,
+        ..Default::default()
+    };
+    class.world.run("ines", Body::PostponeDates(request))
+}
+
+fn count(class: &Class, who: &str) -> TestResult<usize> {
+    let request = v1::ListTimeRequestsRequest { course: "cs101".into(), ..Default::default() };
+    class.world.query(who, |view| list_time_requests(view, &request)).map(|page| page.requests.len())
+}
+
+fn is_notified(class: &Class, who: &str, kind: NotificationKind) -> bool {
+    let request = v1::ListNotificationsRequest::default();
+    let page = class.world.query(who, |view| notifications::list_notifications(view, &request)).unwrap();
+    page.notifications.iter().any(|it| it.kind() == kind)
+}
+
+fn due_ms(class: &Class, who: &str) -> i64 {
+    class.seen_by(who, "hw1").mine.unwrap().due_at_ms.unwrap()
+}
+
+fn class_with(options: &[(&str, &str)]) -> Class {
+    let mut class = Class::new();
+    class.set_allowance("permits", 1).unwrap();
+    class.assignment("hw1", 10, |settings| settings.late_rule = Some(rule(options)));
+    class
+}
+
+#[test]
+fn instructor_grants_request() {
+    let mut class = class_with(&[]);
+    let due = due_ms(&class, "ada");
+    assert!(ask(&mut class, "ada", "hw1", 48, " ").unwrap_err().contains("needs a reason"));
+    assert_eq!(ask(&mut class, "ada", "hw1", 48, "flu").unwrap().state(), Pending);
+    assert_eq!(due_ms(&class, "ada"), due);
+    assert!(is_notified(&class, "ines", NotificationKind::TimeRequested));
+
+    // The decision can come after the deadline.
+    class.world.now_ms += 5 * HOUR_MS;
+    assert!(decide(&mut class, "tom", decision(true)).is_err());
+    let shorter = v1::DecideTimeRequestRequest { seconds: DAY_SECONDS, ..decision(true) };
+    assert_eq!(decide(&mut class, "ines", shorter), Ok(Granted));
+    assert_eq!([due_ms(&class, "ada"), due_ms(&class, "bob")], [due + DAY_MS, due]);
+    assert!(is_notified(&class, "ada", NotificationKind::Dates));
+    assert!(!is_notified(&class, "ines", NotificationKind::TimeRequested));
+    assert!(decide(&mut class, "ines", decision(true)).unwrap_err().contains("no open request"));
+}
+
+#[test]
+fn student_learns_of_refusal() {
+    let mut class = class_with(&[]);
+    ask(&mut class, "ada", "hw1", 48, "holiday").unwrap();
+    assert_eq!(decide(&mut class, "ines", decision(false)), Ok(Declined));
+    assert!(is_notified(&class, "ada", NotificationKind::TimeDeclined));
+    assert_eq!(class.seen_by("ada", "hw1").late_terms.unwrap().request.unwrap().state(), Declined);
+}
+
+#[test]
+fn decision_needs_the_current_request() {
+    let mut class = class_with(&[]);
+    let seen = ask(&mut class, "ada", "hw1", 1, "flu").unwrap();
+    class.world.now_ms += 1;
+    ask(&mut class, "ada", "hw1", 500, "flu").unwrap();
+    let stale = v1::DecideTimeRequestRequest { requested_at_ms: Some(seen.requested_at_ms), ..decision(true) };
+    assert!(decide(&mut class, "ines", stale).unwrap_err().contains("has changed the request"));
+    assert_eq!(ask(&mut class, "ada", "hw1", 0, "").unwrap().state(), Withdrawn);
+    assert!(decide(&mut class, "ines", decision(true)).is_err());
+}
+
+#[test]
+fn reasons_are_private() {
+    let mut class = class_with(&[]);
+    ask(&mut class, "ada", "hw1", 48, "flu").unwrap();
+    assert_eq!(["ada", "bob", "ines"].map(|who| count(&class, who)), [Ok(1), Ok(0), Ok(1)]);
+    assert!(count(&class, "tom").is_err());
+}
+
+#[test]
+fn erasure_deletes_requests() {
+    let mut class = class_with(&[]);
+    for who in ["ada", "bob"] {
+        ask(&mut class, who, "hw1", 48, "flu").unwrap();
+    }
+    let request = v1::EraseUserRequest { user: "ada".into(), reason: "asked".into(), with_work: true };
+    class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
+    class.advance(0);
+    assert_eq!([Table::TimeRequests, Table::PendingTimeRequests].map(|table| class.world.store.len(table)), [1, 1]);
+}
+
+#[test]
+fn automatic_extensions_add_up_to_the_limit() {
+    let mut class = class_with(&[("auto-extend", "24h")]);
+    let due = due_ms(&class, "ada");
+    let states = [12, 12, 1].map(|hours| ask(&mut class, "ada", "hw1", hours, "busy").unwrap().state());
+    assert_eq!(states, [Granted, Granted, Pending]);
+    assert_eq!(due_ms(&class, "ada"), due + DAY_MS);
+}
+
+#[test]
+fn empty_allowance_leaves_it_to_staff() {
+    let mut class = class_with(&[("auto-extend", "7d"), ("auto-allowance", "permits")]);
+    assert_eq!(ask(&mut class, "ada", "hw1", 48, "").unwrap().paid.unwrap().units, 1);
+    assert_eq!(ask(&mut class, "ada", "hw1", 1, "again").unwrap().state(), Pending);
+
+    let mut class = class_with(&[("auto-extend", "7d"), ("auto-allowance", "permits"), ("auto-cost", "day")]);
+    assert_eq!(ask(&mut class, "ada", "hw1", 25, "two days").unwrap().state(), Pending);
+}
+
+#[test]
+fn refuses_late_or_unwanted_requests() {
+    let mut class = class_with(&[("requests", "false")]);
+    assert!(ask(&mut class, "ada", "hw1", 1, "flu").unwrap_err().contains("takes no requests"));
+    class.assignment("hw2", 10, |_| {});
+    assert!(ask(&mut class, "ada", "hw2", 9_000, "flu").unwrap_err().contains("at most 366 days"));
+    class.world.now_ms += 2 * HOUR_MS;
+    assert!(ask(&mut class, "ada", "hw2", 24, "flu").unwrap_err().contains("past its due date"));
+}
+
+#[test]
+fn postponing_moves_both_dates() {
+    let mut class = class_with(&[("closes", "2d")]);
+    let due = due_ms(&class, "ada");
+    class.assignment("hw2", 10, |settings| settings.lock_at_ms = Some(due + HOUR_MS));
+    postpone(&mut class, &["hw1", "hw2", "hw1"], 7).unwrap();
+    postpone(&mut class, &["hw2"], 1).unwrap();
+    let dates = |slug| {
+        let mine = class.seen_by("ada", slug).mine.unwrap();
+        (mine.due_at_ms.unwrap() - due, mine.lock_at_ms.unwrap() - due)
+    };
+    assert_eq!([dates("hw1"), dates("hw2")], [(7 * DAY_MS, 9 * DAY_MS), (8 * DAY_MS, 8 * DAY_MS + HOUR_MS)]);
+}
+
+#[test]
+fn postponing_is_all_or_nothing() {
+    let mut class = class_with(&[]);
+    let due = due_ms(&class, "ada");
+    class.assignment("essay", 10, |settings| settings.due_at_ms = None);
+    assert!(postpone(&mut class, &["hw1", "essay"], 7).unwrap_err().contains("no due date"));
+    assert_eq!(due_ms(&class, "ada"), due);
+}

@@ -1,0 +1,42 @@
+//! Actions for late rules, allowances and requests for an extension.
+
+use lectern_tui_kit::action::{Action, Group, LIST, Scope};
+
+use super::{DELETE, EDIT, PENDING_ONLY};
+
+/// Opens the course's late rules.
+pub const LATE_RULES: Action =
+    Action::new("late-rules", &["L"], "late rules", "Show what late work costs in each group and assignment.");
+/// Edits the allowances that every student has, and the days off.
+pub const LATE_SETTINGS: Action =
+    Action::new("late-settings", &["p"], "allowances", "Change the course's allowances, weekend and holidays.")
+        .in_bar();
+/// Opens the list of what each student has left.
+pub const BALANCES: Action =
+    Action::new("balances", &["w"], "who has what", "Show what each student has left of the allowances.").in_bar();
+const LATE_RULES_GROUP: Group =
+    Group { name: "late-rules", title: "Late rules", actions: &[EDIT, DELETE, LATE_SETTINGS, BALANCES] };
+/// Key bindings for the list of late rules.
+pub const LATE_RULES_SCOPE: Scope =
+    Scope { name: "late-rules", title: "Late rules", groups: &[&LATE_RULES_GROUP, &LIST] };
+
+const BALANCES_GROUP: Group = Group { name: "balances", title: "Allowances", actions: &[EDIT] };
+/// Key bindings for the list of students' allowances.
+pub const BALANCES_SCOPE: Scope = Scope { name: "balances", title: "Allowances", groups: &[&BALANCES_GROUP, &LIST] };
+
+/// Opens the course's requests for an extension.
+pub const TIME_REQUESTS: Action =
+    Action::new("extension-requests", &["E"], "extensions", "Show students' requests for an extension.").in_bar();
+/// Grants a request for an extension.
+pub const GRANT_TIME: Action =
+    Action::new("grant", &["y"], "grant", "Grant the extension, or another length.").in_bar();
+/// Declines a request for an extension.
+pub const DECLINE_TIME: Action = Action::new("decline", &["x"], "decline", "Decline the extension.").in_bar();
+const TIME_REQUESTS_GROUP: Group = Group {
+    name: "extension-requests",
+    title: "Requests for an extension",
+    actions: &[GRANT_TIME, DECLINE_TIME, PENDING_ONLY],
+};
+/// Key bindings for the list of requests for an extension.
+pub const TIME_REQUESTS_SCOPE: Scope =
+    Scope { name: "extension-requests", title: "Requests for an extension", groups: &[&TIME_REQUESTS_GROUP, &LIST] };

@@ -1,0 +1,215 @@
+//! The `late` and `allowance` subcommands, which manage late rules and the counters that pay for late work and retakes.
+
+use std::collections::BTreeSet;
+
+use lectern_cli::late_rule::{balances, balances_json, to_json, units};
+use lectern_cli::table::{cut, keep};
+use lectern_cli::{Error, Result, Session, assignment, json, pages, text};
+use lectern_client::Code;
+use lectern_grading::late_rule::LATE_DAYS;
+use lectern_grading::late_text;
+use lectern_proto::v1;
+use serde_json::{Value, json};
+
+use crate::cli::{AllowanceCommand, LateCommand, RuleOwnerArgs};
+use crate::effects::Change;
+use crate::model::late_rules::{LateRules, Owner, format_holidays, format_weekend, parse_holidays, parse_weekend};
+
+/// Runs a `late` subcommand.
+pub async fn run(command: LateCommand, session: &Session) -> Result<()> {
+    match command {
+        LateCommand::Show(owner) => show(&owner, session).await,
+        LateCommand::Set { owner: args, rule: options, reason } => {
+            let (rules, owner) = find(&args, session).await?;
+            let (mut rule, options) = (rules.rule(&owner).0, options.options());
+            if options.is_empty() {
+                return Err(Error::usage("nothing to change; add an option, such as --step deduct=10,every=1d"));
+            }
+            for (name, value) in options {
+                late_text::set_option(&mut rule, name, &value).map_err(Error::usage)?;
+            }
+            save(rules.set_rule(&owner, Some(rule), reason.reason), session).await?;
+            show(&args, session).await
+        }
+        LateCommand::Clear { owner: args, reason } => {
+            let (rules, owner) = find(&args, session).await?;
+            if owner != Owner::Course && owner.own_rule().is_none() {
+                return Err(not_found(format!("{} has no late rule of its own", owner.name())));
+            }
+            save(rules.set_rule(&owner, None, reason.reason), session).await?;
+            show(&args, session).await
+        }
+        LateCommand::DaysOff { course, holiday, remove, weekend, reason } => {
+            let rules = read_policy(&course.to_string(), session).await?;
+            let before = rules.policy().days_off.unwrap_or_default();
+            let days = change_days_off(&before, &holiday, &remove, weekend.as_deref()).map_err(Error::usage)?;
+            if days != before {
+                let days_off = Some(days.clone()).filter(|days| *days != v1::DaysOff::default());
+                let request = rules.set_policy(v1::GradingPolicy { days_off, ..rules.policy() }, reason.reason);
+                save(Change::UpdateGradingPolicy(request), session).await?;
+            }
+            let weekend = format_weekend(&days.weekend);
+            let value = json!({"weekend": weekend.split(',').collect::<Vec<_>>(), "holidays": days.holidays});
+            session.show(value, || {
+                let holidays = if days.holidays.is_empty() { "none".into() } else { format_holidays(&days.holidays) };
+                format!("Weekend   {weekend}\nHolidays  {holidays}")
+            })
+        }
+    }
+}
+
+/// Runs an `allowance` subcommand.
+pub async fn allowance(command: AllowanceCommand, session: &Session) -> Result<()> {
+    match command {
+        AllowanceCommand::List { course, student } => {
+            list_balances(&course.to_string(), &student.unwrap_or_default(), session).await
+        }
+        AllowanceCommand::Set { course, name, units, reason } => {
+            let rules = read_policy(&course.to_string(), session).await?;
+            let mut policy = rules.policy();
+            match policy.allowances.iter_mut().find(|allowance| allowance.name == name) {
+                Some(allowance) => allowance.units = units,
+                None if name == LATE_DAYS => policy.late_days = units,
+                None => policy.allowances.push(v1::Allowance { name: name.clone(), units }),
+            }
+            save(Change::UpdateGradingPolicy(rules.set_policy(policy, reason.reason)), session).await?;
+            session.show(json!({"allowance": name, "units": units}), || format!("{name}: {units} for each student."))
+        }
+        AllowanceCommand::Remove { course, name, reason } => {
+            let rules = read_policy(&course.to_string(), session).await?;
+            let mut policy = rules.policy();
+            policy.allowances.retain(|allowance| allowance.name != name);
+            if name == LATE_DAYS {
+                policy.late_days = 0;
+            } else if policy == rules.policy() {
+                return Err(not_found(format!("{course} has no allowance `{}`", text::clean(&name))));
+            }
+            save(Change::UpdateGradingPolicy(rules.set_policy(policy, reason.reason)), session).await?;
+            session.show(json!({ "removed": name }), || format!("Allowance {name} removed."))
+        }
+        AllowanceCommand::Give { course, student, units, allowance, reason } => {
+            let (course, reason) = (course.to_string(), reason.reason);
+            let given = session.call(v1::GiveUnitsRequest { course, user: student, allowance, units, reason }).await?;
+            let student = given.student.unwrap_or_default();
+            session.show(student_json(&student), || given_message(&student))
+        }
+        AllowanceCommand::Charge { assignment, name, units: cost, reason } => {
+            let found = assignment::get(&assignment, session).await?;
+            let retake = (name != "none").then(|| v1::Retake { allowance: name.clone(), units: cost });
+            let value = json!({ "retake": json::retake(retake.as_ref()) });
+            let cost = if retake.is_some() { units(cost, &name) } else { "no allowance".into() };
+            let settings = v1::AssignmentSettings { retake, ..found.settings.clone().unwrap_or_default() };
+            save(Change::UpdateAssignment(LateRules::set_assignment(&found, settings, reason.reason)), session).await?;
+            session.show(value, || format!("Taking {assignment} uses {cost}."))
+        }
+    }
+}
+
+/// Says what a student has left after units were added.
+pub fn given_message(student: &v1::StudentAllowances) -> String {
+    let name = student.student.as_ref().map_or_else(String::new, |student| text::clean(&student.username));
+    match &*student.allowances {
+        [] => format!("{name} has no allowances."),
+        all => format!("{name} has left: {}.", balances(all)),
+    }
+}
+
+fn change_days_off(
+    before: &v1::DaysOff,
+    added: &[String],
+    removed: &[String],
+    weekend: Option<&str>,
+) -> std::result::Result<v1::DaysOff, String> {
+    let mut holidays: BTreeSet<String> = before.holidays.iter().cloned().collect();
+    holidays.extend(parse_holidays(&added.join(" "))?);
+    Ok(v1::DaysOff {
+        weekend: weekend.map_or_else(|| Ok(before.weekend.clone()), parse_weekend)?,
+        holidays: holidays.difference(&parse_holidays(&removed.join(" "))?).cloned().collect(),
+    })
+}
+
+async fn save(change: Change, session: &Session) -> Result<()> {
+    match change {
+        Change::UpdateGradingPolicy(request) => session.call(request).await.map(drop),
+        Change::UpdateAssignmentGroup(request) => session.call(request).await.map(drop),
+        Change::UpdateAssignment(request) => session.call(request).await.map(drop),
+        other => unreachable!("late rules are settings, but the change is {other:?}"),
+    }
+}
+
+/// Reads a course's policy and groups, without its assignments.
+async fn read_policy(course: &str, session: &Session) -> Result<LateRules> {
+    let grading = session.call(v1::GetGradingPolicyRequest { course: course.into() }).await?;
+    Ok(LateRules { course: course.into(), grading, assignments: Vec::new() })
+}
+
+/// Reads all late rules of a course.
+pub async fn read(course: &str, session: &Session) -> Result<LateRules> {
+    let request = |page_token| v1::ListAssignmentsRequest { course: course.into(), page_token, ..Default::default() };
+    let assignments = pages::all(session, request).await?;
+    Ok(LateRules { assignments, ..read_policy(course, session).await? })
+}
+
+async fn find(args: &RuleOwnerArgs, session: &Session) -> Result<(LateRules, Owner)> {
+    let (course, assignment) = (args.scope.course.clone(), args.scope.assignment.clone());
+    let rules = read_policy(&course, session).await?;
+    let owner = match (&args.group, assignment.is_empty()) {
+        (Some(_), false) => return Err(Error::usage("name either an assignment or a group")),
+        (Some(name), true) => {
+            let group = rules.grading.groups.iter().find(|group| group.slug == *name || group.group_id == *name);
+            let group = group.ok_or_else(|| not_found(format!("{course} has no group `{}`", text::clean(name))))?;
+            Owner::Group(Box::new(group.clone()))
+        }
+        (None, false) => {
+            let found = session.call(v1::GetAssignmentRequest { course, assignment }).await?;
+            Owner::Assignment(Box::new(found.assignment.unwrap_or_default()))
+        }
+        (None, true) => Owner::Course,
+    };
+    Ok((rules, owner))
+}
+
+async fn show(args: &RuleOwnerArgs, session: &Session) -> Result<()> {
+    let (rules, owner) = find(args, session).await?;
+    let mut others = if owner == Owner::Course { read(&rules.course, session).await?.owners() } else { Vec::new() };
+    others.retain(|other| other.own_rule().is_some() || other.retake().is_some());
+    let entry = |owner: &Owner| {
+        let (rule, source) = rules.rule(owner);
+        json!({"for": owner.name(), "from": source.name(), "rule": to_json(Some(&rule)), "retake": json::retake(owner.retake())})
+    };
+    let mut value = entry(&owner);
+    value["others"] = others.iter().map(entry).collect();
+    session.show(value, || {
+        let line = |owner: &Owner| {
+            let source = rules.rule(owner).1;
+            let from = if source == *owner { String::new() } else { format!(" (the rule of {})", source.name()) };
+            format!("Late work in {}{from}: {}.", owner.name(), rules.describe(owner))
+        };
+        [&owner].into_iter().chain(&others).map(line).collect::<Vec<_>>().join("\n")
+    })
+}
+
+async fn list_balances(course: &str, student: &str, session: &Session) -> Result<()> {
+    let all = pages::all(session, |page_token| v1::ListAllowancesRequest {
+        course: course.into(),
+        user: student.into(),
+        page_token,
+        ..Default::default()
+    })
+    .await?;
+    session.show(json::list("students", all.iter().map(student_json).collect()), || {
+        let rows = all
+            .iter()
+            .filter(|it| !it.allowances.is_empty())
+            .map(|it| vec![it.student.clone().unwrap_or_default().username, balances(&it.allowances)]);
+        text::table(&[keep("student"), cut("left")], rows, "No allowances yet. Create one with `allowance set`.")
+    })
+}
+
+fn student_json(it: &v1::StudentAllowances) -> Value {
+    json!({"student": json::person(it.student.as_ref()), "allowances": balances_json(&it.allowances)})
+}
+
+fn not_found(message: String) -> Error {
+    Error::refused(Code::NotFound, "NOT_FOUND", message)
+}

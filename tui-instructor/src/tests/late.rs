@@ -1,0 +1,64 @@
+//! Tests for late rules, allowances and extensions.
+
+use lectern_proto::v1;
+
+use super::{keys, start_and_press};
+use crate::effects::Change;
+
+#[test]
+fn gives_group_its_own_rule() {
+    let (mut program, mut fake) = start_and_press("enter L j");
+    program.assert_shows("as in the course");
+    keys(&mut program, &mut fake, "enter ctrl-u");
+    program.type_text("after=2d");
+    keys(&mut program, &mut fake, "ctrl-s");
+    program.assert_shows("takes nothing");
+    program.type_text(",cap=40");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Some(Change::UpdateAssignmentGroup(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let settings = request.settings.clone().unwrap();
+    let step = v1::LateStep { after_seconds: 172_800, cap: Some(4_000), ..Default::default() };
+    assert_eq!(settings.late_rule.unwrap().steps, [step]);
+    assert!(settings.weight > 0, "the other settings stay");
+}
+
+#[test]
+fn adds_allowance() {
+    let (mut program, mut fake) = start_and_press("enter L p tab");
+    program.type_text("retakes=2");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Some(Change::UpdateGradingPolicy(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let policy = request.policy.clone().unwrap();
+    assert_eq!((policy.allowances, policy.days_off), (vec![v1::Allowance { name: "retakes".into(), units: 2 }], None));
+}
+
+#[test]
+fn gives_student_more_units() {
+    let (mut program, mut fake) = start_and_press("enter L w");
+    program.assert_shows("late-days 1 of 3");
+    keys(&mut program, &mut fake, "enter 2 ctrl-s");
+    let Some(Change::GiveUnits(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    assert_eq!((&*request.allowance, request.units), ("late-days", 2));
+}
+
+#[test]
+fn grants_shorter_extension() {
+    let (mut program, mut fake) = start_and_press("enter 7 E y");
+    program.assert_shows("asks for 2 days more: I have the flu.");
+    program.keys("ctrl-u");
+    program.type_text("1d");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Some(Change::DecideTimeRequest(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    assert_eq!((request.grant, request.seconds), (true, 86_400));
+}
+
+#[test]
+fn gives_a_week_more() {
+    let (mut program, mut fake) = start_and_press("enter enter o shift-tab");
+    program.type_text("ill");
+    program.keys("tab tab tab");
+    program.type_text("a week");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Some(Change::PostponeDates(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    assert_eq!((request.seconds, &*request.reason), (604_800, "ill"));
+}

@@ -1,0 +1,73 @@
+//! Tests for the cost of late work, and for asking for an extension.
+
+use lectern_proto::v1;
+use lectern_tui_kit::screen::Work;
+use lectern_tui_kit::testkit::Harness;
+
+use super::server::{ServerMode, respond};
+use super::{HOUR_MS, NOW_MS, open, sample_assignment};
+use crate::effects::{Effect, Message};
+use crate::program::Student;
+use crate::screens::assignment::AssignmentScreen;
+use crate::screens::quiz::QuizScreen;
+
+/// Answers all requests. The work was due an hour ago, and late work loses everything. The student has a late day, and
+/// the teammate has none.
+fn settle(harness: &mut Harness<Student>) {
+    harness.settle(|effect| {
+        let mut messages = respond(ServerMode::Ready, effect)?;
+        for message in &mut messages {
+            match message {
+                Message::Assignment(Ok((assignment, _))) => {
+                    let steps = vec![v1::LateStep { deduct: 10_000, ..Default::default() }];
+                    let rule = Some(v1::LateRule { steps, allowance: "late-days".into(), ..Default::default() });
+                    let student = Some(v1::PersonRef { name: "Olga".into(), ..Default::default() });
+                    let payers = [Some(1), None].map(|units| v1::LatePayer { student: student.clone(), units }).into();
+                    assignment.late_terms = Some(v1::LateTerms { rule, payers, ..Default::default() });
+                    assignment.mine =
+                        Some(v1::MySubmissionState { due_at_ms: Some(NOW_MS - HOUR_MS), ..Default::default() });
+                }
+                Message::Quiz(Ok(quiz)) => quiz.attempts.clear(),
+                _ => {}
+            }
+        }
+        Some(messages)
+    });
+}
+
+#[test]
+fn submit_prompt_names_teammate() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    settle(&mut harness);
+    harness.keys("e");
+    settle(&mut harness);
+    harness.keys("ctrl-s ctrl-s");
+    harness.assert_shows("Submit cs101/hw2?");
+    harness.assert_shows("Olga");
+}
+
+#[test]
+fn late_quiz_shows_its_cost() {
+    let mut harness = open(QuizScreen::new(sample_assignment()));
+    settle(&mut harness);
+    harness.assert_shows("Finishing now uses 1 late day");
+}
+
+#[test]
+fn asks_for_extension() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    settle(&mut harness);
+    harness.keys("m");
+    harness.type_text("2");
+    harness.keys("ctrl-s");
+    harness.assert_shows("is not a length of time");
+    harness.type_text("d");
+    harness.keys("tab");
+    harness.type_text("flu");
+    harness.keys("ctrl-s");
+    let sent = harness.take(|effect| matches!(effect, Effect::RequestTime { .. })).expect("it is sent");
+    let Work::Program(Effect::RequestTime { request, .. }) = &sent.work else { panic!("{sent:?}") };
+    assert_eq!((request.seconds, &*request.reason), (172_800, "flu"));
+    harness.finish(&sent, vec![Message::TimeRequested(Ok(Box::default()))]);
+    harness.assert_shows("Extension until");
+}
