@@ -73,7 +73,7 @@ pub(super) fn postpone(
     let moved = |at_ms: i64| OverriddenDate { at_ms: Some(calendar.add(at_ms, seconds)) };
     let request = v1::SetOverrideRequest {
         assignment: assignment.assignment_id.clone(),
-        settings: Some(OverrideSettings { due: Some(moved(due)), lock: lock.map(moved).or(own.lock), ..own }),
+        settings: Some(OverrideSettings { due: Some(moved(due)), lock: lock.map(moved).or(in_effect.lock), ..own }),
         base_revision: stored.map_or(0, |record| record.revision),
         ..whom.clone()
     };
