@@ -77,6 +77,15 @@ pub(crate) fn inherited(
     let mut current = of_sections(store, assignment, sections::ids(&enrollment))?;
     // Changing section never makes open work overdue. In that case, the former section's deadlines stay.
     for former in enrollment.former_sections.iter().rev() {
+        // Staff can set a date that has already passed. It applies to everybody who is in the section by then.
+        let mut set_at_ms = assignment.dates_moved_at_ms.max(Some(assignment.created_at_ms));
+        for id in sections::ids(&enrollment) {
+            let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
+            set_at_ms = set_at_ms.max(record.and_then(|record| record.dates_moved_at_ms));
+        }
+        if set_at_ms > Some(former.until_ms) {
+            break;
+        }
         let theirs = of_sections(store, assignment, former.section_ids.iter())?;
         let is_overdue = |it: &OverrideSettings| {
             dates::configured_due_and_lock(assignment, it).0.is_some_and(|due| due < former.until_ms)

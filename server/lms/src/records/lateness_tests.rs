@@ -75,9 +75,9 @@ fn lateness_is_measured_from_due_date() {
     class.world.now_ms += HOUR_MS + 60_000;
     submit(&mut class, "hw1");
     assert_eq!(grade(&mut class, "hw1", 1, false).points_deducted, 0);
-    class.world.now_ms += 25 * HOUR_MS - 60_000;
+    class.world.now_ms += 24 * HOUR_MS - 60_000;
     submit(&mut class, "hw1");
-    assert_eq!(grade(&mut class, "hw1", 2, false).points_deducted, POINT, "25 hours to the millisecond are one day");
+    assert_eq!(grade(&mut class, "hw1", 2, false).points_deducted, POINT, "24 hours to the millisecond are one day");
     class.world.now_ms += 1;
     submit(&mut class, "hw1");
     assert_eq!(grade(&mut class, "hw1", 3, false).points_deducted, 2 * POINT);
@@ -144,6 +144,9 @@ fn submit_next_noon((due_at_ms, hours): (i64, i64), late_days: u32) -> (i64, u32
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.due_at_ms = Some(due_at_ms));
     class.set_policy(daily_policy(late_days)).unwrap();
+    let (course, time_zone) = ("cs101".into(), Some("Europe/Berlin".into()));
+    let in_berlin = v1::UpdateCourseRequest { course, time_zone, ..Default::default() };
+    class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(in_berlin)).unwrap();
     class.world.now_ms = due_at_ms + hours * HOUR_MS;
     let spent = submit(&mut class, "hw1");
     (grade(&mut class, "hw1", 1, false).points_deducted, spent)

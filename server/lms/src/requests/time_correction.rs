@@ -83,7 +83,7 @@ fn correct_submissions(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result
         let assignment = tx.store.record(tables::Assignments, &key2(&course_id, &assignment_id))?;
         let (Some(course), Some(assignment)) = (course, assignment) else { continue };
         if settle::is_active(&*tx.store)? {
-            settle::times_changed(tx, &course, &assignment, &user_id)?;
+            settle::rules_changed_now(tx, &course, &assignment, &user_id)?;
         } else {
             lateness_recalc::reduce_lateness(tx, &course, &assignment, &user_id)?;
             what_counts::reevaluate(tx, &assignment, &user_id)?;

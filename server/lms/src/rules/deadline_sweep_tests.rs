@@ -1,4 +1,4 @@
-use lectern_proto::internal::v1::{Advance, command::Body};
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, AccountRights, EnrollmentType};
 
 use crate::fixture::{Class, HOUR_MS};
@@ -40,7 +40,6 @@ fn sweeps_many_attempts_in_batches() {
     class.submit("ada", "hw1", "in time", "").unwrap();
     assert_eq!(count_late(&class, &students), 120);
     extend_grace_period(&mut class);
-    class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
     let left = count_late(&class, &students);
     assert!((1..120).contains(&left), "{left}");
     class.advance(0);

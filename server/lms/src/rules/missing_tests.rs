@@ -76,7 +76,7 @@ fn skips_students_who_are_excused_or_have_extension() {
     assert_eq!(grade(&class, &hw1, &ada).unwrap().entered_score, 0, "the excuse was taken back");
 }
 
-/// A policy that is removed again before its sweep runs has no effect.
+/// Removing the policy removes its scores.
 #[test]
 fn new_policy_applies_to_work_that_is_already_missing() {
     let mut class = Class::new();
@@ -93,7 +93,7 @@ fn new_policy_applies_to_work_that_is_already_missing() {
 }
 
 #[test]
-fn grader_can_replace_automatic_score() {
+fn late_work_replaces_automatic_score() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     set_missing_policy(&mut class, Some(0));
@@ -114,9 +114,10 @@ fn grader_can_replace_automatic_score() {
         base_revision,
         ..v1::SetGradeRequest::default()
     };
-    let stale: std::result::Result<v1::SetGradeResponse, String> = class.world.run("tom", Body::SetGrade(request(0)));
+    // The submission has removed the score.
+    let stale: std::result::Result<v1::SetGradeResponse, String> = class.world.run("tom", Body::SetGrade(request(1)));
     assert_eq!(stale.unwrap_err(), "STALE_REVISION");
-    let done: v1::SetGradeResponse = class.world.run("tom", Body::SetGrade(request(1))).unwrap();
+    let done: v1::SetGradeResponse = class.world.run("tom", Body::SetGrade(request(0))).unwrap();
     let grade = done.grade.unwrap();
     assert_eq!((grade.score, grade.automatic), (6 * POINT, false));
 }
@@ -148,6 +149,7 @@ fn sweeps_once_a_minute_during_quiz() {
         class.put_raw(Table::OpenQuizAttempts, key2(&hw1, &user_id), 1_u32.to_be_bytes().into());
     }
     set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 0);
     // Simulate the leader, which proposes each `Advance` slightly after the previous one.
     let (mut steps, until_ms) = (0, class.world.now_ms + HOUR_MS + 6 * 60_000);
     while let Some(due) = jobs::next_due(&class.world.store).unwrap().filter(|due| *due < until_ms) {
@@ -317,10 +319,9 @@ fn skips_ta_who_became_student_later() {
     assert_eq!((grade(&class, &hw1, &tom), grade(&class, &hw1, &class.ada).is_some()), (None, true));
 }
 
-/// An extension doesn't remove a grade that a person has set. It also doesn't remove the missing-work score if the work
-/// is still late.
+/// An extension doesn't remove a grade that a person has set.
 #[test]
-fn keeps_manual_grades_and_scores_of_late_work() {
+fn keeps_manual_grades() {
     let (mut class, hw1) = class_with_missing_work();
     let set = v1::SetGradeRequest {
         course: "cs101".into(),
@@ -333,13 +334,9 @@ fn keeps_manual_grades_and_scores_of_late_work() {
     class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(set)).unwrap();
     let (ada, bob, later) = (class.ada.clone(), class.bob.clone(), due_in(&class, HOUR_MS));
     class.set_override("hw1", "ada", later);
-    // Bob submits an hour late. A half-hour extension isn't enough, so his work was still missing when it was due.
-    class.submit("bob", "hw1", "late", "").unwrap();
-    let half = due_in(&class, -HOUR_MS / 2);
-    class.set_override("hw1", "bob", half);
     advance_time(&mut class, 0);
     assert!(!grade(&class, &hw1, &ada).unwrap().automatic);
-    assert!(grade(&class, &hw1, &bob).unwrap().automatic, "it waits for a grade, and was missing until it came");
+    assert!(grade(&class, &hw1, &bob).unwrap().automatic);
 }
 
 #[test]

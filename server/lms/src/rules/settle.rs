@@ -74,8 +74,8 @@ pub(crate) fn answers_scored(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord,
     settle_one(tx, &course, assignment, user_id, &Cause::Work { lower: true, replace_person: true })
 }
 
-/// Settles a student's work at once, after its times were corrected. No posted grade falls.
-pub(crate) fn times_changed(
+/// Settles a student's work at once, after a change of rules. No posted grade falls.
+pub(crate) fn rules_changed_now(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,

@@ -13,7 +13,7 @@ use crate::records::quizzes::{attempt, bank};
 use crate::records::{assignment, dates, extension};
 use crate::requests::quizzes::content;
 use crate::rules::quizzes::closing;
-use crate::rules::{audit, unknown_fields};
+use crate::rules::{audit, settle, unknown_fields};
 use crate::store::keys::key2;
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{self, because, names, trail};
@@ -48,6 +48,9 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
         reason: &reason,
     };
     audit::write(tx, entry);
+    if old.settings.as_ref().is_some_and(|old| old.keep() != settings.keep()) {
+        settle::rules_changed(tx, &assignment.course_id, vec![assignment.assignment_id.clone()], None)?;
+    }
     let record = QuizRecord {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
@@ -58,6 +61,7 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
     };
     tx.put(tables::Quizzes, key2(&record.course_id, &record.assignment_id), &record);
     if assignment::points_possible(&assignment) != possible {
+        settle::points_changed(tx, &assignment, assignment::points_possible(&assignment))?;
         assignment.settings.get_or_insert_default().points_possible = possible;
         assignment.revision += 1;
         tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), &assignment);

@@ -10,9 +10,9 @@ use lectern_proto::v1::{CheckState, EventKind};
 use crate::access::context::{Audience, Tx};
 use crate::access::enrollment;
 use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue};
-use crate::records::effective_attempt;
+use crate::records::{effective_attempt, grade};
 use crate::rules::checks::{removal, rerun, scores, storage};
-use crate::rules::schedule;
+use crate::rules::{schedule, settle};
 use crate::store::keys::{key1, key3};
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
@@ -143,6 +143,16 @@ fn update_attempt(
         tx.put(tables::CheckedAttempts, key3(&assignment.assignment_id, user_id, attempt), &row);
         let audience = Audience::UserAndStaff(user_id.into());
         tx.event(EventKind::Submission, &course.course_id, &assignment.assignment_id, audience);
+    }
+    if entry.walk() == CheckWalk::Resume && settle::is_active(&*tx.store)? {
+        // New settings are a change of rules, not a new result. They must not lower a posted grade.
+        let read = |tx: &Tx<'_, '_>| grade::grade(&*tx.store, &assignment.assignment_id, user_id);
+        if read(tx)?.as_ref().is_some_and(grade::is_by_checker) {
+            settle::rules_changed_now(tx, course, assignment, user_id)?;
+        }
+        if read(tx)?.is_some_and(|grade| grade.frozen.is_some()) {
+            return Ok(());
+        }
     }
     scores::update_grade(tx, course, assignment, user_id)
 }

@@ -94,7 +94,8 @@ impl<'a> Facts<'a> {
         let newest = checker.as_ref().map(|checker| checker::newest(store, checker)).transpose()?;
         let best_counts = newest.is_some_and(|version| checker::settings(&version).best_counts);
         let is_quiz = quiz::is_quiz(assignment);
-        let needs_all = is_quiz || best_counts || matches!(cause, Cause::Rules(_) | Cause::Explain);
+        let needs_all =
+            is_quiz || best_counts || cell.late_days > 0 || matches!(cause, Cause::Rules(_) | Cause::Explain);
         facts.read_submissions(store, user_id, needs_all)?;
 
         let mut work = Work {

@@ -102,7 +102,7 @@ fn outage_extension_clears_lateness() {
 }
 
 #[test]
-fn due_date_change_only_reduces_lateness() {
+fn receipt_limits_lateness() {
     let mut class = class(0);
     let begun_ms = class.world.now_ms;
     class.submit("bob", "hw1", "in time", "").unwrap();
@@ -112,7 +112,7 @@ fn due_date_change_only_reduces_lateness() {
     assert_eq!(grade_of_ada(&class).points_deducted, 2 * POINT);
     assert!(cell(&class).late);
     class.postpone("hw1", begun_ms - DAY_MS);
-    assert_eq!(grade_of_ada(&class).points_deducted, 2 * POINT);
+    assert_eq!(grade_of_ada(&class).points_deducted, 3 * POINT);
     assert!(!submission(&class, "bob", 0).submission.unwrap().late);
 }
 
@@ -127,9 +127,10 @@ fn recalculation_keeps_grade_hidden() {
 }
 
 #[test]
-fn stricter_policy_never_increases_deduction() {
+fn stricter_policy_never_increases_posted_deduction() {
     let mut class = class(0);
     submit_late_and_grade(&mut class, 72);
+    super::fixture::post(&mut class, "hw1");
     set_policy(&mut class, 5_000, 0);
     let due_ms = class.world.now_ms - 2 * DAY_MS;
     class.postpone("hw1", due_ms);
@@ -168,7 +169,7 @@ fn extension_does_not_revive_replaced_attempt() {
     let is_late = [1, 2].map(|attempt| submission(&class, "ada", attempt).submission.unwrap().late);
     assert_eq!(is_late, [false, true]);
     assert_eq!((submission(&class, "ada", 0).counted.unwrap().attempt, cell(&class).needs_grading), (2, false));
-    choose(&mut class, 0);
+    choose(&mut class, 1);
     assert_eq!(submission(&class, "ada", 0).counted.unwrap().attempt, 1, "the student may still want it");
 }
 
@@ -254,10 +255,11 @@ fn recalculation_does_not_cause_revision_conflict() {
     assert_eq!(save_grade(&mut class, 1, seen).unwrap_err(), "STALE_REVISION");
 }
 
-/// A simple reference model of an attempt. It holds the submission time, and the most generous due date that has
-/// applied since that time.
+/// A simple reference model of an attempt. It holds the submission time, the receipt's due date and the due date
+/// that applies.
 struct ModelAttempt {
     at_ms: i64,
+    receipt_ms: i64,
     due_ms: i64,
 }
 
@@ -272,16 +274,16 @@ impl ModelAttempt {
         let (mut days, mut begins_ms) = (0, self.due_ms);
         while self.is_late() && begins_ms < self.at_ms {
             days += 1;
-            begins_ms = self.due_ms + days * DAY_MS + HOUR_MS;
+            begins_ms = self.due_ms + days * DAY_MS;
         }
         days.min(9) * POINT
     }
 }
 
 /// Returns the number of the attempt that counts if the student hasn't chosen one: the latest on-time attempt, or else
-/// the latest attempt. `previous` is the attempt that counted until now. Older attempts are ignored.
-fn expected_counted(model: &[ModelAttempt], previous: usize) -> usize {
-    (previous.max(1)..=model.len()).rfind(|number| !model[*number - 1].is_late()).unwrap_or(model.len())
+/// the latest attempt. Attempts before `by_receipts` were replaced, and are ignored.
+fn expected_counted(model: &[ModelAttempt], by_receipts: usize) -> usize {
+    (by_receipts.max(1)..=model.len()).rfind(|number| !model[*number - 1].is_late()).unwrap_or(by_receipts)
 }
 
 #[derive(Clone, Debug)]
@@ -310,22 +312,25 @@ proptest! {
         let mut class = class(0);
         let mut due_ms = class.world.now_ms + HOUR_MS;
         let (mut model, mut choice, mut graded): (Vec<ModelAttempt>, Option<usize>, Option<usize>) = (Vec::new(), None, None);
-        let mut counted = 0;
+        let (mut counted, mut by_receipts) = (0, 0);
         for act in acts {
             class.world.now_ms += 5 * HOUR_MS;
             let at_ms = class.world.now_ms;
             match act {
                 Action::Submit => {
                     class.submit("ada", "hw1", "my work", "").unwrap();
-                    let attempt = ModelAttempt { at_ms, due_ms };
+                    let attempt = ModelAttempt { at_ms, receipt_ms: due_ms, due_ms };
                     choice = choice.filter(|_| attempt.is_late());
+                    if by_receipts == 0 || !attempt.is_late() || model[by_receipts - 1].is_late() {
+                        by_receipts = model.len() + 1;
+                    }
                     model.push(attempt);
                 }
                 Action::Due(hours) => {
                     due_ms = at_ms + hours * HOUR_MS;
                     class.postpone("hw1", due_ms);
                     for attempt in &mut model {
-                        attempt.due_ms = attempt.due_ms.max(due_ms);
+                        attempt.due_ms = attempt.receipt_ms.max(due_ms);
                     }
                 }
                 Action::Choose(attempt) if attempt <= model.len() => {
@@ -338,7 +343,7 @@ proptest! {
                 }
                 Action::Choose(_) | Action::Grade => {}
             }
-            counted = choice.unwrap_or_else(|| expected_counted(&model, counted));
+            counted = choice.unwrap_or_else(|| expected_counted(&model, by_receipts));
         }
         for (number, attempt) in (1..).zip(&model) {
             let late = submission(&class, "ada", number).submission.unwrap().late;

@@ -3,7 +3,7 @@
 use lectern_grading::derive::{self, Bank, Outcome, Score, Source, Work};
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
-use lectern_proto::v1::ScoreStep;
+use lectern_proto::v1::{ScoreStep, ScoreStepKind};
 
 use crate::access::context::View;
 use crate::records::gradebook_rows::{Cell, Row};
@@ -196,7 +196,12 @@ impl<'a> Student<'a> {
             self.works[at].frozen = Some(stored);
             outcome = derive::derive(&self.works, &self.bank)[at];
         }
-        derive::explain(&self.works[at], &outcome, unfrozen)
+        let mut steps = derive::explain(&self.works[at], &outcome, unfrozen);
+        if stored.attempt > 0 && self.cells[at].submissions.is_empty() {
+            // The work was deleted, so nobody can say what the rules would give.
+            steps.retain(|step| step.kind() != ScoreStepKind::Frozen);
+        }
+        steps
     }
 }
 

@@ -230,6 +230,31 @@ fn other_attempt_needs_consent() {
 }
 
 #[test]
+fn checker_settings_lower_nothing_posted() {
+    let mut checked = CheckFixture::new(v1::CheckerSettings { best_counts: true, ..graded() });
+    for text in ["9", "4"] {
+        checked.submit("ada", text);
+        checked.check_all();
+    }
+    checked.change("ines", graded()).unwrap();
+    checked.class.advance(0);
+    assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, true)));
+    apply(&mut checked.class, |_| recalculate(true));
+    assert_eq!(score(&checked.class, "hw1", "ada"), Some((4, false)));
+}
+
+#[test]
+fn quiz_follows_which_score_is_kept() {
+    let mut exam = Exam::new();
+    exam.take("ada", &[chosen(&[2])]);
+    exam.take("ada", &[chosen(&[1])]);
+    exam.set(v1::QuizSettings { keep: v1::KeepScore::Average.into(), ..exam.quiz("ines").settings.unwrap() }).unwrap();
+    assert_eq!(score(&exam.class, "q1", "ada"), Some((2, true)));
+    apply(&mut exam.class, |_| recalculate(true));
+    assert_eq!(score(&exam.class, "q1", "ada"), Some((1, false)));
+}
+
+#[test]
 fn previews_rerun() {
     let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "7");
