@@ -101,7 +101,7 @@ fn subject_and_body(email: &Email) -> (String, String) {
         Topic::Decided(request) => (
             format!("your {} was decided", request_name(request)),
             format!("Your {} for “{title}” in {course} was decided.", request_name(request)),
-            Some(format!("lectern-student {}", request_command(request, slug, &place))),
+            Some(format!("lectern-student {}", request_command(request, slug, &place, false))),
         ),
         Topic::Question => (
             format!("question {} is waiting", email.slug_or_number),
@@ -111,7 +111,7 @@ fn subject_and_body(email: &Email) -> (String, String) {
         Topic::Requested(request) => (
             format!("a {} is waiting", request_name(request)),
             format!("A student's {} in {course} is waiting for a decision.", request_name(request)),
-            Some(format!("lectern-instructor {}", request_command(request, slug, &place))),
+            Some(format!("lectern-instructor {}", request_command(request, slug, &place, true))),
         ),
     };
     let advice = command.map(|command| format!(" To see it, type:\n\n  {command}")).unwrap_or_default();
@@ -122,14 +122,17 @@ fn request_name(request: Request) -> &'static str {
     match request {
         Request::Regrade => "regrade request",
         Request::LateWork => "late-work request",
+        Request::Extension => "request for an extension",
     }
 }
 
-/// Returns the subcommand that shows a request, in both programs.
-fn request_command(request: Request, course: &str, place: &str) -> String {
+/// Returns the subcommand that shows a request.
+fn request_command(request: Request, course: &str, place: &str, is_staff: bool) -> String {
     match request {
         Request::Regrade => format!("thread show {place}"),
         Request::LateWork => format!("late-work list {course}"),
+        Request::Extension if is_staff => format!("extend requests {course}"),
+        Request::Extension => format!("extend list {course}"),
     }
 }
 

@@ -352,3 +352,22 @@ fn admin_resets_refused_addresses() {
     assert_eq!(reset(&mut class, "root", ""), Ok(1));
     assert_eq!(topics(&class).len(), 2);
 }
+
+#[test]
+fn extension_request_is_mailed_to_instructor_then_student() {
+    let mut class = class();
+    let due_at_ms = class.world.now_ms + 100 * HOUR_MS;
+    class.assignment("hw1", 10, |it| it.due_at_ms = Some(due_at_ms));
+    let (course, assignment) = (String::from("cs101"), String::from("hw1"));
+    let ask = v1::RequestTimeRequest {
+        course: course.clone(),
+        assignment: assignment.clone(),
+        seconds: 3_600,
+        reason: "I am ill.".into(),
+    };
+    class.world.run::<v1::RequestTimeResponse>("ada", Body::RequestTime(ask)).unwrap();
+    assert_eq!(topics(&class), ["ines Requested(Extension)"]);
+    let decline = v1::DecideTimeRequestRequest { course, assignment, user: "ada".into(), ..Default::default() };
+    class.world.run::<v1::DecideTimeRequestResponse>("ines", Body::DecideTimeRequest(decline)).unwrap();
+    assert_eq!(topics(&class), ["ada Decided(Extension)"]);
+}

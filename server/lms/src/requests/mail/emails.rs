@@ -87,6 +87,8 @@ pub enum Request {
     Regrade,
     /// Work that was sent after the assignment closed.
     LateWork,
+    /// A request for a later due date.
+    Extension,
 }
 
 impl Topic {

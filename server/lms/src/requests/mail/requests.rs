@@ -1,16 +1,52 @@
-//! Emails about late-work requests: to the instructors while one is pending, and to the student once it is decided.
+//! Emails about requests for late work and extensions: to the instructors while one is pending, and to the student once
+//! it is decided.
+
+use lectern_proto::internal::v1::{AssignmentRecord, ExtensionRequestRecord};
+use lectern_proto::v1::TimeRequestState;
 
 use super::emails::{Batch, Content, Request, TaskContext, Topic};
 use crate::access::enrollment;
-use crate::records::submission;
-use crate::store::keys::key2;
+use crate::records::{submission, time_request};
+use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, tables};
+use crate::store::{Order, StoreExt, limits, tables};
 
-/// Returns the emails about a request.
-pub(super) fn emails(ctx: &TaskContext<'_>, request_id: &str) -> Result<Batch> {
-    let key = key2(&ctx.course.course_id, request_id);
-    let Some(request) = ctx.store.record(tables::ExtensionRequests, &key)? else { return Ok(Batch::default()) };
+/// Returns the emails about a late-work request, or about the extension requests for an assignment. `id` names either.
+pub(super) fn emails(ctx: &TaskContext<'_>, id: &str) -> Result<Batch> {
+    if let Some(request) = ctx.store.record(tables::ExtensionRequests, &key2(&ctx.course.course_id, id))? {
+        return late_work_emails(ctx, &request);
+    }
+    ctx.assignment(id)?.map_or(Ok(Batch::default()), |assignment| extension_emails(ctx, &assignment))
+}
+
+/// Instructors get one email for the requests that arrived since their last one. A request that the late rule granted
+/// needs no email, because the student saw the answer at once.
+fn extension_emails(ctx: &TaskContext<'_>, assignment: &AssignmentRecord) -> Result<Batch> {
+    let id = &assignment.assignment_id;
+    let (prefix, limit) = (key1(&ctx.course.course_id), limits::STUDENTS_COUNTED);
+    let mut latest_ms = None;
+    for (key, _) in ctx.store.prefix(tables::PendingTimeRequests, &prefix, None, Order::Ascending, limit)? {
+        if key.ends_with(id.as_bytes()) {
+            latest_ms = latest_ms.max(ctx.store.record(tables::TimeRequests, &key)?.map(|it| it.requested_at_ms));
+        }
+    }
+    ctx.for_members(|member| {
+        let (topic, prefix, at_ms) = if enrollment::is_active_instructor(member) {
+            (Topic::Requested(Request::Extension), "waiting", latest_ms)
+        } else {
+            let request = time_request::read(ctx.store, assignment, &member.user_id)?.filter(|request| {
+                matches!(request.state(), TimeRequestState::Granted | TimeRequestState::Declined)
+                    && !request.decided_by_user_id.is_empty()
+            });
+            (Topic::Decided(Request::Extension), "decision", request.and_then(|request| request.decided_at_ms))
+        };
+        let Some(at_ms) = at_ms else { return Ok(None) };
+        ctx.email_once(&member.user_id, Content::about(assignment, topic, ctx.mail_id(prefix, id), at_ms))
+    })
+}
+
+fn late_work_emails(ctx: &TaskContext<'_>, request: &ExtensionRequestRecord) -> Result<Batch> {
+    let request_id = &request.request_id;
     let Some(assignment) = ctx.assignment(&request.assignment_id)? else { return Ok(Batch::default()) };
     let Some(decided_at_ms) = request.decided_at_ms else {
         let (topic, mail_id) = (Topic::Requested(Request::LateWork), ctx.mail_id("waiting", request_id));
