@@ -247,5 +247,5 @@ fn form(course: &str, response: &v1::GetGradingPolicyResponse, edit: Edit) -> Fo
 
 fn change(course: &str, revision: u64, policy: v1::GradingPolicy, reason: String) -> Change {
     let (course, policy) = (course.into(), Some(policy));
-    Change::UpdateGradingPolicy(v1::UpdateGradingPolicyRequest { course, policy, revision, reason })
+    Change::UpdateGradingPolicy(v1::UpdateGradingPolicyRequest { course, policy, revision, reason, lower: false })
 }
