@@ -28,6 +28,8 @@
 //! }
 //! ```
 
+#![recursion_limit = "256"] // for the larger `json!` objects
+
 pub mod archive;
 pub mod args;
 pub mod assignment;
