@@ -38,6 +38,7 @@ mod recover;
 mod refusals;
 mod released;
 mod rubrics;
+mod rule_changes;
 mod scripts;
 mod scrub;
 mod search;

@@ -1,0 +1,122 @@
+//! Tests previews, consent and the end of term through the programs.
+
+use lectern_tests::Class;
+
+/// Starts a class in which ada's late work in `hw1` has a posted 90 of 100. Lateness costs nothing yet.
+fn graded_class() -> Class {
+    let class = Class::with_nodes(1);
+    let due = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(3)).strftime("%FT%TZ").to_string();
+    class.assignment("hw1", &["--due", &due, "--post-at-once", "true"]);
+    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "my work").ok();
+    class.instructor.run_line("grade set cs101/hw1 ada 90").ok();
+    class
+}
+
+/// Returns ada's score in an assignment, and whether it is frozen.
+fn cell(class: &Class, slug: &str) -> (String, bool) {
+    let book = class.instructor.run_line("gradebook show cs101").json();
+    let cell = &book["rows"][0]["cells"][slug];
+    (cell["score"].as_str().unwrap_or_default().into(), cell["frozen"] == true)
+}
+
+#[test]
+fn script_lowers_grades_only_with_consent() {
+    let class = graded_class();
+    let stricter = "policy set cs101 --late-percent 20 --late-every day";
+    let preview = class.instructor.run_line(&format!("{stricter} --lower --dry-run")).json();
+    assert_eq!((&preview["impact"]["down"], &preview["impact"]["scores"][0]["after"]), (&1.into(), &"70".into()));
+    assert_eq!(cell(&class, "hw1"), ("90".into(), false));
+
+    let saved = class.instructor.run_without_json(&stricter.split(' ').collect::<Vec<_>>()).ok();
+    assert!(saved.stderr.contains("grade recalculate cs101 --lower"), "{}", saved.stderr);
+    assert_eq!(cell(&class, "hw1"), ("90".into(), true));
+
+    class.instructor.run_line("grade recalculate cs101 --lower").ok();
+    assert_eq!(cell(&class, "hw1"), ("70".into(), false));
+    let shown = class.student.text_output(&["grade", "show", "cs101/hw1"]);
+    assert!(shown.contains("90 given.") && shown.contains("late: 1 day at 20 %. 70 of 100."), "{shown}");
+
+    class.instructor.run_line("assignment update cs101/hw1 --points 10 --scale").ok();
+    assert_eq!(cell(&class, "hw1"), ("7".into(), false));
+
+    class.student.run_line("regrade request cs101/hw1 --body 'Part 2 is right.'").ok();
+    let granted = class.instructor.text_output(&["regrade", "grant", "cs101/1", "--given", "10", "--body", "Yes."]);
+    assert!(granted.contains("10 given, 2 deducted"), "{granted}");
+    assert_eq!(cell(&class, "hw1").0, "8");
+}
+
+#[test]
+fn terminal_asks_before_grades_fall() {
+    let class = graded_class();
+    for (answer, result, score) in [("", "Nothing was changed", "90"), ("y", "20 % off", "70")] {
+        let args = "policy set cs101 --late-percent 20 --late-every day".split(' ');
+        let mut terminal = args.fold(class.instructor.full_screen(), |launch, arg| launch.arg(arg)).start();
+        terminal.wait_for_all(&["0 up, 1 down", "1 posted grade would fall", "Enter: cancel"]);
+        terminal.type_text(answer);
+        terminal.keys("enter");
+        terminal.wait_for(result);
+        assert_eq!(cell(&class, "hw1").0, score);
+    }
+}
+
+#[test]
+fn form_offers_to_scale_typed_scores() {
+    let class = graded_class();
+    let mut terminal = class.instructor.full_screen().start();
+    terminal.wait_for("cs101");
+    terminal.keys("enter");
+    terminal.wait_for("hw1");
+    terminal.keys("e");
+    terminal.wait_for("Settings of hw1");
+    terminal.keys("tab backspace ctrl-s");
+    terminal.wait_for("typed out of 100 points");
+    terminal.keys("y");
+    terminal.wait_for("Settings of hw1 saved");
+    assert_eq!(cell(&class, "hw1").0, "9");
+}
+
+#[test]
+fn corrected_key_regrades_attempts() {
+    let class = Class::with_nodes(1);
+    let question = |name: &str, right: [bool; 2]| {
+        let options = format!("[{{ text = '3', right = {} }}, {{ text = '3.5', right = {} }}]", right[0], right[1]);
+        class.file(name, format!("[[item]]\nkind = 'choice'\nprompt = '7 // 2?'\npoints = '2'\noption = {options}\n"))
+    };
+    class.instructor.run(&["question", "add", "cs101", &question("wrong.toml", [false, true])]).ok();
+    let quiz = class.file("quiz.toml", "time_limit = 'none'\n[[entry]]\nitem = 1\n");
+    class.instructor.run(&["quiz", "create", "cs101/division", &quiz]).ok();
+    for line in ["quiz start cs101/division", "quiz answer cs101/division 1 1", "quiz finish cs101/division --yes"] {
+        class.student.run_line(line).ok();
+    }
+    assert_eq!(cell(&class, "division").0, "0");
+    let corrected = question("right.toml", [true, false]);
+    let edited = class.instructor.run(&["question", "edit", "cs101/1", "--file", &corrected, "--regrade"]).json();
+    assert_eq!(edited["old_key_quizzes"][0], "division");
+    assert_eq!(cell(&class, "division").0, "2");
+}
+
+#[test]
+fn end_of_term_names_unfinished_work() {
+    let class = Class::with_nodes(1);
+    class.another_student("bob");
+    class.assignment("project", &["--due", "2020-01-01"]);
+    for line in [
+        "policy set cs101 --scheme 'A=90 B=80 F=0'",
+        "grade set cs101/project bob 85",
+        "extend set cs101/project --student ada --due +40d",
+    ] {
+        class.instructor.run_line(line).ok();
+    }
+    let export = class.instructor.run_line("gradebook registrar cs101").ok();
+    for warning in ["Open extensions: ada (project until", "project (1 hidden)"] {
+        assert!(export.stderr.contains(warning), "{}", export.stderr);
+    }
+
+    assert_eq!(class.instructor.run_line("grade post cs101 --all").json()["changed"], 1);
+    class.instructor.run_line("grade final cs101 ada I").ok();
+    class.instructor.run_line("grade final cs101 bob 'P=70 NP=0'").ok();
+    let export = class.instructor.run_line("gradebook registrar cs101").ok().stdout;
+    assert!(export.contains(",,,I\n") && export.contains(",85.00,P\n"), "{export}");
+    let report = class.instructor.run_line("gradebook final cs101").json();
+    assert_eq!((&report["students"][0]["final_grade"], &report["hidden_grades"]), (&"I".into(), &0.into()));
+}
