@@ -4,7 +4,7 @@ use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, CourseArg, ScopeArg};
 use lectern_grading::late_rule::LATE_DAYS;
 
-use super::ReasonArg;
+use super::{ConsentArgs, ReasonArg};
 
 /// The course, group or assignment that has a late rule.
 #[derive(Args, Debug)]
@@ -114,6 +114,9 @@ pub enum LateCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
     /// Remove a late rule, so that the group's or the course's applies.
     Clear {
@@ -123,6 +126,9 @@ pub enum LateCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
     /// Show or change the days that are not working days.
     DaysOff {
@@ -140,6 +146,9 @@ pub enum LateCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
 }
 
@@ -164,6 +173,9 @@ pub enum AllowanceCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
     /// Remove an allowance that nothing spends.
     Remove {
@@ -174,6 +186,9 @@ pub enum AllowanceCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
     /// Give one student more units.
     Give {
@@ -203,5 +218,8 @@ pub enum AllowanceCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
 }

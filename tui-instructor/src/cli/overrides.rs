@@ -5,7 +5,7 @@ use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, ScopeArg};
 use lectern_grading::late_text::parse_length;
 
-use super::ReasonArg;
+use super::{ConsentArgs, ReasonArg};
 
 /// The student or section that an extension applies to.
 #[derive(Args, Debug)]
@@ -89,6 +89,9 @@ pub enum OverrideCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
     /// List students' requests for an extension.
     Requests {
@@ -119,5 +122,8 @@ pub enum OverrideCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ConsentArgs,
     },
 }

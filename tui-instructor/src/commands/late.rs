@@ -11,7 +11,8 @@ use lectern_grading::late_text;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
-use crate::cli::{AllowanceCommand, LateCommand, RuleOwnerArgs};
+use super::rule_change;
+use crate::cli::{AllowanceCommand, ConsentArgs, LateCommand, RuleOwnerArgs};
 use crate::effects::Change;
 use crate::model::late_rules::{LateRules, Owner, format_holidays, format_weekend, parse_holidays, parse_weekend};
 
@@ -19,7 +20,7 @@ use crate::model::late_rules::{LateRules, Owner, format_holidays, format_weekend
 pub async fn run(command: LateCommand, session: &Session) -> Result<()> {
     match command {
         LateCommand::Show(owner) => show(&owner, session).await,
-        LateCommand::Set { owner: args, rule: options, reason } => {
+        LateCommand::Set { owner: args, rule: options, reason, consent } => {
             let (rules, owner) = find(&args, session).await?;
             let (mut rule, options) = (rules.rule(&owner).0, options.options());
             if options.is_empty() {
@@ -28,25 +29,31 @@ pub async fn run(command: LateCommand, session: &Session) -> Result<()> {
             for (name, value) in options {
                 late_text::set_option(&mut rule, name, &value).map_err(Error::usage)?;
             }
-            save(rules.set_rule(&owner, Some(rule), reason.reason), session).await?;
+            if !save(rules.set_rule(&owner, Some(rule), reason.reason), consent, session).await? {
+                return Ok(());
+            }
             show(&args, session).await
         }
-        LateCommand::Clear { owner: args, reason } => {
+        LateCommand::Clear { owner: args, reason, consent } => {
             let (rules, owner) = find(&args, session).await?;
             if owner != Owner::Course && owner.own_rule().is_none() {
                 return Err(not_found(format!("{} has no late rule of its own", owner.name())));
             }
-            save(rules.set_rule(&owner, None, reason.reason), session).await?;
+            if !save(rules.set_rule(&owner, None, reason.reason), consent, session).await? {
+                return Ok(());
+            }
             show(&args, session).await
         }
-        LateCommand::DaysOff { course, holiday, remove, weekend, reason } => {
+        LateCommand::DaysOff { course, holiday, remove, weekend, reason, consent } => {
             let rules = read_policy(&course.to_string(), session).await?;
             let before = rules.policy().days_off.unwrap_or_default();
             let days = change_days_off(&before, &holiday, &remove, weekend.as_deref()).map_err(Error::usage)?;
             if days != before {
                 let days_off = Some(days.clone()).filter(|days| *days != v1::DaysOff::default());
                 let request = rules.set_policy(v1::GradingPolicy { days_off, ..rules.policy() }, reason.reason);
-                save(Change::UpdateGradingPolicy(request), session).await?;
+                if !save(Change::UpdateGradingPolicy(request), consent, session).await? {
+                    return Ok(());
+                }
             }
             let weekend = format_weekend(&days.weekend);
             let value = json!({"weekend": weekend.split(',').collect::<Vec<_>>(), "holidays": days.holidays});
@@ -64,7 +71,7 @@ pub async fn allowance(command: AllowanceCommand, session: &Session) -> Result<(
         AllowanceCommand::List { course, student } => {
             list_balances(&course.to_string(), &student.unwrap_or_default(), session).await
         }
-        AllowanceCommand::Set { course, name, units, reason } => {
+        AllowanceCommand::Set { course, name, units, reason, consent } => {
             let rules = read_policy(&course.to_string(), session).await?;
             let mut policy = rules.policy();
             match policy.allowances.iter_mut().find(|allowance| allowance.name == name) {
@@ -72,10 +79,12 @@ pub async fn allowance(command: AllowanceCommand, session: &Session) -> Result<(
                 None if name == LATE_DAYS => policy.late_days = units,
                 None => policy.allowances.push(v1::Allowance { name: name.clone(), units }),
             }
-            save(Change::UpdateGradingPolicy(rules.set_policy(policy, reason.reason)), session).await?;
+            if !save(Change::UpdateGradingPolicy(rules.set_policy(policy, reason.reason)), consent, session).await? {
+                return Ok(());
+            }
             session.show(json!({"allowance": name, "units": units}), || format!("{name}: {units} for each student."))
         }
-        AllowanceCommand::Remove { course, name, reason } => {
+        AllowanceCommand::Remove { course, name, reason, consent } => {
             let rules = read_policy(&course.to_string(), session).await?;
             let mut policy = rules.policy();
             policy.allowances.retain(|allowance| allowance.name != name);
@@ -84,7 +93,9 @@ pub async fn allowance(command: AllowanceCommand, session: &Session) -> Result<(
             } else if policy == rules.policy() {
                 return Err(not_found(format!("{course} has no allowance `{}`", text::clean(&name))));
             }
-            save(Change::UpdateGradingPolicy(rules.set_policy(policy, reason.reason)), session).await?;
+            if !save(Change::UpdateGradingPolicy(rules.set_policy(policy, reason.reason)), consent, session).await? {
+                return Ok(());
+            }
             session.show(json!({ "removed": name }), || format!("Allowance {name} removed."))
         }
         AllowanceCommand::Give { course, student, units, allowance, reason } => {
@@ -93,13 +104,21 @@ pub async fn allowance(command: AllowanceCommand, session: &Session) -> Result<(
             let student = given.student.unwrap_or_default();
             session.show(student_json(&student), || given_message(&student))
         }
-        AllowanceCommand::Charge { assignment, name, units: cost, reason } => {
+        AllowanceCommand::Charge { assignment, name, units: cost, reason, consent } => {
             let found = assignment::get(&assignment, session).await?;
             let retake = (name != "none").then(|| v1::Retake { allowance: name.clone(), units: cost });
             let value = json!({ "retake": json::retake(retake.as_ref()) });
             let cost = if retake.is_some() { units(cost, &name) } else { "no allowance".into() };
             let settings = v1::AssignmentSettings { retake, ..found.settings.clone().unwrap_or_default() };
-            save(Change::UpdateAssignment(LateRules::set_assignment(&found, settings, reason.reason)), session).await?;
+            if !save(
+                Change::UpdateAssignment(LateRules::set_assignment(&found, settings, reason.reason)),
+                consent,
+                session,
+            )
+            .await?
+            {
+                return Ok(());
+            }
             session.show(value, || format!("Taking {assignment} uses {cost}."))
         }
     }
@@ -128,11 +147,12 @@ fn change_days_off(
     })
 }
 
-async fn save(change: Change, session: &Session) -> Result<()> {
+/// Saves a change after showing its effect. Returns false after a dry run, or if the user cancels.
+async fn save(change: Change, consent: ConsentArgs, session: &Session) -> Result<bool> {
     match change {
-        Change::UpdateGradingPolicy(request) => session.call(request).await.map(drop),
-        Change::UpdateAssignmentGroup(request) => session.call(request).await.map(drop),
-        Change::UpdateAssignment(request) => session.call(request).await.map(drop),
+        Change::UpdateGradingPolicy(request) => Ok(rule_change::apply(request, consent, session).await?.is_some()),
+        Change::UpdateAssignmentGroup(request) => Ok(rule_change::apply(request, consent, session).await?.is_some()),
+        Change::UpdateAssignment(request) => Ok(rule_change::apply(request, consent, session).await?.is_some()),
         other => unreachable!("late rules are settings, but the change is {other:?}"),
     }
 }

@@ -11,8 +11,8 @@ use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::dates;
-use crate::cli::{ExtensionTargetArgs, OverrideArgs, OverrideCommand, TimeRequestArgs};
+use super::{dates, rule_change};
+use crate::cli::{ConsentArgs, ExtensionTargetArgs, OverrideArgs, OverrideCommand, TimeRequestArgs};
 
 pub async fn run(command: OverrideCommand, session: &Session) -> Result<()> {
     match command {
@@ -20,7 +20,13 @@ pub async fn run(command: OverrideCommand, session: &Session) -> Result<()> {
         OverrideCommand::Requests { scope, all } => time_request::list(&scope, !all, session).await,
         OverrideCommand::Grant { request, by } => decide(request, true, by.unwrap_or(0), session).await,
         OverrideCommand::Decline(request) => decide(request, false, 0, session).await,
-        OverrideCommand::Set { assignment, whom, settings: OverrideArgs { by: Some(seconds), also, .. }, reason } => {
+        OverrideCommand::Set {
+            assignment,
+            whom,
+            settings: OverrideArgs { by: Some(seconds), also, .. },
+            reason,
+            consent,
+        } => {
             let request = v1::PostponeDatesRequest {
                 course: assignment.course,
                 assignments: [assignment.assignment].into_iter().chain(also).collect(),
@@ -29,34 +35,35 @@ pub async fn run(command: OverrideCommand, session: &Session) -> Result<()> {
                 seconds,
                 reason: reason.reason,
             };
-            postpone(request, session).await
+            postpone(request, consent, session).await
         }
-        OverrideCommand::Set { assignment, whom, settings, reason } => {
+        OverrideCommand::Set { assignment, whom, settings, reason, consent } => {
             let course = course::get(&CourseArg::new(&assignment.course), session).await?;
             let current = current(&assignment, &whom, session).await?;
             let before = current.as_ref().and_then(|current| current.settings).unwrap_or_default();
             let after = apply_args(&settings, before, &dates::zone(&course.time_zone)?)?;
-            set(&assignment, &whom, after, current.as_ref(), reason.reason, session).await?;
-            if let Some(note) = replaced_time_note(&settings, before.extra_seconds) {
+            let is_saved = set(&assignment, &whom, after, current.as_ref(), reason.reason, consent, session).await?;
+            if let Some(note) = replaced_time_note(&settings, before.extra_seconds).filter(|_| is_saved) {
                 output::note(&note);
             }
             Ok(())
         }
-        OverrideCommand::End { assignment, whom, reason } => {
+        OverrideCommand::End { assignment, whom, reason, consent } => {
             let current = current(&assignment, &whom, session).await?;
             if current.is_none() {
                 let message = format!("{assignment} has no such extension");
                 return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
             }
             let cleared = v1::OverrideSettings::default();
-            set(&assignment, &whom, cleared, current.as_ref(), reason.reason, session).await
+            set(&assignment, &whom, cleared, current.as_ref(), reason.reason, consent, session).await.map(drop)
         }
     }
 }
 
-async fn postpone(request: v1::PostponeDatesRequest, session: &Session) -> Result<()> {
+async fn postpone(request: v1::PostponeDatesRequest, consent: ConsentArgs, session: &Session) -> Result<()> {
     let course = request.course.clone();
-    let all = session.call(request).await?.overrides;
+    let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
+    let all = response.overrides;
     let each: Vec<_> = all.iter().map(json::extension).collect();
     session.show(json!({ "override": each.first(), "overrides": each }), || {
         let line =
@@ -161,32 +168,16 @@ pub async fn excuse(assignment: &AssignmentRef, users: &[&str], reason: &str, se
     Ok(())
 }
 
+/// Saves an override that replaces `current`, and prints it. Returns false after a dry run, or if the user cancels.
 async fn set(
     assignment: &AssignmentRef,
     target: &ExtensionTargetArgs,
     settings: v1::OverrideSettings,
     current: Option<&v1::Override>,
     reason: String,
+    consent: ConsentArgs,
     session: &Session,
-) -> Result<()> {
-    let set = put(assignment, target, settings, current, reason, session).await?;
-    if let Some(due_at_ms) = settings.due.and_then(|due| due.at_ms) {
-        warn_if_earlier(assignment, due_at_ms, session).await;
-    }
-    session.show(json!({ "override": json::extension(&set) }), || {
-        format!("{assignment} for {}: {}.", target_name(&set), describe(&set))
-    })
-}
-
-/// Saves an override that replaces `current`, and returns it.
-pub async fn put(
-    assignment: &AssignmentRef,
-    target: &ExtensionTargetArgs,
-    settings: v1::OverrideSettings,
-    current: Option<&v1::Override>,
-    reason: String,
-    session: &Session,
-) -> Result<v1::Override> {
+) -> Result<bool> {
     let request = v1::SetOverrideRequest {
         course: assignment.course.clone(),
         assignment: assignment.assignment.clone(),
@@ -197,7 +188,15 @@ pub async fn put(
         reason,
         lower: false,
     };
-    Ok(session.call(request).await?.r#override.unwrap_or_default())
+    let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(false) };
+    let set = response.r#override.unwrap_or_default();
+    if let Some(due_at_ms) = settings.due.and_then(|due| due.at_ms) {
+        warn_if_earlier(assignment, due_at_ms, session).await;
+    }
+    session.show(json!({ "override": json::extension(&set) }), || {
+        format!("{assignment} for {}: {}.", target_name(&set), describe(&set))
+    })?;
+    Ok(true)
 }
 
 async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
@@ -242,7 +241,8 @@ pub async fn warn_overtaken_overrides(
 fn overtaken_warning(all: &[v1::Override], old_due: Option<i64>, new_due: Option<i64>) -> Option<String> {
     let is_overtaken =
         |due: i64| old_due.is_some_and(|old_due| old_due <= due) && new_due.is_none_or(|new_due| due < new_due);
-    let own_due = |it: &v1::Override| it.settings?.due?.at_ms;
+    // An extension that gave more time follows the class's date.
+    let own_due = |it: &v1::Override| it.settings?.due?.at_ms.filter(|_| !it.gives_more_time);
     let names: Vec<String> = all.iter().filter(|it| own_due(it).is_some_and(is_overtaken)).map(target_name).collect();
     (!names.is_empty()).then(|| {
         format!(

@@ -63,6 +63,8 @@ pub struct Sources<'a> {
     pub assignments: &'a [v1::Assignment],
     /// The course's entry on the home screen, which counts the undecided requests.
     pub home: Option<&'a v1::HomeCourse>,
+    /// The number of undecided requests for an extension.
+    pub time_requests: usize,
 }
 
 impl Sources<'_> {
@@ -155,7 +157,15 @@ pub async fn fetch(course: &str, session: &Session) -> Result<Report> {
     let assignments = list_assignments(course, session).await?;
     let home = session.call(v1::GetHomeRequest {}).await?;
     let home = home.courses.iter().find(|it| it.slug == course || it.course_id == course);
-    Ok(Sources { book: &book, assignments: &assignments, home }.report())
+    let request = |page_token| v1::ListTimeRequestsRequest {
+        course: course.into(),
+        pending_only: true,
+        page_token,
+        ..Default::default()
+    };
+    // Servers before 0.3 have no such requests, and fail this call.
+    let time_requests = pages::all(session, request).await.map_or(0, |requests| requests.len());
+    Ok(Sources { book: &book, assignments: &assignments, home, time_requests }.report())
 }
 
 /// Waits until the server has applied all rule changes to the course's grades. Calls `on_wait` once if it has to wait.

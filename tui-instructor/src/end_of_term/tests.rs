@@ -23,7 +23,7 @@ fn book(cell: Cell) -> v1::GetGradebookResponse {
 }
 
 fn summary(book: &v1::GetGradebookResponse) -> String {
-    Sources { book, assignments: &[], home: None }.report().summary(" ").unwrap_or_default()
+    Sources { book, assignments: &[], home: None, time_requests: 0 }.report().summary(" ").unwrap_or_default()
 }
 
 #[test]
@@ -106,9 +106,9 @@ fn counts_what_the_gradebook_leaves_out() {
     let home = v1::HomeCourse { open_regrades: 2, pending_extension_requests: 1, ..Default::default() };
     let book = book(Cell { hidden: true, ..Cell::default() });
     let assignments = [assignment("a1", true), assignment("a2", false)];
-    let report = Sources { book: &book, assignments: &assignments, home: Some(&home) }.report();
+    let report = Sources { book: &book, assignments: &assignments, home: Some(&home), time_requests: 1 }.report();
     let expected = "Not graded or not posted yet: exam (1 to grade, 2 hidden). \
                     Not counted in the grade: old (not published). \
-                    Not decided yet: 2 regrade requests, 1 late-work request.";
+                    Not decided yet: 2 regrade requests, 1 late-work request, 1 request for an extension.";
     assert_eq!((report.summary(" ").as_deref(), report.hidden), (Some(expected), 2));
 }

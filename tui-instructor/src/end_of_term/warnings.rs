@@ -35,7 +35,7 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
         ("not_due", "Not due yet, and counted as 0", not_due(sources)),
         ("not_counted", "Not counted in the grade", not_counted(sources)),
         ("frozen", "Frozen above what the rules give", frozen(sources.book)),
-        ("undecided", "Not decided yet", undecided(sources.home)),
+        ("undecided", "Not decided yet", undecided(sources)),
         (
             "differs",
             "Work without a score counts as 0, so the final grade differs from the current one",
@@ -150,11 +150,13 @@ fn frozen(book: &v1::GetGradebookResponse) -> Vec<String> {
 }
 
 /// Lists the open requests. Once the course is completed, they can no longer be decided.
-fn undecided(course: Option<&v1::HomeCourse>) -> Vec<String> {
-    let Some(course) = course else { return Vec::new() };
+fn undecided(sources: &Sources<'_>) -> Vec<String> {
+    let (regrades, late_work) =
+        sources.home.map_or((0, 0), |home| (home.open_regrades, home.pending_extension_requests));
     let requests = [
-        (course.open_regrades, "regrade request", "regrade requests"),
-        (course.pending_extension_requests, "late-work request", "late-work requests"),
+        (regrades as usize, "regrade request", "regrade requests"),
+        (late_work as usize, "late-work request", "late-work requests"),
+        (sources.time_requests, "request for an extension", "requests for an extension"),
     ];
     let open = requests.into_iter().filter(|(count, ..)| *count > 0);
     open.map(|(count, one, many)| text::count(count, one, many)).collect()

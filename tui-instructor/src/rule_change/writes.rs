@@ -35,6 +35,7 @@ macro_rules! rule_writes {
                 $(Change::$name(request) => Some(request),)*
                 Change::ReplaceAttachments { request, .. } => Some(request),
                 Change::DeleteTeam(request) => Some(request),
+                Change::PostponeDates(request) => Some(request),
                 _ => None,
             }
         }
@@ -53,6 +54,7 @@ macro_rules! rule_writes {
                 $(Request::$name(request) => &request.course,)*
                 Request::ChangeGrades(request) => &request.course,
                 Request::DeleteTeam(request) => &request.course,
+                Request::PostponeDates(request) => &request.course,
                 Request::RerunChecks(request) => &request.course,
                 Request::UpdateItem(request) => &request.course,
             }
@@ -77,6 +79,15 @@ rule_writes! {
 impl RuleWrite for v1::DeleteTeamRequest {
     fn to_request(&self) -> Request {
         Request::DeleteTeam(self.clone())
+    }
+
+    fn set_lower(&mut self, _lower: bool) {}
+}
+
+/// More time never lowers a posted grade.
+impl RuleWrite for v1::PostponeDatesRequest {
+    fn to_request(&self) -> Request {
+        Request::PostponeDates(self.clone())
     }
 
     fn set_lower(&mut self, _lower: bool) {}

@@ -19,7 +19,7 @@ use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, final_grade, grade};
 use crate::requests::quizzes::{self, regrade};
 use crate::requests::{
-    assignments, bulk, checks, courses, enrollments, grading_policy, groups, overrides, rubrics, teams,
+    assignments, bulk, checks, courses, enrollments, grading_policy, groups, overrides, postponing, rubrics, teams,
 };
 use crate::rules::checks::{outcome, walk};
 use crate::rules::preview;
@@ -88,6 +88,7 @@ fn apply_change(tx: &mut Tx<'_, '_>, change: &v1::RuleChange) -> Result<bool> {
         Request::UpdateGradingPolicy(it) => grading_policy::update_grading_policy(tx, it).map(|_| it.lower),
         Request::UpdateAssignmentGroup(it) => groups::update_assignment_group(tx, it).map(|_| it.lower),
         Request::SetOverride(it) => overrides::set_override(tx, it).map(|_| it.lower),
+        Request::PostponeDates(it) => postponing::postpone_dates(tx, it).map(|_| false),
         Request::UpdateEnrollment(it) => enrollments::update_enrollment(tx, it).map(|_| it.lower),
         Request::SetTeam(it) => teams::set_team(tx, it).map(|_| it.lower),
         Request::DeleteTeam(it) => teams::delete_team(tx, it).map(|_| false),
