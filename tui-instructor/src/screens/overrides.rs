@@ -219,7 +219,7 @@ fn assignment_settings(hw: &AssignmentRef, model: &Model) -> v1::AssignmentSetti
     assignment.and_then(|candidate| candidate.settings.clone()).unwrap_or_default()
 }
 
-fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSettings, zone: &TimeZone) -> [Field; 11] {
+fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSettings, zone: &TimeZone) -> [Field; 12] {
     let date = |field: Field, date: Option<v1::OverriddenDate>, default_ms: Option<i64>| {
         let default_label = default_ms.and_then(|ms| Timestamp::from_millisecond(ms).ok()).map_or_else(
             || "the assignment's own".into(),
