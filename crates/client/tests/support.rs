@@ -303,6 +303,7 @@ service!(SubmissionService {
     list_draft_revisions: ListDraftRevisionsRequest => ListDraftRevisionsResponse,
     list_extension_requests: ListExtensionRequestsRequest => ListExtensionRequestsResponse,
     decide_extension_request: DecideExtensionRequestRequest => DecideExtensionRequestResponse,
+    get_history: GetHistoryRequest => GetHistoryResponse,
 });
 
 service!(AnnouncementService {
