@@ -14,6 +14,7 @@ mod faults;
 mod formats;
 mod git_history;
 mod grades;
+mod grading_recipes;
 mod hand_ins;
 mod in_and_out;
 mod interrupted;

@@ -1,0 +1,97 @@
+//! Runs the recipes in `docs/grading.md` as they are printed, and checks the grades that they give.
+
+use lectern_tests::Class;
+use serde_json::{Value, json};
+
+const PAGE: &str = include_str!("../../docs/grading.md");
+
+/// Returns the commands in the code blocks below a heading, split into arguments.
+fn commands(heading: &str) -> Vec<Vec<String>> {
+    let section = PAGE.split_once(&format!("# {heading}\n")).expect("the page has the heading").1;
+    let section = section.split("\n##").next().unwrap();
+    let lines = section.split("```").skip(1).step_by(2).flat_map(str::lines).filter(|line| !line.is_empty());
+    let split = |line: &str| {
+        // Every second part is in quotes.
+        let parts = line.split('"').enumerate();
+        let words =
+            parts.flat_map(|(at, part)| if at % 2 == 1 { vec![part] } else { part.split_whitespace().collect() });
+        words.map(String::from).collect()
+    };
+    lines.map(split).collect()
+}
+
+/// Runs the commands below a heading, and returns the output of the last one.
+fn run(class: &Class, heading: &str) -> Value {
+    let run =
+        |command: &Vec<String>| class.instructor.run(&command.iter().map(String::as_str).collect::<Vec<_>>()).json();
+    commands(heading).iter().map(run).collect::<Vec<_>>().pop().expect("the section has a command")
+}
+
+/// Creates the page's course, with posted grades for Ada.
+fn course() -> Class {
+    let class = Class::with_nodes(1);
+    class.instructor.run(&["group", "create", "cs101/exams", "--name", "Exams", "--weight", "60"]).ok();
+    class.instructor.run(&["group", "create", "cs101/redo", "--name", "Second tries"]).ok();
+    class.assignment("hw1", &["--points", "10"]);
+    run(&class, "Grading rules");
+    let homework = ["hw2", "hw3", "hw4"].map(|slug| (slug, "10", "homework"));
+    let others = [("redo2", "10", "redo"), ("midterm", "100", "exams"), ("final", "100", "exams")];
+    for (slug, points, group) in homework.into_iter().chain(others) {
+        class.assignment(slug, &["--points", points, "--group", group]);
+    }
+    let grades = class.file("grades.csv", "student,hw1,hw2,hw3,hw4,redo2,midterm,final\nada,10,4,10,4,9,100,30\n");
+    class.instructor.run(&["grade", "import", "cs101", &grades]).ok();
+    class.instructor.run(&["grade", "post", "cs101", "--all"]).ok();
+    class
+}
+
+/// Returns the final score and grade that Ada sees.
+fn result(class: &Class) -> (Value, Value) {
+    let total = &class.student.run(&["grade", "explain", "cs101"]).json()["total"];
+    (total["final"].clone(), total["final_level"].clone())
+}
+
+#[test]
+fn recipes_give_their_grades() {
+    let class = course();
+    let staff = |args: &[&str]| drop(class.instructor.run(args).ok());
+    // 80 % in the homework and 65 % in the exams.
+    assert_eq!(result(&class), (json!("71.00"), json!("C")));
+
+    run(&class, "The final must be passed");
+    assert_eq!(result(&class), (json!("71.00"), json!("F")));
+    staff(&["result", "clear", "cs101"]);
+
+    run(&class, "A capped bonus");
+    assert_eq!(result(&class), (json!("72.50"), json!("C")));
+
+    run(&class, "A better final replaces the midterm");
+    assert_eq!(result(&class), (json!("71.00"), json!("C")));
+    staff(&["grade", "set", "cs101/midterm", "ada", "60"]);
+    staff(&["grade", "set", "cs101/final", "ada", "90"]);
+    assert_eq!(result(&class), (json!("86.00"), json!("B")));
+
+    run(&class, "Specifications with capped retakes");
+    let explanation = class.student.run(&["grade", "explain", "cs101"]).json();
+    assert_eq!(explanation["total"]["final_level"], "B");
+    assert_eq!(explanation["next"]["conditions"][0]["state"], "not_met", "{explanation}");
+
+    let admission = &run(&class, "Admission to the exam")["students"][0]["admission"];
+    assert_eq!((&admission["admitted"], &admission["conditions"][0]["state"]), (&json!(true), &json!("not_met")));
+
+    // A copy has the same rules.
+    staff(&["course", "copy", "cs101", "cs102"]);
+    let policy = |course| class.instructor.run(&["policy", "show", course]).json()["policy"].clone();
+    assert_eq!(policy("cs102"), policy("cs101"));
+    let copied = class.instructor.run(&["assignment", "show", "cs102/final"]).json();
+    assert!(copied.to_string().contains("count(homework >= 5) >= 3"), "{copied}");
+}
+
+#[test]
+fn late_rules_are_accepted() {
+    let class = Class::with_nodes(1);
+    for slug in ["report", "retake1"] {
+        class.assignment(slug, &[]);
+    }
+    run(&class, "Late work");
+}
