@@ -27,6 +27,13 @@ pub struct Mark {
     pub late: bool,
 }
 
+impl Mark {
+    /// Returns true if the work counts but has no score.
+    pub fn is_open(&self) -> bool {
+        self.score.is_none() && !self.excused
+    }
+}
+
 /// A course's groups and assignments.
 ///
 /// Ungrouped assignments go in an extra group with default rules. That group has no weight, so it only counts if the

@@ -23,6 +23,8 @@ pub(crate) struct Program {
     pub order: Vec<usize>,
     /// The indexes of the assignments that the compiled formulas read.
     pub used: BTreeSet<usize>,
+    /// Whether a compiled formula names an unpublished assignment.
+    pub has_unpublished: bool,
     /// The number of items that the compiled formulas calculate.
     cost: usize,
 }
@@ -247,6 +249,7 @@ impl Program {
         match op {
             Op::Read(_) => self.used.extend(shape.items.iter().flatten()),
             Op::GroupPercent(group) => self.used.extend(&self.catalog.groups[group].members),
+            Op::Unpublished => self.has_unpublished = true,
             _ => {}
         }
         shape.has_unpublished |= arguments.iter().any(|argument| argument.shape.has_unpublished);

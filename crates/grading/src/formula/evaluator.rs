@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 
 use super::compiler::{Fact, Pairing, Reducer};
 use super::{Formula, ItemOp, Node, Number, Op, Operator, Program};
-use crate::{Tally, Totals};
+use crate::{Mark, Tally, Totals};
 
 /// An item of a value.
 pub(crate) type Item = Result<Number, Failure>;
@@ -26,6 +26,8 @@ pub(crate) enum Failure {
     Open,
     /// No work counts towards the total.
     NoWork,
+    /// `best` kept no item, but the formula needs one.
+    EmptyList,
     DivisionByZero,
     TooLarge,
     /// The given column doesn't compile.
@@ -214,7 +216,7 @@ impl<'a> Evaluator<'a> {
     /// doesn't put a boundary out of reach.
     fn points(&self) -> Item {
         let (catalog, marks) = (&self.program.catalog, &self.totals.marks);
-        if marks.iter().any(|mark| mark.score.is_none() && !mark.excused) {
+        if marks.iter().any(Mark::is_open) {
             self.open()?;
         }
         let counted = catalog.counted_groups().flat_map(|(_, group)| &group.members);
@@ -245,7 +247,7 @@ fn has_left(item: &Item) -> bool {
 fn required(item: Item) -> Item {
     match item {
         Err(Failure::Left(assignment)) => Err(Failure::Excused(assignment)),
-        Err(Failure::Dropped) => Err(Failure::NoWork),
+        Err(Failure::Dropped) => Err(Failure::EmptyList),
         other => other,
     }
 }

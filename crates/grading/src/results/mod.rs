@@ -17,7 +17,7 @@ pub use self::explain::Prerequisite;
 use crate::contract::{self, AssignmentInfo};
 use crate::formula::{Catalog, Evaluator, Failure, Formula, Item, Mode, Number, Program};
 use crate::points::POINT;
-use crate::{Percent, Scheme, Totals};
+use crate::{Mark, Percent, Scheme, Totals};
 
 /// The name of the column that replaces the course percentage.
 pub const SCORE: &str = "score";
@@ -103,8 +103,11 @@ impl CourseRules {
     /// Calculates a student's course grade. If `final_override` is given, the final label is based on it.
     pub fn grade(&self, totals: &Totals, final_override: Option<Percent>) -> CourseGrade {
         let r#final = Evaluator::new(&self.program, totals, Mode::Final);
-        let current = Evaluator::new(&self.program, totals, Mode::Current);
-        let (current_score, final_score) = (self.score(&current, totals), self.score(&r#final, totals));
+        // Without open work, both modes give the same values.
+        let has_open_work = self.program.has_unpublished || totals.marks.iter().any(Mark::is_open);
+        let current = has_open_work.then(|| Evaluator::new(&self.program, totals, Mode::Current));
+        let current = current.as_ref().unwrap_or(&r#final);
+        let (current_score, final_score) = (self.score(current, totals), self.score(&r#final, totals));
         let overridden = final_override.map(|percent| {
             Evaluator::with_override(&self.program, totals, self.score, Number::from_hundredths(percent.0))
         });
@@ -117,12 +120,12 @@ impl CourseRules {
         let total = CourseTotal {
             current: current_score.ok().map(|score| score.0),
             r#final: final_score.ok().map(|score| score.0),
-            current_level: self.label(&current, current_score).unwrap_or_default(),
+            current_level: self.label(current, current_score).unwrap_or_default(),
             final_level: final_label.ok().filter(|_| failure.is_none()).unwrap_or_default(),
             r#override: final_override.map(|percent| percent.0),
             problem: failure.map(|failure| self.describe(failure)).unwrap_or_default(),
             is_score: self.score.is_some(),
-            points: (self.show_points && self.score.is_none()).then(|| point_totals(&current, &r#final)),
+            points: (self.show_points && self.score.is_none()).then(|| point_totals(current, &r#final)),
             ..CourseTotal::default()
         };
         let columns = self.single_columns().map(|index| self.value(r#final.column(index)[0])).collect();
@@ -191,6 +194,7 @@ impl CourseRules {
                 format!("a formula needs {}, which is excused", self.program.catalog.assignments[index].slug)
             }
             Failure::Open | Failure::NoWork => "no work counts".into(),
+            Failure::EmptyList => "a list is empty".into(),
             Failure::DivisionByZero => "division by zero".into(),
             Failure::TooLarge => "a number is too large".into(),
             Failure::InvalidColumn(index) => {

@@ -2,8 +2,8 @@ use lectern_proto::v1::{self, ConditionState};
 use proptest::prelude::*;
 
 use super::*;
+use crate::Plan;
 use crate::formula::{self, templates};
-use crate::{Mark, Plan};
 
 /// A course with one student.
 #[derive(Default)]
@@ -77,7 +77,7 @@ impl Course {
 
     fn explain(&self) -> v1::ExplainCourseGradeResponse {
         let (rules, mut plan) = self.compile();
-        let is_open = |index: &usize| self.marks[*index].score.is_none() && !self.marks[*index].excused;
+        let is_open = |index: &usize| self.marks[*index].is_open();
         rules.explain(&mut plan, &self.marks, &(0..self.marks.len()).filter(is_open).collect::<Vec<_>>())
     }
 

@@ -61,7 +61,7 @@ fn is_open(
     user_id: &str,
     mark: Mark,
 ) -> Result<bool> {
-    if mark.score.is_some() || mark.excused {
+    if !mark.is_open() {
         return Ok(false);
     }
     let takes_submissions = assignment.settings.as_ref().is_some_and(dates::takes_submissions);

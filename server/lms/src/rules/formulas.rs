@@ -81,7 +81,8 @@ pub(crate) fn check_prerequisite(
     before: Option<&AssignmentRecord>,
     settings: &mut AssignmentSettings,
 ) -> Result<()> {
-    settings.prerequisite = trimmed(&settings.prerequisite)?;
+    // Forms show a prerequisite on one line, and must be able to send it back unchanged.
+    settings.prerequisite = trimmed(&settings.prerequisite)?.split_whitespace().collect::<Vec<_>>().join(" ");
     if settings.prerequisite == before.map_or("", admission::prerequisite) {
         return Ok(());
     }
