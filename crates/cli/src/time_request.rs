@@ -21,9 +21,9 @@ pub async fn list(scope: &ScopeArg, pending_only: bool, session: &Session) -> Re
         let rows = all.iter().map(|it| {
             let student = it.student.as_ref().map_or_else(String::new, |student| student.username.clone());
             let (state, words) = (state(it).into(), if it.answer.is_empty() { &it.reason } else { &it.answer });
-            vec![it.assignment_slug.clone(), student, text::span(it.seconds.into()), state, text::clean(words)]
+            vec![it.assignment_slug.clone(), student, text::time(it.due_at_ms), state, text::clean(words)]
         });
-        let columns = [keep("assignment"), keep("student"), keep("asks for"), keep("state"), cut("reason or answer")];
+        let columns = [keep("assignment"), keep("student"), keep("until"), keep("state"), cut("reason or answer")];
         text::table(&columns, rows, if pending_only { "No open requests." } else { "No requests for an extension." })
     })
 }

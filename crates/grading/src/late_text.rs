@@ -2,6 +2,7 @@
 //!
 //! A rule is a list of named [`OPTIONS`]. Its steps look like `deduct=10,every=1d,floor=40; after=2d,cap=40`.
 
+use jiff::civil::Date;
 use lectern_proto::v1::{DeductionBasis, ExtensionRule, LateRule, LateStep};
 
 use crate::Percent;
@@ -218,6 +219,16 @@ pub fn format_duration(seconds: u32) -> String {
     if seconds == 0 { "0".into() } else { format!("{}{unit}", seconds / length) }
 }
 
+/// Formats sorted holidays and joins consecutive days, as in `2026-11-26 2026-12-21..2027-01-03`.
+pub fn format_holidays(holidays: &[String]) -> String {
+    let days: Vec<Date> = holidays.iter().filter_map(|day| day.parse().ok()).collect();
+    let ranges = days.chunk_by(|day, next| day.tomorrow().ok() == Some(*next)).map(|range| match range {
+        [first, .., last] => format!("{first}..{last}"),
+        _ => range[0].to_string(),
+    });
+    ranges.collect::<Vec<_>>().join(" ")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -268,7 +279,7 @@ mod tests {
         for (steps, cause) in [
             ("10", "`10` has no value"),
             ("deduct=ten", "`ten` is not a number"),
-            ("deduct=10,evry=1d", "no `evry`"),
+            ("deduct=10,each=1d", "no `each`"),
             ("deduct=10,every=0", "no time at all"),
             ("deduct=10,deduct=20", "twice"),
             ("after=2d", "takes nothing"),

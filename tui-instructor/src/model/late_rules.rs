@@ -6,6 +6,7 @@ use jiff::Span;
 use jiff::civil::Date;
 use lectern_cli::late_rule::{describe, units};
 use lectern_grading::late_rule;
+pub use lectern_grading::late_text::format_holidays;
 use lectern_proto::v1;
 
 use crate::effects::Change;
@@ -161,16 +162,6 @@ pub fn parse_holidays(text: &str) -> Result<BTreeSet<String>, String> {
         days.extend(range.iter().map(Date::to_string));
     }
     Ok(days)
-}
-
-/// Formats sorted holidays for [`parse_holidays`], joining consecutive days.
-pub fn format_holidays(holidays: &[String]) -> String {
-    let days: Vec<Date> = holidays.iter().filter_map(|day| day.parse().ok()).collect();
-    let ranges = days.chunk_by(|day, next| day.tomorrow().ok() == Some(*next)).map(|range| match range {
-        [first, .., last] => format!("{first}..{last}"),
-        _ => range[0].to_string(),
-    });
-    ranges.collect::<Vec<_>>().join(" ")
 }
 
 /// Parses weekdays such as `fri,sat` to their numbers, from 1 for Monday.

@@ -414,7 +414,7 @@ impl Screen<Student> for AssignmentScreen {
             TEAM => cx.push(ListingScreen::new(TeamSignUp::new(&self.assignment_ref.course, &self.team_set()))),
             MORE_TIME => {
                 if let Some(assignment) = self.assignment.value() {
-                    cx.push(MoreTimeScreen::new(assignment));
+                    MoreTimeScreen::open(assignment, cx);
                 }
             }
             SWITCH_FOCUS => self.list_focused = !self.list_focused,

@@ -27,8 +27,18 @@ pub struct MoreTimeScreen {
 }
 
 impl MoreTimeScreen {
-    /// Creates the form for an assignment.
-    pub fn new(assignment: &v1::Assignment) -> Self {
+    /// Opens the form, unless it is too late to ask. A pending request can still be withdrawn then.
+    pub fn open(assignment: &v1::Assignment, cx: &mut Cx<'_, Student>) {
+        let grace_ms = assignment.late_terms.as_ref().map_or(0, |terms| i64::from(terms.grace_seconds) * 1000);
+        let is_overdue = assignment.mine.and_then(|mine| mine.due_at_ms).is_some_and(|due| due + grace_ms < cx.now_ms);
+        if is_overdue && !is_pending(assignment) {
+            cx.toast(Tone::Bad, "The due date has passed. Ask your instructor for an extension.");
+        } else {
+            cx.push(Self::new(assignment));
+        }
+    }
+
+    fn new(assignment: &v1::Assignment) -> Self {
         let hint = if is_pending(assignment) { "such as 2d; 0 withdraws your request" } else { "such as 12h or 2d" };
         let form = Form::new([
             Field::text("time", "More time").required().hint(hint),

@@ -11,9 +11,8 @@ use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::quiz::QuizScreen;
 
-/// Answers all requests. The work was due an hour ago, and late work loses everything. The student has a late day, and
-/// the teammate has none.
-fn settle(harness: &mut Harness<Student>) {
+/// Answers all requests. Late work loses everything. The student has a late day, and the teammate has none.
+fn settle(harness: &mut Harness<Student>, due_ms: i64) {
     harness.settle(|effect| {
         let mut messages = respond(ServerMode::Ready, effect)?;
         for message in &mut messages {
@@ -24,8 +23,7 @@ fn settle(harness: &mut Harness<Student>) {
                     let student = Some(v1::PersonRef { name: "Olga".into(), ..Default::default() });
                     let payers = [Some(1), None].map(|units| v1::LatePayer { student: student.clone(), units }).into();
                     assignment.late_terms = Some(v1::LateTerms { rule, payers, ..Default::default() });
-                    assignment.mine =
-                        Some(v1::MySubmissionState { due_at_ms: Some(NOW_MS - HOUR_MS), ..Default::default() });
+                    assignment.mine = Some(v1::MySubmissionState { due_at_ms: Some(due_ms), ..Default::default() });
                 }
                 Message::Quiz(Ok(quiz)) => quiz.attempts.clear(),
                 _ => {}
@@ -38,9 +36,9 @@ fn settle(harness: &mut Harness<Student>) {
 #[test]
 fn submit_prompt_names_teammate() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
-    settle(&mut harness);
+    settle(&mut harness, NOW_MS - HOUR_MS);
     harness.keys("e");
-    settle(&mut harness);
+    settle(&mut harness, NOW_MS - HOUR_MS);
     harness.keys("ctrl-s ctrl-s");
     harness.assert_shows("Submit cs101/hw2?");
     harness.assert_shows("Olga");
@@ -49,14 +47,19 @@ fn submit_prompt_names_teammate() {
 #[test]
 fn late_quiz_shows_its_cost() {
     let mut harness = open(QuizScreen::new(sample_assignment()));
-    settle(&mut harness);
+    settle(&mut harness, NOW_MS - HOUR_MS);
     harness.assert_shows("Finishing now uses 1 late day");
 }
 
 #[test]
 fn asks_for_extension() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
-    settle(&mut harness);
+    settle(&mut harness, NOW_MS - HOUR_MS);
+    harness.keys("m");
+    harness.assert_shows("The due date has passed.");
+
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    settle(&mut harness, NOW_MS + HOUR_MS);
     harness.keys("m");
     harness.type_text("2");
     harness.keys("ctrl-s");

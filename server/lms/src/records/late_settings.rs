@@ -185,7 +185,7 @@ pub(crate) fn assignment_text(settings: &AssignmentSettings) -> String {
 pub(crate) fn policy_texts(policy: &GradingPolicy) -> Vec<String> {
     let allowances = policy.allowances.iter().map(|it| format!("allowance [{} {}]", it.units, it.name));
     let days_off = policy.days_off.as_ref().map(|days| {
-        let all = days.weekend.iter().map(u32::to_string).chain(days.holidays.iter().cloned());
+        let all = days.weekend.iter().map(u32::to_string).chain([late_text::format_holidays(&days.holidays)]);
         format!("days off [{}]", all.collect::<Vec<_>>().join(" "))
     });
     rule_text(policy.late_rule.as_ref()).into_iter().chain(allowances).chain(days_off).collect()

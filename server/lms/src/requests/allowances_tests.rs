@@ -5,6 +5,7 @@ use lectern_proto::internal::v1::command::Body;
 
 use crate::fixture::{Class, HOUR_MS};
 use crate::fixture_late::rule;
+use crate::records::late_terms;
 use crate::requests::quizzes::fixture::Exam;
 use crate::store::levels;
 
@@ -45,10 +46,10 @@ fn retake() -> v1::Retake {
 fn instructor_adds_units_for_one_student() {
     let mut class = Class::new();
     assert!(give(&mut class, "tom", LATE_DAYS, 2).is_err());
-    assert!(give(&mut class, "ines", "tokens", 2).unwrap_err().contains("use one of late-days"));
+    assert_eq!(give(&mut class, "ines", "tokens", 2).unwrap_err(), "NOT_FOUND");
     give(&mut class, "ines", LATE_DAYS, 3).unwrap();
     give(&mut class, "ines", LATE_DAYS, -1).unwrap();
-    assert!(give(&mut class, "ines", LATE_DAYS, -3).unwrap_err().contains("only 2 more"));
+    assert_eq!(give(&mut class, "ines", LATE_DAYS, -3).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!([left(&class, "ada"), left(&class, "bob"), left(&class, "tom")], [vec![2], vec![], vec![2]]);
 }
 
@@ -117,11 +118,27 @@ fn retakes_are_limited() {
     }
     assert!(is_accepted(&mut class, "redo1") && is_accepted(&mut class, "redo1"), "a student pays once");
     assert_eq!(grade(&mut class, "paper1", 0, 7), Ok(7));
-    assert!(class.submit("ada", "redo2", "work", "").unwrap_err().contains("ada has 0 left"));
-    assert!(grade(&mut class, "paper2", 0, 7).unwrap_err().contains("ada has 0 left"));
+    assert_eq!(class.submit("ada", "redo2", "work", "").unwrap_err(), "WRONG_STATE");
+    assert_eq!(grade(&mut class, "paper2", 0, 7).unwrap_err(), "WRONG_STATE");
 
     class.set_override("redo1", "ada", v1::OverrideSettings { excused: true, ..Default::default() });
     assert!(is_accepted(&mut class, "redo2"), "excused work is free");
+}
+
+#[test]
+fn import_cannot_overspend_retakes() {
+    let mut class = Class::new();
+    class.set_allowance("retakes", 1).unwrap();
+    let ids = ["paper1", "paper2"].map(|slug| {
+        let submission_types = vec![v1::SubmissionType::OnPaper.into()];
+        class.assignment(slug, 10, |it| (it.retake, it.submission_types) = (Some(retake()), submission_types))
+    });
+    let papers = ids.map(|id| lookup::assignment(&class.world.store, &class.course_id, &id).unwrap().unwrap());
+    let is_paid = |count: usize| {
+        let grades = papers[..count].iter().map(|paper| (paper, class.ada.as_str()));
+        late_terms::require_graded_retakes_paid(&class.world.store, &class.course_id, grades).is_ok()
+    };
+    assert_eq!([is_paid(1), is_paid(2)], [true, false]);
 }
 
 #[test]
@@ -143,12 +160,14 @@ fn refuses_invalid_rules() {
         (&[("allowance", "tokens")], "no allowance `tokens`"),
         (&[("allowance", "none"), ("when-empty", "refuse")], "has no allowance"),
     ] {
-        let error = class.change_policy(|policy| policy.late_rule = Some(rule(options))).unwrap_err();
+        let policy = Some(v1::GradingPolicy { late_rule: Some(rule(options)), ..Default::default() });
+        let request = v1::UpdateGradingPolicyRequest { course: "cs101".into(), policy, ..Default::default() };
+        let error = class.world.expect_refusal("ines", Body::UpdateGradingPolicy(request)).message;
         assert!(error.contains(cause), "{error}");
     }
     let days_off = Some(v1::DaysOff { holidays: vec!["2026-02-30".into()], weekend: vec![] });
-    assert!(class.change_policy(|policy| policy.days_off = days_off).unwrap_err().contains("not a date"));
-    assert!(class.set_allowance(LATE_DAYS, 1).unwrap_err().contains("is taken"));
+    assert_eq!(class.change_policy(|policy| policy.days_off = days_off).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(class.set_allowance(LATE_DAYS, 1).unwrap_err(), "INVALID_ARGUMENT");
 }
 
 #[test]
@@ -156,7 +175,7 @@ fn keeps_an_allowance_that_is_in_use() {
     let mut class = Class::new();
     class.set_allowance("retakes", 2).unwrap();
     class.assignment("redo", 10, |settings| settings.retake = Some(retake()));
-    assert!(class.change_policy(|policy| policy.allowances.clear()).unwrap_err().contains("`redo` still spends"));
+    assert_eq!(class.change_policy(|policy| policy.allowances.clear()).unwrap_err(), "WRONG_STATE");
 }
 
 /// `policy set --late-percent` and released programs change only the simple policy.

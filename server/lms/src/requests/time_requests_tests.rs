@@ -64,7 +64,7 @@ fn class_with(options: &[(&str, &str)]) -> Class {
 fn instructor_grants_request() {
     let mut class = class_with(&[]);
     let due = due_ms(&class, "ada");
-    assert!(ask(&mut class, "ada", "hw1", 48, " ").unwrap_err().contains("needs a reason"));
+    assert_eq!(ask(&mut class, "ada", "hw1", 48, " ").unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(ask(&mut class, "ada", "hw1", 48, "flu").unwrap().state(), Pending);
     assert_eq!(due_ms(&class, "ada"), due);
     assert!(is_notified(&class, "ines", NotificationKind::TimeRequested));
@@ -77,7 +77,7 @@ fn instructor_grants_request() {
     assert_eq!([due_ms(&class, "ada"), due_ms(&class, "bob")], [due + DAY_MS, due]);
     assert!(is_notified(&class, "ada", NotificationKind::Dates));
     assert!(!is_notified(&class, "ines", NotificationKind::TimeRequested));
-    assert!(decide(&mut class, "ines", decision(true)).unwrap_err().contains("no open request"));
+    assert_eq!(decide(&mut class, "ines", decision(true)).unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
@@ -96,7 +96,7 @@ fn decision_needs_the_current_request() {
     class.world.now_ms += 1;
     ask(&mut class, "ada", "hw1", 500, "flu").unwrap();
     let stale = v1::DecideTimeRequestRequest { requested_at_ms: Some(seen.requested_at_ms), ..decision(true) };
-    assert!(decide(&mut class, "ines", stale).unwrap_err().contains("has changed the request"));
+    assert_eq!(decide(&mut class, "ines", stale).unwrap_err(), "STALE_REVISION");
     assert_eq!(ask(&mut class, "ada", "hw1", 0, "").unwrap().state(), Withdrawn);
     assert!(decide(&mut class, "ines", decision(true)).is_err());
 }
@@ -143,11 +143,11 @@ fn empty_allowance_leaves_it_to_staff() {
 #[test]
 fn refuses_late_or_unwanted_requests() {
     let mut class = class_with(&[("requests", "false")]);
-    assert!(ask(&mut class, "ada", "hw1", 1, "flu").unwrap_err().contains("takes no requests"));
+    assert_eq!(ask(&mut class, "ada", "hw1", 1, "flu").unwrap_err(), "WRONG_STATE");
     class.assignment("hw2", 10, |_| {});
-    assert!(ask(&mut class, "ada", "hw2", 9_000, "flu").unwrap_err().contains("at most 366 days"));
+    assert_eq!(ask(&mut class, "ada", "hw2", 9_000, "flu").unwrap_err(), "INVALID_ARGUMENT");
     class.world.now_ms += 2 * HOUR_MS;
-    assert!(ask(&mut class, "ada", "hw2", 24, "flu").unwrap_err().contains("past its due date"));
+    assert_eq!(ask(&mut class, "ada", "hw2", 24, "flu").unwrap_err(), "WRONG_STATE");
 }
 
 #[test]
@@ -169,6 +169,6 @@ fn postponing_is_all_or_nothing() {
     let mut class = class_with(&[]);
     let due = due_ms(&class, "ada");
     class.assignment("essay", 10, |settings| settings.due_at_ms = None);
-    assert!(postpone(&mut class, &["hw1", "essay"], 7).unwrap_err().contains("no due date"));
+    assert_eq!(postpone(&mut class, &["hw1", "essay"], 7).unwrap_err(), "WRONG_STATE");
     assert_eq!(due_ms(&class, "ada"), due);
 }

@@ -191,7 +191,7 @@ impl Screen<Student> for QuizScreen {
             START_ATTEMPT => self.begin(cx),
             MORE_TIME => {
                 if let Some(assignment) = self.assignment.value() {
-                    cx.push(MoreTimeScreen::new(assignment));
+                    MoreTimeScreen::open(assignment, cx);
                 }
             }
             OPEN => match self.attempts.selected() {

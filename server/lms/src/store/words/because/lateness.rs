@@ -33,6 +33,7 @@ refusals! {
         "ask your instructor";
     time_request_needs_reason() InvalidArgument: "your instructor decides on this request and needs a reason",
         "say why you need more time";
-    no_pending_time_request(name, slug) NotFound: "{name} has no open request for an extension of `{slug}`";
+    no_pending_time_request(name, slug) NotFound: "{name} has no open request for an extension of `{slug}`",
+        "list the requests to see their state";
     time_request_changed(name) StaleRevision: "{name} has changed the request", "read it again";
 }
