@@ -109,7 +109,7 @@ macro_rules! unanswered {
 unanswered! {
     ActivateRequest SignOutRequest ChangePasswordRequest BeginUploadRequest WithdrawPledgeRequest ChooseAttemptRequest ListSubmissionsRequest SaveDraftRequest GetDraftRequest
     ListDraftRevisionsRequest ListExtensionRequestsRequest DecideExtensionRequestRequest UpdateAnnouncementRequest
-    ListAnnouncementsRequest
+    ListAnnouncementsRequest GetHistoryRequest
 }
 
 impl Handler for v1::SignInRequest {

@@ -147,7 +147,13 @@ async fn self_signed_certificate_can_be_configured() {
     let temp = tempfile::tempdir().unwrap();
     let [own, other] = ["own", "other"].map(|name| temp.path().join(name));
     for folder in [&own, &other] {
-        Authority::create(folder, "university", ValidityPeriod::days(2)).unwrap();
+        // Like `openssl req -x509`, mark the certificate as a CA.
+        let mut params = rcgen::CertificateParams::default();
+        params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+        let key = rcgen::KeyPair::generate().unwrap();
+        fs::create_dir(folder).unwrap();
+        fs::write(folder.join("ca.pem"), params.self_signed(&key).unwrap().pem()).unwrap();
+        fs::write(folder.join("ca.key"), key.serialize_pem()).unwrap();
     }
     let slapd = Slapd::start(Some((&own.join("ca.pem"), &own.join("ca.key"))));
     let trusting = |folder: &std::path::Path| {

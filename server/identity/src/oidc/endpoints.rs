@@ -4,6 +4,7 @@
 use std::error::Error;
 use std::fs;
 use std::path::Path;
+use std::time::Duration;
 
 use reqwest::{Client, RequestBuilder, StatusCode, header, redirect};
 use serde::Deserialize;
@@ -15,6 +16,9 @@ use crate::{OidcSettings, ProviderError, trust};
 
 /// The maximum size of a response. A token with hundreds of groups takes a few tens of KiB.
 const MAX_RESPONSE_BYTES: usize = 1 << 20;
+/// Idle connections are not reused after this time. A request fails if the provider has just closed its connection, and
+/// many servers do that after five seconds.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 const MAX_REASON_CHARS: usize = 300;
 
 /// The provider's discovery document (OpenID Connect Discovery 1.0, 3).
@@ -64,6 +68,7 @@ impl Endpoints {
     pub(crate) fn new(address: &str, ca: Option<&Path>) -> Result<Self, ProviderError> {
         let url = parse_secure_url(address)?;
         let mut client = Client::builder().redirect(redirect::Policy::none()).user_agent("lectern-server");
+        client = client.pool_idle_timeout(IDLE_TIMEOUT);
         if url.scheme() == "https" {
             let tls = trust::client_config(ca).map_err(ProviderError::Misconfigured)?;
             client = client.use_preconfigured_tls(rustls::ClientConfig::clone(&tls));
