@@ -147,8 +147,8 @@ fn errors_mark_their_place() {
         ("max(mid, final", "max(mid, final>><<: expected a comma or )"),
         ("2 mid", "2 >>mid<<: expected an operator"),
         (
-            "max(mid, fianl)",
-            "max(mid, >>fianl<<): no assignment, group or column is called fianl (did you mean final?)",
+            "max(mid, fnial)",
+            "max(mid, >>fnial<<): no assignment, group or column is called fnial (did you mean final?)",
         ),
         ("total-50", ">>total-50<<: no assignment, group or column is called total-50 (to subtract"),
         ("avg(hw)", ">>avg<<(hw): unknown function"),
