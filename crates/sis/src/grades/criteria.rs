@@ -37,6 +37,9 @@ impl Reader<'_> {
     /// A total in the file takes precedence, unless all criteria are scored and add up to it. Gradescope's totals, for
     /// example, include adjustments that no question shows.
     pub(super) fn read_criteria(&mut self, columns: &Columns, row: &Line, student_id: &str) -> bool {
+        if columns.criteria.is_empty() {
+            return false;
+        }
         let (mut scores, mut problems) = (Vec::new(), Vec::new());
         for (at, criterion) in columns.criteria.iter().filter(|(at, _)| !is_blank_score(row.cell(*at))) {
             let (cell, criterion) = (row.cell(*at), &self.criteria[*criterion]);

@@ -63,6 +63,11 @@ fn skipped(grades: &Grades) -> Vec<(u64, &str)> {
 }
 
 #[test]
+fn reads_row_with_blank_first_score() {
+    assert_eq!(rows("student,hw1,hw2\nada,1,2\nzoe,,3\n", None), ["student,hw1,hw2", "id-ada,1,2", "id-zoe,,3"]);
+}
+
+#[test]
 fn reads_canvas_gradebook() {
     let text = "Student,ID,SIS User ID,SIS Login ID,Section,Notes,Minutes (731),Loops: a proof (732),Homework Current Score,Override Score (Autumn)\n\
                 ,,,,,,Manual Posting (scores hidden from instructors),Manual Posting,,\n\
