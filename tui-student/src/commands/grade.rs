@@ -95,11 +95,13 @@ async fn what_if(course: &CourseArg, scores: &[WhatIfScoreArg], session: &Sessio
     });
     session.show(value, || {
         let mut lines = group_lines(&last_page.groups, &projected.groups);
-        lines.push(format!(
-            "Your current grade would be {} instead of {}.",
-            current_grade(&projected.total),
-            current_grade(&now)
-        ));
+        if projected.total.current.or(now.current).is_some() {
+            lines.push(format!(
+                "Your current grade would be {} instead of {}.",
+                current_grade(&projected.total),
+                current_grade(&now)
+            ));
+        }
         lines.push(format!(
             "Your final grade would be {} instead of {} if everything else gets 0.",
             final_grade(&projected.total),

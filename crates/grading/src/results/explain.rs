@@ -3,6 +3,8 @@
 //! A higher score can lower a result, for example on a scale where 1 is best. So this module never bisects, and never
 //! assumes that full marks are best. It calculates the grade for many outcomes of the open work instead.
 
+use std::collections::BTreeSet;
+
 use lectern_proto::v1::{
     Admission, ConditionState, ExplainCourseGradeResponse, ExplainedColumn, ExplainedCondition, ExplainedGroup,
     ExplainedRow, GradeRange,
@@ -213,17 +215,27 @@ impl CourseRules {
         conditions
     }
 
-    /// Explains the parts of a condition that are joined by `and`.
+    /// Explains the parts of a condition that are joined by `and`. A column that is a condition stands for its parts.
     fn conditions(
         &self,
         formula: &Formula,
         now: &Evaluator<'_>,
         state: impl Fn(&Node) -> ConditionState,
     ) -> Vec<ExplainedCondition> {
-        let (mut conditions, mut pending) = (Vec::new(), formula.root.iter().collect::<Vec<_>>());
-        while let Some(part) = pending.pop() {
+        let (mut conditions, mut expanded) = (Vec::new(), BTreeSet::new());
+        let mut pending: Vec<(&Formula, &Node)> = formula.root.iter().map(|root| (formula, root)).collect();
+        while let Some((formula, part)) = pending.pop() {
+            if let Op::Column(index) = part.op
+                && part.shape.is_condition
+            {
+                let column = &self.program.columns[index].formula;
+                if expanded.insert(index) {
+                    pending.extend(column.root.iter().map(|root| (column, root)));
+                }
+                continue;
+            }
             if matches!(part.op, Op::Each(ItemOp::Binary(Operator::And), _)) {
-                pending.extend(part.arguments.iter().rev());
+                pending.extend(part.arguments.iter().rev().map(|argument| (formula, argument)));
                 continue;
             }
             let subject = comparison(part).map_or(part, |_| &part.arguments[0]);

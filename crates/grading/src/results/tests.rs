@@ -261,6 +261,13 @@ fn outlook_handles_falling_results() {
 }
 
 #[test]
+fn condition_column_is_explained_by_parts() {
+    let course = sample().column("ok", "mid >= 20 and final >= 95").table(&["pass: ok and ok", "fail"]);
+    let parts = [("mid >= 20", ConditionState::Met), ("final >= 95", ConditionState::NotMet)];
+    assert_eq!(states(course.explain().next.as_ref()).1, parts);
+}
+
+#[test]
 fn exception_row_is_no_next_grade() {
     let course = Course::default().group("exam", 0, 100, "95").letters().table(&["F: exam < 40", "{letter}"]);
     assert_eq!((course.total().final_level, course.explain().next), ("A".into(), None));

@@ -76,6 +76,7 @@ impl Scene {
         }
         scene.run_pending_checks();
         scene.grade_anonymously();
+        scene.add_formulas("blind", "blind-past");
         // Start another submission. Its file name is already stored, even though the upload hasn't finished.
         scene.class.pledge("bob", "blind", &[("Name of bob, again.txt", b"more")]).unwrap();
         scene

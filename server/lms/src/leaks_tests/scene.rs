@@ -30,7 +30,17 @@ impl Scene {
         scene.add_threads();
         scene.add_quiz();
         scene.add_checks();
+        scene.add_formulas("hw1", "locked");
         scene
+    }
+
+    /// Adds columns, a result table and a prerequisite for `guarded` that all depend on the assignment `source`.
+    pub(crate) fn add_formulas(&mut self, source: &str, guarded: &str) {
+        let column = |name: &str, formula: String| v1::CalculatedColumn { name: name.into(), formula };
+        let columns = vec![column("score", format!("min({source}, 1000)")), column("sent", format!("done({source})"))];
+        let results = ["pass: score > 0 and sent", "fail"].map(lectern_grading::results::parse_row).into();
+        self.class.set_policy(v1::GradingPolicy { columns, results, ..v1::GradingPolicy::default() }).unwrap();
+        self.class.change_settings(guarded, |settings| settings.prerequisite = "score >= 0 and sent >= 0".into());
     }
 
     pub(crate) fn run<R: Message + Default>(&mut self, who: &str, body: Body) -> R {

@@ -10,10 +10,10 @@ use crate::access::enrollment;
 use crate::records::admission::{self, Admissions};
 use crate::records::course_totals::Ledger;
 use crate::records::gradebook_rows::Row;
-use crate::records::{anonymous, assignment, dates, final_grade};
+use crate::records::{anonymous, assignment, dates, final_grade, late_terms};
 use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
-use crate::store::refusal::{Result, refuse};
+use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt, lookup};
@@ -53,7 +53,8 @@ pub fn explain_course_grade(
     Ok(v1::ExplainCourseGradeResponse { student: Some(student), total, completed, ..ledger.explain(&marks, &open) })
 }
 
-/// Returns true if a student can still get a score for an assignment. Work that closed without a submission can't.
+/// Returns true if a student can still get a score for an assignment. That excludes work that closed without a
+/// submission, and retakes that the student can't pay for.
 fn is_open(
     view: &View<'_>,
     access: &CourseAccess,
@@ -64,11 +65,15 @@ fn is_open(
     if !mark.is_open() {
         return Ok(false);
     }
-    let takes_submissions = assignment.settings.as_ref().is_some_and(dates::takes_submissions);
-    if mark.done || !takes_submissions || anonymous::is_active(assignment) {
+    if mark.done || anonymous::is_active(assignment) {
         return Ok(true);
     }
-    Ok(!dates::effective(view.store, &access.course, assignment, user_id)?.is_past_lock(view.now_ms))
+    match late_terms::require_retake_paid(view.store, assignment, user_id) {
+        Err(Failure::Refused(_)) => return Ok(false),
+        other => other?,
+    }
+    let is_on_paper = !assignment.settings.as_ref().is_some_and(dates::takes_submissions);
+    Ok(is_on_paper || !dates::effective(view.store, &access.course, assignment, user_id)?.is_past_lock(view.now_ms))
 }
 
 /// Lists the students that the caller can see, and whether each is admitted to an assignment. Staff only.

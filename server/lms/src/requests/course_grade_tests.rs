@@ -106,6 +106,17 @@ fn closed_work_is_not_open() {
 }
 
 #[test]
+fn unaffordable_retake_is_not_open() {
+    let mut class = class();
+    class.change_settings("final", |it| it.retake = Some(v1::Retake { allowance: "retakes".into(), units: 1 }));
+    for (units, open) in [(1, &["mid", "final"][..]), (0, &["mid"][..])] {
+        let allowances = vec![v1::Allowance { name: "retakes".into(), units }];
+        class.set_policy(GradingPolicy { allowances, ..GradingPolicy::default() }).unwrap();
+        assert_eq!(explain(&class, "ada", "", false).unwrap().open, open);
+    }
+}
+
+#[test]
 fn rejects_invalid_formulas() {
     let mut class = class();
     for (policy, reason) in [

@@ -42,7 +42,7 @@ refusals! {
     no_attempt_of(name, seen, latest) NotFound: "{name} has no attempt {seen}", "the latest is attempt {latest}";
     no_grade_yet() StaleRevision: "there is no grade yet", "set it with base_revision 0";
     bad_formula(place, position, problem, excerpt) InvalidArgument:
-        "error in {place} at character {position}: {problem}", "see {excerpt}";
+        "{place} is wrong at character {position}: {problem}", "see {excerpt}";
     formula_uses(place, name) WrongState: "{place} uses `{name}`", "change that formula first";
     too_many_formulas(columns, rows) TooMany: "a course has at most {columns} columns and {rows} result rows";
     bad_column_name(name, most) InvalidArgument: "`{name}` can't be the name of a column",
