@@ -79,7 +79,7 @@ pub const RECALCULATE: Action = Action::new(
 /// Opens the final grades.
 pub const FINAL_GRADES: Action = Action::new(
     "final-grades",
-    &["F"],
+    &["T"],
     "final grades",
     "Show the grade that the registrar will get for each student, and what is unfinished.",
 )

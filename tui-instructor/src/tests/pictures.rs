@@ -110,7 +110,7 @@ fn renders_question_bank_forms() {
 
 #[test]
 fn renders_final_grades() {
-    snapshot_states("final_grades", "enter 6 F");
+    snapshot_states("final_grades", "enter 6 T");
 }
 
 #[test]
