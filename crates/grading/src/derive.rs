@@ -211,9 +211,9 @@ impl Work {
         self.is_late_by(attempt, attempt.due_ms)
     }
 
-    /// Returns true if the work would spend units on an attempt that can count.
+    /// Returns true if an attempt that can count would use units. That includes excused work, whose price depends on them.
     pub fn wants_units(&self) -> bool {
-        !self.excused && self.candidates().iter().any(|attempt| self.units(attempt, u32::MAX) > 0)
+        self.candidates().iter().any(|attempt| self.units(attempt, u32::MAX) > 0)
     }
 
     /// Returns the lowest score up to `max` that leaves exactly `points` after the deduction from `score`'s attempt.

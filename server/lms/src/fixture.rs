@@ -238,15 +238,19 @@ impl Class {
         self.world.run("ines", Body::UpdateGradingPolicy(request))
     }
 
-    /// Writes an ungraded attempt for a student directly to the tables.
+    /// Writes an ungraded attempt for a student directly to the tables. A late attempt is 90 seconds late.
     pub(crate) fn submission(&mut self, assignment_id: &str, user_id: &str, attempt: u32, late: bool) {
+        let assignment: AssignmentRecord =
+            self.world.store.record(Table::Assignments, &key2(&self.course_id, assignment_id)).unwrap().unwrap();
+        let due_at_ms = assignment.settings.as_ref().and_then(|settings| settings.due_at_ms).filter(|_| late);
         let record = SubmissionRecord {
             submission_id: self.world.id(),
             course_id: self.course_id.clone(),
             assignment_id: assignment_id.into(),
             submitter: Some(Submitter { kind: Some(submitter::Kind::UserId(user_id.into())) }),
             attempt,
-            submitted_at_ms: self.world.now_ms,
+            submitted_at_ms: due_at_ms.map_or(self.world.now_ms, |due_at_ms| due_at_ms + 90_000),
+            due_at_ms,
             stamped_at_ms: self.world.now_ms,
             late,
             text: "my work".into(),
@@ -254,8 +258,6 @@ impl Class {
         };
         self.put(Table::Submissions, key3(assignment_id, user_id, attempt), &record);
         self.put_raw(Table::NeedsGrading, key2(assignment_id, user_id), Vec::new());
-        let assignment: AssignmentRecord =
-            self.world.store.record(Table::Assignments, &key2(&self.course_id, assignment_id)).unwrap().unwrap();
         let row = Row::read(&self.world.store, &self.course_id, user_id).unwrap();
         let row = row.with_updated_cell(assignment.number, |cell| {
             (cell.attempts, cell.late, cell.needs_grading) = (attempt, late, true);

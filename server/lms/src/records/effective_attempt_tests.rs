@@ -211,7 +211,9 @@ fn switching_attempts_cannot_spend_late_days_twice() {
     assert_eq!(class.submit("ada", "hw2", "as late", "").unwrap().submission.unwrap().late_days, 2);
     choose(&mut class, "ada", 2).unwrap();
     let again = grader_view(&class).submission.unwrap().grade.unwrap();
-    assert_eq!((again.attempt, again.points_deducted), (2, 2 * POINT));
+    assert_eq!((again.attempt, again.points_deducted), (2, 0), "it was submitted first");
+    let row = gradebook_rows::Row::read(&class.world.store, &class.course_id, &class.ada).unwrap();
+    assert_eq!([1, 2].map(|number| row.cell(number).late_days), [2, 0]);
 }
 
 /// Only recent attempts are scanned. An older on-time attempt can therefore count only if it was already selected.
@@ -294,6 +296,10 @@ proptest! {
                 Action::ClearChoice => drop(choose(&mut class, "ada", 0)),
             }
         }
+        // With the early due date, only the receipts say what is on time.
+        class.set_due_date(&id, begun_ms - HOUR_MS);
+        let recalculate = v1::RecalculateGradesRequest { course: "cs101".into(), ..Default::default() };
+        class.world.run::<v1::RecalculateGradesResponse>("ines", Body::RecalculateGrades(recalculate)).unwrap();
         let effective = of(&class.world.store, &id, &class.ada).unwrap();
         prop_assert_eq!(effective.counted.attempt, reference_attempt(&acts));
         let row = gradebook_rows::Row::read(&class.world.store, &class.course_id, &class.ada).unwrap();

@@ -77,8 +77,9 @@ fn extension_triggers_sweep_of_affected_student_only() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    // Bob is wrongly flagged as late, so any sweep that visits him clears the flag.
+    // Bob's work is no longer late, but only a sweep that visits him notices.
     class.submission(&hw1, &bob, 1, true);
+    class.set_due_date(&hw1, class.world.now_ms + 2 * HOUR_MS);
     class.world.now_ms += 3 * HOUR_MS;
     class.submit("ada", "hw1", "two hours late", "").unwrap();
     let due = Some(v1::OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });

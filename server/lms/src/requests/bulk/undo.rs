@@ -3,7 +3,7 @@
 //! Grades that someone has edited since the change are skipped. Automatic updates to the late deduction don't count as
 //! edits. Other undos don't count as edits either, so several changes can be undone in sequence.
 
-use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, GradeRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, FrozenRecord, GradeRecord};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
@@ -75,7 +75,11 @@ fn plan_restore(
         Some(before) if before.points_possible.is_none() => {
             Some(refresh_old_grade(view, assignment, before, current.as_ref())?)
         }
-        Some(before) if before.frozen.is_none() => settle::derived(view, course, assignment, before)?,
+        // An undo is no consent to the rules that froze the grade meanwhile.
+        Some(before) if before.frozen.is_none() => match current.as_ref().and_then(|now| now.frozen) {
+            Some(mark) => Some(GradeRecord { frozen: Some(FrozenRecord { rubric_score: None, ..mark }), ..before }),
+            None => settle::derived(view, course, assignment, before)?,
+        },
         other => other,
     };
     let after = match restored {

@@ -25,7 +25,7 @@ fn regrade(
         assignment: "q1".into(),
         regrade: Some(regrade),
         reason: "the question could be read in two ways".into(),
-        lower: false,
+        lower: true,
     };
     exam.class.world.run(who, Body::RegradeItem(request))
 }

@@ -176,7 +176,7 @@ fn spends_late_day_only_on_better_attempt() {
     }
 }
 
-/// The original deduction applies even if the late policy has changed since the curve.
+/// A stricter policy has frozen the posted grade, so the original deduction applies.
 #[test]
 fn undoing_curve_restores_original_late_deduction() {
     let mut exam = with_better_late_attempt(1_000, 0);

@@ -51,7 +51,7 @@ fn deduct(fixture: &mut RubricFixture, deduct: u32) {
     fixture.class.set_policy(v1::GradingPolicy { late: Some(late), ..v1::GradingPolicy::default() }).unwrap();
 }
 
-/// Rewording a rubric must not apply a late policy that has become stricter since the work was graded.
+/// Rewording a rubric must not apply a late policy that has become stricter since the grade was posted.
 #[test]
 fn rewording_rubric_keeps_curve_and_late_deduction() {
     let mut fixture = RubricFixture::new();
@@ -67,6 +67,8 @@ fn rewording_rubric_keeps_curve_and_late_deduction() {
     fixture.class.curve("hw1", 2);
     let final_score = |fixture: &RubricFixture| grade::score(&fixture.grade(&carl).unwrap()) / POINT;
     assert_eq!(final_score(&fixture), 7, "6 of 10, of which 5 are left, and 2 more");
+    let post = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    fixture.class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
     let mut reworded = criteria();
     for (revision, policy) in [(1, 1_000), (2, 9_000)] {
         deduct(&mut fixture, policy);

@@ -226,6 +226,7 @@ fn undoing_curves_keeps_late_day_applied() {
     class.submit("ada", "hw1", "first", "").unwrap();
     class.world.now_ms += 3 * HOUR_MS;
     class.submit("ada", "hw2", "late", "").unwrap();
+    class.world.now_ms += 1;
     class.submit("ada", "hw1", "second", "").unwrap();
     choose(&mut class, 2);
     grade(&mut class, 2);

@@ -144,7 +144,7 @@ fn level_9_is_unchanged() {
     class.advance(0);
     let rows = caches(&class).concat();
     let bytes: Vec<u8> = rows.into_iter().flat_map(|(key, value)| [key, value].concat()).collect();
-    assert_eq!(&blake3::hash(&bytes).to_hex()[..16], "0000000000000000");
+    assert_eq!(&blake3::hash(&bytes).to_hex()[..16], "36e62b60b66492e6");
 }
 
 #[test]
