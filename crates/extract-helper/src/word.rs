@@ -40,10 +40,13 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
     Ok(number)
 }
 
-/// Removes Markdown's backslash escapes, so that `list[0]` is shown and found as it was typed.
+/// Removes Markdown's backslash escapes and marks for bold text, so that words are shown and found as they were typed.
 fn unescape(markdown: &str) -> String {
     let (mut text, mut chars) = (String::with_capacity(markdown.len()), markdown.chars().peekable());
     while let Some(c) = chars.next() {
+        if c == '*' && chars.next_if_eq(&'*').is_some() {
+            continue;
+        }
         text.push(chars.next_if(|next| c == '\\' && next.is_ascii_punctuation()).unwrap_or(c));
     }
     text

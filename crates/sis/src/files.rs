@@ -118,7 +118,7 @@ impl Sheet {
 
     fn sheet_name(&self) -> &str {
         match self.table.source() {
-            Source::Sheet { name, .. } => name,
+            Source::Sheet { name } => name,
             Source::Csv { .. } => "",
         }
     }

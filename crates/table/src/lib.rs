@@ -79,8 +79,6 @@ pub enum Source {
     Sheet {
         /// The sheet's name.
         name: String,
-        /// False if number formats could not be read. A cell that shows `85%` is then read as `0.85`.
-        has_formats: bool,
     },
 }
 

@@ -34,6 +34,7 @@ pub const TARGETS: [(&str, Target); 29] = [
     ("model_stream", texts::model_stream),
     ("moodle_xml", files::moodle_xml),
     ("notebook", files::notebook),
+    ("ods", files::ods),
     ("packed", files::packed),
     ("pages", texts::pages),
     ("people", domain::people),
@@ -43,7 +44,6 @@ pub const TARGETS: [(&str, Target); 29] = [
     ("roster", domain::roster),
     ("rubric", files::rubric),
     ("table", files::table),
-    ("ods", files::ods),
     ("teams", domain::teams),
     ("typed", texts::typed),
 ];

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lectern_cli::args::{CourseArg, ForceArg};
-use lectern_cli::{Result, Session, output, text};
+use lectern_cli::{Error, Result, Session, output, text};
 use lectern_proto::v1;
 use lectern_sis::{Filled, Note, Score, fill_grades};
 use lectern_table::to_csv;
@@ -62,7 +62,8 @@ pub async fn fill(scope: (&str, &str), like: &Path, path: &Path, session: &Sessi
     end_of_term::wait_for_recalculation(scope.0, session, || {}).await?;
     let info = CourseInfo::fetch(scope.0, scope.1, session).await?;
     let (scores, unposted) = scores(&info.book);
-    let filled = fill_grades(&file, &info.course, info.named.as_ref(), &scores).map_err(registrar::bad_file)?;
+    let filled = fill_grades(&file, &info.course, info.named.as_ref(), &scores)
+        .map_err(|error| Error::local_file(error.to_string()))?;
     let bytes = if table_file::is_xlsx(path)? {
         table_file::workbook(&filled.rows, |column| filled.score_columns.contains(&column), path)?
     } else {

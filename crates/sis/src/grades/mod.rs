@@ -9,7 +9,7 @@ mod fill;
 mod people;
 mod rows;
 
-use lectern_table::{NumberFormat, Source, fold, to_csv_preserving_lines};
+use lectern_table::{NumberFormat, fold, to_csv_preserving_lines};
 
 use crate::files::{File, FileError, Note, Notes, Sheet};
 pub use criteria::{Criterion, CriterionScores};
@@ -108,9 +108,6 @@ pub fn read_grades(file: &File, course: &Course, only: Option<&Assignment>) -> R
         Some(assignment_column) => reader.read_score_rows(&columns, assignment_column, &rows),
         None => reader.read_student_rows(&columns, rows),
     };
-    if matches!(sheet.table.source(), Source::Sheet { has_formats: false, .. }) {
-        reader.note_possible_percentages(&student_scores);
-    }
     Ok(reader.finish(student_scores))
 }
 
@@ -161,18 +158,6 @@ impl<'a> Reader<'a> {
             excuses: Vec::new(),
             people: StudentIndex::new(course),
             rounded: None,
-        }
-    }
-
-    /// Warns about columns that look like percentages, in a file whose number formats are unknown.
-    fn note_possible_percentages(&mut self, found: &[StudentScores]) {
-        const POINT: i64 = 10_000;
-        for (index, assignment) in self.assignments.iter().enumerate() {
-            let highest = found.iter().filter_map(|found| found.scores.get(&index)).map(|score| score.value).max();
-            if assignment.possible > POINT && highest.is_some_and(|highest| (1..=POINT).contains(&highest)) {
-                let slug = &assignment.slug;
-                self.notes.add_once(0, &format!("no score of {slug} is above 1; in .xls, 85% is read as 0.85 points"));
-            }
         }
     }
 

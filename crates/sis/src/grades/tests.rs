@@ -184,6 +184,11 @@ fn matches_first_and_last_names() {
     assert_eq!(rows("First name,Last name,hw1\nAda,Lovelace,8\n", None), ["student,hw1", "id-ada,8"]);
 }
 
+#[test]
+fn reads_scores_after_empty_cell() {
+    assert_eq!(rows("student,hw1,hw2\nada,,8\n", None), ["student,hw2", "id-ada,8"]);
+}
+
 fn read_by_criterion(text: &str) -> Grades {
     let criterion = |key: &str, title: &str| Criterion { key: key.into(), title: title.into(), possible: 10 * POINT };
     let criteria = vec![criterion("q1", "Herons"), criterion("q2", "Otters")];

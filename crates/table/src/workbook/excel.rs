@@ -7,6 +7,7 @@ use calamine::{
     XlsxError,
 };
 
+use super::xls_formats::XlsFormats;
 use super::{Sheets, bool_text, damaged, number_text, percent_text};
 use crate::TableError;
 use crate::size::MAX_CELLS;
@@ -17,7 +18,7 @@ const MAX_FORMAT_BYTES: usize = 255;
 /// Reads an `.xlsx` file cell by cell, so that a distant cell doesn't allocate the area before it.
 pub(super) fn read_xlsx(bytes: &[u8], sheets: &mut Sheets) -> Result<(), TableError> {
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
-    for name in visible_sheets(workbook.sheets_metadata()) {
+    for (_, name) in visible_sheets(workbook.sheets_metadata()) {
         let mut has_empty_cells = false;
         let mut reader = workbook.worksheet_cells_reader(&name).map_err(damaged)?;
         while let Some((cell, style)) = reader.next_cell_with_style_id().map_err(damaged)? {
@@ -42,7 +43,7 @@ pub(super) fn read_xlsx(bytes: &[u8], sheets: &mut Sheets) -> Result<(), TableEr
     Ok(())
 }
 
-/// Reads an `.xls` file. calamine doesn't expose its number formats, except for dates.
+/// Reads an `.xls` file.
 pub(super) fn read_xls(bytes: &[u8], sheets: &mut Sheets) -> Result<(), TableError> {
     let mut options = XlsOptions::default();
     options.max_cells = MAX_CELLS;
@@ -52,26 +53,32 @@ pub(super) fn read_xls(bytes: &[u8], sheets: &mut Sheets) -> Result<(), TableErr
         _ if matches!(Xlsx::new(Cursor::new(bytes)), Err(XlsxError::Password)) => TableError::Password,
         error => damaged(error),
     })?;
-    for name in visible_sheets(workbook.sheets_metadata()) {
+    let formats = XlsFormats::read(bytes);
+    for (index, name) in visible_sheets(workbook.sheets_metadata()) {
         let range = workbook.worksheet_range(&name).map_err(damaged)?;
         let (top, left) = range.start().unwrap_or_default();
         for (row, column, value) in range.used_cells() {
-            sheets.set(top as usize + row, left as usize + column, &cell_text(value, ""))?;
+            let (row, column) = (top as usize + row, left as usize + column);
+            sheets.set(row, column, &cell_text(value, formats.get(index, row, column)))?;
         }
         sheets.finish(&name)?;
     }
     Ok(())
 }
 
-fn visible_sheets(sheets: &[Sheet]) -> Vec<String> {
-    let is_visible = |sheet: &&Sheet| sheet.typ == SheetType::WorkSheet && sheet.visible == SheetVisible::Visible;
-    sheets.iter().filter(is_visible).map(|sheet| sheet.name.clone()).collect()
+/// Returns the index and name of each visible sheet.
+fn visible_sheets(sheets: &[Sheet]) -> Vec<(usize, String)> {
+    let is_visible = |sheet: &Sheet| sheet.typ == SheetType::WorkSheet && sheet.visible == SheetVisible::Visible;
+    let visible = sheets.iter().enumerate().filter(|(_, sheet)| is_visible(sheet));
+    visible.map(|(index, sheet)| (index, sheet.name.clone())).collect()
 }
 
 /// Returns a cell's text. `format` is its number format, such as `0.00%`.
 fn cell_text(value: &Data, format: &str) -> String {
     match value {
         Data::Float(number) => formatted_number(*number, format),
+        Data::Int(number) => i32::try_from(*number)
+            .map_or_else(|_| number.to_string(), |number| formatted_number(f64::from(number), format)),
         Data::Bool(value) => bool_text(*value),
         Data::DateTime(time) => date_text(time),
         other => other.to_string(),

@@ -6,6 +6,7 @@
 
 mod excel;
 mod ods;
+mod xls_formats;
 
 use std::fmt::Display;
 use std::io::{self, Cursor, Read as _};
@@ -41,14 +42,15 @@ impl Format {
             // A truncated workbook is reported as damaged.
             return has(b"xl/").then_some(Self::Xlsx);
         };
-        let mut media_type = String::new();
-        if let Ok(file) = archive.by_name("mimetype") {
-            let _ = file.take(100).read_to_string(&mut media_type);
-        }
-        if media_type.contains("opendocument.spreadsheet") {
+        let mut contains = |name: &str, media_type: &str| {
+            let mut text = String::new();
+            let is_read = archive.by_name(name).is_ok_and(|file| file.take(1 << 20).read_to_string(&mut text).is_ok());
+            is_read && text.contains(media_type)
+        };
+        if contains("mimetype", "opendocument.spreadsheet") {
             return Some(Self::Ods);
         }
-        ["xl/workbook.xml", "xl\\workbook.xml"].iter().any(|name| archive.by_name(name).is_ok()).then_some(Self::Xlsx)
+        contains("[Content_Types].xml", "spreadsheetml.worksheet").then_some(Self::Xlsx)
     }
 }
 
@@ -63,7 +65,7 @@ pub(crate) fn read(bytes: &[u8]) -> Result<Option<Vec<Table>>, TableError> {
     if format != Format::Xls {
         check_unpacked_size(bytes)?;
     }
-    let mut sheets = Sheets { has_formats: format != Format::Xls, ..Sheets::default() };
+    let mut sheets = Sheets::default();
     match format {
         Format::Xlsx => excel::read_xlsx(bytes, &mut sheets)?,
         Format::Xls => excel::read_xls(bytes, &mut sheets)?,
@@ -94,7 +96,6 @@ struct Sheets {
     finished: Vec<Table>,
     /// The rows of the current sheet, indexed from 0. Includes empty rows.
     rows: Vec<Vec<String>>,
-    has_formats: bool,
     row_count: usize,
     cell_count: usize,
     text_bytes: usize,
@@ -140,7 +141,7 @@ impl Sheets {
             line.cells.resize_with(width, String::new);
         }
         if !lines.is_empty() {
-            let source = Source::Sheet { name: name.to_owned(), has_formats: self.has_formats };
+            let source = Source::Sheet { name: name.to_owned() };
             self.finished.push(Table { source, lines, encoding_warning: None });
         }
         Ok(())

@@ -63,7 +63,7 @@ fn skips_hidden_and_empty_sheets() {
 
 #[test]
 fn reads_xls() {
-    assert_eq!(rows(include_bytes!("class.xls")), ["2 |student|hw1|day", "3 |Zoë|8.5|2026-02-01", "4 |007|10|"]);
+    assert_eq!(rows(include_bytes!("class.xls")), ["2 |student|hw1|day", "3 |Zoë|8.5|2026-02-01", "4 |007|010|85%"]);
 }
 
 #[test]
