@@ -156,17 +156,28 @@ pub struct Outcome {
 /// Derives the outcome of each work. `works` must include all of the student's work that can spend from `bank`.
 pub fn derive(works: &[Work], bank: &Bank) -> Vec<Outcome> {
     let mut bank = bank.clone();
-    for work in works {
-        work.spend(&mut bank, work.reserved_units());
+    let mut held: Vec<u32> = works.iter().map(Work::reserved_units).collect();
+    // Each work has its turn, and before that a claim for each late attempt that it replaced.
+    let mut turns = Vec::new();
+    for (at, work) in works.iter().enumerate() {
+        work.spend(&mut bank, held[at]);
+        turns.extend(work.earlier_claims().into_iter().map(|(at_ms, units)| (Some(at_ms), at, Some(units))));
+        turns.push((work.spends_at_ms(), at, None));
     }
-    let mut order: Vec<usize> = (0..works.len()).collect();
-    order.sort_by_cached_key(|at| works[*at].spends_at_ms());
+    turns.sort_by_key(|(at_ms, ..)| *at_ms);
     let mut outcomes = vec![Outcome::default(); works.len()];
-    for at in order {
+    for (_, at, claim) in turns {
         let work = &works[at];
         let left = work.rule.allowance().and_then(|name| bank.get(name)).copied().unwrap_or(0);
-        outcomes[at] = work.outcome(left.saturating_add(work.reserved_units()));
-        work.spend(&mut bank, outcomes[at].units - work.reserved_units());
+        let available = left.saturating_add(held[at]);
+        let units = if let Some(claim) = claim {
+            claim.min(available)
+        } else {
+            outcomes[at] = work.outcome(available);
+            outcomes[at].units
+        };
+        work.spend(&mut bank, units.saturating_sub(held[at]));
+        held[at] = held[at].max(units);
     }
     outcomes
 }
@@ -263,6 +274,19 @@ impl Work {
     /// Returns the work's place in the order of spending: the time of its first late attempt that can count.
     fn spends_at_ms(&self) -> Option<i64> {
         self.candidates().iter().filter(|attempt| self.is_late(attempt)).map(|attempt| attempt.submitted_ms).min()
+    }
+
+    /// Returns the time and the units of each late attempt that the counted attempt replaced. A resubmission keeps these
+    /// units, so it neither loses them to other work nor takes any from it.
+    fn earlier_claims(&self) -> Vec<(i64, u32)> {
+        let [counted] = self.candidates()[..] else { return Vec::new() };
+        if self.excused || self.frozen.is_some() {
+            return Vec::new();
+        }
+        let needed = self.units(counted, u32::MAX);
+        let on_time_ms = self.attempts.iter().filter(|it| !it.receipt_late).map(|it| it.submitted_ms).max();
+        let is_replaced = |it: &&Attempt| Some(it.submitted_ms) > on_time_ms && it.submitted_ms < counted.submitted_ms;
+        self.attempts.iter().filter(is_replaced).map(|it| (it.submitted_ms, self.units(it, needed))).collect()
     }
 
     /// Returns the attempts that can count. If there are several, their results decide.

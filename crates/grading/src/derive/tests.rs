@@ -40,6 +40,13 @@ fn spends_in_order_of_submission() {
 }
 
 #[test]
+fn resubmission_keeps_its_days() {
+    // The first work holds one day, and can add only what the second has left.
+    assert_eq!(results(&[work(&[1, 3]), work(&[2])], 2), [(90, 1), (80, 1)]);
+    assert_eq!(results(&[work(&[1, 3]), work(&[2])], 4), [(90, 2), (90, 2)]);
+}
+
+#[test]
 fn spends_only_where_it_saves_points() {
     let (survey, excused) = (Work { possible: 0, ..work(&[1]) }, Work { excused: true, ..work(&[1]) });
     let mut waived = work(&[1]);

@@ -20,18 +20,6 @@ pub(crate) fn read(store: &dyn Store, course_id: &str, user_id: &str) -> StoreRe
     Ok(store.record(tables::StudentAllowances, &key2(course_id, user_id))?.unwrap_or_default())
 }
 
-/// Returns the units that a student's late work can spend in the whole course, by allowance.
-pub(crate) fn for_late_work(
-    store: &dyn Store,
-    course_id: &str,
-    policy: &GradingPolicy,
-    user_id: &str,
-) -> StoreResult<BTreeMap<String, u32>> {
-    let book = Book::open(store, course_id, policy)?;
-    let account = book.account(store, user_id)?;
-    Ok(account.balances.into_iter().map(|balance| (balance.name, balance.left)).collect())
-}
-
 /// Returns a course's assignments, except the deleted ones.
 pub(crate) fn assignments(store: &dyn Store, course_id: &str) -> StoreResult<Vec<AssignmentRecord>> {
     let limit = limits::ASSIGNMENTS_PER_COURSE;
@@ -70,6 +58,11 @@ impl Book {
             }
         }
         Ok(book)
+    }
+
+    /// Returns the units that a student's late work can spend in the whole course, by allowance.
+    pub(crate) fn for_late_work(&self, store: &dyn Store, user_id: &str) -> StoreResult<BTreeMap<String, u32>> {
+        Ok(self.account(store, user_id)?.balances.into_iter().map(|balance| (balance.name, balance.left)).collect())
     }
 
     /// Reads a student's allowances.

@@ -4,13 +4,14 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use lectern_grading::calendar::Calendar;
-use lectern_grading::derive::{Attempt, Given, Raw, Score, Selection, Source, Work};
+use lectern_grading::derive::{Attempt, Bank, Given, Raw, Score, Selection, Source, Work};
 use lectern_grading::late::percent_to_score;
 use lectern_grading::late_rule::Rule;
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, CourseRecord, GradeRecord, SubmissionRecord};
 use lectern_proto::v1::{ChosenBy, GradingPolicy, KeepScore};
 
 use crate::access::context::View;
+use crate::records::allowances::Book;
 use crate::records::assignment::{self, points_possible};
 use crate::records::checks::{checker, share};
 use crate::records::gradebook_rows::Cell;
@@ -27,13 +28,20 @@ pub(super) struct Rules<'a> {
     pub course: &'a CourseRecord,
     pub policy: GradingPolicy,
     calendar: OnceCell<Calendar>,
+    allowances: OnceCell<Book>,
     assignments: OnceCell<Vec<AssignmentRecord>>,
 }
 
 impl<'a> Rules<'a> {
     pub(super) fn read(store: &dyn Store, course: &'a CourseRecord) -> StoreResult<Self> {
         let policy = policy::read(store, &course.course_id)?.policy.unwrap_or_default();
-        Ok(Self { course, policy, calendar: OnceCell::new(), assignments: OnceCell::new() })
+        Ok(Self {
+            course,
+            policy,
+            calendar: OnceCell::new(),
+            allowances: OnceCell::new(),
+            assignments: OnceCell::new(),
+        })
     }
 
     /// Returns the published assignments. Reads them on first use.
@@ -43,6 +51,15 @@ impl<'a> Rules<'a> {
         }
         let assignments = assignment::published_assignments(store, &self.course.course_id)?;
         Ok(self.assignments.get_or_init(|| assignments))
+    }
+
+    /// Returns the units that a student's late work can spend.
+    pub(super) fn bank(&self, store: &dyn Store, user_id: &str) -> StoreResult<Bank> {
+        if let Some(book) = self.allowances.get() {
+            return book.for_late_work(store, user_id);
+        }
+        let book = Book::open(store, &self.course.course_id, &self.policy)?;
+        self.allowances.get_or_init(|| book).for_late_work(store, user_id)
     }
 
     fn late_rule(&self, store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Rule> {
@@ -223,13 +240,14 @@ impl<'a> Facts<'a> {
             work.rule = rules.late_rule(store, self.assignment)?;
         }
         work.grace_ms = i64::from(rules.course.grace_seconds) * 1000;
+        let all_pay = work.rule.settings.all_members_pay;
         work.attempts.extend(self.submissions.values().map(|submission| Attempt {
             number: submission.attempt,
             submitted_ms: submission.submitted_at_ms,
             receipt_due_ms: submission.due_at_ms,
             receipt_late: submission.late,
             due_ms: dates.as_ref().and_then(|dates| dates.for_submission(&submission.team_id).due_at_ms),
-            max_units: submission.team_units,
+            max_units: submission.team_units.filter(|_| all_pay),
             ..Attempt::default()
         }));
         Ok(())

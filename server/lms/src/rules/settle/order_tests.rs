@@ -144,7 +144,7 @@ proptest! {
         let mut results = Vec::new();
         for picks in &picks {
             let mut class = run(&events, picks);
-            // Resubmitting or ending a waiver moves late days. Nobody can consent to that, so it can freeze a grade.
+            // Ending a waiver moves late days. Nobody can consent to that, so it can freeze a grade.
             if gradebook(&class).iter().any(|cell| cell.frozen) {
                 prop_assert!(events.iter().any(|event| matches!(event, Event::Post(_))));
                 apply(&mut class, |_| recalculate(true));

@@ -7,7 +7,7 @@ use lectern_proto::v1::{ScoreStep, ScoreStepKind};
 
 use crate::access::context::View;
 use crate::records::gradebook_rows::{Cell, Row};
-use crate::records::{allowances, retention};
+use crate::records::retention;
 use crate::rules::settle::facts::{Facts, Rules};
 use crate::store::refusal::Result;
 
@@ -90,7 +90,7 @@ impl<'a> Student<'a> {
         });
         let mut bank = Bank::new();
         if involves_bank {
-            bank = allowances::for_late_work(view.store, course_id, &rules.policy, user_id)?;
+            bank = rules.bank(view.store, user_id)?;
             let has_units = bank.values().any(|units| *units > 0);
             let competes = |number: u32, cell: Cell| {
                 let may_spend = cell.late_days > 0 || (has_units && (cell.late || cell.wants_late_days));
