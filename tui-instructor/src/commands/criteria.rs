@@ -75,7 +75,9 @@ async fn rubric(name: &AssignmentRef, session: &Session) -> Result<Vec<Criterion
 async fn marking(course: &str, assignment: &str, user: &str, session: &Session) -> Result<v1::Marking> {
     let request =
         v1::GetMarkingRequest { course: course.into(), assignment: assignment.into(), user: user.into(), attempt: 0 };
-    Ok(session.call(request).await?.marking.unwrap_or_default())
+    // There is no marking if the student has no written answers in a quiz.
+    let no_answers = v1::Marking { of_answers: true, ..v1::Marking::default() };
+    Ok(session.call(request).await?.marking.unwrap_or(no_answers))
 }
 
 fn points_of(marking: &v1::Marking, key: &str) -> Option<i64> {

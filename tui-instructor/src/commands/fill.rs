@@ -73,7 +73,7 @@ pub async fn fill(scope: (&str, &str), like: &Path, path: &Path, session: &Sessi
     let unposted = written.intersection(&unposted).count();
     if unposted > 0 {
         let count = text::count(unposted, "score is", "scores are");
-        let message = format!("{count} not posted here; the other system may show them to students at once");
+        let message = format!("{count} not posted here, but students may see the upload");
         notes.push(Note { file: file.name, message, ..Note::default() });
     }
     Ok(FilledExport { bytes, scores: written.len(), notes })

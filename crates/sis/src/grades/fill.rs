@@ -174,8 +174,7 @@ impl<'a> Reader<'a> {
         let value = match in_file.filter(|in_file| in_file.value != *possible && in_file.value > 0 && *possible > 0) {
             Some(in_file) => {
                 let here = Number { value: *possible, rounded: false };
-                let message =
-                    format!("{slug} has {in_file} points in the file and {here} here; its scores were scaled");
+                let message = format!("{slug} is scaled from {here} to the file's {in_file} points");
                 self.notes.add_once(0, &message);
                 let possible = i128::from(*possible);
                 i64::try_from((i128::from(points) * i128::from(in_file.value) + possible / 2) / possible).ok()?
