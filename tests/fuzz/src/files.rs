@@ -57,7 +57,7 @@ pub(crate) fn table(bytes: &[u8]) {
     }
 }
 
-/// Reads the input as the XML inside an OpenDocument spreadsheet.
+/// Reads the input as the XML inside an `.ods` file.
 pub(crate) fn ods(bytes: &[u8]) {
     let mut zip = zip::ZipWriter::new(std::io::Cursor::new(Vec::new()));
     for (name, content) in

@@ -1,4 +1,4 @@
-//! Reads OpenDocument spreadsheets (ODF 1.3, part 3, section 9.1).
+//! Reads `OpenDocument` spreadsheets (version 1.3, part 3, section 9.1).
 //!
 //! calamine is not used for this format. It expands repeated cells to gigabytes before any limit of ours applies, and
 //! it reads `85%` as `0.85`.
