@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::final_grades;
 use crate::cli::ConsentArgs;
-use crate::rule_change::{self, Answer, Consent, Plan, Question, RuleWrite, User};
+use crate::rule_change::{self, Answer, Consent, Impact, Plan, Question, RuleWrite, User};
 
 /// Previews a write, asks if needed, and sends it. Returns `None` after a dry run or if the user cancels. The result
 /// has then been printed.
@@ -68,11 +68,16 @@ async fn confirm(writes: &[Request], args: ConsentArgs, scale: bool, session: &S
         None if args.dry_run => Err(rule_change::old_server("--dry-run")),
         None if scale => Err(rule_change::old_server("--scale")),
         Some(impact) if args.dry_run => {
-            session.show(json!({"dry_run": true, "impact": impact.to_json()}), || {
+            let mut lowered = None;
+            if impact.frozen > 0 && !args.lower {
+                let consent = Consent { lower: true, scale };
+                lowered =
+                    rule_change::review(writes, consent, &User::Absent, session).await?.and_then(|plan| plan.impact);
+            }
+            let value = json!({"dry_run": true, "impact": impact.to_json(), "with_lower": lowered.as_ref().map(Impact::to_json)});
+            session.show(value, || {
                 let mut lines = vec![impact.describe(usize::MAX)];
-                if impact.frozen > 0 && !args.lower {
-                    lines.push("Posted grades are frozen instead of falling. Add --lower to let them fall.".into());
-                }
+                lines.extend(lowered.map(|lowered| format!("With --lower: {}.", lowered.summary())));
                 if plan.unscaled_from.is_some() {
                     let scores = text::count(
                         impact.typed_scores,
@@ -101,7 +106,7 @@ fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
     if impact.frozen > 0 {
         let frozen = text::count(impact.frozen, "grade is", "grades are");
         notes.push(format!(
-            "{frozen} frozen above what the rules give. To lower them: grade recalculate {course} --lower"
+            "{frozen} frozen above what the rules give.\nTo apply the rules: grade recalculate {course} --lower"
         ));
     }
     if plan.scaling.is_some() {

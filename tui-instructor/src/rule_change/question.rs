@@ -18,7 +18,7 @@ const MAX_LISTED: usize = 10;
 pub struct Question {
     /// The question, with the facts that lead to it.
     pub text: String,
-    /// What `Answer::Yes` does, such as `lower them`.
+    /// What `Answer::Yes` does, such as `save and lower`.
     pub yes: &'static str,
     /// What `Answer::No` does. `None` if the only alternative is to cancel.
     pub no: Option<&'static str>,
@@ -43,9 +43,8 @@ impl Question {
 
     /// Asks whether `count` posted grades may fall.
     pub fn lower(count: u32, impact: Impact) -> Self {
-        let text =
-            format!("{} would fall. Students have seen them.", text::count(count, "posted grade", "posted grades"));
-        Self { text, yes: "save and lower them", no: Some("save and freeze them as they are"), impact: Some(impact) }
+        let text = format!("{} would fall.", text::count(count, "posted grade", "posted grades"));
+        Self { text, yes: "save and lower", no: Some("save and freeze instead"), impact: Some(impact) }
     }
 
     /// Asks whether `count` typed scores should follow a change of points.
