@@ -1,6 +1,7 @@
 //! Calculates a student's group and course totals, applying drop rules and weights.
 
 use num_bigint::BigUint;
+use num_rational::Ratio;
 
 use crate::Percent;
 use crate::drops::{self, Counted};
@@ -127,8 +128,8 @@ fn tally(group: &Group, ungraded_as_zero: bool) -> Tally {
     tally
 }
 
-/// The exact sum of weight · score / possible over several groups. The denominator is the product of the possible
-/// points of all those groups.
+/// The exact sum of weight · score / possible over several groups. The denominator is the product of the groups'
+/// reduced denominators.
 struct WeightedSum {
     numerator: BigUint,
     denominator: BigUint,
@@ -140,7 +141,9 @@ impl WeightedSum {
     fn of<'a>(groups: impl Iterator<Item = (u32, &'a Tally)>) -> Self {
         let mut sum = Self { numerator: BigUint::ZERO, denominator: BigUint::from(1_u32), total_weight: 0 };
         for (weight, tally) in groups.filter(|(weight, tally)| *weight > 0 && tally.possible != 0) {
-            let (score, possible) = (tally.score.max(0).unsigned_abs(), tally.possible.unsigned_abs());
+            // Reducing each group's fraction usually keeps the sum within 128 bits, where formulas are fast.
+            let (score, possible) =
+                Ratio::new(tally.score.max(0).unsigned_abs(), tally.possible.unsigned_abs()).into_raw();
             sum.numerator = sum.numerator * possible + &sum.denominator * score * weight;
             sum.denominator *= possible;
             sum.total_weight += u64::from(weight);
