@@ -170,7 +170,7 @@ refusals! {
     rubric_points(of, key, most) InvalidArgument: "`{of}`, `{key}` must be from 0 to {most} points";
     missing_policy_graded(grade) StaleRevision: "the missing policy has graded this: it is now {grade}",
         "read it again, then set it again";
-    quiz_graded(grade) StaleRevision: "the quiz has graded this: it is now {grade}", "read it again, then set it again";
+    quiz_graded(grade) StaleRevision: "this was graded automatically: it is now {grade}", "read it again, then set it again";
     graded_by(name, username, grade, revision) StaleRevision:
         "{name} ({username}) has graded this: it is now {grade}, revision {revision}",
         "read it again, then set it again";
