@@ -78,7 +78,7 @@ enum Command {
     #[command(after_long_help = help::KEYS)]
     Run(Run),
     /// Join a cluster with an empty data directory
-    #[command(long_about = help::JOIN)]
+    #[command(long_about = help::JOIN, override_usage = help::JOIN_USAGE)]
     Join(Join),
     /// Recover the cluster from this stopped node, if a majority is permanently lost
     #[command(long_about = help::RECOVER)]

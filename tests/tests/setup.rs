@@ -250,7 +250,7 @@ fn join_checks_token() {
     let token = site.add(1, "node", 2);
     let (secret, contacts) = token.split_once('@').unwrap();
     let other_ca = format!("{}{}@{contacts}", &secret[..secret.len() - 64], "ab".repeat(32));
-    assert_refused(&site.run(&site.join(2, &other_ca)), "fingerprint");
+    assert_refused(&site.run(&site.join(2, &other_ca)), "certificate is not accepted");
     assert_refused(&site.run(&site.join(2, &token[..100])), "not a join token");
     assert_refused(&site.run(&format!("lectern-runner join {token} --root 2")), "is for a node");
     assert_refused(&site.run(&site.join(2, &site.add(1, "runner", 2))), "is for a runner");

@@ -6,9 +6,9 @@ use clap::{Args, ValueEnum};
 use lectern_cli::cluster::Cluster;
 use lectern_cli::shared::revoked_note;
 use lectern_cli::{Error, Result, Session, output, text};
-use lectern_client::{ClusterAddress, Code, CreatedSecret};
+use lectern_client::{Code, CreatedSecret};
 use lectern_proto::v1::{Worker, WorkerKind};
-use lectern_setup::{JoinTokenText, host_and_port};
+use lectern_setup::JoinTokenText;
 use serde_json::json;
 
 use crate::cli::parse_lifetime;
@@ -47,8 +47,11 @@ enum Kind {
 }
 
 fn parse_host(text: &str) -> std::result::Result<String, String> {
-    let address = host_and_port(text, 1).parse::<ClusterAddress>();
-    if address.is_ok_and(|address| address.host == text) && !text.contains(['_', '%']) {
+    let is_label = |label: &str| {
+        label.starts_with(|c: char| c.is_ascii_alphanumeric())
+            && label.chars().all(|c| c.is_ascii_alphanumeric() || c == '-')
+    };
+    if text.parse::<std::net::IpAddr>().is_ok() || text.split('.').all(is_label) {
         return Ok(text.to_ascii_lowercase());
     }
     Err("write a host name or an IP address, without a port, such as n2.example.org".into())
@@ -121,7 +124,7 @@ mod tests {
         for host in ["n2.example.org", "10.0.0.2", "2001:db8::2"] {
             assert_eq!(parse_host(host).as_deref(), Ok(host));
         }
-        for host in ["", "n2:7600", "a b", "n2;ls", "lectern://n2", "[::1]"] {
+        for host in ["", "n2:7600", "a b", "n2;ls", "lectern://n2", "[::1]", "a..b", "-n2"] {
             assert!(parse_host(host).is_err(), "{host}");
         }
     }

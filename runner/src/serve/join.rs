@@ -50,7 +50,9 @@ impl Join<'_> {
         }
         let (nodes, fingerprint) = (join.nodes().await?, self.token.authority);
         if self.existing_config()?.is_some_and(|config| !config.has_any_node(&nodes) || !trusts(&config, fingerprint)) {
-            return Err(format!("{} names another cluster; delete it first", self.config.display()).into());
+            return Err(
+                format!("{} names another cluster or an earlier CA; delete it first", self.config.display()).into()
+            );
         }
         join.redeem(v1::WorkerKind::Runner, Vec::new()).await?;
         let nodes = nodes.iter().filter_map(|node| node.parse::<ClusterAddress>().ok());

@@ -230,7 +230,8 @@ impl Restore {
         let RestoredNode { manifest, cluster_id, node, .. } = restored;
         print_line(&format!(
             "Restored {} to {}.\nIt is node {node} of the new cluster {cluster_id}. Everyone has to sign in again.\n\
-             Start it with `lectern-server run` and your server.toml. More nodes can join with empty data directories.",
+             Start it with `sudo lectern-server setup --host NAME` if it is in /var/lib/lectern, or else with \
+             `lectern-server run`. More nodes can join with empty data directories.",
             describe_backup(&manifest),
             self.data.display()
         ))

@@ -28,6 +28,9 @@ written to /var/lib/lectern. With --backup-to, it sets up backups on any node, o
 
 To add machines, run `sudo lectern-monitor add` on a node.";
 
+pub(super) const JOIN_USAGE: &str = "lectern-server join [OPTIONS] <TOKEN> --host <NAME>
+       lectern-server join --config <FILE> --token <TOKEN> --contact <HOST:PORT>";
+
 pub(super) const JOIN: &str = "Join a cluster with an empty data directory.
 
 On a node of the cluster, `sudo lectern-monitor add node HOST` prints the command for the new machine:

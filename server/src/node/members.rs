@@ -250,7 +250,9 @@ impl Members {
     fn enrol(&mut self, ctx: EntryContext, enrol: Enrol) -> Result<Vec<u8>, Refusal> {
         let card = enrol.card.unwrap_or_default();
         self.may_enrol(&enrol.incarnation, &card.join_token_id, ctx.now_ms)?;
-        let is_retry = self.enrolled_as(&enrol.incarnation).is_some();
+        let is_retry = self.enrolled_as(&enrol.incarnation).is_some_and(|(_, record)| {
+            !enrol.counts_new_token || decode_card(record).join_token_id == card.join_token_id
+        });
         let node_id =
             self.roster.enrol(&enrol.incarnation, card.encode_to_vec()).map_err(|error| roster_refusal(&error))?;
         if !is_retry {
@@ -460,7 +462,7 @@ mod tests {
 
     fn enrol(incarnation: &str, token: u8) -> ClusterChange {
         let card = MemberCard { peer_address: "h:1".into(), join_token_id: vec![token; 32], ..MemberCard::default() };
-        let enrol = Enrol { incarnation: incarnation.into(), card: Some(card) };
+        let enrol = Enrol { incarnation: incarnation.into(), card: Some(card), counts_new_token: true };
         ClusterChange { operator: String::new(), kind: Some(Kind::Enrol(enrol)) }
     }
 
@@ -510,6 +512,7 @@ mod tests {
         members.apply(at(8, 3), token(8, 1));
         assert_eq!(members.may_join("d4", &[8; 32], 4), Ok(()), "with another token it goes on");
         assert_eq!(enrolled_id(members.apply(at(9, 4), enrol("d4", 8))), Ok(4));
+        assert!(enrolled_id(members.apply(at(10, 5), enrol("d5", 8))).unwrap_err().contains("used up"));
     }
 
     /// Returns a cluster with token 7 for a runner, and token 8 for a node.

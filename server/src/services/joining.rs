@@ -6,9 +6,8 @@ use lectern_certs::{Authority, CertsError, SigningRequest, ValidityPeriod, is_ho
 use lectern_lms::{levels, workers};
 use lectern_proto::internal::v1::{AdmitWorker, RedeemJoinToken, cluster_change::Kind, command::Body};
 use lectern_proto::v1::{CertificateAuthority, JoinToken, JoinWorkerRequest, JoinWorkerResponse, Worker, WorkerKind};
-use lectern_raft::membership::Stage;
 use lectern_tls::{MAX_NAME_LEN, Name};
-use tonic::Status;
+use tonic::{Code, Status};
 
 use super::Api;
 use super::errors::{self, reasons};
@@ -38,12 +37,12 @@ impl Api {
         Ok(())
     }
 
-    /// Returns the CA for a joining node. A node that has connected already has it, so its used token yields nothing.
-    pub(super) fn authority_for(&self, incarnation: &str) -> Result<CertificateAuthority, Status> {
-        if let Some((node, record)) = self.node.members().enrolled_as(incarnation)
-            && record.stage != Stage::Enrolled
-        {
-            return Err(refused(format!("node {node} has already joined; empty its data directory to join again")));
+    /// Returns the CA for a node that may join. A node may repeat its join with an expired token, but gets no CA then.
+    pub(super) fn authority_for(&self, token_id: &[u8]) -> Result<CertificateAuthority, Status> {
+        let (members, now_ms) = (self.node.members(), self.node.now_ms());
+        if !members.tokens().iter().any(|token| token.token_id == token_id && token.expires_at_ms > now_ms) {
+            let message = "the join token has expired; ask an operator for another one (lectern-monitor add)";
+            return Err(errors::status(Code::PermissionDenied, reasons::JOIN_TOKEN, message));
         }
         let files = self.authority()?.files().map_err(|error| signing_failed(&error))?;
         Ok(CertificateAuthority { certificates: files.certificates, key: files.key, succession: files.succession })

@@ -170,7 +170,7 @@ impl Api {
         self.require_feature_level(&version, max_feature_level)?;
         let enrolled = members.enrolled_as(&incarnation).map(|(node, _)| node);
         self.require_unused_addresses(enrolled, &client_address, &peer_address)?;
-        let authority = wants_authority.then(|| self.authority_for(&incarnation)).transpose()?;
+        let authority = wants_authority.then(|| self.authority_for(&id)).transpose()?;
         let again = enrolled.is_some();
         let text = if again {
             "it has its number already, and joins when it is connected".to_owned()
@@ -179,7 +179,9 @@ impl Api {
         };
         let (peer, joining_incarnation) = (peer_address.clone(), incarnation.clone());
         let card = MemberCard { client_address, peer_address, version, max_feature_level, join_token_id: id.to_vec() };
-        let Enrolled { node_id } = self.commit_change("", Kind::Enrol(Enrol { incarnation, card: Some(card) })).await?;
+        let counts_new_token = self.node.feature_level() >= lectern_lms::levels::ONE_TIME_JOINS;
+        let enrol = Enrol { incarnation, card: Some(card), counts_new_token };
+        let Enrolled { node_id } = self.commit_change("", Kind::Enrol(enrol)).await?;
         tracing::info!(node = node_id, peer, again, "a node is joining");
         // The token may have been revoked in the meantime, so check it again before revealing the cluster's secret.
         self.node.members().may_join(&joining_incarnation, &id, self.node.now_ms()).map_err(errors::from_refusal)?;

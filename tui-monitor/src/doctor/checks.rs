@@ -265,7 +265,7 @@ fn workers(facts: &Facts, kind: WorkerKind, report: &mut Report) -> String {
         let restart = format!("On its machine, see `systemctl status lectern-{name}`");
         if !running && left_ms > 0 {
             report.add(Level::Problem, format!("{username} is not running."), format!("{restart}. {suspend}"));
-        } else if let Some(why) = facts.unreachable_tutors.get(username) {
+        } else if let Some(why) = facts.unreachable_tutors.get(username).filter(|_| left_ms > 0) {
             let message = format!("{username} can't be reached at {address}: {why}.");
             report.add(Level::Problem, message, format!("{restart}, and open the port. For a new certificate: {add}."));
         } else if !pause_reason.is_empty() {

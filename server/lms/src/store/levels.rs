@@ -77,6 +77,8 @@ pub const FINAL_LABELS: u32 = 10;
 pub const WORKER_TOKENS: u32 = 10;
 /// From this level, a push stores its git history, replaced starter files are kept, and files can be executable.
 pub const GIT_HISTORY: u32 = 10;
+/// From this level, a node that finishes its join with a second token uses that token up.
+pub const ONE_TIME_JOINS: u32 = 10;
 /// From this level, runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
 /// From this level, a question's options can have weights.
