@@ -51,8 +51,10 @@ pub(crate) struct History {
 impl History {
     /// Records the result of a poll. `None` means that no server answered.
     pub(crate) fn record(&mut self, sample: Option<&StatusSample>, now_ms: i64) {
-        if let Some(status) = sample.map(|sample| &sample.status).filter(|status| status.cluster_id != self.cluster_id)
-        {
+        // A node that is still joining has no cluster id.
+        let is_other_cluster =
+            |status: &&GetStatusResponse| !status.cluster_id.is_empty() && status.cluster_id != self.cluster_id;
+        if let Some(status) = sample.map(|sample| &sample.status).filter(is_other_cluster) {
             *self = Self { cluster_id: status.cluster_id.clone(), ..Self::default() };
         }
         let before = self.health.take();

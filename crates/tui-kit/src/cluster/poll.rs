@@ -19,6 +19,8 @@ const OUTAGE_INTERVAL: Duration = Duration::from_secs(8);
 const LINK_CHANGE_DELAY: Duration = Duration::from_secs(2);
 /// The shortest pause while the panel is open.
 const PANEL_INTERVAL: Duration = Duration::from_millis(800);
+/// The average pause while the panel is open and there is no leader. Each such poll asks all nodes.
+const PANEL_OUTAGE_INTERVAL: Duration = Duration::from_millis(2_500);
 /// An open panel pauses for this many round trips, so that a crowd of open panels slows down as the leader gets busy.
 const ROUND_TRIPS_PER_PAUSE: u32 = 10;
 
@@ -62,11 +64,13 @@ fn is_down(link: &Link) -> bool {
 
 /// Returns the pause before the next poll.
 pub(super) fn pause_after(sample: Option<&StatusSample>, is_open: bool) -> Duration {
-    match sample {
-        Some(sample) if is_open => (sample.round_trip * ROUND_TRIPS_PER_PAUSE).clamp(PANEL_INTERVAL, OUTAGE_INTERVAL),
-        None if is_open => PANEL_INTERVAL,
-        Some(sample) if sample.leader().is_some() => jitter(HEADER_INTERVAL),
-        _ => jitter(OUTAGE_INTERVAL),
+    let has_leader = sample.is_some_and(|sample| sample.leader().is_some());
+    let under_load = sample.map_or(Duration::ZERO, |sample| sample.round_trip * ROUND_TRIPS_PER_PAUSE);
+    match (is_open, has_leader) {
+        (true, true) => under_load.clamp(PANEL_INTERVAL, OUTAGE_INTERVAL),
+        (true, false) => under_load.clamp(jitter(PANEL_OUTAGE_INTERVAL), OUTAGE_INTERVAL),
+        (false, true) => jitter(HEADER_INTERVAL),
+        (false, false) => jitter(OUTAGE_INTERVAL),
     }
 }
 

@@ -145,6 +145,7 @@ fn polls_rarely_unless_panel_is_open() {
     let mut sample = cluster_status(3, 1, &[]);
     assert!(pause_after(Some(&sample), false) >= Duration::from_secs(10));
     assert!(pause_after(Some(&sample), true) <= Duration::from_secs(1));
+    assert!(pause_after(None, true) > Duration::from_secs(1), "nodes need their time for the election");
     sample.round_trip = Duration::from_millis(400);
     assert_eq!(pause_after(Some(&sample), true), Duration::from_secs(4), "a busy leader is asked less often");
 }
