@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Fills the sample course with the first weeks of a term: scripts/demo sources this file. The texts are here, and the files in
-# data/sample-course/term.
+# Fills the sample course with a quiz, tests, announcements and the demo student's work: scripts/demo sources this file. The texts
+# are here, and the files in data/sample-course/term.
 
 # Does a step of the term once, also when the demo is started again: its name, then the command.
 step() {
@@ -52,12 +52,12 @@ staff_answer() {
   staff reply thread reply "$COURSE/1" --body 'All three, also when they are 0: `0 d 0 h 45 min`. That way you need no `if`.' &&
     staff line comment line "$COURSE/hello" "$STUDENT" 4 'Try the name `Anna Lena`: is a blank a letter?' --file hello.py &&
     staff grade grade set "$COURSE/hello" "$STUDENT" 4 --feedback 'Clear and short. One point is for the blank in line 4.' &&
-    staff post grade post "$COURSE/hello"
+    staff post grade post "$COURSE/hello" "$STUDENT"
 }
 
 # Steps wait for each other only where they must. A course that an older demo has loaded stays as it is.
 fill_course() {
-  local FILES=$ROOT/data/sample-course/term announcing beginning answering
+  local FILES=$ROOT/data/sample-course/term announcing beginning answering class
   [ -d "$DIR/accounts/term" ] || return 0
   step creator as admin "$BIN/lectern-instructor" account update "$INSTRUCTOR" --course-creator true --reason 'to try it out' || true
   staff_announce &
@@ -70,6 +70,9 @@ fill_course() {
   wait "$beginning" || true
   staff_answer &
   answering=$!
+  fill_class &
+  class=$!
   student_take_quiz || true
   wait "$answering" || true
+  wait "$class" || true
 }

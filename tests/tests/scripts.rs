@@ -63,7 +63,14 @@ fn assert_demo_is_populated(demo: &Value) {
     assert!(quiz.contains("3 of 5 points"), "{quiz}");
     student.run(&["practice", "next", "cs101"]).ok();
     let create = ["course", "create", "cs102", "--code", "CS 102", "--title", "A course of one's own"];
-    person("lectern-instructor", "instructor").run(&create).ok();
+    let instructor = person("lectern-instructor", "instructor");
+    instructor.run(&create).ok();
+    let hw1 = instructor.run(&["submission", "list", "cs101/hw1"]).json();
+    let submitted = hw1["submissions"].as_array().expect("a list").iter().filter(|row| row["attempts"] != 0);
+    assert_eq!(submitted.count(), 30);
+    assert!(instructor.text_output(&["late-work", "list", "cs101"]).contains("vera.tresnakova"));
+    assert_eq!(instructor.run(&["thread", "list", "cs101"]).json()["threads"].as_array().map(Vec::len), Some(31));
+    assert!(accounts.join("class/complete").exists(), "a step of the class failed");
 }
 
 /// Starting the demo twice gives the same result. The demo survives a killed leader, and stopping it leaves no process
@@ -85,6 +92,8 @@ fn demo_starts_restarts_and_stops_cleanly() {
     assert_demo_is_populated(&first);
     let status = || last_json_line(script("cluster", &["status", "--json", "--dir", dir]));
     let leader = wait::until("a leader", TIMEOUT, || status()["leader"].as_u64()).to_string();
+    let failover = script("cluster", &["failover", "--down", "0", "--dir", dir]).ok().stderr;
+    assert!(failover.contains("is the new leader") && failover.contains("is back"), "{failover}");
     script("cluster", &["kill", &leader, "--dir", dir]).ok();
     script("cluster", &["restart", &leader, "--dir", dir]).ok();
     wait::until("all nodes to answer", TIMEOUT, || {
@@ -400,6 +409,7 @@ fn scripts_reject_invalid_arguments() {
         ("cluster", &["kill"]),
         ("cluster", &["remove"]),
         ("demo", &["--maybe"]),
+        ("demo", &["--open", "tutor"]),
         ("demo-push", &["--maybe"]),
         ("cluster", &["start", "--nodes", "0"]),
         ("chaos", &["--nodes", "4"]),

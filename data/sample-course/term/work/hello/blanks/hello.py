@@ -1,0 +1,3 @@
+n = input("Name: ")
+print("Hello, " + n)
+print("Your name has " + str(len(n)) + " letters.")
