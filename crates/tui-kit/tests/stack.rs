@@ -386,7 +386,7 @@ fn dialog_is_hidden_until_its_screen_is_on_top() {
     let save = app.take(|effect| matches!(effect, Effect::Save(_))).unwrap();
     app.finish(&save, vec![Message::Loaded("Overwrite it?".into())]);
     app.assert_hides("Overwrite it?");
-    app.keys("esc y esc");
+    app.keys("y backspace esc esc");
     app.assert_shows("Overwrite it?");
     app.keys("y");
     assert!(app.effects().any(|effect| *effect == Effect::Delete));
