@@ -19,6 +19,8 @@ classmates() { awk -F '\t' -v column="${1:-0}" -v value="${2:-}" 'NR > 1 && (!co
 # Three labs on paper from the past weeks.
 staff_hold_labs() {
   local lab=0 title
+  # The command's note about changed letters means nothing to somebody who is starting the demo.
+  staff scheme policy set "$COURSE" --scheme 'A=90 B=80 C=65 D=50 F=0' 2>/dev/null || { say 'note: the sample course has no letter grades'; return 1; }
   for title in 'The interpreter' 'Names and types' 'Reading error messages'; do
     lab=$((lab + 1))
     staff "lab$lab" assignment create "$COURSE/lab$lab" --title "Lab $lab: $title" --points 5 --type on-paper \
@@ -26,7 +28,6 @@ staff_hold_labs() {
       --due "$(days_ago $((23 - 7 * lab)))" --lock "$(days_ago $((23 - 7 * lab)))" --published true || return
   done
   staff lab-grades grade import "$COURSE" "$FILES/lab-grades.csv" --all-or-nothing &&
-    staff scheme policy set "$COURSE" --scheme 'A=90 B=80 C=65 D=50 F=0' &&
     staff rubric rubric set "$COURSE/hw2" "$FILES/hw2-rubric.toml" &&
     staff teams team create "$COURSE" lab-groups &&
     staff draw team draw "$COURSE" lab-groups 3
