@@ -13,14 +13,16 @@ pub const LATE_SETTINGS: Action =
         .in_bar();
 /// Opens the list of what each student has left.
 pub const BALANCES: Action =
-    Action::new("balances", &["w"], "who has what", "Show what each student has left of the allowances.").in_bar();
+    Action::new("balances", &["w"], "students", "Show what each student has left of the allowances.").in_bar();
 const LATE_RULES_GROUP: Group =
-    Group { name: "late-rules", title: "Late rules", actions: &[EDIT, DELETE, LATE_SETTINGS, BALANCES] };
+    Group { name: "late-rules", title: "Late rules", actions: &[EDIT, LATE_SETTINGS, BALANCES, DELETE] };
 /// Key bindings for the list of late rules.
 pub const LATE_RULES_SCOPE: Scope =
     Scope { name: "late-rules", title: "Late rules", groups: &[&LATE_RULES_GROUP, &LIST] };
 
-const BALANCES_GROUP: Group = Group { name: "balances", title: "Allowances", actions: &[EDIT] };
+/// Gives the selected student more units.
+pub const GIVE_UNITS: Action = Action::new("give", &["a"], "give more", "Give the student more units.").in_bar();
+const BALANCES_GROUP: Group = Group { name: "balances", title: "Allowances", actions: &[GIVE_UNITS] };
 /// Key bindings for the list of students' allowances.
 pub const BALANCES_SCOPE: Scope = Scope { name: "balances", title: "Allowances", groups: &[&BALANCES_GROUP, &LIST] };
 

@@ -3,7 +3,7 @@
 use lectern_cli::late_rule::balances;
 use lectern_grading::late_rule::LATE_DAYS;
 use lectern_proto::v1;
-use lectern_tui_kit::action::Scope;
+use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
@@ -15,10 +15,11 @@ use super::fields::reason;
 use super::form::{FieldError, FormScreen};
 use super::listing::{Listing, Rows};
 use super::words;
-use crate::actions;
+use crate::actions::{self, GIVE_UNITS};
 use crate::commands::late::given_message;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{Model, names};
+use crate::program::Cx;
 
 /// Lists the students of a course with their allowances.
 pub struct Balances {
@@ -32,6 +33,7 @@ impl Listing for Balances {
     type Value = (Vec<String>, Vec<v1::StudentAllowances>);
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Grading];
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, GIVE_UNITS];
     const NO_SELECTION_MESSAGE: &'static str = "No student is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -67,6 +69,14 @@ impl Listing for Balances {
 
     fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Allowances(students) = message { Some(students) } else { None }
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        let Some(form) = self.form(rows.selected().filter(|_| *action == GIVE_UNITS), rows, cx.model) else {
+            return false;
+        };
+        cx.push(form);
+        true
     }
 
     fn form(&self, row: Option<&Self::Row>, rows: &Rows<Self>, _model: &Model) -> Option<FormScreen> {

@@ -53,8 +53,9 @@ impl Listing for LateRuleList {
         let columns = vec![
             Column::new("for", Width::Fixed(18), |row: &Row, _| Line::raw(row.owner.name())),
             Column::new("late work", Width::Fill(1), |row: &Row, ctx| match &row.inherited_from {
-                Some(source) if row.owner.retake().is_none() => Line::styled(format!("as in {source}"), ctx.theme.dim),
-                _ => Line::raw(row.description.clone()),
+                Some(source) if row.owner.retake().is_some() => Line::raw(format!("as in {source}; a retake")),
+                Some(source) => Line::styled(format!("as in {source}"), ctx.theme.dim),
+                None => Line::raw(row.description.clone()),
             }),
         ];
         let table = Table::new(columns, |row: &Row| row.owner.name(), "No late rules.");

@@ -36,7 +36,7 @@ fn adds_allowance() {
 fn gives_student_more_units() {
     let (mut program, mut fake) = start_and_press("enter L w");
     program.assert_shows("late-days 1 of 3");
-    keys(&mut program, &mut fake, "enter 2 ctrl-s");
+    keys(&mut program, &mut fake, "a 2 ctrl-s");
     let Some(Change::GiveUnits(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!((&*request.allowance, request.units), ("late-days", 2));
 }
