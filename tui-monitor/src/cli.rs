@@ -170,6 +170,8 @@ pub enum MemberRole {
 #[derive(Subcommand, Debug)]
 pub enum TokenCommand {
     /// Create a token. It is shown once.
+    ///
+    /// If the nodes hold the CA's key, a machine that joins with the token gets that key too.
     Create {
         /// A label, such as the name of the new machine.
         #[arg(long)]

@@ -223,7 +223,9 @@ impl Members {
         if token.worker.as_ref().is_none_or(|worker| worker.kind != redeem.kind) {
             return Err(wrong_machine(token));
         }
-        if token.uses_left == 0 && token.claim != redeem.claim {
+        // A retry must not displace a machine that has since joined under the same name.
+        let is_replaced = self.tokens[position + 1..].iter().any(|it| it.worker == token.worker && it.uses_left == 0);
+        if token.uses_left == 0 && (token.claim != redeem.claim || is_replaced) {
             return Err(deny("the join token has been used up"));
         }
         if token.expires_at_ms <= now_ms {
@@ -541,6 +543,17 @@ mod tests {
         assert!(redeem(&mut members, 7, WorkerKind::Runner, 2, 2).contains("used up"));
         assert_eq!(redeem(&mut members, 7, WorkerKind::Runner, 1, 3), "", "a retry");
         assert!(redeem(&mut members, 7, WorkerKind::Runner, 1, HOUR_MS).contains("expired"));
+    }
+
+    #[test]
+    fn replaced_worker_cannot_retry() {
+        let mut members = with_runner_token();
+        assert_eq!(redeem(&mut members, 7, WorkerKind::Runner, 1, 1), "");
+        let worker = members.tokens()[0].worker.clone();
+        let create = CreateJoinToken { token_id: vec![9; 32], lifetime_ms: HOUR_MS, worker, ..Default::default() };
+        members.apply(at(8, 2), by_ada(Kind::CreateJoinToken(create)));
+        assert_eq!(redeem(&mut members, 9, WorkerKind::Runner, 2, 3), "");
+        assert!(redeem(&mut members, 7, WorkerKind::Runner, 1, 4).contains("used up"));
     }
 
     #[test]
