@@ -12,6 +12,11 @@ use super::{dates, group, overrides, rule_change};
 use crate::cli::{AssignmentCommand, ConsentArgs, SettingsArgs};
 
 pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
+    if let AssignmentCommand::Create { settings, .. } | AssignmentCommand::Update { settings, .. } = &command
+        && settings.points_for_submitting == Some(true)
+    {
+        crate::rule_change::require_new_server("--points-for-submitting", session).await?;
+    }
     match command {
         AssignmentCommand::Create { assignment, settings, starter, attachments } => {
             create(&assignment, &settings, starter.as_deref(), &attachments, session).await

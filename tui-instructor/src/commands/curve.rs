@@ -25,6 +25,9 @@ pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
             gradebook::write(Export::Scores, &csv, destination, output.as_deref(), force, session)
         }
         BulkCommand::Curve { assignment, rule, how } => {
+            if rule.kind.scale_from.is_some() {
+                crate::rule_change::require_new_server("--scale-from", session).await?;
+            }
             let rule = What::Rule(grade_rule(&rule));
             change_grades(assignment.course, assignment.assignment, without_file(rule), how, session).await
         }

@@ -2,16 +2,14 @@
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::table::{cut, keep, spare};
-use lectern_cli::{Error, Result, Session, format, json, output, text};
+use lectern_cli::{Result, Session, format, json, output, text};
 use lectern_grading::contract;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use super::{gradebook, policy};
 use crate::end_of_term::{self, Report, Student};
-
-/// The feature level from which a final grade can be a label or come from the student's own scheme.
-const LABELS_LEVEL: u32 = 10;
+use crate::rule_change::require_new_server;
 
 /// Shows each student's final grade, and the unfinished work.
 pub async fn show(course: &CourseArg, session: &Session) -> Result<()> {
@@ -96,10 +94,8 @@ pub fn parse_grade(typed: &str, is_label: bool) -> std::result::Result<v1::SetFi
 
 /// Sets or removes a student's final grade. The change is based on the current revision in the gradebook.
 pub async fn set(course: &CourseArg, request: v1::SetFinalGradeRequest, session: &Session) -> Result<()> {
-    // An older server would ignore the label, and remove the student's final grade instead.
-    let needs_labels = !request.label.is_empty() || !request.levels.is_empty();
-    if needs_labels && session.client().status().await?.feature_level < LABELS_LEVEL {
-        return Err(Error::usage("this server takes only percentages as final grades; ask for an upgrade to 0.3"));
+    if !request.label.is_empty() || !request.levels.is_empty() {
+        require_new_server("a final grade other than a percentage", session).await?;
     }
     let (book, user) = (gradebook::fetch_all(course, session).await?, request.user.clone());
     let is_student = |row: &&v1::GradebookRow| {

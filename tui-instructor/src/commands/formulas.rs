@@ -117,6 +117,7 @@ async fn update(
     show: fn(&v1::GradingPolicy, &Session) -> Result<()>,
     session: &Session,
 ) -> Result<()> {
+    crate::rule_change::require_new_server("a formula", session).await?;
     let course = change.course.to_string();
     let current = session.call(v1::GetGradingPolicyRequest { course: course.clone() }).await?;
     let mut policy = current.policy.unwrap_or_default();

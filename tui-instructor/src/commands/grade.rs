@@ -119,6 +119,7 @@ fn describe_teammates(grade: &v1::Grade, usernames: &[&str], scores: &[i64]) -> 
 }
 
 async fn explain(scope: &ScopeArg, user: &str, session: &Session) -> Result<()> {
+    crate::rule_change::require_new_server("explaining a grade", session).await?;
     let scores = explanation::fetch(&scope.course, &scope.assignment, user, session).await?;
     let mut value = json::list("scores", scores.iter().map(explanation::to_json).collect());
     let mut parts =

@@ -149,6 +149,7 @@ fn change_days_off(
 
 /// Saves a change after showing its effect. Returns false after a dry run, or if the user cancels.
 async fn save(change: Change, consent: ConsentArgs, session: &Session) -> Result<bool> {
+    crate::rule_change::require_new_server("a late rule or an allowance", session).await?;
     match change {
         Change::UpdateGradingPolicy(request) => Ok(rule_change::apply(request, consent, session).await?.is_some()),
         Change::UpdateAssignmentGroup(request) => Ok(rule_change::apply(request, consent, session).await?.is_some()),

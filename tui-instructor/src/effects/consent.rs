@@ -13,6 +13,9 @@ use crate::rule_change::{self, Answer, Consent, Plan, Question, RuleWrite, User}
 
 /// Makes a change. If it can change grades, asks the user first.
 pub(super) async fn make(env: &Env, key: &str, mut change: Change, reply: &Reply<Instructor>) -> Result<Made, Failure> {
+    if let Some(feature) = new_feature(&change) {
+        check_auth(rule_change::require_new_server(feature, &env.session).await, reply).await?;
+    }
     let mut scaling = None;
     if let Some(write) = rule_change::in_change(&mut change) {
         let plan = review(env, key, &[write.to_request()], reply).await?;
@@ -43,6 +46,20 @@ pub(super) async fn make(env: &Env, key: &str, mut change: Change, reply: &Reply
         }
     }
     Ok(made)
+}
+
+/// Names the part of a change that a server before version 0.3 would ignore, if any.
+fn new_feature(change: &Change) -> Option<&'static str> {
+    let settings = match change {
+        Change::RecalculateGrades(_) => return Some("recalculating"),
+        Change::SetFinalGrade(request) if !request.label.is_empty() || !request.levels.is_empty() => {
+            return Some("a final grade other than a percentage");
+        }
+        Change::CreateAssignment(request) | Change::AddAssignment { request, .. } => request.settings.as_ref()?,
+        Change::UpdateAssignment(request) | Change::ReplaceAttachments { request, .. } => request.settings.as_ref()?,
+        _ => return None,
+    };
+    settings.points_for_submitting.then_some("giving points for submitting")
 }
 
 /// Asks once for each idempotency key. A retry must send the same request, and its preview would be refused if the

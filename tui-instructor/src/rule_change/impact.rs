@@ -4,10 +4,7 @@ use lectern_cli::{Error, Result, Session, json, text};
 use lectern_proto::v1::{self, rule_change::Request};
 use serde_json::{Value, json};
 
-use super::writes;
-
-/// The feature level from which the server previews changes.
-const PREVIEW_LEVEL: u32 = 10;
+use super::{GRADING_RULES_LEVEL, writes};
 
 /// The effect of a change on all students. See `PreviewRuleChangesResponse` for the fields.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -129,7 +126,7 @@ pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Re
 /// unreachable, and a newer one that waits for an upgrade refuses.
 async fn is_too_old(error: &Error, session: &Session) -> bool {
     (error.is_transient() || error.reason() == "WRONG_STATE")
-        && session.client().status().await.is_ok_and(|status| status.feature_level < PREVIEW_LEVEL)
+        && session.client().status().await.is_ok_and(|status| status.feature_level < GRADING_RULES_LEVEL)
 }
 
 #[cfg(test)]

@@ -15,6 +15,9 @@ pub use impact::{Impact, preview};
 pub use question::{Answer, Prompt, Question, User};
 pub use writes::{RuleWrite, course, in_change};
 
+/// The feature level of version 0.3, which has previews, late rules, formulas and labels as final grades.
+const GRADING_RULES_LEVEL: u32 = 10;
+
 /// The answers that the user gave in advance, with options.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Consent {
@@ -121,4 +124,9 @@ pub fn regrades(update: &v1::UpdateItemRequest, response: &v1::UpdateItemRespons
 /// Returns the error for a feature that needs a server of version 0.3.
 pub fn old_server(feature: &str) -> Error {
     Error::usage(format!("{feature} needs a server of version 0.3; nothing was changed"))
+}
+
+/// Fails if the server is older than version 0.3. Such a server would silently ignore the fields that `feature` sets.
+pub async fn require_new_server(feature: &str, session: &Session) -> Result<()> {
+    if session.client().status().await?.feature_level < GRADING_RULES_LEVEL { Err(old_server(feature)) } else { Ok(()) }
 }
