@@ -33,8 +33,9 @@ pub struct AccessTokenSettings {
 #[derive(Deserialize)]
 struct TokenResponse {
     access_token: String,
+    /// A number of seconds. Entra ID's older endpoint sends a string, and its tokens are not cached.
     #[serde(default)]
-    expires_in: u64,
+    expires_in: serde_json::Value,
 }
 
 /// Fetches access tokens, and caches the latest one.
@@ -55,7 +56,9 @@ impl AccessTokenSource {
             return Ok(token.clone());
         }
         let response = self.fetch().await?;
-        let lifetime = Duration::from_secs(response.expires_in).saturating_sub(EXPIRY_MARGIN).min(MAX_CACHE_TIME);
+        let lifetime = Duration::from_secs(response.expires_in.as_u64().unwrap_or(0))
+            .saturating_sub(EXPIRY_MARGIN)
+            .min(MAX_CACHE_TIME);
         self.cached = Some((response.access_token.clone(), Instant::now() + lifetime));
         Ok(response.access_token)
     }
