@@ -9,7 +9,7 @@ use std::io;
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::assignment::accepts_file;
-use lectern_cli::{Error, Result, Session, text, zip_file};
+use lectern_cli::{Error, Result, Session, output, text, zip_file};
 use lectern_client::STARTER_FILE;
 use lectern_proto::v1;
 use serde::{Deserialize, Serialize};
@@ -108,8 +108,8 @@ impl<'a> Rebuild<'a> {
             let path = self.repository.scratch().join(local_name(pack));
             let mut index = self.repository.git(&["index-pack", "--stdin", "--fix-thin"]);
             let is_intact = match run(index.env("LC_ALL", "C").stdin(open(&path)?)) {
-                // A full disk says nothing about the pack. Going on would hide commits that other clones have.
-                Err(error) if error.to_string().contains("No space left") => return Err(error),
+                // Going on would hide commits that other clones have.
+                Err(error) if is_local_fault(&error) => return Err(error),
                 result => result.is_ok(),
             };
             self.packs.insert(pack.file_id.clone(), is_intact);
@@ -118,7 +118,14 @@ impl<'a> Rebuild<'a> {
         // A pack is only the student's claim, so check that it has the commit with all its ancestors and files.
         let peeled = format!("{commit}^{{commit}}");
         let is_complete = packs.iter().all(|pack| self.packs[&pack.file_id])
-            && run(&mut self.repository.git(&["rev-list", "--objects", "--quiet", &peeled, "--"])).is_ok();
+            && run(&mut self.repository.git(&["rev-parse", "--verify", &peeled])).is_ok_and(|id| id == commit)
+            && run(&mut self.repository.git(&["rev-list", "--objects", "--quiet", commit, "--"])).is_ok();
+        if !is_complete {
+            output::note(&format!(
+                "The history of attempt {} is damaged. Its submitted files are used.",
+                attempt.attempt
+            ));
+        }
         Ok(is_complete.then(|| commit.to_owned()))
     }
 
@@ -156,6 +163,13 @@ impl<'a> Rebuild<'a> {
             done.map_err(|error| Error::io("a download", io::Error::other(error)))??;
         }
     }
+}
+
+/// Returns true if git failed because of this machine, and not because of its input. A killed git prints no reason.
+fn is_local_fault(error: &Error) -> bool {
+    const FAULTS: [&str; 6] = ["no space left", "quota", "file too large", "memory", "input/output", "too many open"];
+    let message = error.to_string().to_lowercase();
+    !message.contains("fatal:") || FAULTS.iter().any(|fault| message.contains(fault))
 }
 
 /// Returns the name under which a file is downloaded.
@@ -256,6 +270,15 @@ mod tests {
         let (second, listed) = commit(&repository, &first, &["new.py", "run.py"], "", &["py"]);
         assert_eq!(listed, ["644 .lectern.toml", "644 README.md", "644 new.py", "755 run.py"]);
         assert_eq!(second, "1b13b12a291e92142b9716f0f46d0038bf3a67c0", "existing clones have this id");
+    }
+
+    #[test]
+    fn only_bad_input_counts_as_damage() {
+        let repository = Repository::create("sha1").unwrap();
+        assert!(!is_local_fault(&repository.run_with_input(&["index-pack", "--stdin"], b"PACK").unwrap_err()));
+        for message in ["git failed: ", "git failed: fatal: write error: Disk quota exceeded"] {
+            assert!(is_local_fault(&Error::local_file(message)), "{message}");
+        }
     }
 
     #[test]

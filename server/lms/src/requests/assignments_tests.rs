@@ -172,7 +172,9 @@ fn attachments_are_visible_only_if_assignment_is_visible() {
     assert!(read(&class, "ada").is_ok());
     assert_eq!(read(&class, "eve").unwrap_err(), "NOT_FOUND");
     assert_eq!(update(&mut class, 3, settings(), Some(String::new())).unwrap().attachments, []);
-    assert_eq!(read(&class, "tom").unwrap_err(), "NOT_FOUND");
+    assert!(read(&class, "ada").is_ok(), "an earlier version of the starter files");
+    update(&mut class, 4, AssignmentSettings { published: false, ..settings() }, None).unwrap();
+    assert_eq!(read(&class, "ada").unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
