@@ -2,7 +2,7 @@
 //!
 //! An account is `invited` until its one-time code is used, and `active` afterwards. Admins can suspend it, reinstate
 //! it, or delete it permanently. A deleted account keeps its record, work and audit trail, and its username is never
-//! reused.
+//! reused. A rename frees the old username.
 
 use lectern_proto::internal::v1::{ClusterRecord, FoundCluster, UserRecord, Words};
 use lectern_proto::v1::{
