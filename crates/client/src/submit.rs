@@ -313,7 +313,7 @@ async fn pledge(
     work: &NewSubmission,
     declarations: &[v1::FileDeclaration],
 ) -> Result<v1::Pledge, ClientError> {
-    let pack = declare(&Vec::from_iter(work.pack().cloned()), &|_| {}).await?.pop();
+    let pack = declare(work.pack().cloned().as_slice(), &|_| {}).await?.pop();
     let push = work.push.clone().map(|NewPush { commit, follows, base_attempt, master, .. }| v1::GitPush {
         commit,
         follows,

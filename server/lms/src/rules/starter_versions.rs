@@ -37,7 +37,7 @@ pub(crate) fn update(
             tx.put(tables::StarterVersions, key, &StarterVersionRecord { replaced_at_ms: tx.now_ms(), ..old });
         }
     }
-    let mut used = BTreeSet::from_iter(starter::replaced_file_ids(&*tx.store, &before.assignment_id)?);
+    let mut used: BTreeSet<_> = starter::replaced_file_ids(&*tx.store, &before.assignment_id)?.into_iter().collect();
     used.extend(after.attachment_file_ids.iter().cloned());
     for file_id in unused.iter().filter(|id| !used.contains(*id)) {
         stored_files::delete_file(tx, file_id)?;

@@ -117,7 +117,9 @@ impl Screen<Instructor> for ChangesScreen {
 fn wrapped_rows(diff: &Diff, width: usize) -> Vec<(Kind, String)> {
     let mut rows = Vec::new();
     for file in &diff.files {
-        rows.push((Kind::Unchanged, String::new()));
+        if !rows.is_empty() {
+            rows.push((Kind::Unchanged, String::new()));
+        }
         rows.extend(text::wrap(&file.heading(), width).into_iter().map(|row| (Kind::Heading, row)));
         for line in text::clean_body(&file.hunks).replace('\t', "    ").lines() {
             let (kind, sign) = match line.chars().next() {
