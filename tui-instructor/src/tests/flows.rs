@@ -504,7 +504,7 @@ fn creates_edits_and_ends_extensions() {
     program.assert_shows("15m more");
     keys(&mut program, &mut fake, "enter shift-tab");
     program.type_text("more questions");
-    program.keys("shift-tab ctrl-u");
+    program.keys("shift-tab shift-tab ctrl-u");
     program.type_text("30m");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };

@@ -255,8 +255,15 @@ fn team_pays_alone_or_together() {
         class.world.now_ms += 2 * HOUR_MS;
         assert!(is_accepted(&mut class, "lab"));
         grade(&mut class, "lab", 2, 10).unwrap();
-        let scores = ["ada", "bob"].map(|who| class.seen_by(who, "lab").mine.unwrap().score.unwrap() / POINT);
-        assert_eq!(scores, expected, "{team}");
+        let scores =
+            |class: &Class| ["ada", "bob"].map(|who| class.seen_by(who, "lab").mine.unwrap().score.unwrap() / POINT);
+        assert_eq!(scores(&class), expected, "{team}");
+
+        let (course, user, allowance) = ("cs101".into(), "bob".into(), LATE_DAYS.into());
+        let request = v1::GiveUnitsRequest { course, user, allowance, units: 1, reason: String::new() };
+        class.world.run::<v1::GiveUnitsResponse>("ines", Body::GiveUnits(request)).unwrap();
+        class.advance(0);
+        assert_eq!(scores(&class), [10, 10], "{team}");
     }
 }
 

@@ -65,7 +65,7 @@ pub(super) fn postpone(
     let own = stored.as_ref().and_then(|record| record.settings).unwrap_or_default();
     let in_effect = match &target {
         Target::Student(student) => extension::in_effect(&*tx.store, assignment, &student.user_id)?,
-        Target::Section(_) => own,
+        Target::Section(_) => extension::of_assignment(&*tx.store, assignment)?.remove(target.id()).unwrap_or_default(),
     };
     let (Some(due), lock) = dates::configured_due_and_lock(assignment, &in_effect) else {
         return refuse(because::no_due_date_to_move(&assignment.slug));

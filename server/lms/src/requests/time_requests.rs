@@ -14,7 +14,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
 use crate::records::allowances::{self, Book};
-use crate::records::{assignment, dates, extension, late_rules, late_settings, policy, time_request};
+use crate::records::{assignment, attempt_lock, dates, extension, late_rules, late_settings, policy, time_request};
 use crate::requests::postponing;
 use crate::rules::{audit, settle};
 use crate::store::keys::{key1, key2};
@@ -61,7 +61,9 @@ pub(crate) fn request_time(tx: &mut Tx<'_, '_>, request: &v1::RequestTimeRequest
         due_at_ms: rule.calendar.add(due_ms, request.seconds),
         ..TimeRequestRecord::default()
     };
-    if is_short(&*tx.store, &assignment, &extensions, &rule.calendar, &record)?
+    // An extension lets a new attempt replace a posted grade, and only the staff may allow that.
+    if !attempt_lock::holds_all(&*tx.store, &assignment, &record.user_id)?
+        && is_short(&*tx.store, &assignment, &extensions, &rule.calendar, &record)?
         && pay(tx, &assignment, &policy, &extensions, &mut record)?
     {
         grant(tx, &access, &assignment, &rule.calendar, &mut record)?;
