@@ -20,7 +20,7 @@ use tonic::{Code, ConnectError, Request, Status};
 
 use crate::backoff::Backoff;
 use crate::diagnosis::diagnose_unreachable;
-use crate::error::{FailureKind, UNREACHABLE, classify_failure, final_error, server_reason};
+use crate::error::{FailureKind, UNKNOWN_CALL, UNREACHABLE, classify_failure, final_error, server_reason};
 use crate::issuer::{TokenDecision, other_cluster_status};
 use crate::nodes::Node;
 use crate::{Client, ClientError, Secret};
@@ -432,9 +432,7 @@ pub(crate) fn timeout_message(timeout: Duration) -> String {
 pub(crate) fn status_message(status: &Status) -> String {
     match (status.code(), server_reason(status)) {
         (_, Some(_)) => status.message().into(),
-        (Code::Unimplemented, None) => {
-            "it does not know this call; check that this is a node's address for clients".into()
-        }
+        (Code::Unimplemented, None) => UNKNOWN_CALL.into(),
         (Code::Unknown | Code::Internal, None) => {
             let cause = root_cause(status);
             format!("it does not answer like a node ({cause}); check that this is a node's address for clients")

@@ -14,6 +14,9 @@ pub const TUTOR_AWAY: &str = "TUTOR_AWAY";
 /// The error reason when the cluster being called did not issue the token.
 pub(crate) const OTHER_CLUSTER: &str = "OTHER_CLUSTER";
 
+/// The message for a call that the other side doesn't implement.
+pub(crate) const UNKNOWN_CALL: &str = "it does not know this call; check that this is a node's address for clients";
+
 /// The metadata key under which a refusal carries advice for the user.
 const ADVICE_KEY: &str = "advice";
 
@@ -198,6 +201,12 @@ impl ClientError {
     /// Returns true if this error is a refusal with the given reason.
     pub fn is_refused_for(&self, reason: &str) -> bool {
         matches!(self, Self::Refused { reason: actual, .. } if actual == reason)
+    }
+
+    /// Returns true if the server doesn't implement the call, for example because it runs an older release.
+    pub fn is_unknown_call(&self) -> bool {
+        self.is_refused_for("UNIMPLEMENTED")
+            || matches!(self, Self::Unreachable { message, .. } if message.contains(UNKNOWN_CALL))
     }
 
     /// Returns true if this error is a permanent refusal. `DISKS_FULL` and `OTHER_CLUSTER` are not permanent, because

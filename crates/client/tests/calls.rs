@@ -306,3 +306,12 @@ async fn retry_and_recovery_are_reported_in_link_state() {
     assert!(matches!(retrying, Ok(Link::Retrying { .. })));
     assert!(matches!(&*client.link().borrow(), Link::Up { .. }));
 }
+
+/// Programs fall back to older calls if the server runs an older release.
+#[tokio::test(flavor = "multi_thread")]
+async fn recognises_unknown_call() {
+    let cluster = Cluster::start(1);
+    let error = cluster.client(&[0]).call(v1::GetHistoryRequest::default()).await.unwrap_err();
+    assert!(error.is_unknown_call(), "{error:?}");
+    assert!(!ClientError::unavailable("NO_LEADER", "there is no leader").is_unknown_call());
+}

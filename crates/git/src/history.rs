@@ -25,7 +25,7 @@ impl History {
         let request = v1::GetHistoryRequest { course, assignment: slug, user: user.into(), attempt, before: 0 };
         let (loaded, stores_packs) = match session.call(request.clone()).await {
             Ok(response) => (response, true),
-            Err(error) if error.is_refused_for("UNIMPLEMENTED") || error.is_refused_for("WRONG_STATE") => {
+            Err(error) if error.is_unknown_call() || error.is_refused_for("WRONG_STATE") => {
                 (read_from_old_cluster(assignment, &request, session).await?, false)
             }
             Err(error) => return Err(error),

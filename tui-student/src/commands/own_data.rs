@@ -43,7 +43,7 @@ pub async fn run(args: OwnDataArgs, session: &Session) -> Result<()> {
 async fn add_records(files: &mut Vec<MirrorFile>, session: &Session) -> Result<()> {
     let records = match pages::all(session, |page_token| v1::ListOwnRecordsRequest { page_token }).await {
         Ok(records) => records,
-        Err(error) if error.is_refused_for("UNIMPLEMENTED") => {
+        Err(error) if error.is_unknown_call() => {
             lectern_cli::output::note(
                 "The server is too old to list all records about you, so there is no records.json.",
             );
@@ -165,7 +165,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
                 );
             }
             // Older servers either have no check results, or hide the results from students who have left the course.
-            Err(error) if error.is_refused_for("NOT_FOUND") || error.is_refused_for("UNIMPLEMENTED") => {}
+            Err(error) if error.is_refused_for("NOT_FOUND") || error.is_unknown_call() => {}
             Err(error) => return Err(error),
         }
     }
@@ -174,7 +174,7 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
         Ok(answer) => {
             files.extend(answer.draft.iter().map(|it| json_file(&format!("{dir}/draft.json"), &json::draft(it))));
         }
-        Err(error) if error.is_refused_for("NOT_FOUND") || error.is_refused_for("UNIMPLEMENTED") => {}
+        Err(error) if error.is_refused_for("NOT_FOUND") || error.is_unknown_call() => {}
         Err(error) => return Err(error),
     }
     let requests: Vec<v1::ExtensionRequest> = pages::all(session, |page_token| v1::ListExtensionRequestsRequest {
