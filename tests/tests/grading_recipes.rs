@@ -80,7 +80,7 @@ fn recipes_give_their_grades() {
     assert_eq!((&admission["admitted"], &admission["conditions"][0]["state"]), (&json!(true), &json!("not_met")));
 
     // A copy has the same rules.
-    staff(&["course", "copy", "cs101", "cs102"]);
+    staff(&["course", "copy", "cs101", "cs102", "--shift", "26w"]);
     let policy = |course| class.instructor.run(&["policy", "show", course]).json()["policy"].clone();
     assert_eq!(policy("cs102"), policy("cs101"));
     let copied = class.instructor.run(&["assignment", "show", "cs102/final"]).json();
