@@ -31,9 +31,9 @@ async fn looks_past_partitioned_node() {
 #[tokio::test(flavor = "multi_thread")]
 async fn fails_only_if_no_node_answers() {
     let cluster = Cluster::start(2);
-    cluster.world().leader = None;
     let mut probe = StatusProbe::new(cluster.client(&[0, 1]));
     cluster.kill(0);
+    cluster.world().leader = None;
     assert_eq!(sample(&cluster, &mut probe, false).await, (vec![1], None));
     cluster.kill(1);
     assert!(probe.sample(false).await.is_err());
