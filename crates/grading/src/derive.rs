@@ -222,7 +222,7 @@ impl Work {
         self.is_late_by(attempt, attempt.due_ms)
     }
 
-    /// Returns true if an attempt that can count would use units. That includes excused work, whose price depends on them.
+    /// Returns true if an attempt that can count would use units. They also decide the price of excused work.
     pub fn wants_units(&self) -> bool {
         self.candidates().iter().any(|attempt| self.units(attempt, u32::MAX) > 0)
     }
@@ -276,8 +276,8 @@ impl Work {
         self.candidates().iter().filter(|attempt| self.is_late(attempt)).map(|attempt| attempt.submitted_ms).min()
     }
 
-    /// Returns the time and the units of each late attempt that the counted attempt replaced. A resubmission keeps these
-    /// units, so it neither loses them to other work nor takes any from it.
+    /// Returns the time and the units of each late attempt that the counted attempt replaced. A resubmission keeps
+    /// these units, so it neither loses them to other work nor takes any from it.
     fn earlier_claims(&self) -> Vec<(i64, u32)> {
         let [counted] = self.candidates()[..] else { return Vec::new() };
         if self.excused || self.frozen.is_some() {

@@ -5,8 +5,8 @@
 //! due date, a longer grace period, and a move to another section or team. These students then get a
 //! recalculation (`settle/batches.rs`), or a sweep below feature level 10.
 //!
-//! A *sweep* is a scheduled job that visits an assignment's students in bounded batches. One is scheduled for the moment
-//! when work can first be missing.
+//! A *sweep* is a scheduled job that visits an assignment's students in bounded batches. One is scheduled for the
+//! moment when work can first be missing.
 
 use std::collections::BTreeSet;
 

@@ -33,7 +33,8 @@ enum Event {
 }
 
 impl Event {
-    /// Returns the event's queue. Events in one queue overwrite each other or decide receipts, so they keep their order.
+    /// Returns the event's queue. Events in one queue keep their order, since they overwrite each
+    /// other or decide receipts.
     fn queue(self) -> usize {
         match self {
             Self::Submit(..) | Self::Due(..) | Self::Extend(..) => 0,
