@@ -10,6 +10,7 @@ mod xls_formats;
 
 use std::fmt::Display;
 use std::io::{self, Cursor, Read as _};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use zip::ZipArchive;
 
@@ -66,11 +67,13 @@ pub(crate) fn read(bytes: &[u8]) -> Result<Option<Vec<Table>>, TableError> {
         check_unpacked_size(bytes)?;
     }
     let mut sheets = Sheets::default();
-    match format {
-        Format::Xlsx => excel::read_xlsx(bytes, &mut sheets)?,
-        Format::Xls => excel::read_xls(bytes, &mut sheets)?,
-        Format::Ods => ods::read(bytes, &mut sheets)?,
-    }
+    let parse = AssertUnwindSafe(|| match format {
+        Format::Xlsx => excel::read_xlsx(bytes, &mut sheets),
+        Format::Xls => excel::read_xls(bytes, &mut sheets),
+        Format::Ods => ods::read(bytes, &mut sheets),
+    });
+    // calamine panics on some damaged files. The partly filled `sheets` is dropped then.
+    catch_unwind(parse).map_err(|_| damaged("its parser failed"))??;
     Ok(Some(sheets.finished))
 }
 
