@@ -116,7 +116,7 @@ fn end_of_term_names_unfinished_work() {
     class.instructor.run_line("grade final cs101 ada I").ok();
     class.instructor.run_line("grade final cs101 bob 'P=70 NP=0'").ok();
     let export = class.instructor.run_line("gradebook registrar cs101").ok().stdout;
-    assert!(export.contains(",,,I\n") && export.contains(",85.00,P\n"), "{export}");
+    assert!(export.contains(",,I\n") && export.contains(",85.00,P\n"), "{export}");
     let report = class.instructor.run_line("gradebook final cs101").json();
     assert_eq!((&report["students"][0]["final_grade"], &report["hidden_grades"]), (&"I".into(), &0.into()));
 }

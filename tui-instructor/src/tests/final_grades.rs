@@ -41,9 +41,9 @@ fn gradebook_shows_final_grade_once_nothing_is_due() {
     settle_altered(&mut program, &mut fake, |message| {
         if let Message::Gradebook(Ok(page)) = message {
             page.rows[0].is_final = true;
-            page.rows[2].total.get_or_insert_default().override_label = "Withdrawn".into();
+            page.rows[2].total.get_or_insert_default().override_label = "Audit".into();
         }
     });
     program.assert_shows("50 F");
-    program.assert_shows("Withdrawn");
+    program.assert_shows("Audit");
 }
