@@ -98,8 +98,13 @@ pub const SET_FINAL_GRADE: Action = Action::new(
     "Set the student's final grade: a percentage, Incomplete, Withdrawn or pass/fail.",
 )
 .in_bar();
-const FINAL_GRADES_GROUP: Group =
-    Group { name: "final-grades", title: "Final grades", actions: &[POST_ALL, SET_FINAL_GRADE, EXPORT_FINAL_GRADES] };
+/// Shows the warnings of the final grades screen in full.
+pub const WARNINGS: Action = Action::new("warnings", &["w"], "warnings", "Show all warnings in full.");
+const FINAL_GRADES_GROUP: Group = Group {
+    name: "final-grades",
+    title: "Final grades",
+    actions: &[POST_ALL, SET_FINAL_GRADE, EXPORT_FINAL_GRADES, WARNINGS],
+};
 /// Key bindings for the final grades screen.
 pub const FINAL_GRADES_SCOPE: Scope =
     Scope { name: "final-grades", title: "Final grades", groups: &[&FINAL_GRADES_GROUP, &LIST] };

@@ -15,8 +15,9 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
+use super::detail::DetailScreen;
 use super::{final_grade, form};
-use crate::actions::{self, EXPORT_FINAL_GRADES, POST_ALL, SET_FINAL_GRADE};
+use crate::actions::{self, EXPORT_FINAL_GRADES, POST_ALL, SET_FINAL_GRADE, WARNINGS};
 use crate::commands::table_file::Export;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::end_of_term::{Report, Student};
@@ -111,6 +112,12 @@ impl Screen<Instructor> for FinalGradesScreen {
             }
             EXPORT_FINAL_GRADES => {
                 self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone()))));
+            }
+            WARNINGS => {
+                if let Some(report) = self.list.value() {
+                    let body = report.summary("\n\n").unwrap_or_else(|| "Nothing is unfinished.".into());
+                    cx.push(DetailScreen::new("Warnings", Vec::new(), body));
+                }
             }
             REFRESH => self.load(cx),
             _ => return self.list.act(action),
