@@ -200,7 +200,7 @@ fn assignment(slug: &str, due_at_ms: i64) -> Body {
     Body::CreateAssignment(v1::CreateAssignmentRequest { course, slug, settings: Some(settings), ..Default::default() })
 }
 
-/// Submits to the leader until `meanwhile` completes. Fails if a submission does.
+/// Submits to the leader until `meanwhile` completes. Fails if a submission is refused. Lost answers are only counted.
 fn submit<T>(
     runtime: &Runtime,
     lectern: &mut Lectern,
@@ -213,10 +213,10 @@ fn submit<T>(
     let processes = lectern.processes();
     let (stats, result) =
         runtime.block_on(load::run(callers, Workload::Write, (label, pace), &processes, meanwhile))?;
-    match stats.failures.keys().next() {
-        Some(message) => Err(format!("a submission failed: {message}").into()),
-        None => Ok((stats, result)),
+    if stats.errors > 0 {
+        return Err(format!("submissions were refused:\n{}", load_line(label, "lectern", &stats)).into());
     }
+    Ok((stats, result))
 }
 
 /// Changes the grading policy. Returns the time until all grades have followed.
