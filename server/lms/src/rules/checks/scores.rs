@@ -12,14 +12,14 @@ use lectern_proto::v1::{CheckScores, CheckState, CountsBecause, EventKind, Perso
 use crate::access::context::{Audience, Tx};
 use crate::records::assignment::points_possible;
 use crate::records::checks::{best, check, checker, of_attempt, total};
-use crate::records::{effective_attempt, grade, rubric};
+use crate::records::{effective_attempt, grade, marking, rubric};
 use crate::rules::checks::marks;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::{anonymity, audit, counts, level9, settle};
 use crate::store::keys::key1;
 use crate::store::refusal::Result;
 use crate::store::words::trail;
-use crate::store::{StoreExt, StoreResult, lookup, tables};
+use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// The student's attempt whose grade is being updated.
 pub(crate) struct Work<'a> {
@@ -60,7 +60,8 @@ pub(crate) fn update_grade(
     };
     let result_for = |scores: CheckScores| result.as_ref().filter(|_| settings.scores() == scores);
     if let Some(result) = result_for(CheckScores::Criteria) {
-        return marks::fill(tx, &work, &criterion_points(tx, assignment, &version, result)?);
+        let by_criterion = criterion_points(&*tx.store, assignment, &version, result)?;
+        return marks::fill(tx, &work, &by_criterion);
     }
     marks::fill(tx, &work, &BTreeMap::new())?;
     let Some(result) = result_for(CheckScores::Grade) else { return set_grade(tx, &work, None, false) };
@@ -97,10 +98,33 @@ fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: 
     Ok(level9::what_counts::set_counted(tx, assignment, user_id, record)?.1.counted.attempt)
 }
 
+/// Returns an attempt's rubric total, or `None` unless its tests alone score every criterion.
+pub(crate) fn rubric_total(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    attempt: u32,
+) -> StoreResult<Option<i64>> {
+    let Some(row) = of_attempt(store, &assignment.assignment_id, user_id, attempt)? else { return Ok(None) };
+    let result = check(store, &row.check_id)?.filter(|result| result.state() == CheckState::Checked);
+    let Some(result) = result else { return Ok(None) };
+    let version = checker::version(store, &assignment.assignment_id, result.version)?;
+    let is_edited = marking::read(store, assignment, user_id, attempt)?.is_some_and(|it| {
+        it.adjustment != 0 || it.waive_late || it.marks.iter().any(|mark| !mark.grader_user_id.is_empty())
+    });
+    if is_edited || !assignment.rubric || checker::settings(&version).scores() != CheckScores::Criteria {
+        return Ok(None);
+    }
+    let by_criterion = criterion_points(store, assignment, &version, &result)?;
+    let criteria = rubric::record(store, assignment)?.criteria;
+    let sum: Option<i64> = criteria.iter().map(|criterion| by_criterion.get(&criterion.key).copied()).sum();
+    Ok(sum.map(|sum| sum.clamp(0, grade::max_score(assignment))))
+}
+
 /// Returns the points for each rubric criterion that is scored by tests. If a criterion's tests are missing from the
 /// result, a person has to score that criterion.
 fn criterion_points(
-    tx: &Tx<'_, '_>,
+    store: &dyn Store,
     assignment: &AssignmentRecord,
     version: &CheckerVersionRecord,
     result: &CheckRecord,
@@ -111,9 +135,9 @@ fn criterion_points(
         return Ok(BTreeMap::new());
     }
     let settings = checker::settings(version);
-    let report = tx.store.record(tables::CheckReports, &key1(&result.check_id))?;
+    let report = store.record(tables::CheckReports, &key1(&result.check_id))?;
     let tests = report.and_then(|report| report.report).unwrap_or_default().tests;
-    let rubric = rubric::record(&*tx.store, assignment)?;
+    let rubric = rubric::record(store, assignment)?;
     let mut given = BTreeMap::new();
     for criterion in &rubric.criteria {
         let Some(mapping) = settings.criteria.iter().find(|it| it.criterion == criterion.key) else { continue };

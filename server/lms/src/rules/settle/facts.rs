@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use lectern_grading::calendar::Calendar;
-use lectern_grading::derive::{Attempt, Bank, Given, Raw, Score, Selection, Source, Work};
+use lectern_grading::derive::{self, Attempt, Bank, Given, Raw, Score, Selection, Source, Work};
 use lectern_grading::late::percent_to_score;
 use lectern_grading::late_rule::Rule;
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, CourseRecord, GradeRecord, SubmissionRecord};
@@ -17,6 +17,7 @@ use crate::records::checks::{checker, share};
 use crate::records::gradebook_rows::Cell;
 use crate::records::quizzes::{attempt, quiz, written};
 use crate::records::{dates, grade, late_rules, policy, team_dates};
+use crate::rules::checks::scores;
 use crate::rules::missing::{self, Verdict};
 use crate::rules::settle::student::Cause;
 use crate::store::keys::{key2, key3};
@@ -131,9 +132,12 @@ impl<'a> Facts<'a> {
             // New results arrive through `checks/scores.rs`. But if a rule makes another attempt count, that attempt's
             // result must be previewed and can be frozen.
             let is_frozen = facts.given.is_none() && facts.grade.as_ref().is_some_and(|grade| grade.frozen.is_some());
-            let follows_tests = work.given.is_some_and(|given| matches!(given.raw, Raw::Share(..)))
-                && checker.is_some_and(|checker| !checker.stopped)
-                && (is_frozen || matches!(cause, Cause::Rules(_)));
+            let reads_results =
+                checker.is_some_and(|checker| !checker.stopped) && (is_frozen || matches!(cause, Cause::Rules(_)));
+            let follows_tests = reads_results && work.given.is_some_and(|given| matches!(given.raw, Raw::Share(..)));
+            if reads_results && !best_counts {
+                facts.follow_rubric_tests(store, user_id, &mut work)?;
+            }
             work.results = follows_tests.then_some(Source::Tests);
             for attempt in work.attempts.iter_mut().filter(|_| best_counts || follows_tests) {
                 let result = share::of_result(store, assignment, user_id, attempt.number)?;
@@ -264,6 +268,18 @@ impl<'a> Facts<'a> {
             None if best_counts => Selection::Best,
             None => Selection::OnTime,
         }
+    }
+
+    /// If tests filled the whole rubric and another attempt counts now, uses that attempt's rubric total as the score.
+    fn follow_rubric_tests(&self, store: &dyn Store, user_id: &str, work: &mut Work) -> StoreResult<()> {
+        let Some(graded) = self.record().filter(|it| it.by_rubric && grade::is_by_checker(it)) else { return Ok(()) };
+        let attempt = derive::derive(std::slice::from_ref(&*work), &Bank::new())[0].counted;
+        if attempt != graded.attempt
+            && let Some(total) = scores::rubric_total(store, self.assignment, user_id, attempt)?
+        {
+            work.given = Some(Given { source: Source::Person, attempt, raw: Raw::Points(total), waived: false });
+        }
+        Ok(())
     }
 
     /// Adds the results of a quiz. While written answers wait for a person, the earlier grade stays.

@@ -13,7 +13,7 @@ use crate::records::{dates, recalculation};
 use crate::requests::checks::fixture::{CheckFixture, graded, report};
 use crate::requests::quizzes::fixture::{Exam, chosen, item};
 use crate::requests::recalculation::{explain_scores, preview_rule_changes};
-use crate::requests::rubrics::fixture::{RubricFixture, criteria};
+use crate::requests::rubrics::fixture::{RubricFixture, criteria, criterion};
 use crate::store::keys::key2;
 use crate::store::lookup;
 use crate::store::tables::Table;
@@ -227,6 +227,34 @@ fn other_attempt_needs_consent() {
         apply(&mut checked.class, |it| update(it, "hw1", lower, |it| it.due_at_ms = due_at_ms));
         assert_eq!(score(&checked.class, "hw1", "ada"), Some(expected));
     }
+}
+
+/// Tests fill the whole rubric, and an extension makes a later attempt count, whose tests are worse.
+#[test]
+fn other_attempts_rubric_needs_consent() {
+    let mut checked = CheckFixture::without_checker();
+    let rubric = v1::SetRubricRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        criteria: vec![criterion("tests", 10, v1::Scoring::One, &[])],
+        ..Default::default()
+    };
+    checked.class.world.run::<v1::SetRubricResponse>("ines", Body::SetRubric(rubric)).unwrap();
+    let settings = v1::CheckerSettings {
+        scores: v1::CheckScores::Criteria.into(),
+        criteria: vec![v1::CriterionTests { criterion: "tests".into(), tests: vec!["all".into()] }],
+        ..Default::default()
+    };
+    checked.set(settings).unwrap();
+    checked.submit("ada", "9");
+    checked.class.advance(3 * HOUR_MS);
+    checked.submit("ada", "4");
+    checked.check_all();
+    let due_at_ms = Some(checked.class.world.now_ms);
+    apply(&mut checked.class, |it| update(it, "hw1", false, |it| it.due_at_ms = due_at_ms));
+    assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, true)));
+    apply(&mut checked.class, |_| recalculate(true));
+    assert_eq!(score(&checked.class, "hw1", "ada"), Some((4, false)));
 }
 
 #[test]

@@ -141,7 +141,10 @@ impl<'a> Writer<'_, 'a> {
         {
             counts::set_needs_grading(tx, assignment, user_id, false)?;
         }
-        if is_switched && (self.is_new_work || self.work.frozen.is_none()) {
+        // If a rubric grade moves to another attempt, the tests must fill in that attempt's rubric scores.
+        let rubric_grade = facts.grade.as_ref().filter(|grade| grade.by_rubric && facts.given.is_none());
+        let is_moved = rubric_grade.zip(scored).is_some_and(|(grade, score)| grade.attempt != score.attempt);
+        if is_moved || (is_switched && (self.is_new_work || self.work.frozen.is_none())) {
             checks::outcome::redeliver(tx, assignment, user_id, outcome.counted)?;
         }
 
