@@ -156,7 +156,9 @@ fn replace_files(
         Vec::new()
     } else {
         let session = uploads::course_session(tx, &assignment.course_id, &row.upload_id)?;
-        if session.files != row.files {
+        // Ignore modes. Below feature level 10, the session has none, and older nodes can't see them in the row.
+        let without_mode = |file: &FileDeclaration| FileDeclaration { executable: false, ..file.clone() };
+        if session.files.iter().map(without_mode).ne(row.files.iter().map(without_mode)) {
             return refuse(because::other_feedback_files());
         }
         stored_files::finish_upload(tx, &session, FileUse::Feedback, &assignment.assignment_id)?

@@ -68,6 +68,17 @@ fn preview_matches_saved_result() {
     assert!(again.changes.iter().all(|change| !change.changed), "the same once more changes nothing: {again:?}");
 }
 
+/// Below feature level 10, an upload drops the modes that its sender declared.
+#[test]
+fn file_mode_need_not_match_upload() {
+    let mut class = class();
+    let files: [(&str, &[u8]); 1] = [("check.sh", b"echo fine")];
+    let mut ada = StudentFeedback { attempt: 1, replace_files: true, ..row("ada", 9) };
+    ada.files = vec![FileDeclaration { executable: true, ..declare(files[0].0, files[0].1) }];
+    ada.upload_id = class.upload("tom", &files);
+    assert!(save(&mut class, "tom", feedback_request(vec![ada])).unwrap().changes[0].changed);
+}
+
 #[test]
 fn request_with_bad_row_is_rejected_entirely() {
     let mut class = class();
