@@ -157,12 +157,22 @@ impl WorkFolder {
 }
 
 /// Selects which of a repository's files to submit. Also returns whether to submit them as a directory.
+///
+/// `earlier` has the name and hexadecimal digest of each earlier starter file. A repository may still contain those.
 pub fn select_files_to_submit(
     assignment: &AssignmentRef,
     details: &v1::Assignment,
+    earlier: &[(String, String)],
     mut files: Vec<LocalFile>,
 ) -> Result<(Vec<LocalFile>, bool)> {
-    let starter = StarterFile::new(assignment, details, &[]);
+    let mut starter = StarterFile::new(assignment, details, &[]);
+    for file in files.iter().filter(|file| earlier.iter().any(|(name, _)| *name == file.name)) {
+        let Some(digest) = hex_digest(&file.path) else { continue };
+        let given = (file.name.clone(), digest);
+        if earlier.contains(&given) {
+            starter.given.insert(given.0, given.1);
+        }
+    }
     files.retain(|file| file.name != STARTER_FILE && !starter.not_taken.contains(&file.name));
     Ok((starter.without_starter_files(assignment, files)?, !starter.files_alone))
 }
@@ -197,13 +207,15 @@ impl StarterFile {
         let is_omittable = zip_file::is_zip(&file.name) || (*files_alone && file.name.contains('/'));
         // An unreadable file has no digest, so it stays in the submission. The read error is reported when the file is
         // submitted.
-        let digest = || {
-            let mut hasher = blake3::Hasher::new();
-            hasher.update_reader(fs::File::open(&file.path).ok()?).ok()?;
-            Some(text::hex(hasher.finalize().as_bytes()))
-        };
-        is_omittable && given.get(&file.name).is_some_and(|given| digest().as_ref() == Some(given))
+        is_omittable && given.get(&file.name).is_some_and(|given| hex_digest(&file.path).as_ref() == Some(given))
     }
+}
+
+/// Returns a file's digest in hexadecimal, or `None` if the file can't be read.
+fn hex_digest(path: &Path) -> Option<String> {
+    let mut hasher = blake3::Hasher::new();
+    hasher.update_reader(fs::File::open(path).ok()?).ok()?;
+    Some(text::hex(hasher.finalize().as_bytes()))
 }
 
 #[cfg(test)]
@@ -228,6 +240,24 @@ mod tests {
         assert_eq!(starter(SubmissionType::Directory, &[]), (false, vec![]));
         let not_taken = ["sheet.pdf", ".gitignore", ".ignore"].map(str::to_owned).to_vec();
         assert_eq!(starter(SubmissionType::Files, &["py"]), (true, not_taken));
+    }
+
+    /// A correction must not block the push of a student who hasn't merged it.
+    #[test]
+    fn omits_earlier_starter_files() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("a.txt");
+        fs::write(&path, "old").unwrap();
+        let settings =
+            v1::AssignmentSettings { submission_types: vec![SubmissionType::Files.into()], ..Default::default() };
+        let details = v1::Assignment { settings: Some(settings), ..Default::default() };
+        let select = |content: &[u8]| {
+            let earlier = [("data/a.txt".to_owned(), text::hex(blake3::hash(content).as_bytes()))];
+            let files = vec![LocalFile { path: path.clone(), name: "data/a.txt".into() }];
+            select_files_to_submit(&AssignmentRef::new("cs101", "hw1"), &details, &earlier, files)
+        };
+        assert!(select(b"old").unwrap().0.is_empty());
+        assert!(select(b"other").is_err());
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::assignment::accepts;
-use lectern_cli::{Error, Result, Session, assignment, pages, text};
+use lectern_cli::{Error, Result, Session, assignment, pages, text, transfer};
 use lectern_proto::v1::{self, SubmissionType};
 
 /// The start of the comment of a pushed submission. The commit id follows.
@@ -59,6 +59,15 @@ impl History {
     /// Returns the versions of the starter files, oldest first. There is at least one.
     pub fn starters(&self) -> &[v1::StarterVersion] {
         &self.loaded.starters
+    }
+
+    /// Returns the local name and hexadecimal digest of each file in the replaced starter versions.
+    pub fn earlier_starter_files(&self) -> Vec<(String, String)> {
+        let files = self.starters().iter().rev().skip(1).flat_map(|version| &version.files);
+        let describe = |file: &v1::FileRef| {
+            (transfer::local_name(&file.name).to_string_lossy().into_owned(), text::hex(&file.digest))
+        };
+        files.map(describe).collect()
     }
 
     /// Returns the index of the starter version that was current when an attempt was submitted.

@@ -37,6 +37,8 @@ pub struct Connection {
     pub master: bool,
     /// False if the cluster is too old to store packs.
     pub stores_packs: bool,
+    /// The name and hexadecimal digest of each file in the replaced starter versions.
+    pub earlier_starters: Vec<(String, String)>,
 }
 
 impl Connection {
@@ -50,6 +52,7 @@ impl Connection {
             shared: history.is_shared(),
             master: history.pushed_to_master(),
             stores_packs: history.stores_packs,
+            earlier_starters: history.earlier_starter_files(),
         }
     }
 

@@ -43,7 +43,7 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
     if let Some(warning) = late_warning(assignment, &response).filter(|_| !late) {
         return Err(Error::local_file(format!("{warning} To submit it late: git push -o late")));
     }
-    let (files, directory) = export_files(push, &found)?;
+    let (files, directory) = export_files(push, &found, &connection.earlier_starters)?;
     let new_submission = NewSubmission {
         course,
         assignment: slug,
@@ -80,7 +80,11 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
 }
 
 /// Exports the files to submit. Also returns whether they form a directory.
-fn export_files(push: &Push<'_>, found: &v1::Assignment) -> Result<(Vec<LocalFile>, bool)> {
+fn export_files(
+    push: &Push<'_>,
+    found: &v1::Assignment,
+    earlier_starters: &[(String, String)],
+) -> Result<(Vec<LocalFile>, bool)> {
     let (assignment, settings) = (&push.assignment, found.settings.clone().unwrap_or_default());
     if !accepts(&settings, &[SubmissionType::Directory, SubmissionType::Files]) {
         return Err(Error::local_file(format!("{assignment} accepts {}, and no files", accepted(&settings))));
@@ -94,7 +98,7 @@ fn export_files(push: &Push<'_>, found: &v1::Assignment) -> Result<(Vec<LocalFil
         let (names, allowed) = (commit::summarize(&left_out, ", "), settings.allowed_extensions.join(", ."));
         output::note(&format!("left out: {names} ({assignment} accepts only .{allowed})"));
     }
-    let (files, directory) = starter::select_files_to_submit(assignment, found, files)?;
+    let (files, directory) = starter::select_files_to_submit(assignment, found, earlier_starters, files)?;
     if files.is_empty() {
         return Err(Error::local_file("this commit has no files of yours"));
     }

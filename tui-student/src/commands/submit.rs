@@ -220,7 +220,7 @@ fn collect_piped(
         Content::Folder(folder) => {
             let files = folder::collect_directory(&content_root(&folder)?, &[], &args.folder, session)?;
             let assignment_ref = args.assignment.clone().unwrap_or_default();
-            starter::select_files_to_submit(&assignment_ref, &found, files)?
+            starter::select_files_to_submit(&assignment_ref, &found, &[], files)?
         }
     };
     Ok(CollectedFiles { files, directory, unpacked: None })
