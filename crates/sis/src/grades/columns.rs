@@ -205,7 +205,10 @@ impl Reader<'_> {
         if self.single_assignment {
             let find = |wanted: &[&str]| wanted.iter().find_map(|name| names.iter().position(|head| head == name));
             // Use a column named after the assignment if there is one. Otherwise use a generic column such as `score`.
-            let assignment_column = header.cells.iter().position(|head| !self.matching_assignments(head).is_empty());
+            let assignment_column = header
+                .cells
+                .iter()
+                .position(|head| !self.matching_assignments(head).is_empty() && !self.names_criterion(header, head));
             columns.scores.extend(assignment_column.or_else(|| find(&SCORES)).map(|at| (at, 0)));
             columns.possible.extend(find(&POSSIBLE).map(|at| (at, 0)));
             self.find_criteria(header, columns, rows);
@@ -229,6 +232,17 @@ impl Reader<'_> {
                 ),
             }
         }
+    }
+
+    /// Returns true if `head` ends with a criterion's key in brackets, as in the export by criterion.
+    ///
+    /// The gradebook's export puts the assignment's short name there. If that is also a key, the column is a criterion
+    /// only in the export by criterion, which has a read-only score.
+    fn names_criterion(&self, header: &Line, head: &str) -> bool {
+        let ends_with_key = |key: &str| head.ends_with(&format!("({key})"));
+        let is_by_criterion = header.cells.iter().any(|cell| cell == "score (read only)");
+        self.criteria.iter().any(|criterion| ends_with_key(&criterion.key))
+            && (is_by_criterion || !self.assignments.iter().any(|assignment| ends_with_key(&assignment.slug)))
     }
 
     /// Finds the columns that are named after the rubric's criteria. If the file has no column with totals, also

@@ -206,6 +206,13 @@ fn reads_scores_by_criterion() {
 }
 
 #[test]
+fn criterion_can_have_assignment_title() {
+    let grades = read_by_criterion("student,Loops: a proof (q1),Otters (q2),score (read only)\nada,4,5,9\n");
+    assert_eq!(grades.by_criterion[0].scores, [("q1".to_owned(), 4 * POINT), ("q2".to_owned(), 5 * POINT)]);
+    assert!(grades.csv.is_empty(), "{grades:?}");
+}
+
+#[test]
 fn total_overrides_criteria_that_differ() {
     let grades = read_by_criterion("SID,Total Score,1: Herons (10.0 pts),2: Otters (10.0 pts)\ns1,9,4,5\ns2,12,4,5\n");
     assert_eq!(grades.by_criterion.iter().map(|it| &*it.username).collect::<Vec<_>>(), ["ada"]);
