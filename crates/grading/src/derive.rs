@@ -257,8 +257,8 @@ impl Work {
         if given.map_or(attempt.waived, |given| given.waived) {
             return 0;
         }
-        let wanted = self.rule.units_wanted(self.late_ms(attempt), self.possible);
-        wanted.min(available).min(attempt.max_units.unwrap_or(u32::MAX))
+        let available = available.min(attempt.max_units.unwrap_or(u32::MAX));
+        self.rule.units_spent(self.late_ms(attempt), self.possible, available)
     }
 
     fn reserved_units(&self) -> u32 {

@@ -30,9 +30,9 @@ pub fn team_units(rule: &Rule, payers: &[LatePayer]) -> Option<u32> {
 
 /// Prices work that is `late_ms` late and worth `possible`.
 pub fn quote(rule: &Rule, payers: &[LatePayer], possible: i64, late_ms: i64) -> Quote {
-    let wanted = rule.units_wanted(late_ms, possible).min(team_units(rule, payers).unwrap_or(u32::MAX));
+    let team_limit = team_units(rule, payers).unwrap_or(u32::MAX);
     let share = |payer: &LatePayer| {
-        let units = wanted.min(payer.units.unwrap_or(0));
+        let units = rule.units_spent(late_ms, possible, team_limit.min(payer.units.unwrap_or(0)));
         Share { units, deducted: rule.price(possible, possible, late_ms, units).deducted }
     };
     let shares: Vec<Share> = payers.iter().map(share).collect();

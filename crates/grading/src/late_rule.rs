@@ -3,7 +3,7 @@
 //! Pricing has three stages:
 //!
 //! 1. [`Rule::late_ms`] measures the lateness on the rule's clock.
-//! 2. [`Rule::units_wanted`] says how many units of an allowance the work can use. This never depends on the score, so
+//! 2. [`Rule::units_spent`] says how many units of an allowance the work uses. This never depends on the score, so
 //!    grading one assignment doesn't move another's grade.
 //! 3. [`Rule::price`] applies the steps to the lateness that the units haven't paid for.
 
@@ -143,6 +143,15 @@ impl Rule {
         };
         let wanted = free_ms.map_or(0, |free_ms| started_intervals(late_ms - free_ms, self.unit_ms()));
         if *max_units == 0 { wanted } else { wanted.min(*max_units) }
+    }
+
+    /// Returns how many of the `available` units the work spends. It spends none if they are too few to lower the
+    /// deduction from full marks, as under a flat deduction.
+    pub fn units_spent(&self, late_ms: i64, possible: i64, available: u32) -> u32 {
+        let units = self.units_wanted(late_ms, possible).min(available);
+        let deducted = |units| self.price(possible, possible, late_ms, units).deducted;
+        let helps = self.settings.refuse_unpaid || self.unpaid_ms(late_ms, units) == 0 || deducted(units) < deducted(0);
+        if helps { units } else { 0 }
     }
 
     /// Returns the lateness that remains after spending `units`.
@@ -292,6 +301,13 @@ mod tests {
         (free.settings.refuse_unpaid, free.settings.max_units) = (true, 2);
         assert_eq!(wanted(&free, 100), 2);
         assert!(free.refuses(3 * DAY_MS, 2) && !free.refuses(2 * DAY_MS, 2));
+    }
+
+    #[test]
+    fn too_few_units_are_kept() {
+        let spent = |step, available| rule(&[step]).units_spent(3 * DAY_MS, 100 * POINT, available);
+        let flat = LateStep { every_seconds: 0, ..daily() };
+        assert_eq!([spent(daily(), 2), spent(flat, 2), spent(flat, 3)], [2, 0, 3]);
     }
 
     #[test]
