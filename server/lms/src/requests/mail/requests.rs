@@ -59,11 +59,15 @@ fn late_work_emails(ctx: &TaskContext<'_>, request: &ExtensionRequestRecord) -> 
             }
         });
     };
-    let student = submission::user_of(request.submitter.as_ref());
-    if ctx.read_at_ms(student, &format!("extension-{request_id}"))?.is_some() {
-        return Ok(Batch::default());
-    }
+    let submitter = submission::user_of(request.submitter.as_ref());
+    let teammates = request.member_user_ids.iter().map(String::as_str).filter(|member| *member != submitter);
     let (topic, mail_id) = (Topic::Decided(Request::LateWork), ctx.mail_id("decision", request_id));
-    let email = ctx.email_once(student, Content::about(&assignment, topic, mail_id, decided_at_ms))?;
-    Ok((email.into_iter().collect(), None))
+    let content = Content::about(&assignment, topic, mail_id, decided_at_ms);
+    let mut emails = Vec::new();
+    for student in teammates.chain([submitter]) {
+        if ctx.read_at_ms(student, &format!("extension-{request_id}"))?.is_none() {
+            emails.extend(ctx.email_once(student, content.clone())?);
+        }
+    }
+    Ok((emails, None))
 }
