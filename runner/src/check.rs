@@ -133,7 +133,7 @@ impl Runner {
         Ok(match outcome {
             Outcome::Checked(mut report) => {
                 if history == Some(Unpacked::Missing) {
-                    report.output = format!("{NO_HISTORY}\n{}", report.output).trim_end().to_owned();
+                    report.output = format!("{NO_HISTORY}\n{}", report.output).trim_end().into();
                 }
                 Outcome::Checked(report.truncate_outputs())
             }

@@ -134,7 +134,7 @@ fn team_up(class: &Class) -> Person {
 
 /// Starts a push in each clone, runs `meanwhile` once both have passed git's own checks, and then lets both continue.
 /// Returns the clone whose push was refused.
-fn race<'a>(clones: [&'a Repository; 2], meanwhile: impl FnOnce()) -> &'a Repository {
+fn race(clones: [&Repository; 2], meanwhile: impl FnOnce()) -> &Repository {
     const HOOK: &str = "#!/bin/sh\ntouch .git/ready\nwhile [ -e .git/ready ]; do sleep 0.05; done\n";
     let pushes: [Child; 2] = clones.map(|clone| {
         clone.write(".git/hooks/pre-push", HOOK);

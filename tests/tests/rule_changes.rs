@@ -1,6 +1,7 @@
 //! Tests previews, consent and the end of term through the programs.
 
 use lectern_tests::Class;
+use lectern_tests::terminal::Launch;
 
 /// Starts a class in which ada's late work in `hw1` has a posted 90 of 100. Lateness costs nothing yet.
 fn graded_class() -> Class {
@@ -50,7 +51,7 @@ fn terminal_asks_before_grades_fall() {
     let class = graded_class();
     for (answer, result, score) in [("", "Nothing was changed", "90"), ("y", "20 % off", "70")] {
         let args = "policy set cs101 --late-percent 20 --late-every day".split(' ');
-        let mut terminal = args.fold(class.instructor.full_screen(), |launch, arg| launch.arg(arg)).start();
+        let mut terminal = args.fold(class.instructor.full_screen(), Launch::arg).start();
         terminal.wait_for_all(&["0 up, 1 down", "1 posted grade would fall", "Enter: cancel"]);
         terminal.type_text(answer);
         terminal.keys("enter");

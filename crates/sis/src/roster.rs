@@ -329,17 +329,16 @@ impl Roster {
 fn parse_status(name: &str) -> Option<&'static str> {
     let has_word = |words: &[&str]| name.split(' ').any(|word| words.contains(&word));
     Some(match name {
-        // The last three values come from Gradescope, whose grade files put the submission's state in the status
-        // column.
+        // Gradescope's grade files put the submission's state, such as `graded`, in the status column. The German words
+        // are those of HIS.
         "" | "active" | "enrolled" | "registered" | "current" | "invited" | "pending" | "creation pending"
-        | "graded" | "ungraded" | "missing" => "active",
+        | "graded" | "ungraded" | "missing" | "angemeldet" | "zugelassen" => "active",
         "completed" | "complete" | "concluded" => "completed",
         "inactive" | "suspended" | "not current" => "inactive",
-        "deleted" | "dropped" | "withdrawn" | "removed" | "cancelled" | "canceled" => "deleted",
+        "deleted" | "dropped" | "withdrawn" | "removed" | "cancelled" | "canceled" | "abgemeldet" | "storniert" => {
+            "deleted"
+        }
         "deleted last completed" => "deleted_last_completed",
-        // HIS's words.
-        "angemeldet" | "zugelassen" => "active",
-        "abgemeldet" | "storniert" => "deleted",
         // In Banner, each university names its statuses, such as `**Web Registered**`, `Drop (Web)` and `Withdrawn-WF`.
         _ if has_word(&["not", "no", "non", "un", "de", "pending"]) => return None,
         _ if has_word(&["drop", "dropped", "withdraw", "withdrawn", "withdrawal", "cancel", "cancelled"]) => "deleted",

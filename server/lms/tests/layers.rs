@@ -113,9 +113,10 @@ fn only_settle_writes_grades() {
     for file in files {
         let name = file.strip_prefix(&root).expect("below the root").display().to_string();
         let source: String = fs::read_to_string(&file).expect("the source is text").split_whitespace().collect();
-        let writes =
+        let has_call =
             |call: &str| ["tables", "Table"].iter().any(|path| source.contains(&format!("{call}({path}::Grades,")));
-        if ["put", "put_raw", "delete"].into_iter().any(writes) && !name.contains("test") && !name.contains("level9/") {
+        if ["put", "put_raw", "delete"].into_iter().any(has_call) && !name.contains("test") && !name.contains("level9/")
+        {
             writers.push(name);
         }
     }

@@ -67,7 +67,7 @@ pub(crate) fn formula(bytes: &[u8]) {
     for line in text.lines().take(results::MAX_COLUMNS) {
         match line.split_once(" = ").filter(|(name, _)| !name.contains(':')) {
             Some((name, formula)) => {
-                policy.columns.push(v1::CalculatedColumn { name: name.into(), formula: formula.into() })
+                policy.columns.push(v1::CalculatedColumn { name: name.into(), formula: formula.into() });
             }
             None => policy.results.push(results::parse_row(line)),
         }

@@ -38,6 +38,7 @@ const PAUSE_DURATION: Duration = Duration::from_millis(200);
 
 /// An operation that runs in the background and reports back with a message.
 #[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::large_enum_variant, reason = "a key press creates only a few effects")]
 pub enum Effect {
     /// Reads data from the cluster.
     Read(Read),

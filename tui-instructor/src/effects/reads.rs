@@ -44,6 +44,7 @@ macro_rules! reads {
 
         /// The result of a read or of another effect.
         #[derive(Clone, Debug, PartialEq)]
+        #[expect(clippy::large_enum_variant, reason = "each call creates only one message")]
         pub enum Message {
             $($(#[$doc])* $name($($of_type,)? Result<$answer, Failure>),)*
             /// A submitted file's id and content.

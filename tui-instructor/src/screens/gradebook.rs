@@ -294,7 +294,9 @@ impl Screen<Instructor> for GradebookSection {
                 };
                 cx.push(DetailScreen::new(&format!("Scores of {user}"), Vec::new(), body));
             }
-            Message::Scores(_, Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
+            Message::Scores(_, Err(failure)) | Message::ScoresCsv(Err(failure)) => {
+                cx.toast(Tone::Bad, failure.sentence())
+            }
             Message::Changed(result) => {
                 if self.recalculation.finish(request, result, cx).is_some() {
                     cx.toast(Tone::Good, "The grades are recalculated.");
@@ -305,7 +307,6 @@ impl Screen<Instructor> for GradebookSection {
                 let name = format!("{}-{slug}.csv", self.course);
                 cx.push(form::save_as(&format!("Save the scores of {slug}"), &name, Export::Scores, csv));
             }
-            Message::ScoresCsv(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
             Message::GradebookCsv(result) if self.exporting == Some(request) => {
                 self.exporting = None;
                 match result {

@@ -69,7 +69,9 @@ fn admission_list_says_what_is_missing() {
     program.keys("ctrl-r");
     settle_altered(&mut program, &mut fake, |message| {
         if let Message::Assignments(Ok(assignments)) = message {
-            assignments.iter_mut().for_each(|it| it.settings.get_or_insert_default().prerequisite = "exam".into());
+            for assignment in assignments {
+                assignment.settings.get_or_insert_default().prerequisite = "exam".into();
+            }
         }
     });
     keys(&mut program, &mut fake, "A");

@@ -90,7 +90,7 @@ impl Catalog {
 fn keys(slugs: &[&str], group_slugs: &[&str]) -> Vec<String> {
     let numbers = |slug: &&str| {
         let runs = slug.split(|c: char| !c.is_ascii_digit()).filter(|run| !run.is_empty());
-        runs.map(|run| format!("#{}", run.trim_start_matches('0'))).collect::<String>()
+        runs.flat_map(|run| ["#", run.trim_start_matches('0')]).collect::<String>()
     };
     let is_shared = |word: &str| slugs.len() > 1 && slugs.iter().all(|slug| slug.split('-').any(|other| other == word));
     let names_group = |word: &str| group_slugs.iter().any(|slug| *slug == word || slug.strip_suffix('s') == Some(word));

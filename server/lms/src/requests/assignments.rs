@@ -447,12 +447,11 @@ fn to_proto_with(
         _ => None,
     };
     let counts = if access.is_staff() {
-        let (students, counts) = match section_view {
-            Some(section_view) => (section_view.students(), section_view.counts(assignment.number)),
-            None => {
-                let stored = assignment_counts::of(view.store, &assignment.assignment_id)?;
-                (access.course.student_count, former.subtract(stored, assignment.number))
-            }
+        let (students, counts) = if let Some(section_view) = section_view {
+            (section_view.students(), section_view.counts(assignment.number))
+        } else {
+            let stored = assignment_counts::of(view.store, &assignment.assignment_id)?;
+            (access.course.student_count, former.subtract(stored, assignment.number))
         };
         Some(v1::AssignmentCounts {
             students,

@@ -65,13 +65,11 @@ fn first_attempt(
     if attempt == 0 {
         return Ok(git_history::head(view.store, id, user_id)?);
     }
-    match view.store.record(tables::Submissions, &key3(id, user_id, attempt))? {
-        Some(found) => Ok(Some(found)),
-        None => {
-            let attempts = submission::attempts_used(view.store, id, user_id)?;
-            refuse(because::no_such_attempt(&attempt, &assignment.slug, &attempts))
-        }
-    }
+    let Some(found) = view.store.record(tables::Submissions, &key3(id, user_id, attempt))? else {
+        let attempts = submission::attempts_used(view.store, id, user_id)?;
+        return refuse(because::no_such_attempt(&attempt, &assignment.slug, &attempts));
+    };
+    Ok(Some(found))
 }
 
 /// Returns true if the caller may read an attempt in the student's history. The student may not have taken part in it.

@@ -28,6 +28,9 @@ enum Kind {
     Unchanged,
 }
 
+/// One line on the screen.
+type Row = (Kind, String);
+
 /// Compares one attempt with an earlier one.
 pub struct ChangesScreen {
     work_ref: WorkRef,
@@ -36,7 +39,7 @@ pub struct ChangesScreen {
     base: Base,
     diff: Remote<Diff>,
     /// The wrapped rows, and the width that they were wrapped to.
-    rows: RefCell<Option<(u16, Vec<(Kind, String)>)>>,
+    rows: RefCell<Option<(u16, Vec<Row>)>>,
     scroll: Scroll,
 }
 

@@ -144,6 +144,7 @@ impl Fake {
         }
     }
 
+    #[expect(clippy::too_many_lines, reason = "one arm for each kind of read")]
     fn read(&self, read: &Read, busy: bool) -> Vec<Message> {
         let message = match read {
             Read::Me => Message::Me(Ok(v1::WhoAmIResponse { user: Some(me()), now_ms: NOW, ..Default::default() })),
