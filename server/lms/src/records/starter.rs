@@ -1,5 +1,7 @@
-//! Reads the versions of an assignment's starter files. Only replaced versions have rows. The current version is the
-//! assignment's attachments.
+//! Reads the versions of an assignment's starter files. Replaced versions have rows. The current version is the
+//! assignment's attachments. It has a row too if the assignment was hidden after students could see that version.
+
+use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::{AssignmentRecord, StarterVersionRecord};
 use lectern_proto::v1::{self, SubmissionType};
@@ -33,11 +35,39 @@ pub(crate) fn current(assignment: &AssignmentRecord) -> StarterVersionRecord {
     }
 }
 
+/// Returns the name, digest and mode of each file.
+fn contents(store: &dyn Store, version: &StarterVersionRecord) -> StoreResult<BTreeSet<(String, Vec<u8>, bool)>> {
+    let files = file::file_refs(store, &version.file_ids)?;
+    Ok(files.into_iter().map(|file| (file.name, file.digest, file.executable)).collect())
+}
+
+/// Returns true if two versions have files with the same names, contents and modes.
+pub(crate) fn has_same_files(
+    store: &dyn Store,
+    a: &StarterVersionRecord,
+    b: &StarterVersionRecord,
+) -> StoreResult<bool> {
+    Ok(a.file_ids == b.file_ids || contents(store, a)? == contents(store, b)?)
+}
+
+/// Returns true if two versions have the same files and settings.
+pub(crate) fn is_same(store: &dyn Store, a: &StarterVersionRecord, b: &StarterVersionRecord) -> StoreResult<bool> {
+    Ok(a.accepts_directory == b.accepts_directory
+        && a.allowed_extensions == b.allowed_extensions
+        && has_same_files(store, a, b)?)
+}
+
 /// Returns all versions as API messages, oldest first.
 pub(crate) fn versions(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Vec<v1::StarterVersion>> {
-    let records = replaced(store, &assignment.assignment_id)?.into_iter().map(|(_, version)| version);
+    let mut records: Vec<_> = replaced(store, &assignment.assignment_id)?.into_iter().map(|(_, it)| it).collect();
+    let latest = current(assignment);
+    if let Some(last) = records.last()
+        && is_same(store, last, &latest)?
+    {
+        records.pop();
+    }
     let (mut versions, mut since_ms) = (Vec::new(), assignment.created_at_ms);
-    for record in records.chain([current(assignment)]) {
+    for record in records.into_iter().chain([latest]) {
         versions.push(v1::StarterVersion {
             since_ms,
             files: file::file_refs(store, &record.file_ids)?,

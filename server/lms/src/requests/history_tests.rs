@@ -389,6 +389,26 @@ fn correction_keeps_earlier_starter() {
     assert_eq!((history(&class, "ada").starters.len(), class.world.store.len(Table::Files)), (1, 1));
 }
 
+#[test]
+fn unpublishing_keeps_seen_starter() {
+    let mut class = class();
+    let publish = |class: &mut Class, starter: Option<&str>, published: bool| {
+        update(class, starter, |request| request.settings.as_mut().unwrap().published = published).unwrap();
+    };
+    let sizes = |class: &Class| history(class, "ada").starters.iter().map(|it| it.files[0].size).collect::<Vec<_>>();
+    class.change_settings("hw1", |settings| settings.published = false);
+    publish(&mut class, Some("one"), true);
+    publish(&mut class, None, false);
+    publish(&mut class, None, true);
+    assert_eq!(sizes(&class), [3]);
+
+    publish(&mut class, None, false);
+    publish(&mut class, Some("draft with the solution"), false);
+    publish(&mut class, Some("second"), true);
+    assert_eq!(sizes(&class), [3, 6]);
+    assert_eq!(class.world.store.len(Table::Files), 2);
+}
+
 /// The settings decide the content of `.lectern.toml`, which is part of each starter commit.
 #[test]
 fn starter_version_records_settings() {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::{AssignmentRecord, StarterVersionRecord};
 
 use crate::access::context::Tx;
-use crate::records::{assignment, file, starter};
+use crate::records::{assignment, starter};
 use crate::rules::stored_files;
 use crate::store::keys::{key1, key2};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
@@ -21,26 +21,37 @@ pub(crate) fn update(
     let mut unused = before.attachment_file_ids.clone();
     if tx.context.feature_level >= levels::GIT_HISTORY {
         let (old, new) = (starter::current(before), starter::current(after));
-        let files_changed = old.file_ids != new.file_ids && contents(&*tx.store, &old)? != contents(&*tx.store, &new)?;
-        let settings_changed =
-            old.accepts_directory != new.accepts_directory || old.allowed_extensions != new.allowed_extensions;
-        let is_correction = (files_changed || settings_changed) && is_open(&*tx.store, before, tx.now_ms())?;
-        if is_correction && files_changed {
+        let was_open = is_open(&*tx.store, before, tx.now_ms())?;
+        if was_open && !starter::has_same_files(&*tx.store, &old, &new)? {
             after.starter_changed_at_ms = Some(tx.now_ms());
         }
-        let count = starter::replaced(&*tx.store, &before.assignment_id)?.len();
         if forget {
             unused.extend(delete_rows(tx, &before.assignment_id)?);
-        } else if is_correction && count < starter::MAX_REPLACED {
-            // Beyond the limit, the newest version is overwritten. Clones still share the earlier ones with it.
-            let key = key2(&before.assignment_id, u32::try_from(count).unwrap_or(u32::MAX));
-            tx.put(tables::StarterVersions, key, &StarterVersionRecord { replaced_at_ms: tx.now_ms(), ..old });
+        } else if was_open && !(starter::is_same(&*tx.store, &old, &new)? && is_open(&*tx.store, after, tx.now_ms())?) {
+            // Hiding the assignment saves the version too. Later, it couldn't be told from a draft that nobody saw.
+            save(tx, &before.assignment_id, old)?;
         }
     }
     let mut used: BTreeSet<_> = starter::replaced_file_ids(&*tx.store, &before.assignment_id)?.into_iter().collect();
     used.extend(after.attachment_file_ids.iter().cloned());
     for file_id in unused.iter().filter(|id| !used.contains(*id)) {
         stored_files::delete_file(tx, file_id)?;
+    }
+    Ok(())
+}
+
+/// Saves a version that students could see. If it is saved already, only updates the time of its replacement.
+fn save(tx: &mut Tx<'_, '_>, assignment_id: &str, version: StarterVersionRecord) -> StoreResult<()> {
+    let mut rows = starter::replaced(&*tx.store, assignment_id)?;
+    let count = rows.len();
+    let (index, version) = match rows.pop() {
+        Some((_, last)) if starter::is_same(&*tx.store, &last, &version)? => (count - 1, last),
+        _ => (count, version),
+    };
+    // Beyond the limit, the newest version is overwritten. Clones still share the earlier ones with it.
+    if index < starter::MAX_REPLACED {
+        let key = key2(assignment_id, u32::try_from(index).unwrap_or(u32::MAX));
+        tx.put(tables::StarterVersions, key, &StarterVersionRecord { replaced_at_ms: tx.now_ms(), ..version });
     }
     Ok(())
 }
@@ -62,12 +73,6 @@ fn delete_rows(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<Vec<Stri
         file_ids.extend(version.file_ids);
     }
     Ok(file_ids)
-}
-
-/// Returns the name, digest and mode of each file.
-fn contents(store: &dyn Store, version: &StarterVersionRecord) -> StoreResult<BTreeSet<(String, Vec<u8>, bool)>> {
-    let files = file::file_refs(store, &version.file_ids)?;
-    Ok(files.into_iter().map(|file| (file.name, file.digest, file.executable)).collect())
 }
 
 /// Returns true if the assignment has opened for any student.
