@@ -306,7 +306,8 @@ fn shallow_repository_is_submitted_without_history() {
     source.commit("a.py", "a");
     source.commit("b.py", "b");
     let shallow = homework.folder("shallow").cloned(&["--depth=1", &format!("file://{}", homework.path("source"))]);
-    assert!(shallow.ok(&["push", &homework.address, "main"]).contains("the repository is shallow"));
+    let note = shallow.ok(&["push", &homework.address, "main"]);
+    assert!(note.contains("the repository is shallow") && note.contains("push a new commit"), "{note}");
     shallow.commit("c.py", "c");
     shallow.ok(&["push", &homework.address, "main"]);
     assert_eq!(homework.counted_files(), "a.py b.py c.py");

@@ -20,7 +20,9 @@ pub fn write(mut git: Command, commit: &str, base: Option<&str>, path: &Path, ma
     let reason = match copy_output(git, &revisions, path, max_bytes) {
         Ok((bytes, _)) if bytes > max_bytes => format!("it is larger than {}", text::size(max_bytes)),
         Ok((_, true)) => return Ok(()),
-        Ok((_, false)) => "the repository is shallow; `git fetch --unshallow` completes it".into(),
+        Ok((_, false)) => {
+            "the repository is shallow; to store it, run `git fetch --unshallow` and push a new commit".into()
+        }
         Err(error) => format!("it can't be written: {error}"),
     };
     // Free the space. The file may not exist.
