@@ -87,6 +87,11 @@ pub trait GridRow {
     /// Returns a cell's numeric value, used for sorting and for the mean. `None` sorts below every value.
     fn value(&self, column: usize) -> Option<i64>;
 
+    /// Returns false if the column's mean leaves out this row's value.
+    fn counts_in_mean(&self, _column: usize) -> bool {
+        true
+    }
+
     /// Returns the value of the bar next to the name, in hundredths of a percent.
     fn bar_percent(&self) -> Option<i64>;
 }
@@ -221,7 +226,8 @@ impl<R: GridRow> Grid<R> {
     /// Returns the mean of a column. Only rows that match the filter and have a value in that column are included.
     fn mean(&self, column: usize) -> Option<i64> {
         *self.means.borrow_mut().entry(column).or_insert_with(|| {
-            let values: Vec<i128> = self.shown_rows().filter_map(|row| row.value(column)).map(i128::from).collect();
+            let rows = self.shown_rows().filter(|row| row.counts_in_mean(column));
+            let values: Vec<i128> = rows.filter_map(|row| row.value(column)).map(i128::from).collect();
             let count = i128::try_from(values.len()).ok().filter(|count| *count > 0)?;
             i64::try_from((2 * values.iter().sum::<i128>() + count).div_euclid(2 * count)).ok()
         })

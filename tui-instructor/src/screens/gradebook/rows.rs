@@ -104,6 +104,12 @@ impl GridRow for v1::GradebookRow {
         }
     }
 
+    /// A label such as I or W replaces the final percentage.
+    fn counts_in_mean(&self, column: usize) -> bool {
+        !matches!(column_kind(self, column), ColumnKind::Final)
+            || self.total.as_ref().is_none_or(|total| total.override_label.is_empty())
+    }
+
     fn bar_percent(&self) -> Option<i64> {
         self.total.as_ref().filter(|total| !total.is_score)?.current
     }
@@ -183,4 +189,19 @@ fn assignment_cell(cell: &v1::GradebookCell) -> GridCell {
     let dropped = if cell.dropped { "*" } else { "" };
     let frozen = if cell.frozen { "!" } else { "" };
     GridCell { text: format!("{late}{label}{frozen}{dropped}"), kind }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn final_mean_leaves_out_labels() {
+        let row = |label: &str| v1::GradebookRow {
+            total: Some(v1::CourseTotal { override_label: label.into(), ..Default::default() }),
+            ..Default::default()
+        };
+        assert!(!row("W").counts_in_mean(1));
+        assert!(row("W").counts_in_mean(0) && row("").counts_in_mean(1));
+    }
 }
