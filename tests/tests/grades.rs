@@ -75,7 +75,8 @@ fn csv_grade_import_matches_preview() {
     assert!(registrar.starts_with("sis_user_id,login_id,full_name,section,final_score,final_grade\n"), "{registrar}");
     assert!(registrar.lines().any(|line| line.starts_with("sis-ada,ada,") && line.contains("85.00")), "{registrar}");
     class.student.run_with_input(&["submit", HW, "--text", "-"], "better").ok();
-    for args in [["gradebook", "registrar", "cs101"], ["course", "complete", "cs101"]] {
+    for args in [["gradebook", "registrar", "cs101"], ["gradebook", "export", "cs101"], ["course", "complete", "cs101"]]
+    {
         let stderr = class.instructor.run(&args).ok().stderr;
         assert!(stderr.contains("hw1 (1 to grade"), "{stderr}");
     }

@@ -27,6 +27,7 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
             let destination = table_file::destination(output.as_deref(), force)?;
             final_grades::wait(&course, session).await?;
             let csv = session.client().export_gradebook(&course.to_string()).await?;
+            final_grades::warn(&course, session).await?;
             write(Export::Gradebook, &csv, destination, output.as_deref(), force, session)
         }
         GradebookCommand::Registrar { course, output, without_others, force } => {
