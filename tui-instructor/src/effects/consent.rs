@@ -2,7 +2,7 @@
 
 use std::sync::PoisonError;
 
-use lectern_proto::v1::rule_change::Request;
+use lectern_proto::v1::{self, rule_change::Request};
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{call_with_key, check_auth};
@@ -55,11 +55,34 @@ fn new_feature(change: &Change) -> Option<&'static str> {
         Change::SetFinalGrade(request) if !request.label.is_empty() || !request.levels.is_empty() => {
             return Some("a final grade other than a percentage");
         }
+        Change::UpdateGradingPolicy(request) => return new_policy_feature(request.policy.as_ref()?),
+        Change::UpdateAssignmentGroup(request) => {
+            return request.settings.as_ref()?.late_rule.is_some().then_some("a late rule");
+        }
+        Change::SetOverride(request) => return request.settings.as_ref()?.admitted.then_some("waiving a prerequisite"),
         Change::CreateAssignment(request) | Change::AddAssignment { request, .. } => request.settings.as_ref()?,
         Change::UpdateAssignment(request) | Change::ReplaceAttachments { request, .. } => request.settings.as_ref()?,
         _ => return None,
     };
-    settings.points_for_submitting.then_some("giving points for submitting")
+    let features = [
+        (settings.points_for_submitting, "giving points for submitting"),
+        (settings.late_rule.is_some(), "a late rule"),
+        (settings.retake.is_some(), "a retake"),
+        (!settings.prerequisite.is_empty(), "a prerequisite"),
+    ];
+    features.into_iter().find_map(|(is_used, name)| is_used.then_some(name))
+}
+
+/// Names the part of a grading policy that a server before version 0.3 would ignore, if any.
+fn new_policy_feature(policy: &v1::GradingPolicy) -> Option<&'static str> {
+    let features = [
+        (!policy.columns.is_empty() || !policy.results.is_empty(), "a formula"),
+        (policy.show_points, "showing totals in points"),
+        (policy.late_rule.is_some(), "a late rule"),
+        (!policy.allowances.is_empty(), "an allowance"),
+        (policy.days_off.is_some(), "setting days off"),
+    ];
+    features.into_iter().find_map(|(is_used, name)| is_used.then_some(name))
 }
 
 /// Asks once for each idempotency key. A retry must send the same request, and its preview would be refused if the
@@ -75,4 +98,21 @@ async fn review(env: &Env, key: &str, writes: &[Request], reply: &Reply<Instruct
         env.plans.lock().unwrap_or_else(PoisonError::into_inner).insert(key.to_owned(), plan.clone());
     }
     Ok(plan)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn formulas_and_late_rules_need_new_server() {
+        let feature = |policy| {
+            let request = v1::UpdateGradingPolicyRequest { policy: Some(policy), ..Default::default() };
+            new_feature(&Change::UpdateGradingPolicy(request))
+        };
+        let (results, late_rule) = (vec![v1::ResultRow::default()], Some(v1::LateRule::default()));
+        assert_eq!(feature(v1::GradingPolicy { results, ..Default::default() }), Some("a formula"));
+        assert_eq!(feature(v1::GradingPolicy { late_rule, ..Default::default() }), Some("a late rule"));
+        assert_eq!(feature(v1::GradingPolicy { late_days: 3, ..Default::default() }), None);
+    }
 }
