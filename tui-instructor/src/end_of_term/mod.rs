@@ -61,6 +61,8 @@ pub struct Sources<'a> {
     pub book: &'a v1::GetGradebookResponse,
     /// All assignments. Their counts cover anonymous and unpublished work, which the gradebook leaves out.
     pub assignments: &'a [v1::Assignment],
+    /// The grading policy, whose formulas may name unpublished assignments.
+    pub policy: Option<&'a v1::GradingPolicy>,
     /// The course's entry on the home screen, which counts the undecided requests.
     pub home: Option<&'a v1::HomeCourse>,
     /// The number of undecided requests for an extension.
@@ -155,6 +157,7 @@ fn hidden_grades(assignment: &v1::Assignment) -> u32 {
 pub async fn fetch(course: &str, session: &Session) -> Result<Report> {
     let book = gradebook::fetch_all(&CourseArg::new(course), session).await?;
     let assignments = list_assignments(course, session).await?;
+    let policy = session.call(v1::GetGradingPolicyRequest { course: course.into() }).await?.policy;
     let home = session.call(v1::GetHomeRequest {}).await?;
     let home = home.courses.iter().find(|it| it.slug == course || it.course_id == course);
     let request = |page_token| v1::ListTimeRequestsRequest {
@@ -165,7 +168,7 @@ pub async fn fetch(course: &str, session: &Session) -> Result<Report> {
     };
     // Servers before 0.3 have no such requests, and fail this call.
     let time_requests = pages::all(session, request).await.map_or(0, |requests| requests.len());
-    Ok(Sources { book: &book, assignments: &assignments, home, time_requests }.report())
+    Ok(Sources { book: &book, assignments: &assignments, policy: policy.as_ref(), home, time_requests }.report())
 }
 
 /// Waits until the server has applied all rule changes to the course's grades. Calls `on_wait` once if it has to wait.

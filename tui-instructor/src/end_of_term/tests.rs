@@ -23,7 +23,10 @@ fn book(cell: Cell) -> v1::GetGradebookResponse {
 }
 
 fn summary(book: &v1::GetGradebookResponse) -> String {
-    Sources { book, assignments: &[], home: None, time_requests: 0 }.report().summary(" ").unwrap_or_default()
+    Sources { book, assignments: &[], policy: None, home: None, time_requests: 0 }
+        .report()
+        .summary(" ")
+        .unwrap_or_default()
 }
 
 #[test]
@@ -106,9 +109,26 @@ fn counts_what_the_gradebook_leaves_out() {
     let home = v1::HomeCourse { open_regrades: 2, pending_extension_requests: 1, ..Default::default() };
     let book = book(Cell { hidden: true, ..Cell::default() });
     let assignments = [assignment("a1", true), assignment("a2", false)];
-    let report = Sources { book: &book, assignments: &assignments, home: Some(&home), time_requests: 1 }.report();
+    let report =
+        Sources { book: &book, assignments: &assignments, policy: None, home: Some(&home), time_requests: 1 }.report();
     let expected = "Not graded or not posted yet: exam (1 to grade, 2 hidden). \
                     Not counted in the grade: old (not published). \
                     Not decided yet: 2 regrade requests, 1 late-work request, 1 request for an extension.";
     assert_eq!((report.summary(" ").as_deref(), report.hidden), (Some(expected), 2));
+}
+
+#[test]
+fn warns_of_unpublished_work_in_formula() {
+    let draft = |slug: &str| v1::Assignment {
+        slug: slug.into(),
+        settings: Some(v1::AssignmentSettings::default()),
+        ..Default::default()
+    };
+    let row = v1::ResultRow { label: "pass".into(), condition: "max(exam, retake) >= 5".into() };
+    let policy = v1::GradingPolicy { results: vec![row], ..Default::default() };
+    let (book, assignments) = (book(posted()), [draft("retake"), draft("max"), draft("other")]);
+    let sources =
+        Sources { book: &book, assignments: &assignments, policy: Some(&policy), home: None, time_requests: 0 };
+    let expected = "Not due yet, and counted as 0: retake (in a formula, but not published).";
+    assert_eq!(sources.report().summary(" ").as_deref(), Some(expected));
 }

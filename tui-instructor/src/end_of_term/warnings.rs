@@ -1,7 +1,7 @@
 //! The warnings about a course's unfinished work.
 
 use lectern_cli::{course_grade, text};
-use lectern_grading::contract;
+use lectern_grading::{contract, formula};
 use lectern_proto::v1;
 
 use super::{Sources, Unfinished, hidden_grades};
@@ -109,7 +109,22 @@ fn not_due(sources: &Sources<'_>) -> Vec<String> {
             count => Some(format!("{} ({count} students)", column.slug)),
         }
     };
-    sources.book.columns.iter().enumerate().filter_map(describe).collect()
+    let unpublished = sources.assignments.iter().filter(|it| {
+        it.settings.as_ref().is_some_and(|settings| !settings.published) && is_in_formula(sources, &it.slug)
+    });
+    let unpublished = unpublished.map(|it| format!("{} (in a formula, but not published)", it.slug));
+    sources.book.columns.iter().enumerate().filter_map(describe).chain(unpublished).collect()
+}
+
+/// Returns true if a calculated column or the result table names the assignment.
+fn is_in_formula(sources: &Sources<'_>, slug: &str) -> bool {
+    let (Some(policy), book) = (sources.policy, sources.book) else { return false };
+    let has_work = |group: &v1::AssignmentGroup| book.columns.iter().any(|column| column.group_id == group.group_id);
+    let is_shadowed = policy.columns.iter().any(|column| column.name == slug)
+        || book.groups.iter().any(|group| group.slug == slug && has_work(group));
+    let conditions = policy.results.iter().map(|row| &row.condition);
+    let mut formulas = policy.columns.iter().map(|column| &column.formula).chain(conditions);
+    formulas.any(|it| formula::names_assignment(it, slug, is_shadowed))
 }
 
 /// Returns the slugs of the assignments that are in no group although groups have weights.

@@ -259,8 +259,14 @@ impl Fake {
         for row in &mut book.rows {
             row.sis_user_id = "s1".into();
         }
-        Sources { book: &book, assignments: &assignments(), home: home(true).courses.first(), time_requests: 0 }
-            .report()
+        Sources {
+            book: &book,
+            assignments: &assignments(),
+            policy: None,
+            home: home(true).courses.first(),
+            time_requests: 0,
+        }
+        .report()
     }
 
     /// Returns the message for a student's attempt, followed by one message for each of its files.
