@@ -127,16 +127,6 @@ pub enum ResultCommand {
         #[command(flatten)]
         change: FormulaChangeArgs,
     },
-    /// Explain a student's course grade, and what the next grade needs.
-    Explain {
-        /// The course, such as `cs101`.
-        course: CourseArg,
-        /// The student's username or id.
-        student: String,
-        /// Leave out hidden grades, to see what the student sees.
-        #[arg(long)]
-        posted: bool,
-    },
 }
 
 /// The `admission` subcommands.

@@ -78,6 +78,9 @@ pub enum GradeCommand {
         scope: ScopeArg,
         /// Username or id.
         user: String,
+        /// Explain only the course grade, without hidden grades, as the student sees it.
+        #[arg(long)]
+        posted: bool,
     },
     /// Apply the current rules to frozen grades.
     ///

@@ -44,13 +44,6 @@ pub async fn column(command: ColumnCommand, session: &Session) -> Result<()> {
 pub async fn result(command: ResultCommand, session: &Session) -> Result<()> {
     let (change, rows) = match command {
         ResultCommand::Show { course } => return show_results(&get(&course, session).await?, session),
-        ResultCommand::Explain { course, student, posted } => {
-            let request =
-                v1::ExplainCourseGradeRequest { course: course.to_string(), user: student, posted_only: posted };
-            let explanation = session.call(request).await?;
-            let value = course_grade::explanation_json(&explanation);
-            return session.show(value, || course_grade::explain_as_text(&explanation));
-        }
         ResultCommand::Hurdle { change, part, percent, otherwise } => {
             let edit = |policy: &mut v1::GradingPolicy| {
                 add_hurdle(policy, &part, &format::percent_number(percent), otherwise.as_deref());

@@ -45,7 +45,7 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
             team_work::warn_after_grading(&assignment, &user, session).await;
             Ok(())
         }
-        GradeCommand::Explain { scope, user } => explain(&scope, &user, session).await,
+        GradeCommand::Explain { scope, user, posted } => explain(&scope, &user, posted, session).await,
         GradeCommand::Recalculate { scope, users, consent, reason } => {
             rule_change::recalculate(scope, users, consent, reason.reason, session).await
         }
@@ -118,18 +118,24 @@ fn describe_teammates(grade: &v1::Grade, usernames: &[&str], scores: &[i64]) -> 
     same + &others.concat()
 }
 
-async fn explain(scope: &ScopeArg, user: &str, session: &Session) -> Result<()> {
+async fn explain(scope: &ScopeArg, user: &str, posted_only: bool, session: &Session) -> Result<()> {
+    if posted_only && !scope.assignment.is_empty() {
+        return Err(Error::usage("--posted explains the course grade; name a course, not an assignment"));
+    }
     crate::rule_change::require_new_server("explaining a grade", session).await?;
-    let scores = explanation::fetch(&scope.course, &scope.assignment, user, session).await?;
-    let mut value = json::list("scores", scores.iter().map(explanation::to_json).collect());
-    let mut parts =
-        vec![if scores.is_empty() { format!("{user} has no score yet.") } else { explanation::describe_all(&scores) }];
+    let (mut value, mut parts) = (json!({}), Vec::new());
     if scope.assignment.is_empty() {
-        let request =
-            v1::ExplainCourseGradeRequest { course: scope.course.clone(), user: user.into(), posted_only: false };
+        let request = v1::ExplainCourseGradeRequest { course: scope.course.clone(), user: user.into(), posted_only };
         let course_grade = session.call(request).await?;
-        value["course_grade"] = course_grade::explanation_json(&course_grade);
+        value = course_grade::explanation_json(&course_grade);
         parts.push(course_grade::explain_as_text(&course_grade));
+    }
+    if !posted_only {
+        let scores = explanation::fetch(&scope.course, &scope.assignment, user, session).await?;
+        value["scores"] = serde_json::Value::Array(scores.iter().map(explanation::to_json).collect());
+        let described =
+            if scores.is_empty() { format!("{user} has no score yet.") } else { explanation::describe_all(&scores) };
+        parts.insert(0, described);
     }
     session.show(value, || parts.join("\n\n"))
 }
