@@ -105,9 +105,12 @@ impl Health {
         self.voters() / 2 + 1
     }
 
-    /// Returns how many more voters can fail, or `None` if the majority is lost.
+    /// Returns how many more voters can fail, or `None` if the majority is lost. A voter that is catching up can't
+    /// store new changes yet, so it can't make up for a failure.
     fn failure_tolerance(&self) -> Option<usize> {
-        self.servers.iter().filter(|server| server.votes && server.is_up()).count().checked_sub(self.majority())
+        let voters = || self.servers.iter().filter(|server| server.votes && server.is_up());
+        let catching_up = voters().filter(|server| server.role == Role::CatchingUp).count();
+        Some(voters().count().checked_sub(self.majority())?.saturating_sub(catching_up))
     }
 
     pub(crate) fn style(&self, ctx: &RenderContext) -> Style {

@@ -89,6 +89,7 @@ fn lagging_server_is_catching_up() {
     (sample.status.nodes[1].match_index, sample.status.nodes[2].match_index) = (8_990, 200);
     let roles: Vec<Role> = Health::of(&sample).servers.iter().map(|server| server.role).collect();
     assert_eq!(roles, [Role::Leader, Role::Follower, Role::CatchingUp]);
+    assert_eq!(Health::of(&sample).summary(), "All 3 servers are up. One failure stops submissions.");
 }
 
 #[test]
