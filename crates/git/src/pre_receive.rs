@@ -136,7 +136,7 @@ fn require_no_loss(commit: &str, connection: &Connection, force: bool) -> Result
     if tip.is_none() || tip.iter().chain(unstored).any(is_ancestor) {
         return Ok(());
     }
-    let advice = "Run `git pull`, then push again";
+    let advice = "Run `git pull --no-rebase`, then push again";
     if connection.shared {
         return Err(Error::local_file(format!("this push would drop your team's attempt {attempt}. {advice}")));
     }

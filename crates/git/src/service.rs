@@ -159,7 +159,10 @@ async fn serve_push(
     match &connection.main.tip {
         Some(tip) if Connection::is_unread(repository) => {
             if caller.local.is_some() && connection.main.unstored.is_none() && !local::has_merged(tip) {
-                output::note(&format!("Your branch lacks attempt {}. Run `git pull` to get it.", connection.attempt));
+                output::note(&format!(
+                    "Your branch lacks attempt {}. Run `git pull --no-rebase` to get it.",
+                    connection.attempt
+                ));
                 return Ok(());
             }
             // The push has not failed, so don't let this error make git report a failure.

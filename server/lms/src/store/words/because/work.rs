@@ -48,7 +48,7 @@ refusals! {
     no_draft_revision(revision, oldest, latest) NotFound: "your draft has no revision {revision}",
         "{oldest} to {latest} are kept";
     bad_commit_id() InvalidArgument: "a commit id has 40 or 64 lower-case hexadecimal digits";
-    push_is_behind() StaleRevision: "newer work was submitted during this push", "run `git pull`, then push again";
+    push_is_behind() StaleRevision: "newer work was submitted during this push", "run `git pull --no-rebase`, then push again";
     history_needs_upgrade() WrongState: "the server stores git history once all its nodes are upgraded";
     anonymous_history(slug) WrongRole: "`{slug}` is graded anonymously, and commits contain names",
         "post its grades first";
