@@ -45,6 +45,10 @@ impl Impact {
     pub fn summary(&self) -> String {
         let letters = text::count(self.letters, "letter changes", "letters change");
         let frozen = if self.frozen > 0 { format!(", {} frozen", self.frozen) } else { String::new() };
+        // "0 down" would reassure, although a new formula or weight can lower every letter.
+        if self.up == 0 && self.down == 0 && self.letters > 0 {
+            return format!("the scores stay, but {letters}{frozen}");
+        }
         format!("{} up, {} down, {letters}{frozen}", self.up, self.down)
     }
 
@@ -142,6 +146,7 @@ mod tests {
         assert_eq!(impact.summary(), "10 up, 3 down, 1 letter changes");
         impact.add(v1::PreviewRuleChangesResponse { up: 2, letters: 1, frozen: 4, ..Default::default() });
         assert_eq!(impact.summary(), "12 up, 3 down, 2 letters change, 4 frozen");
+        assert_eq!(Impact { letters: 2, ..Impact::default() }.summary(), "the scores stay, but 2 letters change");
     }
 
     #[test]
