@@ -80,6 +80,7 @@ fn recipes_give_their_grades() {
     assert_eq!((&admission["admitted"], &admission["conditions"][0]["state"]), (&json!(true), &json!("not_met")));
 
     // A copy has the same rules.
+    class.admin.run(&["account", "update", "noether", "--course-creator", "true"]).ok();
     staff(&["course", "copy", "cs101", "cs102", "--shift", "26w"]);
     let policy = |course| class.instructor.run(&["policy", "show", course]).json()["policy"].clone();
     assert_eq!(policy("cs102"), policy("cs101"));

@@ -67,14 +67,6 @@ fn email_is_queued_while_mail_server_is_down() {
         listed["addresses"][0]["address"].as_str().map(str::to_owned)
     });
     assert_eq!(refused, "bob@example.org");
-    assert_eq!(class.admin.run(&["account", "reset-mail", "bob"]).json()["reset"], 1);
-
-    // A fault of the sender delays the email, and doesn't count against Ada's address.
-    server.set_rejects_sender(true);
-    class.instructor.run(&["announcement", "post", "cs101", "--title", "Exam moved", "--body", "To Monday."]).ok();
-    await_notice(&class, "Sender address rejected");
-    server.set_rejects_sender(false);
-    assert_eq!(await_emails(&server, 2)[1].header("Subject"), "cs101: Exam moved");
 
     let address = server.address();
     drop(server);
@@ -94,6 +86,14 @@ fn email_is_queued_while_mail_server_is_down() {
     let emails = await_emails(&server, 2);
     let subjects: Vec<&str> = emails.iter().map(|email| email.header("Subject")).collect();
     assert_eq!(subjects, ["cs101: your question was answered"; 2]);
+
+    // A fault of the sender delays the email, and doesn't count against Ada's address.
+    server.set_rejects_sender(true);
+    class.instructor.run(&["announcement", "post", "cs101", "--title", "Exam moved", "--body", "To Monday."]).ok();
+    await_notice(&class, "Sender address rejected");
+    server.set_rejects_sender(false);
+    assert_eq!(await_emails(&server, 3)[2].header("Subject"), "cs101: Exam moved");
+    assert_eq!(class.admin.run(&["account", "reset-mail", "bob"]).json()["reset"], 1);
     class.cluster.assert_none_stopped();
 }
 
