@@ -295,7 +295,7 @@ impl Screen<Instructor> for GradebookSection {
                 cx.push(DetailScreen::new(&format!("Scores of {user}"), Vec::new(), body));
             }
             Message::Scores(_, Err(failure)) | Message::ScoresCsv(Err(failure)) => {
-                cx.toast(Tone::Bad, failure.sentence())
+                cx.toast(Tone::Bad, failure.sentence());
             }
             Message::Changed(result) => {
                 if self.recalculation.finish(request, result, cx).is_some() {

@@ -202,6 +202,7 @@ impl Scene {
             macro_rules! ask {
                 ($query:path, $request:ident, $answer:expr) => {{
                     let (course, assignment, user) = (COURSE.to_owned(), assignment.to_owned(), user.to_owned());
+                    #[allow(clippy::needless_update, reason = "some requests have more fields")]
                     let request = v1::$request { course, assignment, user, ..v1::$request::default() };
                     all.push((stringify!($request), Box::new(move |view| Ok($answer($query(view, &request)?)))));
                 }};

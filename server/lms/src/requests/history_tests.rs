@@ -137,7 +137,7 @@ fn is_notified(class: &Class, who: &str) -> bool {
 fn pack_is_not_a_submitted_file() {
     let mut class = class();
     class.change_settings("hw1", |settings| {
-        (settings.allowed_extensions, settings.max_file_bytes) = (vec!["py".into()], 100)
+        (settings.allowed_extensions, settings.max_file_bytes) = (vec!["py".into()], 100);
     });
     assert_eq!(push(&mut class, "ada", 1).submission.unwrap().files.len(), 1);
     let pack = &packs(&class, "ada")[0];

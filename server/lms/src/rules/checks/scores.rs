@@ -147,11 +147,11 @@ fn criterion_points(
             continue;
         }
         let meant = tests.iter().filter(|test| mapping.tests.iter().any(|name| is_named(test, name)));
-        let (score, possible) =
-            meant.fold((0, 0), |(score, possible), test| (score + test.score, possible + test.max_score));
+        let (earned, possible) =
+            meant.fold((0, 0), |(earned, possible), test| (earned + test.score, possible + test.max_score));
         // The total value of all the tests is unknown, so never scale up the scores of those tests that did run.
         let possible = if is_default_total && possible > 0 { criterion.points.max(possible) } else { possible };
-        let points = points::share(score, possible, criterion.points);
+        let points = points::share(earned, possible, criterion.points);
         given.extend(points.map(|points| (criterion.key.clone(), points.min(criterion.points))));
     }
     Ok(given)

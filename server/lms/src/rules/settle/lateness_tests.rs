@@ -258,6 +258,7 @@ fn recalculation_does_not_cause_revision_conflict() {
 
 /// A simple reference model of an attempt. It holds the submission time, the receipt's due date and the due date
 /// that applies.
+#[expect(clippy::struct_field_names, reason = "the suffix is the unit")]
 struct ModelAttempt {
     at_ms: i64,
     receipt_ms: i64,
