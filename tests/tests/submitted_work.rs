@@ -146,7 +146,8 @@ fn asks_before_using_late_days_only_in_terminal() {
         .instructor
         .run(&["policy", "set", "cs101", "--late-days", "3", "--late-percent", "10", "--late-every", "day"])
         .ok();
-    create_assignment(&class, "lab2", "files", &["--due", "2020-01-01 12:00"]);
+    let due = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(60)).strftime("%FT%TZ").to_string();
+    create_assignment(&class, "lab2", "files", &["--due", &due]);
     let work = class.file("minutes.py", "1");
     let submit_in_terminal =
         || ["submit", "cs101/lab2", &work].iter().fold(class.student.full_screen(), |launch, arg| launch.arg(*arg));
