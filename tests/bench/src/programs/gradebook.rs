@@ -15,8 +15,10 @@ use crate::seeder::{Seeder, actor};
 const GRADED_ONE_IN: u32 = 10;
 /// How many times the gradebook is opened. The median time is reported.
 const RUNS: usize = 5;
-/// The prefix of the generated students' names. These students are listed first in the gradebook.
+/// The prefix of the generated students' names.
 pub const PREFIX: &str = "pupil";
+/// The student in the gradebook's first row.
+const FIRST_STUDENT: &str = "Ada Lovelace";
 
 /// Enrols the students, creates the assignments and adds grades.
 pub fn fill(class: &mut Class, students: u32, assignments: u32) -> BenchResult<()> {
@@ -66,7 +68,7 @@ pub fn open(class: &Class) -> BenchResult<Duration> {
         terminal.wait_for("Homework");
         let pressed = Instant::now();
         terminal.keys(GRADEBOOK_KEY);
-        terminal.wait_for(PREFIX);
+        terminal.wait_for(FIRST_STUDENT);
         spans.push(pressed.elapsed());
     }
     spans.sort_unstable();
