@@ -67,8 +67,8 @@ install_test_tools() {
 
   # Without these, a few tests are skipped: students' programs in three languages, a real PDF, and the alert rules.
   install_packages /usr/bin/python3=python3 /usr/bin/gcc=gcc /usr/bin/javac=default-jdk-headless \
-    /usr/share/developers-reference/developers-reference.pdf=developers-reference ||
-    say 'note: python3, gcc, a JDK or developers-reference could not be installed'
+    /usr/share/doc/shared-mime-info/shared-mime-info-spec.pdf=shared-mime-info ||
+    say 'note: python3, gcc, a JDK or shared-mime-info could not be installed'
   unpack_promtool || say 'note: promtool could not be installed'
 
   # For the Python client in docs/api.md.

@@ -2,13 +2,15 @@
 //! leaders are killed along the way.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use lectern_tests::Person;
 use lectern_tests::cluster::{Cluster, make_file};
 use serde_json::Value;
 
 const MIB: usize = 1024 * 1024;
+/// A PDF of 17 pages. A whole book can exceed the extractor's time limit in an unoptimised build on a busy machine.
+const REAL_PDF: &str = "/usr/share/doc/shared-mime-info/shared-mime-info-spec.pdf";
 
 /// Kills the leader twice, and then all nodes at once.
 #[test]
@@ -18,7 +20,7 @@ fn course_workflow_survives_node_crashes() {
     let instructor = cluster.account(&admin, "noether", "Emmy Noether");
     set_up_the_course(&cluster, &admin, &instructor);
     let student = activate_from_the_exported_codes(&cluster, &instructor);
-    let reading = publish_a_real_pdf(&cluster, &instructor, &student);
+    let reading = publish_a_real_pdf(&instructor, &student);
 
     // The student saves a draft, then submits a 20 MiB file. Kill the leader during the upload.
     let essay = "Every symmetry has its conserved quantity.\n";
@@ -127,39 +129,22 @@ fn activate_from_the_exported_codes(cluster: &Cluster, instructor: &Person) -> P
     cluster.activate("ada", ada["code"].as_str().expect("a code is text")).with_program("lectern-student")
 }
 
-/// Uploads a PDF from Debian's documentation and reads it as the student. Returns the PDF's path and slug. If no such
-/// PDF is installed, prints a notice and returns `None`.
-fn publish_a_real_pdf(cluster: &Cluster, instructor: &Person, student: &Person) -> Option<(PathBuf, &'static str)> {
-    let Some(pdf) = real_pdf(cluster) else {
-        lectern_tests::skip("no real PDF is installed; install developers-reference");
+/// Uploads a PDF from Debian's documentation and reads it as the student. Returns the PDF's path and slug. If that PDF
+/// isn't installed, reports a skip and returns `None`.
+fn publish_a_real_pdf(instructor: &Person, student: &Person) -> Option<(PathBuf, &'static str)> {
+    if !Path::new(REAL_PDF).exists() {
+        lectern_tests::skip("no real PDF is installed; install shared-mime-info");
         return None;
-    };
-    let path = pdf.to_str().expect("UTF-8");
-    instructor.run(&["material", "add", "cs101", path, "--slug", "reference", "--title", "The reference"]).ok();
-    // The first read extracts the whole book, which takes long without optimisation.
+    }
+    instructor.run(&["material", "add", "cs101", REAL_PDF, "--slug", "reference", "--title", "The reference"]).ok();
     let read = ["material", "read", "cs101/reference", "--page", "2", "--pages", "3", "--timeout", "5m"];
     let pages = student.run(&read).json();
     assert_eq!(pages["pages"][0]["number"], 2);
-    assert!(pages["total_pages"].as_u64() > Some(20), "a book has pages: {}", pages["total_pages"]);
+    assert!(pages["total_pages"].as_u64() > Some(10), "{}", pages["total_pages"]);
     let text: String =
         pages["pages"].as_array().expect("pages").iter().filter_map(|page| page["text"].as_str()).collect();
-    assert!(text.contains("Debian"), "the text is the book's: {text}");
-    Some((pdf, "reference"))
-}
-
-fn real_pdf(cluster: &Cluster) -> Option<PathBuf> {
-    let plain = [
-        "/usr/share/developers-reference/developers-reference.pdf",
-        "/usr/share/doc/developers-reference/developers-reference.pdf",
-    ];
-    if let Some(path) = plain.iter().map(PathBuf::from).find(|path| path.exists()) {
-        return Some(path);
-    }
-    let packed = plain.iter().map(|path| PathBuf::from(format!("{path}.gz"))).find(|path| path.exists())?;
-    let unpacked = std::process::Command::new("gzip").arg("-dc").arg(packed).output().ok()?;
-    let path = cluster.path("reference.pdf");
-    fs::write(&path, unpacked.stdout).expect("the folder is writable");
-    Some(path)
+    assert!(text.contains("Shared MIME-info Database"), "{text}");
+    Some((REAL_PDF.into(), "reference"))
 }
 
 /// Returns true if the cluster has stored some, but not all, chunks of the student's pending upload.
@@ -176,6 +161,6 @@ fn assert_the_student_sees_the_grade(student: &Person) {
     assert_eq!(grades["grades"][0]["grade"]["feedback"], "Clear and complete; see page 3.");
 }
 
-fn b3sum(path: &std::path::Path) -> String {
+fn b3sum(path: &Path) -> String {
     blake3::hash(&fs::read(path).expect("readable")).to_hex().to_string()
 }

@@ -167,11 +167,21 @@ async fn read_document<F: Future<Output = FetchResult>>(
     let extracted = extracting.await.map_err(|error| errors::internal(&error.to_string()))?;
     match extracted {
         Ok(pages) => Ok(Ok(Arc::new(pages.into_iter().map(to_proto).collect()))),
-        Err(
-            error
-            @ (ExtractError::HelperMissing { .. } | ExtractError::Unreadable { .. } | ExtractError::Helper { .. }),
-        ) => Err(errors::internal(&error.to_string())),
-        Err(error) => Ok(Err(error.to_string().into())),
+        Err(error) => file_problem(&error).map(Err),
+    }
+}
+
+/// Returns the message to cache if the file caused the error. Otherwise fails, so that the next read tries again.
+fn file_problem(error: &ExtractError) -> Result<Arc<str>, Status> {
+    match error {
+        // A slow file reaches the CPU limit first, unless the machine is overloaded.
+        ExtractError::TimedOut { after } if *after >= Limits::default().wall => {
+            Err(errors::busy("this server is too busy to read the document; try again in a minute"))
+        }
+        ExtractError::HelperMissing { .. } | ExtractError::Unreadable { .. } | ExtractError::Helper { .. } => {
+            Err(errors::internal(&error.to_string()))
+        }
+        _ => Ok(error.to_string().into()),
     }
 }
 
@@ -298,6 +308,13 @@ mod tests {
     use tokio::task::JoinSet;
 
     use super::*;
+
+    #[test]
+    fn overload_is_not_blamed_on_file() {
+        let wall = Limits::default().wall;
+        assert!(file_problem(&ExtractError::TimedOut { after: wall }).is_err());
+        assert!(file_problem(&ExtractError::TimedOut { after: wall / 2 }).unwrap().contains("split it"));
+    }
 
     fn file(id: &str, chunks: &[u8]) -> FileRecord {
         FileRecord {
