@@ -183,8 +183,7 @@ fn roster_request(course: &str, names: &[String]) -> v1::ImportRosterRequest {
         course: course.into(),
         enrollments_csv: csv("course_id,user_id,role,section_id,status", &mut { enrollments }).into_bytes(),
         users_csv: csv("user_id,login_id,full_name,email,status", &mut { users }).into_bytes(),
-        preview: false,
-        partial: false,
+        ..Default::default()
     }
 }
 

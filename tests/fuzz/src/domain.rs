@@ -159,7 +159,7 @@ pub(crate) fn people(bytes: &[u8]) {
 
 fn assert_accounts_match_preview(csv: &[u8], partial: bool) {
     let run = |preview| {
-        let request = ImportUsersRequest { csv: csv.to_vec(), preview, partial };
+        let request = ImportUsersRequest { csv: csv.to_vec(), preview, partial, lower: false };
         let answer = school().run::<ImportUsersResponse>("root", Body::ImportUsers(request));
         answer.map(|answer| answer.rows)
     };

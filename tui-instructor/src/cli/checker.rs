@@ -8,7 +8,7 @@ use clap::{Args, Subcommand, ValueEnum};
 use lectern_cli::args::{AssignmentRef, duration};
 use lectern_cli::format::parse_points;
 
-use super::ReasonArg;
+use super::{PreviewArgs, ReasonArg};
 
 const SET_AFTER_HELP: &str = "\
 The tests are a zip or a folder, as for Gradescope, GitHub Classroom or Autolab.
@@ -137,6 +137,9 @@ pub enum CheckerCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change.
+        #[command(flatten)]
+        preview: PreviewArgs,
     },
     /// Show the tests' settings, the queue and the runners.
     Show {
@@ -168,6 +171,9 @@ pub enum CheckerCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change.
+        #[command(flatten)]
+        preview: PreviewArgs,
     },
     /// Remove the tests. Grades are kept.
     Remove {

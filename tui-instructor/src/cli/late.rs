@@ -4,7 +4,7 @@ use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, CourseArg, ScopeArg};
 use lectern_grading::late_rule::LATE_DAYS;
 
-use super::{ConsentArgs, ReasonArg};
+use super::{ConsentArgs, PreviewArgs, ReasonArg};
 
 /// The course, group or assignment that has a late rule.
 #[derive(Args, Debug)]
@@ -205,6 +205,9 @@ pub enum AllowanceCommand {
         /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
+        /// Whether to preview the change.
+        #[command(flatten)]
+        preview: PreviewArgs,
     },
     /// Make an assignment a retake that costs units. Students without them can't take it.
     Charge {

@@ -53,7 +53,7 @@ pub use audit::{AuditCommand, AuditFilterArgs};
 pub use bulk::{BulkChangeArgs, BulkCommand, RuleArgs};
 pub use checker::{CheckerArgs, CheckerCommand, CriterionArg, ScoresArg, TestsArgs, parse_total};
 pub use comment::CommentCommand;
-pub use consent::ConsentArgs;
+pub use consent::{ConsentArgs, ImportArgs, PreviewArgs};
 pub use course::{
     CopyCourseArgs, CourseCommand, CreateCourseArgs, ExportCourseArgs, ImportCourseArgs, RetentionArgs,
     UpdateCourseArgs,

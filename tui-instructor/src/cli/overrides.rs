@@ -5,7 +5,7 @@ use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, ScopeArg};
 use lectern_grading::late_text::parse_length;
 
-use super::{ConsentArgs, ReasonArg};
+use super::{ConsentArgs, PreviewArgs, ReasonArg};
 
 /// The student or section that an extension applies to.
 #[derive(Args, Debug)]
@@ -109,6 +109,9 @@ pub enum OverrideCommand {
         /// Grant this much time instead, such as 2d.
         #[arg(long, value_parser = parse_length)]
         by: Option<u32>,
+        /// Whether to preview the change.
+        #[command(flatten)]
+        preview: PreviewArgs,
     },
     /// Decline a student's request for an extension.
     Decline(TimeRequestArgs),

@@ -6,7 +6,7 @@ use clap::{Subcommand, ValueEnum};
 use lectern_cli::args::{CourseArg, ForceArg};
 use lectern_proto::v1;
 
-use super::{ConsentArgs, ReasonArg};
+use super::{ConsentArgs, ImportArgs, ReasonArg};
 
 /// A role in a course.
 #[derive(ValueEnum, Clone, Copy, Debug)]
@@ -84,9 +84,9 @@ pub enum RosterCommand {
         /// Remove students from the course if they are not in the file.
         #[arg(long)]
         remove_missing: bool,
-        /// Only show what would happen.
-        #[arg(long)]
-        preview: bool,
+        /// Whether to preview the import, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ImportArgs,
     },
     /// Excuse students from work that was due before they joined.
     Excuse {

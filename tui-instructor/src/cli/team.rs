@@ -6,7 +6,7 @@ use clap::Subcommand;
 use lectern_cli::args::CourseArg;
 use lectern_cli::team;
 
-use super::ConsentArgs;
+use super::{ConsentArgs, ImportArgs};
 
 /// The `team` subcommands.
 #[derive(Subcommand, Debug)]
@@ -78,9 +78,9 @@ pub enum TeamCommand {
         /// Import nothing if a row has a mistake.
         #[arg(long)]
         all_or_nothing: bool,
-        /// Only show what would happen.
-        #[arg(long)]
-        preview: bool,
+        /// Whether to preview the import, and whether posted grades may fall.
+        #[command(flatten)]
+        consent: ImportArgs,
     },
     /// Delete a set, or one of its teams.
     Delete {

@@ -14,7 +14,7 @@ use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, CheckScores, RerunAction, TotalSource};
 use serde_json::{Value, json};
 
-use crate::cli::{CheckerArgs, CheckerCommand, ScoresArg, TestsArgs};
+use crate::cli::{CheckerArgs, CheckerCommand, PreviewArgs, ScoresArg, TestsArgs};
 use crate::rule_change::{self, Impact};
 
 /// How often to poll the progress of a rerun.
@@ -22,8 +22,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
     match command {
-        CheckerCommand::Set { assignment, tests, settings, reason } => {
-            set(&assignment, &tests, &settings, reason.reason, session).await
+        CheckerCommand::Set { assignment, tests, settings, reason, preview } => {
+            set(&assignment, &tests, &settings, reason.reason, preview, session).await
         }
         CheckerCommand::Show { assignment } => show(&assignment, session).await,
         CheckerCommand::Results { assignment, student: Some(student), attempt } => {
@@ -32,13 +32,13 @@ pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
         }
         CheckerCommand::Results { assignment, student: None, .. } => results(&assignment, session).await,
         CheckerCommand::Stop { assignment, reason } => {
-            stop_start_or_remove(&assignment, Some(true), reason.reason, session).await
+            stop_start_or_remove(&assignment, Some(true), reason.reason, PreviewArgs::default(), session).await
         }
-        CheckerCommand::Start { assignment, reason } => {
-            stop_start_or_remove(&assignment, Some(false), reason.reason, session).await
+        CheckerCommand::Start { assignment, reason, preview } => {
+            stop_start_or_remove(&assignment, Some(false), reason.reason, preview, session).await
         }
         CheckerCommand::Remove { assignment, reason } => {
-            stop_start_or_remove(&assignment, None, reason.reason, session).await
+            stop_start_or_remove(&assignment, None, reason.reason, PreviewArgs::default(), session).await
         }
         CheckerCommand::Rerun { assignment, undo: true, reason, .. } => undo(&assignment, reason.reason, session).await,
         CheckerCommand::Rerun { assignment, yes, reason, .. } => rerun(&assignment, yes, reason.reason, session).await,
@@ -55,6 +55,7 @@ async fn set(
     tests: &TestsArgs,
     args: &CheckerArgs,
     reason: String,
+    preview: PreviewArgs,
     session: &Session,
 ) -> Result<()> {
     session.require_token()?;
@@ -76,7 +77,8 @@ async fn set(
     }
     let request = request(target, Some(settings), before.version, reason);
     let request = v1::SetCheckerRequest { total: args.total, solution_max_score, ..request };
-    let checker = session.call(request).await?.checker.unwrap_or_default();
+    let Some(response) = super::rule_change::apply(request, preview.into(), session).await? else { return Ok(()) };
+    let checker = response.checker.unwrap_or_default();
     if args.total.is_some_and(|total| total != checker.total) {
         return Err(Error::usage("the tests were set, but this server is too old for --total. Ask for an upgrade"));
     }
@@ -371,12 +373,14 @@ async fn stop_start_or_remove(
     target: &AssignmentRef,
     stopped: Option<bool>,
     reason: String,
+    preview: PreviewArgs,
     session: &Session,
 ) -> Result<()> {
     let Some(before) = get(target, session).await?.checker else {
         return Err(Error::usage(format!("{target} has no tests")));
     };
-    session.call(v1::SetCheckerRequest { stopped, ..request(target, None, before.version, reason) }).await?;
+    let request = v1::SetCheckerRequest { stopped, ..request(target, None, before.version, reason) };
+    let Some(_) = super::rule_change::apply(request, preview.into(), session).await? else { return Ok(()) };
     match stopped {
         Some(_) => show(target, session).await,
         None => session.show(json!({ "removed": target.to_string() }), || format!("{target} has no tests any more.")),

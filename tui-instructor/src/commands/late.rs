@@ -98,9 +98,10 @@ pub async fn allowance(command: AllowanceCommand, session: &Session) -> Result<(
             }
             session.show(json!({ "removed": name }), || format!("Allowance {name} removed."))
         }
-        AllowanceCommand::Give { course, student, units, allowance, reason } => {
+        AllowanceCommand::Give { course, student, units, allowance, reason, preview } => {
             let (course, reason) = (course.to_string(), reason.reason);
-            let given = session.call(v1::GiveUnitsRequest { course, user: student, allowance, units, reason }).await?;
+            let request = v1::GiveUnitsRequest { course, user: student, allowance, units, reason };
+            let Some(given) = rule_change::apply(request, preview.into(), session).await? else { return Ok(()) };
             let student = given.student.unwrap_or_default();
             session.show(student_json(&student), || given_message(&student))
         }

@@ -7,6 +7,7 @@ use lectern_cli::{Error, Result, Session, input, json, output, pages, text};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
+use super::rule_change;
 use crate::cli::{OutageCommand, TimeArgs};
 
 const HOUR: u32 = 3_600;
@@ -57,6 +58,10 @@ async fn extend(
     };
     let request = v1::PlanOutageExtensionRequest { extension: Some(extension.clone()) };
     let plan = session.call(request).await?;
+    let request = v1::ExtendForOutageRequest { extension: Some(extension.clone()), digest: plan.digest, reason };
+    if !plan.moved.is_empty() {
+        rule_change::show_impact(&request, session).await?;
+    }
     if dry_run || plan.moved.is_empty() {
         return show(&outage, &plan.moved, false, session);
     }
@@ -67,7 +72,6 @@ async fn extend(
             return Err(Error::usage("nothing was changed"));
         }
     }
-    let request = v1::ExtendForOutageRequest { extension: Some(extension), digest: plan.digest, reason };
     let moved = session.call(request).await?.moved;
     show(&outage, &moved, true, session)
 }

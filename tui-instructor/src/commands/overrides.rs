@@ -18,8 +18,10 @@ pub async fn run(command: OverrideCommand, session: &Session) -> Result<()> {
     match command {
         OverrideCommand::List { assignment } => list(&assignment, session).await,
         OverrideCommand::Requests { scope, all } => time_request::list(&scope, !all, session).await,
-        OverrideCommand::Grant { request, by } => decide(request, true, by.unwrap_or(0), session).await,
-        OverrideCommand::Decline(request) => decide(request, false, 0, session).await,
+        OverrideCommand::Grant { request, by, preview } => {
+            decide(request, true, by.unwrap_or(0), preview.into(), session).await
+        }
+        OverrideCommand::Decline(request) => decide(request, false, 0, ConsentArgs::default(), session).await,
         OverrideCommand::Set {
             assignment,
             whom,
@@ -72,11 +74,18 @@ async fn postpone(request: v1::PostponeDatesRequest, consent: ConsentArgs, sessi
     })
 }
 
-async fn decide(args: TimeRequestArgs, grant: bool, seconds: u32, session: &Session) -> Result<()> {
+async fn decide(
+    args: TimeRequestArgs,
+    grant: bool,
+    seconds: u32,
+    consent: ConsentArgs,
+    session: &Session,
+) -> Result<()> {
     let TimeRequestArgs { assignment: AssignmentRef { course, assignment }, student: user, answer } = args;
     let request =
         v1::DecideTimeRequestRequest { course, assignment, user, grant, seconds, answer, requested_at_ms: None };
-    time_request::show(&session.call(request).await?.request.unwrap_or_default(), session)
+    let Some(decided) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
+    time_request::show(&decided.request.unwrap_or_default(), session)
 }
 
 async fn fetch_all(assignment: &AssignmentRef, session: &Session) -> Result<Vec<v1::Override>> {

@@ -24,7 +24,9 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
             output::verbatim(&lectern_items::write_quiz(&found.settings.unwrap_or_default()));
             Ok(())
         }
-        QuizCommand::Edit { quiz, file, reason } => edit(&quiz, file.as_deref(), reason.reason, session).await,
+        QuizCommand::Edit { quiz, file, reason, consent } => {
+            edit(&quiz, file.as_deref(), reason.reason, consent, session).await
+        }
         QuizCommand::Results { quiz } => results(&quiz, session).await,
         QuizCommand::Attempt { quiz, student, attempt } => {
             let (found, now_ms) = quiz::attempt(&quiz, attempt, &student, session).await?;
@@ -125,7 +127,7 @@ pub async fn set_initial_questions(
     published: bool,
     session: &Session,
 ) -> Result<v1::SetQuizResponse> {
-    let response = set(quiz, quiz_settings, 0, String::new(), session).await?;
+    let response = session.call(set_request(quiz, quiz_settings, 0, String::new())).await?;
     if published {
         publish(quiz, session).await?;
     }
@@ -154,21 +156,14 @@ async fn update_assignment(
     session.call(request).await.map(drop)
 }
 
-async fn set(
+fn set_request(
     quiz: &AssignmentRef,
     settings: v1::QuizSettings,
     base_revision: u64,
     reason: String,
-    session: &Session,
-) -> Result<v1::SetQuizResponse> {
-    let request = v1::SetQuizRequest {
-        course: quiz.course.clone(),
-        assignment: quiz.assignment.clone(),
-        settings: Some(settings),
-        base_revision,
-        reason,
-    };
-    session.call(request).await
+) -> v1::SetQuizRequest {
+    let AssignmentRef { course, assignment } = quiz.clone();
+    v1::SetQuizRequest { course, assignment, settings: Some(settings), base_revision, reason, lower: false }
 }
 
 fn show(quiz: &AssignmentRef, set: &v1::SetQuizResponse, session: &Session) -> Result<()> {
@@ -179,7 +174,13 @@ fn show(quiz: &AssignmentRef, set: &v1::SetQuizResponse, session: &Session) -> R
         .show(value, || format!("{quiz} has {} points (revision {}).", text::points(set.points_possible), set.revision))
 }
 
-async fn edit(quiz: &AssignmentRef, file: Option<&Path>, reason: String, session: &Session) -> Result<()> {
+async fn edit(
+    quiz: &AssignmentRef,
+    file: Option<&Path>,
+    reason: String,
+    consent: ConsentArgs,
+    session: &Session,
+) -> Result<()> {
     let before = quiz::get(quiz, session).await?.quiz.unwrap_or_default();
     let name = file.unwrap_or(Path::new("the edited text"));
     let text = if let Some(file) = file {
@@ -191,7 +192,8 @@ async fn edit(quiz: &AssignmentRef, file: Option<&Path>, reason: String, session
     let settings = read_quiz(name, &text)?;
     let limit_before = before.settings.map_or(0, |settings| settings.time_limit_seconds);
     let limit_changed = settings.time_limit_seconds != limit_before;
-    let changed = set(quiz, settings, before.revision, reason, session).await?;
+    let request = set_request(quiz, settings, before.revision, reason);
+    let Some(changed) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
     show(quiz, &changed, session)?;
     if limit_changed {
         overrides::warn_fixed_extra_time(quiz, session).await;

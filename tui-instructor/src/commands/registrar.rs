@@ -13,7 +13,8 @@ use lectern_proto::v1::{
 };
 use lectern_sis::{Enrollment, File, FileError, Note, Person, Role, Roster, read_roster};
 
-use super::latecomers;
+use super::{latecomers, rule_change};
+use crate::cli::ImportArgs;
 
 /// The advice added to the error when an import fails partway.
 const RESUME_ADVICE: &str = "import again to continue: what was imported is kept";
@@ -115,15 +116,24 @@ pub fn require_some(rows: &[v1::ImportRow]) -> Result<()> {
     }
 }
 
-/// Plans an import, then runs it unless `preview` is set.
-pub async fn run(options: &RosterImportOptions, preview: bool, session: &Session) -> Result<RosterImportPlan> {
-    let planned = plan(options, session).await?;
-    if preview {
-        return Ok(planned);
+/// Plans an import, then runs it unless it is a preview. Returns `None` if the user cancels.
+pub async fn run(
+    options: &RosterImportOptions,
+    consent: ImportArgs,
+    session: &Session,
+) -> Result<Option<RosterImportPlan>> {
+    let mut planned = plan(options, session).await?;
+    for roster in &mut planned.rosters {
+        if !rule_change::confirm_import(roster, consent, session).await? {
+            return Ok(None);
+        }
+    }
+    if consent.preview {
+        return Ok(Some(planned));
     }
     let mut response = import(planned.rosters.clone(), session).await?;
     clear_removal_line_numbers(&mut response, planned.last_line);
-    Ok(RosterImportPlan { response, ..planned })
+    Ok(Some(RosterImportPlan { response, ..planned }))
 }
 
 /// Previews an import without changing anything. The result includes notes about effects that the user may not expect.
@@ -484,8 +494,8 @@ async fn build_request(
         course: slug.to_owned(),
         enrollments_csv: Roster::enrollments_csv(&rows),
         users_csv: if has_people { roster.people.to_csv(is_named) } else { Vec::new() },
-        preview: false,
         partial: !options.all_or_nothing,
+        ..Default::default()
     };
     Ok((request, students))
 }

@@ -28,7 +28,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             courses,
             all_or_nothing,
             remove_missing,
-            preview,
+            consent,
         } => {
             let options = RosterImportOptions {
                 course: course.map(|course| course.to_string()).unwrap_or_default(),
@@ -38,8 +38,11 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
                 all_or_nothing,
                 remove_missing,
             };
-            let RosterImportPlan { response, notes, .. } = registrar::run(&options, preview, session).await?;
-            show_import(&response.rows, &registrar::totals(&response), &notes, preview, session)
+            let Some(RosterImportPlan { response, notes, .. }) = registrar::run(&options, consent, session).await?
+            else {
+                return Ok(());
+            };
+            show_import(&response.rows, &registrar::totals(&response), &notes, consent.preview, session)
         }
         RosterCommand::Excuse { course, users, preview } => latecomers::excuse(&course, &users, preview, session).await,
         RosterCommand::List { course, role } => {

@@ -11,7 +11,7 @@ use lectern_proto::v1::{self, rule_change::Request};
 use serde_json::json;
 
 use super::final_grades;
-use crate::cli::ConsentArgs;
+use crate::cli::{ConsentArgs, ImportArgs};
 use crate::rule_change::{self, Answer, Consent, Impact, Plan, Question, RuleWrite, User};
 
 /// Previews a write, asks if needed, and sends it. Returns `None` after a dry run or if the user cancels. The result
@@ -47,6 +47,38 @@ pub async fn apply_all<Q: Call + RuleWrite>(
         }
     }
     Ok(Some(responses))
+}
+
+/// Shows what an import does to grades, asks if needed, and stores the consent in the request. Returns false if the
+/// user cancels.
+pub async fn confirm_import(request: &mut impl RuleWrite, args: ImportArgs, session: &Session) -> Result<bool> {
+    let writes = [request.to_request()];
+    let consent = ConsentArgs { dry_run: false, lower: args.lower, yes: args.yes || args.preview };
+    let Some(plan) = Box::pin(confirm(&writes, consent, false, session)).await? else { return Ok(false) };
+    request.set_lower(plan.lower);
+    if args.preview {
+        note_impact(&writes[0], plan.impact);
+    } else {
+        for note in notes(&writes, &plan) {
+            output::note(&note);
+        }
+    }
+    Ok(true)
+}
+
+/// Shows what a write does to grades, for a subcommand that asks its own question.
+pub async fn show_impact(request: &impl RuleWrite, session: &Session) -> Result<()> {
+    if !session.is_json() {
+        let writes = [request.to_request()];
+        note_impact(&writes[0], rule_change::preview(&writes, false, session).await?);
+    }
+    Ok(())
+}
+
+fn note_impact(write: &Request, impact: Option<Impact>) {
+    if let Some(impact) = impact.filter(|impact| !impact.is_empty()) {
+        output::note(&format!("Grades in {}:\n{}", rule_change::course(write), impact.describe(usize::MAX)));
+    }
 }
 
 fn user(args: ConsentArgs, session: &Session) -> User<'static> {

@@ -44,11 +44,15 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
             let value = json!({"teams": drawn.teams, "students": drawn.students});
             session.show(value, || team::describe_draw(&drawn))
         }
-        TeamCommand::Import { course, team_set, file, all_or_nothing, preview } => {
+        TeamCommand::Import { course, team_set, file, all_or_nothing, consent } => {
             let Teams { csv, notes } = read_teams(&registrar::read_file(&file)?).map_err(registrar::bad_file)?;
             let partial = registrar::require_all(&notes, all_or_nothing)?;
-            let request = v1::ImportTeamsRequest { course: course.to_string(), team_set, csv, preview, partial };
-            let response = session.call(request).await?;
+            let (course, preview) = (course.to_string(), consent.preview);
+            let mut request = v1::ImportTeamsRequest { course, team_set, csv, partial, ..Default::default() };
+            if !rule_change::confirm_import(&mut request, consent, session).await? {
+                return Ok(());
+            }
+            let response = session.call(v1::ImportTeamsRequest { preview, ..request }).await?;
             registrar::require_some(&response.rows)?;
             let totals = [("teams", response.teams), ("moved", response.moved), ("unchanged", response.unchanged)];
             show_import(&response.rows, &totals, &notes, preview, session)

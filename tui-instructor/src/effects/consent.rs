@@ -17,8 +17,9 @@ pub(super) async fn make(env: &Env, key: &str, mut change: Change, reply: &Reply
         check_auth(rule_change::require_new_server(feature, &env.session).await, reply).await?;
     }
     let mut scaling = None;
-    if let Some(write) = rule_change::in_change(&mut change) {
-        let plan = review(env, key, &[write.to_request()], reply).await?;
+    for write in rule_change::in_change(&mut change) {
+        let request = write.to_request();
+        let plan = review(env, &format!("{key}-{}", rule_change::course(&request)), &[request], reply).await?;
         let plan = plan.ok_or_else(|| Failure::local("you cancelled the change"))?;
         write.set_lower(plan.lower);
         scaling = plan.scaling;

@@ -541,7 +541,7 @@ async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor
         ImportFiles::Teams { course, team_set, file } => {
             let teams = registrar::read_file(&file).and_then(|file| read_teams(&file).map_err(registrar::bad_file));
             let Teams { csv, notes } = check_auth(teams, reply).await?;
-            let request = v1::ImportTeamsRequest { course, team_set, csv, preview: true, partial: true };
+            let request = v1::ImportTeamsRequest { course, team_set, csv, preview: true, partial: true, lower: false };
             let answer = call(session, request.clone(), reply).await?;
             Ok(Preview {
                 counts: team_counts(&answer),

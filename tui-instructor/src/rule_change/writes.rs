@@ -16,9 +16,9 @@ pub trait RuleWrite: Send {
 }
 
 /// Implements [`RuleWrite`] for each request, and the functions that dispatch on them. An entry has the name of the
-/// variant in `Request` and `Change`, and the type of the request.
+/// variant in `Request` and `Change`, and the type of the request. The writes under `keeping` have no `lower` field.
 macro_rules! rule_writes {
-    ($($name:ident, $request:ident;)*) => {
+    (lowering { $($name:ident, $request:ident;)* } keeping { $($keeping:ident, $keeping_request:ident;)* }) => {
         $(impl RuleWrite for v1::$request {
             fn to_request(&self) -> Request {
                 Request::$name(self.clone())
@@ -29,14 +29,24 @@ macro_rules! rule_writes {
             }
         })*
 
-        /// Returns the write in a screen's change, if it can change grades.
-        pub fn in_change(change: &mut Change) -> Option<&mut dyn RuleWrite> {
+        $(impl RuleWrite for v1::$keeping_request {
+            fn to_request(&self) -> Request {
+                Request::$keeping(self.clone())
+            }
+
+            fn set_lower(&mut self, _lower: bool) {}
+        })*
+
+        /// Returns the writes in a screen's change that can change grades. Each belongs to a different course.
+        pub fn in_change(change: &mut Change) -> Vec<&mut dyn RuleWrite> {
             match change {
-                $(Change::$name(request) => Some(request),)*
-                Change::ReplaceAttachments { request, .. } => Some(request),
-                Change::DeleteTeam(request) => Some(request),
-                Change::PostponeDates(request) => Some(request),
-                _ => None,
+                $(Change::$name(request) => vec![request],)*
+                $(Change::$keeping(request) => vec![request],)*
+                Change::ReplaceAttachments { request, .. } => vec![request],
+                // The tests aren't uploaded yet, so only a change to an existing checker can be previewed.
+                Change::SetTests { request, .. } if request.base_version > 0 => vec![request],
+                Change::ImportRosters(rosters) => rosters.iter_mut().map(|it| it as &mut dyn RuleWrite).collect(),
+                _ => Vec::new(),
             }
         }
 
@@ -53,9 +63,13 @@ macro_rules! rule_writes {
             match write {
                 $(Request::$name(request) => &request.course,)*
                 Request::ChangeGrades(request) => &request.course,
+                Request::DecideTimeRequest(request) => &request.course,
                 Request::DeleteTeam(request) => &request.course,
+                Request::ExtendForOutage(request) => request.extension.as_ref().map_or("", |it| &it.course),
+                Request::GiveUnits(request) => &request.course,
                 Request::PostponeDates(request) => &request.course,
                 Request::RerunChecks(request) => &request.course,
+                Request::SetChecker(request) => &request.course,
                 Request::UpdateItem(request) => &request.course,
             }
         }
@@ -63,34 +77,29 @@ macro_rules! rule_writes {
 }
 
 rule_writes! {
-    RecalculateGrades, RecalculateGradesRequest;
-    RegradeItem, RegradeItemRequest;
-    SetOverride, SetOverrideRequest;
-    SetRubric, SetRubricRequest;
-    SetTeam, SetTeamRequest;
-    UpdateAssignment, UpdateAssignmentRequest;
-    UpdateAssignmentGroup, UpdateAssignmentGroupRequest;
-    UpdateCourse, UpdateCourseRequest;
-    UpdateEnrollment, UpdateEnrollmentRequest;
-    UpdateGradingPolicy, UpdateGradingPolicyRequest;
-}
-
-/// Deleting a team never lowers a posted grade.
-impl RuleWrite for v1::DeleteTeamRequest {
-    fn to_request(&self) -> Request {
-        Request::DeleteTeam(self.clone())
+    lowering {
+        ImportRoster, ImportRosterRequest;
+        ImportTeams, ImportTeamsRequest;
+        RecalculateGrades, RecalculateGradesRequest;
+        RegradeItem, RegradeItemRequest;
+        SetOverride, SetOverrideRequest;
+        SetQuiz, SetQuizRequest;
+        SetRubric, SetRubricRequest;
+        SetTeam, SetTeamRequest;
+        UpdateAssignment, UpdateAssignmentRequest;
+        UpdateAssignmentGroup, UpdateAssignmentGroupRequest;
+        UpdateCourse, UpdateCourseRequest;
+        UpdateEnrollment, UpdateEnrollmentRequest;
+        UpdateGradingPolicy, UpdateGradingPolicyRequest;
     }
-
-    fn set_lower(&mut self, _lower: bool) {}
-}
-
-/// More time never lowers a posted grade.
-impl RuleWrite for v1::PostponeDatesRequest {
-    fn to_request(&self) -> Request {
-        Request::PostponeDates(self.clone())
+    keeping {
+        DecideTimeRequest, DecideTimeRequestRequest;
+        DeleteTeam, DeleteTeamRequest;
+        ExtendForOutage, ExtendForOutageRequest;
+        GiveUnits, GiveUnitsRequest;
+        PostponeDates, PostponeDatesRequest;
+        SetChecker, SetCheckerRequest;
     }
-
-    fn set_lower(&mut self, _lower: bool) {}
 }
 
 /// Returns false if the write clearly changes no rule, such as a new title. A preview reads every student's grades, so
@@ -99,6 +108,16 @@ pub(super) async fn may_change_rules(write: &Request, session: &Session) -> bool
     match write {
         Request::UpdateCourse(request) => request.grace_seconds.is_some() || request.time_zone.is_some(),
         Request::UpdateEnrollment(request) => request.section.is_some() || !request.more_sections.is_empty(),
+        Request::DecideTimeRequest(request) => request.grant,
+        Request::SetQuiz(request) => request.base_revision > 0,
+        Request::SetChecker(request) => request.settings.is_some() || request.stopped == Some(false),
+        // Students who join have no grades yet. Only those whose enrolment changes do.
+        Request::ImportRoster(request) => {
+            let Ok(planned) = session.call(v1::ImportRosterRequest { preview: true, ..request.clone() }).await else {
+                return true;
+            };
+            planned.rows.iter().any(|row| row.action() == v1::ImportAction::Update)
+        }
         Request::UpdateAssignment(request) => {
             let target = AssignmentRef { course: request.course.clone(), assignment: request.assignment.clone() };
             // If this read fails, so does the preview, which reports the error.

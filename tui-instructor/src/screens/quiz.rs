@@ -95,7 +95,7 @@ impl QuizScreen {
                     assignment: self.hw.assignment.clone(),
                     settings: Some(settings),
                     base_revision: quiz.revision,
-                    reason: String::new(),
+                    ..Default::default()
                 };
                 self.settings.keep_draft(quiz, text);
                 self.change.send(Change::SetQuiz(request), cx);

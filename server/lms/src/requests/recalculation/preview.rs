@@ -19,7 +19,8 @@ use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, final_grade, grade};
 use crate::requests::quizzes::{self, regrade};
 use crate::requests::{
-    assignments, bulk, checks, courses, enrollments, grading_policy, groups, overrides, postponing, rubrics, teams,
+    allowances, assignments, bulk, checks, courses, enrollments, grading_policy, groups, outages, overrides,
+    postponing, roster, rubrics, teams, time_requests,
 };
 use crate::rules::checks::{outcome, walk};
 use crate::rules::preview;
@@ -93,6 +94,13 @@ fn apply_change(tx: &mut Tx<'_, '_>, change: &v1::RuleChange) -> Result<bool> {
         Request::SetTeam(it) => teams::set_team(tx, it).map(|_| it.lower),
         Request::DeleteTeam(it) => teams::delete_team(tx, it).map(|_| false),
         Request::UpdateCourse(it) => courses::update_course(tx, it).map(|_| it.lower),
+        Request::ImportTeams(it) => teams::import_teams(tx, it).map(|_| it.lower),
+        Request::ImportRoster(it) => roster::import_roster(tx, it).map(|_| it.lower),
+        Request::GiveUnits(it) => allowances::give_units(tx, it).map(|_| false),
+        Request::DecideTimeRequest(it) => time_requests::decide_time_request(tx, it).map(|_| false),
+        Request::ExtendForOutage(it) => outages::extend_for_outage(tx, it).map(|_| false),
+        Request::SetQuiz(it) => quizzes::set_quiz(tx, it).map(|_| it.lower),
+        Request::SetChecker(it) => checks::set_checker(tx, it).map(|_| false),
         Request::SetRubric(it) => rubrics::set_rubric(tx, it).map(|_| it.lower),
         Request::UpdateItem(it) => quizzes::update_item(tx, it).map(|_| false),
         Request::RegradeItem(it) => regrade::regrade_item(tx, it).map(|_| it.lower),

@@ -552,7 +552,7 @@ fn import_matches_preview() {
         team_set: "labs".into(),
         csv: csv.as_bytes().to_vec(),
         preview,
-        partial: false,
+        ..Default::default()
     };
     let preview = class.world.query("ines", |view| preview_teams(view, &import(csv, true))).unwrap();
     let messages: Vec<_> = preview.rows.iter().map(|row| &*row.message).collect();

@@ -135,13 +135,13 @@ impl<'a> Facts<'a> {
             let reads_results =
                 checker.is_some_and(|checker| !checker.stopped) && (is_frozen || matches!(cause, Cause::Rules(_)));
             let follows_tests = reads_results && work.given.is_some_and(|given| matches!(given.raw, Raw::Share(..)));
-            if reads_results && !best_counts {
-                facts.follow_rubric_tests(store, user_id, &mut work)?;
-            }
             work.results = follows_tests.then_some(Source::Tests);
             for attempt in work.attempts.iter_mut().filter(|_| best_counts || follows_tests) {
                 let result = share::of_result(store, assignment, user_id, attempt.number)?;
                 attempt.result = result.map(|(score, total)| Raw::Share(score, total));
+            }
+            if reads_results {
+                facts.follow_rubric_tests(store, user_id, &mut work)?;
             }
         }
         if work.attempts.is_empty() && work.given.is_none() {

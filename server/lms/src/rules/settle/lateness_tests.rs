@@ -89,8 +89,7 @@ fn outage_extension_clears_lateness() {
     let extension =
         v1::OutageExtension { course: "cs101".into(), started_at_ms, reach_seconds: 0, extra_seconds: 30 * 60 * 60 };
     let request = v1::ExtendForOutageRequest { extension: Some(extension), ..Default::default() };
-    class.world.run::<v1::ExtendForOutageResponse>("ines", Body::ExtendForOutage(request)).unwrap();
-    class.advance(0);
+    assert_eq!(super::fixture::apply(&mut class, |_| v1::rule_change::Request::ExtendForOutage(request)).up, 1);
     assert_eq!((cell(&class).late, cell(&class).late_days, cell(&class).score), (false, 0, Some(9 * POINT)));
     assert!(!submission(&class, "ada", 0).submission.unwrap().late);
     let counts = "attempt 1 counts: the latest";

@@ -229,9 +229,8 @@ fn other_attempt_needs_consent() {
     }
 }
 
-/// Tests fill the whole rubric, and an extension makes a later attempt count, whose tests are worse.
-#[test]
-fn other_attempts_rubric_needs_consent() {
+/// Returns an assignment whose tests fill the whole rubric, and the checker's settings.
+fn rubric_by_tests() -> (CheckFixture, v1::CheckerSettings) {
     let mut checked = CheckFixture::without_checker();
     let rubric = v1::SetRubricRequest {
         course: "cs101".into(),
@@ -245,13 +244,36 @@ fn other_attempts_rubric_needs_consent() {
         criteria: vec![v1::CriterionTests { criterion: "tests".into(), tests: vec!["all".into()] }],
         ..Default::default()
     };
-    checked.set(settings).unwrap();
+    checked.set(settings.clone()).unwrap();
+    (checked, settings)
+}
+
+/// An extension makes a later attempt count, whose tests are worse.
+#[test]
+fn other_attempts_rubric_needs_consent() {
+    let (mut checked, _) = rubric_by_tests();
     checked.submit("ada", "9");
     checked.class.advance(3 * HOUR_MS);
     checked.submit("ada", "4");
     checked.check_all();
     let due_at_ms = Some(checked.class.world.now_ms);
     apply(&mut checked.class, |it| update(it, "hw1", false, |it| it.due_at_ms = due_at_ms));
+    assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, true)));
+    apply(&mut checked.class, |_| recalculate(true));
+    assert_eq!(score(&checked.class, "hw1", "ada"), Some((4, false)));
+}
+
+/// A steeper deduction makes the earlier attempt the best one.
+#[test]
+fn best_attempts_rubric_needs_consent() {
+    let (mut checked, settings) = rubric_by_tests();
+    checked.change("ines", v1::CheckerSettings { best_counts: true, ..settings }).unwrap();
+    checked.submit("ada", "4");
+    checked.class.advance(3 * HOUR_MS);
+    checked.submit("ada", "9");
+    checked.check_all();
+    assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, false)));
+    apply(&mut checked.class, |it| new_policy(it, daily(80, 0), false));
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, true)));
     apply(&mut checked.class, |_| recalculate(true));
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((4, false)));
@@ -264,8 +286,9 @@ fn checker_settings_lower_nothing_posted() {
         checked.submit("ada", text);
         checked.check_all();
     }
-    checked.change("ines", graded()).unwrap();
-    checked.class.advance(0);
+    let (course, assignment, settings) = ("cs101".into(), "hw1".into(), Some(graded()));
+    let request = v1::SetCheckerRequest { course, assignment, settings, base_version: 1, ..Default::default() };
+    assert_eq!(apply(&mut checked.class, |_| Request::SetChecker(request)).frozen, 1);
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, true)));
     apply(&mut checked.class, |_| recalculate(true));
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((4, false)));
@@ -273,13 +296,42 @@ fn checker_settings_lower_nothing_posted() {
 
 #[test]
 fn quiz_follows_which_score_is_kept() {
-    let mut exam = Exam::new();
-    exam.take("ada", &[chosen(&[2])]);
-    exam.take("ada", &[chosen(&[1])]);
-    exam.set(v1::QuizSettings { keep: v1::KeepScore::Average.into(), ..exam.quiz("ines").settings.unwrap() }).unwrap();
-    assert_eq!(score(&exam.class, "q1", "ada"), Some((2, true)));
-    apply(&mut exam.class, |_| recalculate(true));
-    assert_eq!(score(&exam.class, "q1", "ada"), Some((1, false)));
+    for (lower, expected) in [(false, (2, true)), (true, (1, false))] {
+        let mut exam = Exam::new();
+        exam.take("ada", &[chosen(&[2])]);
+        exam.take("ada", &[chosen(&[1])]);
+        let quiz = exam.quiz("ines");
+        let request = v1::SetQuizRequest {
+            course: "cs101".into(),
+            assignment: "q1".into(),
+            settings: Some(v1::QuizSettings { keep: v1::KeepScore::Average.into(), ..quiz.settings.unwrap() }),
+            base_revision: quiz.revision,
+            lower,
+            ..Default::default()
+        };
+        apply(&mut exam.class, |_| Request::SetQuiz(request));
+        assert_eq!(score(&exam.class, "q1", "ada"), Some(expected));
+    }
+}
+
+#[test]
+fn previews_given_late_days() {
+    let mut class = late_class(10);
+    let (course, user, allowance) = ("cs101".into(), "ada".into(), lectern_grading::late_rule::LATE_DAYS.into());
+    let request = v1::GiveUnitsRequest { course, user, allowance, units: 1, ..Default::default() };
+    assert_eq!(apply(&mut class, |_| Request::GiveUnits(request)).up, 1);
+    assert_eq!(both(&class), [(90, false), (70, false)]);
+}
+
+#[test]
+fn previews_section_change_in_roster() {
+    let mut class = late_class(10);
+    let due = Some(v1::OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });
+    class.add_section("Evening", "hw1", v1::OverrideSettings { due, ..Default::default() });
+    let enrollments_csv = b"course_id,user_id,role,section_id,status\ncs101,sis-ada,student,Evening,active\n".to_vec();
+    let request = v1::ImportRosterRequest { course: "cs101".into(), enrollments_csv, ..Default::default() };
+    assert_eq!(apply(&mut class, |_| Request::ImportRoster(request)).up, 1);
+    assert_eq!(both(&class), [(90, false), (70, false)]);
 }
 
 #[test]
