@@ -28,7 +28,7 @@ staff_hold_labs() {
       --due "$(days_ago $((23 - 7 * lab)))" --lock "$(days_ago $((23 - 7 * lab)))" --published true || return
   done
   staff lab-grades grade import "$COURSE" "$FILES/lab-grades.csv" --all-or-nothing &&
-    staff rubric rubric set "$COURSE/hw2" "$FILES/hw2-rubric.toml" &&
+    staff rubric rubric set "$COURSE/hw2" "$FILES/../assignments/hw2/rubric.toml" &&
     staff teams team create "$COURSE" lab-groups &&
     staff draw team draw "$COURSE" lab-groups 3
 }

@@ -16,13 +16,13 @@ student() { step "$1" as student "$BIN/lectern-student" "${@:2}"; }
 
 # Automatic tests, and work that passes one of them. Without --json, `submit` would wait at a terminal for the result.
 check_programs() {
-  staff tests checker set "$COURSE/hw1" "$FILES/hw1-tests" --public "$FILES/hw1-tests" &&
+  staff tests checker set "$COURSE/hw1" "$FILES/../assignments/hw1/tests" --public "$FILES/../assignments/hw1/tests" &&
     student tested submit "$COURSE/hw1" "$FILES/minutes.py" --json
 }
 
 staff_prepare() {
-  staff questions question add "$COURSE" "$FILES/questions.toml" &&
-    staff quiz quiz create "$COURSE/quiz1" "$FILES/quiz1.toml" --title 'Quiz 1: Values' --attempts 2 --due +5d &&
+  staff questions question add "$COURSE" "$FILES/../questions/basics.toml" &&
+    staff quiz quiz create "$COURSE/quiz1" "$FILES/../assignments/quiz1/quiz.toml" --title 'Quiz 1: Values' --attempts 2 --due +5d &&
     staff practice question release "$COURSE" --topic loops
 }
 
