@@ -222,6 +222,7 @@ pub fn get_assignment(view: &View<'_>, request: &v1::GetAssignmentRequest) -> Re
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let rubric = rubric::of_assignment(view, &access, &assignment)?;
     let mut found = v1::Assignment { rubric, ..to_proto(view, &access, assignment.clone())? };
+    super::checks::summary::add_to(view, &assignment, &mut found)?;
     if let Some(terms) = Terms::of_caller(view, &access)? {
         terms.add_to_assignment(view, &access, &assignment, &mut found)?;
     }
@@ -243,6 +244,7 @@ pub fn list_assignments(view: &View<'_>, request: &v1::ListAssignmentsRequest) -
                 return Ok(None);
             }
             let mut found = to_proto_with(view, &access, assignment.clone(), section_view.as_ref(), &former)?;
+            super::checks::summary::add_to(view, &assignment, &mut found)?;
             if let Some(terms) = &terms {
                 terms.add_to_assignment(view, &access, &assignment, &mut found)?;
             }
@@ -291,6 +293,7 @@ fn my_submission_state(
         late_policy: policy.late.filter(|late| late.deduct > 0),
         late_days_left: lateness::late_days_left(view.store, &assignment.course_id, user_id, &policy)?,
         under_way: is_taking_quiz,
+        tests: None,
         over: !is_taking_quiz && is_over(view, assignment, dates)?,
         joined_later: submission.is_none() && team::attempts_used(view.store, &assignment.assignment_id, user_id)? > 0,
     })

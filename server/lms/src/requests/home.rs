@@ -12,6 +12,7 @@ use crate::records::course_totals::{self, Ledger};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
 use crate::records::{dates, grade, late_work, submission, term};
+use crate::requests::checks::summary;
 use crate::requests::{announcements, drafts, extensions, invitations, notifications, regrades, threads};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Failure, Result};
@@ -203,6 +204,7 @@ fn due_item(
         score: None,
         under_way: taking_quiz,
         late_work_waits: has_pending_late_work,
+        tests: if submitted { summary::of_caller(view, &access.course.slug, assignment)? } else { None },
     }))
 }
 

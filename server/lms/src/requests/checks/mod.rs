@@ -8,6 +8,7 @@ pub(crate) mod reruns;
 pub(crate) mod results;
 pub(crate) mod runners;
 pub(crate) mod settings;
+pub(crate) mod summary;
 
 pub use report::shorten;
 pub(crate) use reruns::rerun_checks;

@@ -1,0 +1,399 @@
+//! The finder: one search over the program's places and the current screen's commands, with a preview.
+
+use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent};
+use nucleo_matcher::pattern::{AtomKind, CaseMatching, Normalization, Pattern};
+use nucleo_matcher::{Config, Matcher, Utf32Str};
+use ratatui::layout::{Position, Rect};
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+
+use super::{App, Overlay};
+use crate::action::{Action, NAVIGATION_ACTIONS, PAGE_DOWN, PAGE_UP, PALETTE};
+use crate::place::Place;
+use crate::program::Program;
+use crate::render_context::{Canvas, RenderContext};
+use crate::text;
+use crate::widgets::cursor::Cursor;
+use crate::widgets::preview::{Preview, beside, content_width};
+use crate::widgets::{Outcome, markdown};
+
+/// The finder's width and height, if the terminal is large enough.
+const MAX_SIZE: (u16, u16) = (150, 30);
+/// The minimum height for a preview below the results.
+const MIN_STACKED_HEIGHT: u16 = 15;
+/// Only this many lines of a preview's Markdown are laid out, so that a long page doesn't slow down typing.
+const MAX_PREVIEW_LINES: usize = 60;
+
+/// The finder's state.
+pub(super) struct Finder {
+    query: String,
+    items: Vec<Item>,
+    /// The indexes of the items that match the query, best first.
+    matches: Vec<usize>,
+    cursor: Cursor,
+    /// The place that the program was last told about with [`Program::place_selected`].
+    announced: Option<Place>,
+}
+
+/// The action or destination behind an item.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Choice {
+    Action(&'static Action),
+    Home,
+    Place(Place),
+}
+
+/// The result of an input to the finder.
+pub(super) enum KeyOutcome {
+    Stay,
+    Close,
+    Choose(Choice),
+}
+
+/// A row of the finder.
+#[derive(Debug)]
+pub(super) struct Item {
+    choice: Choice,
+    /// The place's title, or the action's label.
+    title: String,
+    /// The place's name, or the action's help.
+    detail: String,
+    /// The place's kind, or the action's key.
+    hint: String,
+    /// The [folded](text::folded) title, name and keywords.
+    folded: [String; 3],
+}
+
+/// How well an item matches the query, best first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    Exact,
+    Prefix,
+    Words,
+    Keywords,
+}
+
+impl Item {
+    fn place(place: Place) -> Self {
+        Self {
+            title: text::clean(if place.title.is_empty() { &place.name } else { &place.title }),
+            detail: text::clean(&place.name),
+            hint: place.kind.to_owned(),
+            folded: [&place.title, &place.name, &place.keywords].map(|field| text::folded(field)),
+            choice: Choice::Place(place),
+        }
+    }
+
+    fn action(action: &'static Action, key: String) -> Self {
+        let title = action.label.trim_end_matches([' ', '…']);
+        Self {
+            choice: Choice::Action(action),
+            title: title.to_owned(),
+            detail: action.help.to_owned(),
+            hint: key,
+            folded: [title, "", action.help].map(text::folded),
+        }
+    }
+
+    /// Ranks the item for a folded query. The last segment of a name, such as `hw2` of `cs101/hw2`, counts as the name.
+    fn rank(&self, query: &str) -> Option<Rank> {
+        let [title, name, keywords] = self.folded.each_ref().map(String::as_str);
+        let names = [title, name, name.rsplit('/').next().unwrap_or(name)];
+        let has_words =
+            |fields: &[&str]| query.split_whitespace().all(|word| fields.iter().any(|field| field.contains(word)));
+        if names.contains(&query) {
+            Some(Rank::Exact)
+        } else if names.iter().any(|it| it.starts_with(query)) {
+            Some(Rank::Prefix)
+        } else if has_words(&[title, name]) {
+            Some(Rank::Words)
+        } else {
+            has_words(&[title, name, keywords]).then_some(Rank::Keywords)
+        }
+    }
+}
+
+/// Returns the indexes of the items that match `query`, best first. Fuzzy matches are returned only if no item contains
+/// the query's words.
+fn search(query: &str, items: &[Item]) -> Vec<usize> {
+    let query = text::folded(query.trim());
+    if query.is_empty() {
+        return (0..items.len()).collect();
+    }
+    let mut ranked: Vec<(Rank, usize)> =
+        items.iter().enumerate().filter_map(|(at, item)| Some((item.rank(&query)?, at))).collect();
+    ranked.sort_unstable();
+    if !ranked.is_empty() {
+        return ranked.into_iter().map(|(_, at)| at).collect();
+    }
+    let pattern = Pattern::new(&query, CaseMatching::Ignore, Normalization::Smart, AtomKind::Fuzzy);
+    let (mut matcher, mut buffer) = (Matcher::new(Config::DEFAULT), Vec::new());
+    let mut scored = Vec::new();
+    for (at, item) in items.iter().enumerate() {
+        let both = item.folded[..2].join(" ");
+        let score = pattern.score(Utf32Str::new(&both, &mut buffer), &mut matcher);
+        scored.extend(score.map(|score| (std::cmp::Reverse(score), at)));
+    }
+    scored.sort_unstable();
+    scored.into_iter().map(|(_, at)| at).collect()
+}
+
+impl Finder {
+    pub(super) fn new(items: Vec<Item>) -> Self {
+        Self { query: String::new(), matches: search("", &items), items, cursor: Cursor::default(), announced: None }
+    }
+
+    fn selected(&self) -> Option<&Item> {
+        self.matches.get(self.cursor.selected()).map(|at| &self.items[*at])
+    }
+
+    fn choose(&self) -> KeyOutcome {
+        self.selected().map_or(KeyOutcome::Stay, |item| KeyOutcome::Choose(item.choice.clone()))
+    }
+
+    fn edit_query(&mut self, edit: impl FnOnce(&mut String)) {
+        edit(&mut self.query);
+        self.matches = search(&self.query, &self.items);
+        self.cursor.select(0, self.matches.len());
+    }
+
+    /// Replaces the items. If the user has moved the cursor, it stays on its item.
+    fn set_items(&mut self, items: Vec<Item>) {
+        let key = |item: &Item| (item.detail.clone(), item.hint.clone());
+        let selected = self.selected().filter(|_| self.cursor.selected() > 0).map(key);
+        self.matches = search(&self.query, &items);
+        let row = selected.and_then(|selected| self.matches.iter().position(|at| key(&items[*at]) == selected));
+        self.cursor.select(row.unwrap_or(0), self.matches.len());
+        self.items = items;
+    }
+
+    pub(super) fn key(&mut self, key: KeyEvent, chord: &str) -> KeyOutcome {
+        let count = self.matches.len();
+        match (key.code, chord) {
+            (_, "esc" | "ctrl-c") => return KeyOutcome::Close,
+            (_, "enter") => return self.choose(),
+            (_, "down" | "ctrl-n" | "tab") => self.cursor.move_by(1, count),
+            (_, "up" | "ctrl-p" | "shift-tab") => self.cursor.move_by(-1, count),
+            (_, "pagedown") => drop(self.cursor.act(&PAGE_DOWN, count)),
+            (_, "pageup") => drop(self.cursor.act(&PAGE_UP, count)),
+            (_, "ctrl-u") => self.edit_query(String::clear),
+            (_, "ctrl-w") => self.edit_query(|query| query.truncate(query.trim_end().rfind(' ').map_or(0, |at| at + 1))),
+            (KeyCode::Backspace, _) | (_, "ctrl-h") => self.edit_query(|query| {
+ query.pop();
+ }),
+            (KeyCode::Char(letter), _) if !key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT) => {
+                self.edit_query(|query| query.push(letter));
+            }
+            _ => {}
+        }
+        KeyOutcome::Stay
+    }
+
+    pub(super) fn paste(&mut self, pasted: &str) {
+        self.edit_query(|query| query.push_str(&text::clean(pasted)));
+    }
+
+    pub(super) fn mouse(&mut self, event: MouseEvent) -> KeyOutcome {
+        if self.cursor.mouse(event, self.matches.len()) == Outcome::Chosen { self.choose() } else { KeyOutcome::Stay }
+    }
+
+    fn view_results(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let theme = canvas.ctx.theme;
+        let inner = canvas.pane(area, "Search pages and commands", true);
+        let count = format!("{}/{}", self.matches.len(), self.items.len());
+        let prompt = right_aligned(inner, &count, theme.dim, canvas);
+        canvas.line(prompt, Line::from(vec![Span::styled(": ", theme.key), Span::raw(self.query.clone())]));
+        let typed = u16::try_from(text::width(&self.query)).unwrap_or(u16::MAX);
+        let column = inner.x.saturating_add(2).saturating_add(typed);
+        if inner.height > 0 {
+            canvas.cursor = Some(Position::new(column.min(inner.right().saturating_sub(1)), inner.y));
+        }
+        let list = Rect { y: inner.y.saturating_add(1), height: inner.height.saturating_sub(1), ..inner };
+        if self.matches.is_empty() {
+            return canvas.line(list, Line::styled("No results.", theme.dim));
+        }
+        let window = self.cursor.window(list, self.matches.len());
+        canvas.scroll_markers(list, window.start > 0, window.end < self.matches.len());
+        for (row, at) in list.rows().zip(window) {
+            let (item, is_selected) = (&self.items[self.matches[at]], at == self.cursor.selected());
+            let hint_style = if matches!(item.choice, Choice::Action(_)) { theme.key } else { theme.info };
+            let left = right_aligned(row, &item.hint, hint_style, canvas);
+            let mut spans = vec![Span::raw(format!("{} ", if is_selected { canvas.ctx.glyphs.pointer } else { " " }))];
+            spans.extend(highlighted(&item.title, &self.query, theme.text, canvas.ctx));
+            spans.push(Span::raw("  "));
+            spans.extend(highlighted(&item.detail, &self.query, theme.dim, canvas.ctx));
+            canvas.line(left, Line::from(spans));
+            if is_selected {
+                canvas.style(row, theme.selected);
+            }
+        }
+    }
+}
+
+/// Draws `label` at the right end of the area's first row, and returns the area to its left.
+fn right_aligned(area: Rect, label: &str, style: Style, canvas: &mut Canvas<'_>) -> Rect {
+    let width = u16::try_from(text::width(label) + 1).unwrap_or(u16::MAX).min(area.width / 3);
+    canvas.line(Rect { x: area.right() - width, width, ..area }, Line::styled(label.to_owned(), style));
+    Rect { width: area.width.saturating_sub(width + 1), ..area }
+}
+
+/// Splits `label` into spans, and highlights the first occurrence of each word of the query.
+fn highlighted(label: &str, query: &str, style: Style, ctx: &RenderContext) -> Vec<Span<'static>> {
+    // Changing only ASCII letters keeps the byte offsets valid.
+    let (lower, query) = (label.to_ascii_lowercase(), query.to_ascii_lowercase());
+    let mut ranges: Vec<(usize, usize)> =
+        query.split_whitespace().filter_map(|word| lower.find(word).map(|at| (at, at + word.len()))).collect();
+    ranges.sort_unstable();
+    let (mut spans, mut done) = (Vec::new(), 0);
+    for (start, end) in ranges {
+        let (start, end) = (start.max(done), end.max(done));
+        spans.push(Span::styled(label[done..start].to_owned(), style));
+        spans.push(Span::styled(label[start..end].to_owned(), ctx.theme.accent));
+        done = end;
+    }
+    spans.push(Span::styled(label[done..].to_owned(), style));
+    spans
+}
+
+impl<P: Program> App<P> {
+    /// Returns the screen's available actions, then the places, then the navigation actions. Navigation comes last
+    /// because users already know those keys.
+    pub(super) fn finder_items(&self) -> Vec<Item> {
+        let Some(layer) = self.layers.last() else { return Vec::new() };
+        let scope = layer.screen.scope();
+        let to_item = |action: &'static Action| Item::action(action, self.keymap.display_key(scope, action));
+        // Actions that share their help text, such as those on the digit keys, would look like duplicates.
+        let is_unique = |action: &Action| scope.actions().filter(|it| it.help == action.help).count() == 1;
+        let (moves, others): (Vec<&'static Action>, Vec<&'static Action>) = scope
+            .actions()
+            .filter(|action| **action != PALETTE && is_unique(action) && self.disabled(action).is_none())
+            .partition(|action| NAVIGATION_ACTIONS.contains(action));
+        let mut places = P::places(&self.model);
+        // Several courses can have an `hw1`, so the places of the open course come first.
+        let titles: Vec<String> = self.layers.iter().map(|layer| layer.screen.title(&self.model)).collect();
+        places.sort_by_cached_key(|place| {
+            !titles.iter().any(|title| title.split('/').next() == place.name.split('/').next())
+        });
+        let home = (self.layers.len() > 1)
+            .then(|| Item { choice: Choice::Home, ..Item::place(Place::new("home", "Home", "screen")) });
+        let places = home.into_iter().chain(places.into_iter().map(Item::place));
+        others.into_iter().map(to_item).chain(places).chain(moves.into_iter().map(to_item)).collect()
+    }
+
+    /// Updates an open finder after an input, and tells the program if another place is now selected.
+    pub(super) fn sync_finder(&mut self, has_new_data: bool) {
+        let items = (has_new_data && matches!(self.overlay, Some(Overlay::Finder(_)))).then(|| self.finder_items());
+        let Some(Overlay::Finder(finder)) = &mut self.overlay else { return };
+        if let Some(items) = items {
+            finder.set_items(items);
+        }
+        let place = match finder.selected() {
+            Some(Item { choice: Choice::Place(place), .. }) if finder.announced.as_ref() != Some(place) => {
+                place.clone()
+            }
+            _ => return,
+        };
+        finder.announced = Some(place.clone());
+        self.with_model(|cx| P::place_selected(&place, cx));
+    }
+
+    pub(super) fn view_finder(&self, finder: &Finder, area: Rect, canvas: &mut Canvas<'_>) {
+        let window = super::frame::centred(area, MAX_SIZE.0, MAX_SIZE.1);
+        canvas.clear(area);
+        let (results, preview) = match beside(window, 0, canvas.ctx) {
+            (_, None) if window.height >= MIN_STACKED_HEIGHT => {
+                let height = window.height * 2 / 5;
+                let below = Rect { y: window.bottom() - height, height, ..window };
+                (Rect { height: window.height - height, ..window }, Some(below))
+            }
+            split => split,
+        };
+        finder.view_results(results, canvas);
+        if let Some(area) = preview {
+            let preview = finder.selected().map(|item| self.preview(item, content_width(area), canvas.ctx));
+            preview.unwrap_or_default().view(area, canvas);
+        }
+    }
+
+    fn preview(&self, item: &Item, width: u16, ctx: &RenderContext) -> Preview {
+        let mut lines = Vec::new();
+        match &item.choice {
+            Choice::Action(action) => {
+                lines.extend(text::wrapped(action.help, width, ctx.theme.text));
+                lines.extend((!item.hint.is_empty()).then(|| Line::styled(format!("Key: {}", item.hint), ctx.theme.dim)));
+            }
+            Choice::Home => lines.push(Line::raw("Go back to the first screen.")),
+            Choice::Place(place) => {
+                let facts = std::iter::once(&place.name).chain(&place.facts);
+                lines = ctx.facts(facts.map(|fact| Span::styled(text::clean(fact), ctx.theme.dim)), width);
+                if let Some(source) = P::preview(&self.model, place) {
+                    let start: String = source.split_inclusive('\n').take(MAX_PREVIEW_LINES).collect();
+                    lines.push(Line::default());
+                    lines.extend(markdown::lines(&start, width, ctx));
+                }
+            }
+        }
+        Preview { title: item.title.clone(), lines }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::action::REFRESH;
+    use crate::theme::ThemeName;
+
+    fn items() -> Vec<Item> {
+        let places = [
+            Place::new("cs101/announcements", "Announcements of Introduction to Programming", "tab"),
+            Place::new("cs101/hw1", "Minutes and hours", "assignment"),
+            Place::new("cs101", "Introduction", "course"),
+            Place::new("cs101/notes-1", "Notes 1: Values, with 2 examples", "page"),
+            Place::new("cs101/notes-2", "Notes 2: Loops", "page"),
+            Place::new("cs101/ada", "Ada Núñez", "student").with_keywords("S-4711"),
+        ];
+        std::iter::once(Item::action(&REFRESH, "f5".into())).chain(places.map(Item::place)).collect()
+    }
+
+    fn find(query: &str) -> Vec<String> {
+        let items = items();
+        search(query, &items).into_iter().map(|at| items[at].title.clone()).collect()
+    }
+
+    #[test]
+    fn finds_by_name_title_or_keyword() {
+        for (query, title) in [
+            ("hw1", "Minutes and hours"),
+            ("cs101", "Introduction"),
+            ("Notes 2", "Notes 2: Loops"),
+            ("nunez", "Ada Núñez"),
+            ("4711", "Ada Núñez"),
+            ("reload", "refresh"),
+        ] {
+            assert_eq!(find(query)[0], title, "{query}");
+        }
+    }
+
+    /// The letters of "notes" also occur, in order, in the title of the announcements.
+    #[test]
+    fn fuzzy_matches_are_a_fallback() {
+        assert_eq!(find("notes"), ["Notes 1: Values, with 2 examples", "Notes 2: Loops"]);
+        assert_eq!(find("mnts hrs")[0], "Minutes and hours");
+    }
+
+    #[test]
+    fn selection_survives_new_items() {
+        let mut finder = Finder::new(items().split_off(3));
+        finder.cursor.move_by(2, finder.matches.len());
+        finder.set_items(items());
+        assert_eq!(finder.selected().unwrap().title, "Notes 2: Loops");
+    }
+
+    #[test]
+    fn highlights_overlapping_words() {
+        let ctx = RenderContext::new(ThemeName::Dark, false);
+        let spans = highlighted("Ünit Notes", "OTES note", ctx.theme.text, &ctx);
+        let marked: String = spans.iter().filter(|it| it.style == ctx.theme.accent).map(|it| &*it.content).collect();
+        assert_eq!((&*marked, &*Line::from(spans.clone()).to_string()), ("Notes", "Ünit Notes"));
+    }
+}

@@ -1,0 +1,79 @@
+//! Summarises a student's test results for the home page and the list of assignments.
+
+use lectern_proto::internal::v1::AssignmentRecord;
+use lectern_proto::v1::{self, CheckState};
+
+use crate::access::context::View;
+use crate::records::checks::checker;
+use crate::requests::checks::get_check;
+use crate::store::refusal::{Failure, Result};
+
+/// Summarises the tests of the caller's latest attempt. It is derived from `get_check`, so it reveals nothing more.
+pub(crate) fn of_caller(
+    view: &View<'_>,
+    course: &str,
+    assignment: &AssignmentRecord,
+) -> Result<Option<v1::TestSummary>> {
+    if checker::of(view.store, assignment)?.is_none() {
+        return Ok(None);
+    }
+    let request =
+        v1::GetCheckRequest { course: course.into(), assignment: assignment.slug.clone(), ..Default::default() };
+    let check = match get_check(view, &request) {
+        Ok(response) => response.check.unwrap_or_default(),
+        Err(Failure::Refused(_)) => return Ok(None),
+        Err(error) => return Err(error),
+    };
+    if matches!(check.state(), CheckState::Waiting | CheckState::Running) {
+        return Ok(Some(v1::TestSummary { pending: true, ..Default::default() }));
+    }
+    let report = check.report.filter(|report| !report.tests.is_empty() || check.hidden_tests == 0);
+    Ok(report.map(|report| {
+        let count = |passed: bool| report.tests.iter().filter(|test| test.passed == passed).count();
+        let [passed, failed] = [true, false].map(|passed| u32::try_from(count(passed)).unwrap_or(u32::MAX));
+        v1::TestSummary { pending: false, passed, failed, score: report.score, max_score: report.max_score }
+    }))
+}
+
+/// Adds the summary to a student's view of an assignment, unless the work is graded and past its due date.
+pub(crate) fn add_to(view: &View<'_>, assignment: &AssignmentRecord, found: &mut v1::Assignment) -> Result<()> {
+    let Some(mine) = found.mine.as_mut().filter(|mine| mine.attempts_used > 0) else { return Ok(()) };
+    if mine.score.is_none() || mine.due_at_ms.is_none_or(|due_at_ms| due_at_ms >= view.now_ms) {
+        mine.tests = of_caller(view, &found.course_slug, assignment)?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_proto::POINT;
+    use lectern_proto::v1::{CheckerSettings, TestResult, TestVisibility};
+
+    use super::*;
+    use crate::requests::assignments::get_assignment;
+    use crate::requests::checks::fixture::{CheckFixture, report_of, test};
+
+    fn summary(checked: &CheckFixture) -> Option<v1::TestSummary> {
+        let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
+        let found = checked.class.world.query("ada", |view| get_assignment(view, &request)).unwrap();
+        found.assignment.unwrap().mine.unwrap().tests
+    }
+
+    #[test]
+    fn counts_only_visible_tests() {
+        let mut checked = CheckFixture::new(CheckerSettings::default());
+        assert_eq!(summary(&checked), None);
+        checked.submit("ada", "1");
+        assert!(summary(&checked).unwrap().pending);
+        let result = |score, visibility| TestResult { passed: score == 10, ..test("t", score, visibility) };
+        let visible = TestVisibility::Visible;
+        let tests = vec![result(10, visible), result(0, visible), result(0, TestVisibility::Hidden)];
+        let lease = checked.lease("robin", 1).remove(0);
+        checked.report("robin", &lease, report_of(tests));
+        let expected =
+            v1::TestSummary { pending: false, passed: 1, failed: 1, score: 10 * POINT, max_score: 20 * POINT };
+        assert_eq!(summary(&checked), Some(expected));
+        checked.set_stopped(true);
+        assert_eq!(summary(&checked), None);
+    }
+}
