@@ -195,7 +195,7 @@ fn write_keys(subject: &Subject, text: &str) {
 
 /// Checks that conflicting bindings in `keys.toml` are reported at startup.
 pub fn wrong_keys(subject: &Subject) {
-    write_keys(subject, "[global]\nhelp = ['q']\n");
+    write_keys(subject, "[global]\nhelp = ['q']\nquit = ['q']\n");
     let mut terminal = subject.launch.start();
     assert_eq!(terminal.exit(), Exit::code(2));
     // Join the lines, because the terminal may wrap in the middle of a word.
@@ -210,7 +210,7 @@ pub fn changed_key(subject: &Subject) {
     let mut terminal = subject.start();
     terminal.keys("q :");
     terminal.type_text("quit");
-    terminal.wait_for("Leave the program");
+    terminal.wait_for("Quit once");
     terminal.keys("esc Q");
     assert_eq!(terminal.exit(), Exit::code(0));
 }
@@ -220,9 +220,9 @@ pub fn help(subject: &Subject) {
     let mut terminal = subject.start();
     terminal.resize(120, 50);
     terminal.keys("?");
-    terminal.wait_for("Go to a place such as");
+    terminal.wait_for("Search pages and commands");
     terminal.keys("esc");
-    terminal.wait_gone("Go to a place such as");
+    terminal.wait_gone("Search pages and commands");
     terminal.wait_for(subject.ready);
 }
 
@@ -231,7 +231,7 @@ pub fn palette(subject: &Subject) {
     let mut terminal = subject.start();
     terminal.keys(":");
     terminal.type_text("quit");
-    terminal.wait_for("Leave the program");
+    terminal.wait_for("Quit once");
     terminal.keys("enter");
     assert_eq!(terminal.exit(), Exit::code(0));
     terminal.assert_restored();

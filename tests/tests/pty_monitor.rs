@@ -157,7 +157,7 @@ fn paste_triggers_no_shortcuts() {
     let mut terminal = subject.start();
     terminal.paste("q q q");
     terminal.keys("?");
-    terminal.wait_for("Go to a place such as");
+    terminal.wait_for("Search pages and commands");
     terminal.keys("esc /");
     terminal.paste("leader q");
     terminal.wait_for("/leader q");

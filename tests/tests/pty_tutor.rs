@@ -71,7 +71,7 @@ fn ask(student: &mut Terminal, screenshots: &mut Screenshots) {
     student.wait_for("Notes, page 1");
     student.wait_for("a full explanation");
     screenshots.capture("The answer, with its page", student);
-    student.keys("c");
+    student.keys("o");
     // The answer also quotes the page's text, so that text doesn't prove that the page is open. First wait for a key
     // hint that only the page reader shows.
     student.wait_for("w save");
@@ -84,7 +84,7 @@ fn ask(student: &mut Terminal, screenshots: &mut Screenshots) {
 fn practise(student: &mut Terminal, screenshots: &mut Screenshots) {
     student.keys("esc p");
     student.wait_for("No answers yet");
-    student.keys("a");
+    student.keys("p");
     for count in 1..=QUESTION_COUNT {
         student.wait_for(&format!("Question {count}"));
         student.wait_for("choose one");

@@ -145,11 +145,11 @@ fn student_signs_in_adds_key_and_submits() {
     terminal.wait_for("hw1");
     terminal.keys("C");
     terminal.wait_for_all(&["1 server up", "The only server is up."]);
-    terminal.keys("C o");
+    terminal.keys("C Q");
     terminal.wait_for("There is no outbox over ssh");
     terminal.keys("K");
     terminal.wait_for("No keys yet");
-    terminal.keys("a");
+    terminal.keys("+");
     terminal.wait_for("ssh-keygen");
     terminal.paste(&fs::read_to_string(gate.machine.key("ada")).unwrap());
     terminal.keys("enter");

@@ -15,9 +15,9 @@ pub const PREVIOUS_SECTION: Action =
     Action::new("previous-section", &["shift-tab"], "previous section", "Go to the previous section.");
 /// Opens the outbox, which lists the submissions queued on this machine.
 pub const OUTBOX: Action =
-    Action::new("outbox", &["o"], "outbox", "Show work that is queued on this machine, and not submitted.");
+    Action::new("outbox", &["Q"], "outbox", "Show work that is queued on this machine, and not submitted.");
 /// Sends the selected outbox entry now.
-pub const SEND_NOW: Action = Action::new("send-now", &["r"], "retry", "Send the selected work now.").in_bar();
+pub const SEND_NOW: Action = Action::new("send-now", &["ctrl-s"], "retry", "Send the selected work now.").in_bar();
 /// Deletes the selected outbox entry without submitting it.
 pub const WITHDRAW_QUEUED: Action = Action::new(
     "withdraw-queued",
@@ -32,7 +32,7 @@ pub const OUTBOX_SCOPE: Scope = Scope { name: "outbox", title: "Outbox", groups:
 /// Opens the list of the user's ssh keys.
 pub const SSH_KEYS: Action = Action::new("ssh-keys", &["K"], "ssh keys", "Add or remove your public keys for ssh.");
 /// Adds an ssh key.
-pub const ADD_KEY: Action = Action::new("add", &["a"], "add", "Add a public key by pasting it.").in_bar();
+pub const ADD_KEY: Action = Action::new("add", &["+"], "add", "Add a public key by pasting it.").in_bar();
 /// Removes the selected ssh key.
 pub const REMOVE_KEY: Action =
     Action::new("remove", &["x"], "remove", "Remove the selected key. You are asked first.").in_bar();
@@ -120,13 +120,13 @@ pub const WITHDRAW: Action =
 /// Chooses the selected attempt as the one that counts for the grade.
 pub const CHOOSE_ATTEMPT: Action = Action::new(
     "choose",
-    &["c"],
+    &["*"],
     "make it count",
     "Choose the selected attempt as the one that counts. If you choose none, the latest on time counts.",
 );
 
 /// Opens the teams screen for the assignment.
-pub const TEAM: Action = Action::new("team", &["t"], "team", "Show who is in your team, and sign up where you may.");
+pub const TEAM: Action = Action::new("team", &["M"], "team", "Show who is in your team, and sign up where you may.");
 
 /// Opens the form that asks for an extension.
 pub const MORE_TIME: Action = Action::new("more-time", &["m"], "extension …", "Ask for an extension.");
@@ -189,13 +189,13 @@ pub const SUBMIT: Action =
 pub const ADD_FILES: Action = Action::new("add-files", &["f"], "files", "Choose the files, or a directory.").in_bar();
 /// Toggles whether the submission includes the draft's text.
 pub const ADD_DRAFT: Action =
-    Action::new("add-draft", &["t"], "with draft", "Submit the text of the draft, too, or not.").in_bar();
+    Action::new("add-draft", &["d"], "with draft", "Submit the text of the draft, too, or not.").in_bar();
 /// Adds a note for the grader to the submission.
-pub const NOTE: Action = Action::new("note", &["n"], "note", "Write a note to the grader.").in_bar();
+pub const NOTE: Action = Action::new("note", &["e"], "note", "Write a note to the grader.").in_bar();
 
 /// Toggles whether the submission includes junk such as `node_modules`.
 pub const TOGGLE_JUNK: Action =
-    Action::new("junk", &["x"], "known junk", "Leave out or include `node_modules`, caches and files with passwords.");
+    Action::new("junk", &["."], "known junk", "Leave out or include `node_modules`, caches and files with passwords.");
 
 /// The actions on the submission screen.
 pub const SUBMISSION: Group =
@@ -293,7 +293,7 @@ pub const TAKING_A_QUIZ: Group = Group {
 pub const OPTIONS_BY_NUMBER: Group = Group { name: "options", title: "Options by their numbers", actions: &OPTIONS };
 
 /// Starts practising the topic that the student needs most.
-pub const PRACTISE_ANY: Action = Action::new("any", &["a"], "any topic", "Practise the topic you need most.").in_bar();
+pub const PRACTISE_ANY: Action = Action::new("any", &["p"], "any topic", "Practise the topic you need most.").in_bar();
 /// The actions on the mastery screen.
 pub const MASTERY: Group = Group { name: "mastery", title: "What you can do", actions: &[PRACTISE_ANY] };
 /// Submits the answer to a practice question.
@@ -317,17 +317,17 @@ pub const PRACTISING: Group = Group {
 /// Tries a hypothetical score for the selected assignment.
 pub const WHAT_IF: Action = Action::new(
     "what-if",
-    &["w"],
+    &["="],
     "what if …",
     "Try a score for the selected assignment, and see what your grade would be. Nothing is saved.",
 )
 .in_bar();
 /// Clears all hypothetical scores.
-pub const CLEAR_WHAT_IF: Action = Action::new("what-is", &["W"], "what is", "Remove the scores you tried.");
+pub const CLEAR_WHAT_IF: Action = Action::new("what-is", &["x"], "what is", "Remove the scores you tried.");
 
 /// Explains the course grade.
 pub const EXPLAIN_GRADE: Action =
-    Action::new("explain", &["e"], "explain", "See how your course grade came about, and what the next one needs.")
+    Action::new("explain", &["E"], "explain", "See how your course grade came about, and what the next one needs.")
         .in_bar();
 
 /// The actions on the grades tab.
@@ -345,7 +345,7 @@ pub const NEXT_FILE: Action =
 pub const GRADE: Group = Group { name: "grade", title: "A grade", actions: &[TO_ASSIGNMENT, REGRADE, NEXT_FILE] };
 
 /// Creates a new team.
-pub const CREATE_TEAM: Action = Action::new("begin-team", &["a"], "new team", "Start a team of your own.").in_bar();
+pub const CREATE_TEAM: Action = Action::new("begin-team", &["+"], "new team", "Start a team of your own.").in_bar();
 /// Leaves the student's current team.
 pub const LEAVE_TEAM: Action =
     Action::new("leave-team", &["x"], "leave", "Leave your team. You are asked first.").in_bar();

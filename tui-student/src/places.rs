@@ -24,7 +24,7 @@ const SCREEN: &str = "screen";
 const SCREENS: [(&str, &str); 4] = [
     ("notifications", "What happened lately"),
     ("calendar", "Dates of all courses"),
-    ("search", "Find in all courses"),
+    ("search", "Search all courses"),
     ("outbox", "Work that is queued on this machine"),
 ];
 

@@ -5,6 +5,7 @@
 
 use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use lectern_client::BadRow;
 use serde_json::{Map, Value, json};
@@ -13,6 +14,13 @@ use crate::{Error, text};
 
 /// The schema version of the programs' JSON output.
 pub const SCHEMA_VERSION: u32 = 1;
+
+static IS_FULL_SCREEN: AtomicBool = AtomicBool::new(false);
+
+/// Records whether a full-screen program owns the terminal. While it does, notes and progress bars are not printed.
+pub fn set_full_screen(is_on: bool) {
+    IS_FULL_SCREEN.store(is_on, Ordering::Relaxed);
+}
 
 /// Prints a result. If `as_json` is set, prints `value` with the schema version added. Otherwise prints the text that
 /// `human` returns.
@@ -93,6 +101,9 @@ fn exit_on_write_error(written: io::Result<()>) {
 
 /// Prints a message for the user on standard error.
 pub fn note(text: &str) {
+    if IS_FULL_SCREEN.load(Ordering::Relaxed) {
+        return;
+    }
     // If standard error is closed, there is nowhere to report the failure.
     let _ = writeln!(io::stderr().lock(), "{}", text::clean_body(text));
 }
@@ -109,9 +120,9 @@ pub(crate) fn stderr_width() -> Option<usize> {
     terminal_size::terminal_size_of(io::stderr()).map(|(width, _)| usize::from(width.0)).filter(|width| *width > 0)
 }
 
-/// Returns true if standard error is a terminal.
+/// Returns true if standard error is a terminal that no full-screen program owns.
 pub fn stderr_is_terminal() -> bool {
-    io::stderr().is_terminal()
+    io::stderr().is_terminal() && !IS_FULL_SCREEN.load(Ordering::Relaxed)
 }
 
 /// Prints an error and its advice on standard error, and returns the error's exit code.

@@ -1,5 +1,4 @@
-//! Action declarations. They are the single source for key bindings, the key bar, the help, the command palette and the
-//! guides.
+//! Action declarations. They are the single source for key bindings, the key bar, the help, the finder and the guides.
 //!
 //! ```
 //! use lectern_tui_kit::action::{Action, Group, Scope};
@@ -19,7 +18,7 @@ pub struct Action {
     pub keys: &'static [&'static str],
     /// A label of one or two words for the key bar.
     pub label: &'static str,
-    /// A one-sentence description for the help, the palette and the guides.
+    /// A one-sentence description for the help, the finder and the guides.
     pub help: &'static str,
     /// Whether the action is shown in the key bar.
     pub bar: bool,
@@ -89,40 +88,28 @@ impl Scope {
 }
 
 /// Goes back one level, or leaves the focused field.
-pub const BACK: Action = Action::new(
-    "back",
-    &["esc"],
-    "back",
-    "Go one level back, or leave a field. Before anything is lost, you are asked.",
-)
-.in_bar()
-.in_text();
+pub const BACK: Action =
+    Action::new("back", &["esc"], "back", "Go back, or leave a field. Asks before discarding any text.")
+        .in_bar()
+        .in_text();
 /// Shows the help for the current screen.
 pub const HELP: Action =
     Action::new("help", &["?", "f1"], "help", "Show the keys of this screen. While you type, press f1.")
         .in_bar()
         .in_text();
-/// Opens the command palette.
-pub const PALETTE: Action = Action::new(
-    "palette",
-    &[":", "ctrl-p"],
-    "commands",
-    "Go to a place such as `hw2`, or do something, by a part of its name.",
-)
-.in_bar();
+/// Opens the finder.
+pub const PALETTE: Action = Action::new("palette", &[":", "ctrl-p"], "find", "Search pages and commands.").in_bar();
 /// Shows or hides the cluster panel.
 pub const CLUSTER: Action = Action::new("cluster", &["C"], "cluster", "Show or hide the live panel of the servers.");
 /// Reloads the screen's data from the server.
-pub const REFRESH: Action = Action::new("refresh", &["ctrl-r", "f5"], "refresh", "Load this screen again.");
+pub const REFRESH: Action = Action::new("refresh", &["ctrl-r", "f5"], "refresh", "Reload this screen.");
 /// Repaints the whole terminal.
-pub const REDRAW: Action =
-    Action::new("redraw", &["ctrl-l"], "redraw", "Draw the whole screen again, after another program wrote on it.");
+pub const REDRAW: Action = Action::new("redraw", &["ctrl-l"], "redraw", "Redraw the screen.");
 /// Suspends the program and returns to the shell.
 pub const SUSPEND: Action =
-    Action::new("suspend", &["ctrl-z"], "suspend", "Put the program into the background. `fg` brings it back.")
-        .in_text();
+    Action::new("suspend", &["ctrl-z"], "suspend", "Suspend the program. `fg` resumes it.").in_text();
 /// Exits once pending changes are saved.
-pub const QUIT: Action = Action::new("quit", &["q", "ctrl-c"], "quit", "Leave the program once everything is saved.");
+pub const QUIT: Action = Action::new("quit", &["q", "ctrl-c"], "quit", "Quit once everything is saved.");
 
 /// Actions that work on every screen.
 pub const GLOBAL: Group = Group {
@@ -151,9 +138,9 @@ pub const READER_PAGE_DOWN: Action =
 pub const READER_PAGE_UP: Action =
     Action::new("page-up", &["pageup", "ctrl-b", "ctrl-u"], "page up", "Scroll up by a page.");
 /// Opens the selected row.
-pub const OPEN: Action = Action::new("open", &["enter"], "open", "Open what is selected.").in_bar();
+pub const OPEN: Action = Action::new("open", &["enter"], "open", "Open the selected row.").in_bar();
 /// Filters a list by the text that the user types.
-pub const FILTER: Action = Action::new("filter", &["/"], "filter", "Show only rows that contain what you type.");
+pub const FILTER: Action = Action::new("filter", &["/"], "filter", "Filter the rows.");
 /// Jumps to the next search match.
 pub const NEXT_MATCH: Action = Action::new("next-match", &["n"], "next match", "Go to the next match.");
 /// Jumps to the previous search match.
@@ -162,7 +149,7 @@ pub const PREVIOUS_MATCH: Action = Action::new("previous-match", &["N"], "previo
 pub const SORT: Action =
     Action::new("sort", &["s"], "sort", "Sort by the next column, first ascending, then descending.");
 
-/// The navigation actions. The palette lists them last, because users already know their keys.
+/// The navigation actions. The finder lists them last, because users already know their keys.
 pub const NAVIGATION_ACTIONS: [Action; 10] =
     [DOWN, UP, TOP, BOTTOM, PAGE_DOWN, PAGE_UP, READER_PAGE_DOWN, READER_PAGE_UP, NEXT_FIELD, PREVIOUS_FIELD];
 
@@ -184,7 +171,25 @@ pub const READER: Group = Group {
 pub const READER_MOVES: Group =
     Group { name: "scroll", title: "Reading", actions: &[DOWN, UP, READER_PAGE_DOWN, READER_PAGE_UP, TOP, BOTTOM] };
 /// Searches the displayed text.
-pub const FIND: Action = Action::new("find", &["/"], "find", "Find what you type in the text.").in_bar();
+pub const FIND: Action = Action::new("find", &["/"], "search text", "Search this text.").in_bar();
+
+const PANEL_HELP: &str = "Go to the panel with this number.";
+/// Focuses a numbered panel. A screen disables the numbers that it doesn't show.
+pub const PANELS: [Action; 6] = [
+    Action::new("panel-1", &["1"], "panel 1", PANEL_HELP),
+    Action::new("panel-2", &["2"], "panel 2", PANEL_HELP),
+    Action::new("panel-3", &["3"], "panel 3", PANEL_HELP),
+    Action::new("panel-4", &["4"], "panel 4", PANEL_HELP),
+    Action::new("panel-5", &["5"], "panel 5", PANEL_HELP),
+    Action::new("panel-6", &["6"], "panel 6", PANEL_HELP),
+];
+/// The actions for a screen with numbered panels.
+pub const PANEL_KEYS: Group = Group { name: "panels", title: "Panels", actions: &PANELS };
+
+/// Returns the index of the panel that `action` focuses. Panel 1 has the index 0.
+pub fn panel_index(action: &Action) -> Option<usize> {
+    PANELS.iter().position(|panel| panel == action)
+}
 
 /// Focuses the next field of a form.
 pub const NEXT_FIELD: Action = Action::new("next-field", &["tab"], "next field", "Go to the next field.").in_text();
@@ -192,12 +197,12 @@ pub const NEXT_FIELD: Action = Action::new("next-field", &["tab"], "next field",
 pub const PREVIOUS_FIELD: Action =
     Action::new("previous-field", &["shift-tab"], "previous field", "Go to the previous field.").in_text();
 /// Submits the form.
-pub const SEND: Action = Action::new("send", &["ctrl-s"], "send", "Send what is filled in.").in_bar().in_text();
+pub const SEND: Action = Action::new("send", &["ctrl-s"], "send", "Send the form.").in_bar().in_text();
 
 /// Undoes the last text edit.
-pub const UNDO: Action = Action::new("undo", &["alt-u"], "undo", "Undo the last change of the text.").in_text();
+pub const UNDO: Action = Action::new("undo", &["alt-u"], "undo", "Undo the last edit.").in_text();
 /// Redoes the last undone text edit.
-pub const REDO: Action = Action::new("redo", &["alt-r"], "redo", "Redo what you undid.").in_text();
+pub const REDO: Action = Action::new("redo", &["alt-r"], "redo", "Redo.").in_text();
 /// The actions for a text editor.
 pub const EDITING: Group = Group { name: "editing", title: "Editing", actions: &[UNDO, REDO] };
 

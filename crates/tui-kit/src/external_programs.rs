@@ -21,6 +21,8 @@ const VIEWER_TIMEOUT: Duration = Duration::from_secs(2);
 /// Extensions of files that must not be opened. Some desktops don't display such a file. Instead they run the file, or
 /// the target of its link.
 const EXECUTABLE_EXTENSIONS: [&str; 7] = ["desktop", "fileloc", "inetloc", "jar", "jnlp", "terminal", "webloc"];
+/// Editors that accept `+LINE` before the file name.
+const LINE_EDITORS: [&str; 9] = ["emacs", "emacsclient", "hx", "kak", "micro", "nano", "nvim", "vi", "vim"];
 
 /// Returns the directory for the temporary files that the external editor works on.
 pub fn edit_dir(dirs: &Dirs) -> PathBuf {
@@ -118,30 +120,36 @@ async fn edit_file(path: &Path, text: &str) -> Result<String, Failure> {
     write_private(path, text)?;
     // While this lock is held, other instances of the program don't treat the file as a leftover.
     let _in_use = path.parent().map(|dir| File::open(dir).and_then(|dir| dir.lock_shared().map(|()| dir)));
-    let editor = ["VISUAL", "EDITOR"]
-        .into_iter()
-        .find_map(|name| std::env::var(name).ok().filter(|value| !value.trim().is_empty()));
-    let editor = editor.unwrap_or_else(|| default_editor(&std::env::var_os("PATH").unwrap_or_default()).into());
-    // Run the editor through a shell, as git does, because the editor command may include arguments.
-    let status = Command::new("sh").arg("-c").arg(format!("{editor} \"$@\"")).arg(&editor).arg(path).status().await;
-    match status {
-        Ok(status) if status.success() => {}
-        // The shell exits with 127 if it can't find the program.
-        Ok(status) if status.code() == Some(127) => {
-            let program = editor.split_whitespace().next().unwrap_or(&editor);
-            return Err(Failure::local(format!("there is no program `{program}`; set EDITOR to your editor")));
-        }
-        Ok(status) => {
-            return Err(Failure::local(format!("`{editor}` failed ({status}); its text is in {}", path.display())));
-        }
-        Err(error) => return Err(Failure::local(format!("`{editor}` cannot be started: {error}; set EDITOR"))),
-    }
+    run_editor(path, None).await?;
     let bytes = fs::read(path).map_err(|error| io_failure(path, &error))?;
     let edited = String::from_utf8(bytes)
         .map_err(|_| Failure::local(format!("the edited text is not UTF-8; it is in {}", path.display())))?;
     // Failing to remove the file is harmless, since it is in the user's own directory.
     let _ = fs::remove_file(path);
     Ok(edited)
+}
+
+/// Opens a file in the user's editor, at `line` if the editor supports that, and waits for the editor to exit.
+pub(crate) async fn run_editor(path: &Path, line: Option<u32>) -> Result<(), Failure> {
+    let editor = ["VISUAL", "EDITOR"]
+        .into_iter()
+        .find_map(|name| std::env::var(name).ok().filter(|value| !value.trim().is_empty()));
+    let editor = editor.unwrap_or_else(|| default_editor(&std::env::var_os("PATH").unwrap_or_default()).into());
+    let program = editor.split_whitespace().next().unwrap_or(&editor);
+    let takes_line = Path::new(program).file_name().is_some_and(|name| LINE_EDITORS.iter().any(|it| name == *it));
+    let jump = line.filter(|_| takes_line).map(|line| format!("+{line}"));
+    // Run the editor through a shell, as git does, because the editor command may include arguments.
+    let status =
+        Command::new("sh").arg("-c").arg(format!("{editor} \"$@\"")).arg(&editor).args(jump).arg(path).status().await;
+    match status {
+        Ok(status) if status.success() => Ok(()),
+        // The shell exits with 127 if it can't find the program.
+        Ok(status) if status.code() == Some(127) => {
+            Err(Failure::local(format!("there is no program `{program}`; set EDITOR to your editor")))
+        }
+        Ok(status) => Err(Failure::local(format!("`{editor}` failed ({status}); its text is in {}", path.display()))),
+        Err(error) => Err(Failure::local(format!("`{editor}` cannot be started: {error}; set EDITOR"))),
+    }
 }
 
 /// Returns the editor to use if none is configured. Prefers `nano`, because it shows the user how to exit. `path` is

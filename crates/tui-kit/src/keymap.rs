@@ -1,5 +1,6 @@
-//! Maps keys to actions. The user's `keys.toml` overrides the default keys. Conflicting bindings are rejected with an
-//! error that names both actions.
+//! Maps keys to actions. The user's `keys.toml` overrides the default keys. A key that the user has bound
+//! is taken away from the action that has it by default, so a new default never invalidates the file. Other conflicts
+//! are rejected with an error that names both actions.
 //!
 //! ```toml
 //! [list]
@@ -68,9 +69,21 @@ impl Keymap {
 
     fn bind(&mut self, scope: &'static Scope, overrides: &Overrides) -> Result<(), KeymapError> {
         let mut owners: HashMap<Chord, String> = HashMap::new();
+        let is_overridden = |group: &str, action: &Action| {
+            overrides.get(group).is_some_and(|actions| actions.contains_key(action.name))
+        };
+        let mut chosen = Vec::new();
+        for group in scope.all_groups() {
+            for action in group.actions.iter().filter(|action| is_overridden(group.name, action)) {
+                chosen.extend(chords(group.name, action, overrides)?);
+            }
+        }
         for group in scope.all_groups() {
             for action in group.actions {
-                let chords = chords(group.name, action, overrides)?;
+                let mut chords = chords(group.name, action, overrides)?;
+                if !is_overridden(group.name, action) {
+                    chords.retain(|chord| !chosen.contains(chord));
+                }
                 let owner = format!("{}.{}", group.name, action.name);
                 for chord in &chords {
                     if let Some(first) = owners.insert(*chord, owner.clone()) {
@@ -166,8 +179,16 @@ mod tests {
     }
 
     #[test]
+    fn user_key_wins_over_default() {
+        let keymap = Keymap::new(SCOPES, "[list]\ndown = ['q']").unwrap();
+        assert_eq!(keymap.action(&SCOPES[0], chord("q")), Some(&DOWN));
+        assert_eq!(keymap.display_key(&SCOPES[0], &QUIT), "ctrl-c");
+        assert_eq!(keymap.action(&SCOPES[1], chord("q")), Some(&QUIT));
+    }
+
+    #[test]
     fn invalid_binding_is_named_in_the_error() {
-        let conflict = Keymap::new(SCOPES, "[list]\ndown = ['q']").unwrap_err().to_string();
+        let conflict = Keymap::new(SCOPES, "[list]\ndown = ['x']\n[global]\nquit = ['x']").unwrap_err().to_string();
         assert!(conflict.contains("home") && conflict.contains("list.down") && conflict.contains("global.quit"));
         let unknown = Keymap::new(SCOPES, "[list]\ndwon = ['q']").unwrap_err().to_string();
         assert!(unknown.contains("list.dwon"));

@@ -87,7 +87,9 @@ where
         }
         (app, issued)
     };
+    output::set_full_screen(true);
     let ended = runtime::run(setup, make_app).await;
+    output::set_full_screen(false);
     whereabouts.save();
     ended.map_err(|error| Error::io("the terminal", error))
 }

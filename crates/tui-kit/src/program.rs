@@ -70,6 +70,17 @@ pub trait Program: Debug + Sized + 'static {
         Vec::new()
     }
 
+    /// Called when the finder opens. The program can start loading more places into the model with [`Cx::run`].
+    fn finder_opened(_cx: &mut Cx<'_, Self>) {}
+
+    /// Called when the finder selects a place. The program can start loading its preview into the model.
+    fn place_selected(_place: &Place, _cx: &mut Cx<'_, Self>) {}
+
+    /// Returns the Markdown that the finder shows for the selected place.
+    fn preview(_model: &Self::Model, _place: &Place) -> Option<String> {
+        None
+    }
+
     /// Opens a place returned by `places`. Screens without unsaved text have already been closed.
     fn visit(_place: &Place, _cx: &mut Cx<'_, Self>) {}
 

@@ -133,6 +133,21 @@ impl RenderContext {
         lectern_cli::text::relative_time(ms, self.now_ms)
     }
 
+    /// Returns a bar of `width` cells that shows `part` of `whole`. It is full or empty only if the value is.
+    pub fn meter(&self, part: i64, whole: i64, width: u8, style: Style) -> [Span<'static>; 2] {
+        let cells = i64::from(width);
+        let filled = match part {
+            ..=0 => 0,
+            _ if part >= whole => cells,
+            _ => (part.saturating_mul(cells).saturating_add(whole / 2) / whole).max(1).min(cells - 1),
+        };
+        let repeat = |glyph: &str, count: i64| glyph.repeat(usize::try_from(count).unwrap_or(0));
+        [
+            Span::styled(repeat(self.glyphs.full, filled), style),
+            Span::styled(repeat(self.glyphs.empty, cells - filled), self.theme.dim),
+        ]
+    }
+
     /// Joins short items with the separator glyph, starting a new line whenever the next item would exceed `width`.
     ///
     /// ```
@@ -241,6 +256,15 @@ impl<'a> Canvas<'a> {
     /// Clears an area, so that an overlay can be drawn there.
     pub fn clear(&mut self, area: Rect) {
         self.draw(ratatui::widgets::Clear, area);
+    }
+
+    /// Draws a pane whose title starts with the key that focuses it. See [`crate::action::PANELS`].
+    pub fn numbered_pane(&mut self, area: Rect, number: usize, title: &str, focused: bool) -> Rect {
+        let inner = self.pane(area, &format!("{number} {title}"), focused);
+        let inset = if inner.x > area.x { 2 } else { 0 };
+        let digit = Rect { x: area.x.saturating_add(inset), width: 1, height: 1, ..area };
+        self.style(digit.intersection(area), self.ctx.theme.key);
+        inner
     }
 
     /// Draws a pane's border and title, and returns the inner area. In plain mode or a small area, there is no border

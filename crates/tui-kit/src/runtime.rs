@@ -253,7 +253,7 @@ impl<P: Program> EventLoop<P> {
                         self.app.update(Input::NotCopied, self.clock.now_ms());
                     }
                 }
-                Work::Kit(KitWork::Edit { .. }) => {
+                Work::Kit(KitWork::Edit { .. } | KitWork::EditFile(..)) => {
                     self.input = None;
                     self.terminal.release()?;
                 }

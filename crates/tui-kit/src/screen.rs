@@ -186,6 +186,8 @@ pub enum KitWork {
         /// The extension of the temporary file, such as `md`, so that the editor can detect the language.
         extension: String,
     },
+    /// Let the user edit a file in place, at a line counted from 1. The answer is [`KitAnswer::Edited`] with no text.
+    EditFile(PathBuf, Option<u32>),
     /// List a directory.
     List(PathBuf),
     /// Open a file in the user's external viewer.

@@ -59,11 +59,16 @@ impl<P: Program> Tasks<P> {
         self.running.spawn(async move {
             let not_for_guests = || Failure::local("this can't be done over ssh");
             let answer = match work {
-                KitWork::Edit { .. } if guest::is_on() => KitAnswer::Edited(Err(not_for_guests())),
+                KitWork::Edit { .. } | KitWork::EditFile(..) if guest::is_on() => {
+                    KitAnswer::Edited(Err(not_for_guests()))
+                }
                 KitWork::Open(_) if guest::is_on() => KitAnswer::Opened(Err(not_for_guests())),
                 KitWork::List(_) if guest::is_on() => KitAnswer::Listed(Err(not_for_guests())),
                 KitWork::Edit { text, about, extension } => {
                     external_programs::edit_for_screen(&dir, &text, &about, &extension).await
+                }
+                KitWork::EditFile(path, line) => {
+                    KitAnswer::Edited(external_programs::run_editor(&path, line).await.map(|()| String::new()))
                 }
                 KitWork::Open(path) => KitAnswer::Opened(external_programs::open(path).await),
                 KitWork::List(dir) => {

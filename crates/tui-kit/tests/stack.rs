@@ -431,28 +431,26 @@ fn error_toast_stays_while_user_is_idle() {
 }
 
 #[test]
-fn disabled_action_shows_reason() {
+fn disabled_action_is_hidden_but_explains_itself() {
     let mut app = harness();
-    app.assert_shows("(lock)");
+    app.assert_hides("lock");
     app.keys("L");
     app.assert_shows("notes cannot be locked yet");
     app.advance_time(20_000);
     app.assert_hides("notes cannot be locked yet");
     app.size = (80, 50);
     app.keys("?");
-    app.assert_shows("not now: notes cannot be locked yet");
+    app.assert_hides("Lock the notes.");
     app.keys("x :");
-    app.type_text("lock");
-    app.assert_shows("not now: notes cannot be locked yet");
+    app.assert_hides("lock");
 }
 
 #[test]
-fn disabled_actions_are_dropped_first_from_narrow_bar() {
+fn narrow_bar_keeps_back_and_help() {
     let mut app = harness();
     app.size = (58, 12);
-    app.assert_shows("d delete  enter open  esc back  ? help  : commands");
-    app.assert_hides("lock");
-    app.size = (48, 12);
+    app.assert_shows("d delete  enter open  esc back  ? help  : find");
+    app.size = (42, 12);
     app.assert_shows("enter open  esc back  ? help");
 }
 

@@ -229,7 +229,7 @@ fn forms_send_only_changed_fields() {
 fn stale_result_cannot_be_opened_after_clearing_search() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
-    program.keys("f");
+    program.keys("F");
     program.type_text("m");
     keys(&mut program, &mut fake, "esc enter");
     program.assert_shows("Type some words to find");

@@ -347,8 +347,8 @@ fn renders_course_forms_and_dialogs() {
     snapshot_ready("module_form", "enter 3 M");
     snapshot_ready("announcement", "enter 5 enter");
     snapshot_ready("write_announcement", "enter 5 a H i");
-    snapshot_ready("search", "f s o r t");
-    snapshot_ready("news", "n");
+    snapshot_ready("search", "F s o r t");
+    snapshot_ready("news", "!");
     snapshot_ready("audit_entry", "enter 8 enter");
     snapshot_ready("keys", "enter enter enter ?");
 }

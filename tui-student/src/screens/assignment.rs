@@ -250,7 +250,7 @@ impl AssignmentScreen {
         if !assignment.team_set.is_empty() {
             let team_line = match &assignment.team {
                 Some(team) => format!("{}: {}", team.name, lectern_cli::team::members(team)),
-                None => format!("for the teams of {}. You aren't in one: press t.", assignment.team_set),
+                None => format!("for the teams of {}. You aren't in one: press M.", assignment.team_set),
             };
             lines.push(Line::styled(text::clean(&team_line), theme.info));
         }

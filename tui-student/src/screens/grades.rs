@@ -104,7 +104,7 @@ impl GradesTab {
                 format!("{slug} = {}", score.map_or_else(|| "no score".into(), text::points))
             };
             let scores = self.what_if_scores.iter().map(score).collect::<Vec<_>>().join(", ");
-            lines.extend(text::wrapped(&format!("What if {scores}? Press W to remove it."), width, theme.accent));
+            lines.extend(text::wrapped(&format!("What if {scores}? Press x to clear it."), width, theme.accent));
         }
         let groups = grades.groups.iter().zip(&projection.groups);
         lines.extend(groups.flat_map(|(group, total)| ctx.facts(group_facts(group, total, ctx), width)));
@@ -248,7 +248,7 @@ fn total_facts(total: &v1::CourseTotal, is_what_if: bool, ctx: &RenderContext) -
         return vec![Line::from(vec![Span::styled("Final grade ", theme.dim), Span::styled(grade, theme.title)])];
     }
     if !total.problem.is_empty() {
-        return vec![Line::styled("Your course grade cannot be calculated. Press e to see why.", theme.warn)];
+        return vec![Line::styled("Your course grade cannot be calculated. Press E to see why.", theme.warn)];
     }
     let final_text = format!("Final grade {} with missing work as 0", course_grade::final_grade(total));
     let final_line = total.r#final.map(|_| Line::styled(final_text, theme.dim));

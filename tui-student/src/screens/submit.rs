@@ -270,9 +270,9 @@ impl SubmitScreen {
     fn junk_line(&self, junk: &[Junk], canvas: &Canvas<'_>) -> Option<Line<'static>> {
         let names = text::clean(&describe_junk(junk));
         let message = if self.with_junk {
-            format!("submitted, too: {names}. Press x to leave it out.")
+            format!("submitted, too: {names}. The key . leaves it out.")
         } else {
-            format!("left out: {names}. Press x to submit it, too.")
+            format!("left out: {names}. The key . includes it.")
         };
         (!junk.is_empty()).then(|| Line::styled(message, canvas.ctx.theme.warn))
     }
@@ -309,7 +309,7 @@ impl SubmitScreen {
         if self.editing_note || !self.note.text().is_empty() {
             self.note.view("note    ", row, canvas, self.editing_note);
         } else {
-            canvas.line(row, Line::styled("note    none. Press n to write one to the grader.", theme.dim));
+            canvas.line(row, Line::styled("note    none. Press e to write one to the grader.", theme.dim));
         }
         canvas.lines(Rect { y: row.y + 2.min(footer_height), height: footer_height.saturating_sub(2), ..area }, footer);
     }
@@ -422,7 +422,7 @@ fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> V
     let mut lines = Vec::new();
     if counted.attempt != submission.attempt {
         lines.push((lectern_cli::submission::explain_still_counts(submission, counted), theme.warn));
-        lines.push(("To make another one count, select it on the assignment's screen and press c.".into(), theme.dim));
+        lines.push(("To make another one count, select it on the assignment's screen and press *.".into(), theme.dim));
     }
     lines.push(match receipt {
         _ if lectern_cli::guest::is_on() => {

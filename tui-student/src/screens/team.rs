@@ -86,7 +86,7 @@ impl Listing<Student> for TeamSignUp {
             Column::new("team", Width::Fixed(18), |team: &v1::Team, _: &RenderContext| Line::raw(team.name.clone())),
             Column::new("members", Width::Fill(1), |team: &v1::Team, _: &RenderContext| Line::raw(members(team))),
         ];
-        let table = Table::new(columns, |team: &v1::Team| team.team_id.clone(), "No teams yet. Press a to start one.");
+        let table = Table::new(columns, |team: &v1::Team| team.team_id.clone(), "No teams yet. Press + to start one.");
         List::with_rows(table, "the teams", |all: &Teams| all.teams.clone())
     }
 

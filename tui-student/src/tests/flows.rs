@@ -72,9 +72,9 @@ fn empty_list_has_different_message_when_filtered_to_unread() {
     let mut harness = open(ListingScreen::new(NotificationList::default()));
     harness.settle(|effect| respond(ServerMode::Empty, effect));
     harness.assert_shows("No notifications yet.");
-    harness.keys("u");
+    harness.keys(".");
     harness.assert_shows("No unread notifications.");
-    harness.keys("u");
+    harness.keys(".");
     harness.assert_shows("No notifications yet.");
 }
 
@@ -331,7 +331,7 @@ fn grade_reflects_what_if_score_until_it_is_reset() {
     harness.keys("5");
     settle(&mut harness);
     assert!(harness.screen().contains("Current grade 95 % (A)"), "{}", harness.screen());
-    harness.keys("j j w");
+    harness.keys("j j =");
     harness.type_text("5");
     harness.keys("enter");
     let screen = harness.screen();
@@ -339,14 +339,14 @@ fn grade_reflects_what_if_score_until_it_is_reset() {
     // grade, missing work counts as 0, so that 0 is dropped.
     assert!(screen.contains("What if hw2 = 5") && screen.contains("Current grade would be 95 % (A)"), "{screen}");
     assert!(screen.contains("72.5 % (F) with missing work as 0"), "{screen}");
-    harness.keys("k w");
+    harness.keys("k =");
     harness.type_text("10x");
     harness.keys("enter");
     assert!(harness.screen().contains("is not a number of points"), "{}", harness.screen());
     harness.keys("backspace enter");
     assert!(harness.screen().contains("Current grade would be 97.5 % (A)"), "{}", harness.screen());
     assert_eq!(harness.effects().filter(|effect| is_change(effect)).count(), 0, "nothing goes to the cluster");
-    harness.keys("W");
+    harness.keys("x");
     assert!(harness.screen().contains("Current grade 95 % (A)"), "{}", harness.screen());
 }
 
@@ -354,16 +354,16 @@ fn grade_reflects_what_if_score_until_it_is_reset() {
 fn search_results_can_be_opened_and_remain_after_going_back() {
     let mut harness = open(Home::default());
     settle(&mut harness);
-    harness.keys("f");
+    harness.keys("F");
     harness.type_text("sort");
     settle(&mut harness);
     for hit in ["Lecture notes", "Sorting a list", "Which functions are", "Sorting is due on Friday"] {
         harness.assert_shows(hit);
         harness.keys("enter");
         settle(&mut harness);
-        harness.assert_hides("Find in all courses");
+        harness.assert_hides("Search all courses");
         harness.keys("esc");
-        harness.assert_shows("Find in all courses");
+        harness.assert_shows("Search all courses");
         harness.keys("down");
     }
 }

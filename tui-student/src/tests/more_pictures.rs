@@ -113,7 +113,7 @@ fn prompt_for_choosing_an_attempt_is_rendered() {
             Effect::Read(Read::Attempts(_)) => Some(vec![Message::Attempts(Ok(on_time_and_late_attempts()))]),
             other => respond(ServerMode::Ready, other),
         });
-        harness.keys("tab c");
+        harness.keys("tab *");
         harness
     });
 }

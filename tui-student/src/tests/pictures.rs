@@ -105,7 +105,7 @@ fn calendar_renders_in_each_state() {
     snapshot("calendar_all", |ctx| {
         let mut harness = Harness::with_render_context(model(), CalendarScreen::<Student>::default(), NOW_MS, ctx);
         harness.settle(|effect| respond(ServerMode::Ready, effect));
-        harness.keys("a");
+        harness.keys(".");
         harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness.keys("w");
         harness
@@ -265,7 +265,7 @@ fn what_if_grade_renders() {
         harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness.keys("5");
         harness.settle(|effect| respond(ServerMode::Ready, effect));
-        harness.keys("j w 8 enter");
+        harness.keys("j = 8 enter");
         harness
     });
 }

@@ -52,7 +52,7 @@ fn choosing_counted_attempt_needs_confirmation() {
     });
     harness.assert_shows("on time, counts");
     harness.assert_hides("late, counts");
-    harness.keys("tab c");
+    harness.keys("tab *");
     harness.assert_shows("Make attempt 2 of cs101/hw2 count?");
     harness.assert_shows("It is late.");
     harness.keys("y");
@@ -74,7 +74,7 @@ fn student_cannot_choose_attempt_once_choice_is_locked() {
         Effect::Read(Read::Attempts(_)) => Some(vec![Message::Attempts(Ok(attempts.clone()))]),
         other => respond(ServerMode::Ready, other),
     });
-    harness.keys("tab c");
+    harness.keys("tab *");
     harness.assert_hides("Make attempt 2");
     harness.assert_shows("only the staff can change");
 }
@@ -324,7 +324,7 @@ fn submits_selected_directory_not_its_parent() {
     harness.assert_shows("left out: .env (may hold passwords), node_modules/ (1 file)");
     harness.keys("ctrl-s");
     harness.assert_shows("a directory with 1 file");
-    harness.keys("n x ctrl-s");
+    harness.keys("n . ctrl-s");
     harness.assert_shows("a directory with 3 files");
     harness.keys("y");
     assert!(harness.effects().any(|effect| matches!(effect, Effect::Submit(offer) if offer.with_junk)));
@@ -381,7 +381,7 @@ fn submission_includes_newest_draft_from_any_device() {
     {
         let (mut harness, scan, picked) = start_file_submit("main.py");
         harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
-        harness.keys("t");
+        harness.keys("d");
         let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is looked for");
         let local_draft = LocalDraft { username: "zoe".into(), text: local_text.into(), base: 3, synced };
         let answers = [Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(newest.clone())))];
@@ -397,7 +397,7 @@ fn submission_includes_newest_draft_from_any_device() {
 fn error_is_shown_if_draft_for_submission_is_unavailable() {
     let (mut harness, scan, picked) = start_file_submit("main.py");
     harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
-    harness.keys("t");
+    harness.keys("d");
     let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is looked for");
     harness.finish(&opening, vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(Err(unreachable()))]);
     harness.assert_shows("The draft is not submitted: the cluster cannot be reached");
@@ -424,13 +424,13 @@ fn work_in_outbox_can_be_listed_resent_and_withdrawn() {
     harness.finish(&sending, vec![Message::Queued(Ok([sample_assignment()].into()))]);
     settle(&mut harness);
     harness.advance_time(10_000);
-    harness.assert_shows("Work for 1 assignment is queued here, NOT submitted. Press o for the outbox.");
-    harness.keys("o");
+    harness.assert_shows("Work for 1 assignment is queued here, NOT submitted. Press Q for the outbox.");
+    harness.keys("Q");
     settle(&mut harness);
     for text in ["waits for the server", "refused: `hw1` closed on Monday", "of another account"] {
         harness.assert_shows(text);
     }
-    harness.keys("j r");
+    harness.keys("j ctrl-s");
     let sent = |effect: &Effect| matches!(effect, Effect::SendFromOutbox { id, .. } if id == "b2");
     assert!(harness.effects().any(sent));
     settle(&mut harness);
@@ -439,6 +439,6 @@ fn work_in_outbox_can_be_listed_resent_and_withdrawn() {
     harness.keys("y");
     assert!(harness.effects().any(|effect| matches!(effect, Effect::DiscardQueued { id, .. } if id == "b2")));
     settle(&mut harness);
-    harness.keys("G r");
+    harness.keys("G ctrl-s");
     harness.assert_shows("Another account queued this.");
 }

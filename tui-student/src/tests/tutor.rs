@@ -127,7 +127,7 @@ fn citation_key_opens_cited_page() {
     let citation = v1::Citation { material_id: "m1".into(), pages: vec![3, 4], ..v1::Citation::default() };
     let answer = v1::TutorAnswer { citations: vec![citation], ..v1::TutorAnswer::default() };
     load(&mut harness, v1::AskedOf::Tutor, vec![message(2, "When it is false [1].", Some(answer))]);
-    harness.keys("c");
+    harness.keys("o");
     let is_cited = |effect: &Effect| matches!(thread_effect(effect), Some(discussion::Effect::Cited { page: 3, .. }));
     let opening = harness.take(is_cited).expect("the material is asked for");
     let material =

@@ -177,10 +177,12 @@ impl Finder {
             (_, "pagedown") => drop(self.cursor.act(&PAGE_DOWN, count)),
             (_, "pageup") => drop(self.cursor.act(&PAGE_UP, count)),
             (_, "ctrl-u") => self.edit_query(String::clear),
-            (_, "ctrl-w") => self.edit_query(|query| query.truncate(query.trim_end().rfind(' ').map_or(0, |at| at + 1))),
+            (_, "ctrl-w") => {
+                self.edit_query(|query| query.truncate(query.trim_end().rfind(' ').map_or(0, |at| at + 1)))
+            }
             (KeyCode::Backspace, _) | (_, "ctrl-h") => self.edit_query(|query| {
- query.pop();
- }),
+                query.pop();
+            }),
             (KeyCode::Char(letter), _) if !key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT) => {
                 self.edit_query(|query| query.push(letter));
             }
@@ -320,7 +322,9 @@ impl<P: Program> App<P> {
         match &item.choice {
             Choice::Action(action) => {
                 lines.extend(text::wrapped(action.help, width, ctx.theme.text));
-                lines.extend((!item.hint.is_empty()).then(|| Line::styled(format!("Key: {}", item.hint), ctx.theme.dim)));
+                lines.extend(
+                    (!item.hint.is_empty()).then(|| Line::styled(format!("Key: {}", item.hint), ctx.theme.dim)),
+                );
             }
             Choice::Home => lines.push(Line::raw("Go back to the first screen.")),
             Choice::Place(place) => {

@@ -40,18 +40,18 @@ impl<P: Program> App<P> {
         self.view_message(message, &mut canvas);
         self.view_bar(bar, &mut canvas);
         // Dialogs leave a panel at the side visible, but need the rows of a panel at the bottom.
-        self.view_overlay(area, Rect { width: screen.width, ..body }, &mut canvas);
+        self.view_overlay(Rect { width: screen.width, ..body }, &mut canvas);
         canvas.cursor.filter(|at| area.contains(*at))
     }
 
-    fn view_overlay(&self, area: Rect, body: Rect, canvas: &mut Canvas<'_>) {
+    fn view_overlay(&self, body: Rect, canvas: &mut Canvas<'_>) {
         if self.overlay.is_some() {
             canvas.cursor = None;
         }
         match &self.overlay {
             None => {}
             Some(Overlay::Help(help)) => self.view_help(help, body, canvas),
-            Some(Overlay::Palette(palette)) => self.view_palette(palette, area, canvas),
+            Some(Overlay::Finder(finder)) => self.view_finder(finder, body, canvas),
             Some(Overlay::Confirm(question)) => question.view(body, canvas),
             Some(Overlay::Quitting { .. }) => self.view_quitting(body, canvas),
         }
@@ -148,11 +148,9 @@ impl<P: Program> App<P> {
             } else {
                 self.keymap.display_key(scope, action)
             };
-            let enabled = layer.screen.disabled(action, &self.model).is_none();
-            let label = if enabled { action.label.to_owned() } else { format!("({})", action.label) };
+            let label = action.label.to_owned();
             let label = if self.ctx.plain { text::with_ascii_symbols(label.into()).to_string() } else { label };
-            let is_offered = crate::guest::disabled_reason::<P>(action).is_none();
-            (action.bar && is_offered && !key.is_empty()).then_some(Entry { action, key, label, enabled })
+            (action.bar && !key.is_empty() && self.disabled(action).is_none()).then_some(Entry { action, key, label })
         };
         let mut x = area.x;
         for entry in entries_that_fit(scope.actions().filter_map(entry).collect(), area.width) {
@@ -187,7 +185,6 @@ struct Entry {
     action: &'static Action,
     key: String,
     label: String,
-    enabled: bool,
 }
 
 impl Entry {
@@ -202,16 +199,14 @@ const GAP: u16 = 2;
 /// Returns the entries that fit into `width` columns, in their original order.
 ///
 /// The Back and Help actions have the highest priority, because they must be visible on every screen. The screen's
-/// first enabled action and the action bound to Enter have the next highest priority. Disabled actions only fill the
-/// remaining space.
+/// first action and the action bound to Enter have the next highest priority.
 fn entries_that_fit(entries: Vec<Entry>, width: u16) -> Vec<Entry> {
-    let first = entries.iter().position(|entry| entry.enabled && !GLOBAL.actions.contains(entry.action));
+    let first = entries.iter().position(|entry| !GLOBAL.actions.contains(entry.action));
     let rank = |at: usize| match *entries[at].action {
         BACK | HELP => 0,
-        _ if Some(at) == first || (entries[at].enabled && entries[at].key == "enter") => 1,
+        _ if Some(at) == first || entries[at].key == "enter" => 1,
         PALETTE => 2,
-        _ if entries[at].enabled => 3,
-        _ => 4,
+        _ => 3,
     };
     let mut kept: Vec<usize> = (0..entries.len()).collect();
     kept.sort_by_key(|at| rank(*at));
@@ -229,8 +224,8 @@ fn overlay_keys(overlay: &Overlay) -> Vec<(&str, &str)> {
     match overlay {
         Overlay::Confirm(question) => question.keys().to_vec(),
         Overlay::Help(_) => vec![("j k", "scroll"), ("esc", "close")],
-        Overlay::Palette(_) => vec![("enter", "go"), ("up down", "choose"), ("esc", "close")],
-        Overlay::Quitting { .. } => vec![("esc", "stay"), ("q", "leave at once")],
+        Overlay::Finder(_) => vec![("enter", "open"), ("up down", "select"), ("esc", "close")],
+        Overlay::Quitting { .. } => vec![("esc", "stay"), ("q", "quit now")],
     }
 }
 

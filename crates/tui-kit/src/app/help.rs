@@ -1,4 +1,4 @@
-//! The help overlay. It lists the screen's actions and their keys, and explains why disabled actions are unavailable.
+//! The help overlay. It lists the screen's available actions and their keys.
 
 use std::cell::Cell;
 
@@ -6,6 +6,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::App;
+use crate::action::Action;
 use crate::program::Program;
 use crate::render_context::Canvas;
 use crate::text;
@@ -43,19 +44,10 @@ impl<P: Program> App<P> {
         canvas.clear(area);
         let inner = canvas.pane(area, "Keys of this screen", true);
         let lines = self.help_lines(usize::from(inner.width), canvas);
-        let max_offset = lines.len().saturating_sub(usize::from(inner.height).saturating_sub(1));
-        let body = Rect { height: inner.height.saturating_sub(1), ..inner };
-        canvas.lines(body, lines.into_iter().skip(help.offset.min(max_offset)));
+        let max_offset = lines.len().saturating_sub(inner.height.into());
+        canvas.lines(inner, lines.into_iter().skip(help.offset.min(max_offset)));
         help.max_offset.set(Some(max_offset));
-        canvas.scroll_markers(body, help.offset.min(max_offset) > 0, help.offset < max_offset);
-        let footer = Rect { y: inner.bottom().saturating_sub(1), height: inner.height.min(1), ..inner };
-        canvas.line(
-            footer,
-            Line::styled(
-                "j and k scroll. Keys in (brackets) in the bottom line are unavailable.",
-                canvas.ctx.theme.dim,
-            ),
-        );
+        canvas.scroll_markers(inner, help.offset.min(max_offset) > 0, help.offset < max_offset);
     }
 
     fn help_lines(&self, width: usize, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
@@ -63,9 +55,13 @@ impl<P: Program> App<P> {
         let scope = layer.screen.scope();
         let mut lines = Vec::new();
         for group in scope.all_groups() {
+            let available: Vec<&Action> = group.actions.iter().filter(|it| self.disabled(it).is_none()).collect();
+            if available.is_empty() {
+                continue;
+            }
             lines.push(Line::styled(group.title, theme.title));
             // Actions with the same help text, such as those on the digit keys, share one line.
-            for similar in group.actions.chunk_by(|one, next| one.help == next.help) {
+            for similar in available.chunk_by(|one, next| one.help == next.help) {
                 let [action, ..] = similar else { continue };
                 let keys = if let [_] = similar {
                     self.keymap.keys(scope, action).iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
@@ -82,10 +78,6 @@ impl<P: Program> App<P> {
                 ]));
                 let indent = " ".repeat(20);
                 lines.extend(sentences.map(|more| Line::raw(format!("{indent}{more}"))));
-                if let Some(reason) = self.disabled(action) {
-                    let why = text::wrap(&format!("not now: {}", text::clean(&reason)), width.saturating_sub(20));
-                    lines.extend(why.into_iter().map(|why| Line::styled(format!("{indent}{why}"), theme.dim)));
-                }
             }
             lines.push(Line::default());
         }

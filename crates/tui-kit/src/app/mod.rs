@@ -4,11 +4,11 @@
 //! app and performs the work that the app returns.
 
 mod confirm;
+mod finder;
 mod frame;
 mod help;
 mod link;
 mod overlay;
-mod palette;
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -17,22 +17,22 @@ use jiff::tz::TimeZone;
 use lectern_client::Link;
 use ratatui::layout::{Position, Rect};
 
-use crate::action::{Action, BACK, CLUSTER, HELP, PALETTE, QUIT, REDRAW, SUSPEND, Scope};
+use crate::action::{Action, BACK, CLUSTER, HELP, PALETTE, QUIT, REDRAW, REFRESH, SUSPEND, Scope};
 use crate::chord::Chord;
 use crate::cluster::history::History;
 use crate::guest;
 use crate::keymap::Keymap;
-use crate::program::{Incoming, Program};
+use crate::program::{Change, Incoming, Program};
 use crate::remote::RequestId;
 use crate::render_context::RenderContext;
 use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, Unsaved, UpdateOutput, Work};
 use crate::theme::Theme;
 
 use confirm::{ConfirmDialog, OnConfirm};
+use finder::Finder;
 use help::Help;
 use link::LinkStatus;
 use overlay::Overlay;
-use palette::Palette;
 
 /// How long a toast (a message at the bottom of the screen) is shown, in milliseconds. Errors are shown longer.
 const TOAST_MS: i64 = 4_000;
@@ -217,6 +217,7 @@ impl<P: Program> App<P> {
         };
         self.toast.take_if(is_expired);
         let previous_toast = self.toast.take();
+        let brings_data = matches!(input, Input::Incoming(Incoming::Message { .. }));
         match input {
             Input::Key(key) if key.kind == KeyEventKind::Release => {}
             Input::Key(key) => self.key(key),
@@ -231,6 +232,7 @@ impl<P: Program> App<P> {
                 self.show_toast(Tone::Bad, "Too long for the terminal's clipboard. Nothing was copied.".into());
             }
         }
+        self.sync_finder(brings_data);
         let issued = self.process_output();
         // Drop a screen's toast when a different screen is now on top. Otherwise the toast would seem to come from the
         // new screen.
@@ -322,7 +324,7 @@ impl<P: Program> App<P> {
 
     fn paste(&mut self, text: &str) {
         match &mut self.overlay {
-            Some(Overlay::Palette(palette)) => palette.paste(text),
+            Some(Overlay::Finder(finder)) => finder.paste(text),
             Some(_) => {}
             None => drop(self.with_top(|screen, cx| screen.paste(text, cx))),
         }
@@ -359,7 +361,10 @@ impl<P: Program> App<P> {
         match *action {
             QUIT => self.quit(),
             HELP => self.overlay = Some(Overlay::Help(Help::default())),
-            PALETTE => self.overlay = Some(Overlay::Palette(Palette::default())),
+            PALETTE => {
+                self.with_model(|cx| P::finder_opened(cx));
+                self.overlay = Some(Overlay::Finder(Finder::new(self.finder_items())));
+            }
             CLUSTER => self.is_panel_open = !self.is_panel_open,
             REDRAW => self.terminal_request.redraw = true,
             SUSPEND => self.terminal_request.suspend = true,
@@ -375,8 +380,7 @@ impl<P: Program> App<P> {
     fn back(&mut self) {
         if self.layers.len() < 2 {
             let key = self.scope().map(|scope| self.keymap.display_key(scope, &QUIT)).unwrap_or_default();
-            return self
-                .show_toast(Tone::Plain, format!("This is the first screen. Press {key} to leave the program."));
+            return self.show_toast(Tone::Plain, format!("Press {key} to quit."));
         }
         let Some(layer) = self.layers.last() else { return };
         let question = match layer.screen.unsaved(&self.model) {
@@ -458,6 +462,9 @@ impl<P: Program> App<P> {
     fn link_changed(&mut self, link: Link) {
         if let Some(message) = self.link.update(link, self.local_ms) {
             self.show_toast_from(None, Tone::Good, message);
+            // Reads that failed during the outage are not retried, and the server sends no event for them.
+            self.incoming(Incoming::Changed(Change::Resync { index: 0 }));
+            self.with_top(|screen, cx| screen.act(&REFRESH, cx));
         }
     }
 

@@ -1,12 +1,12 @@
-//! The overlays: the help, the palette, confirmations and the quit dialog. An overlay covers the current screen and
+//! The overlays: the help, the finder, confirmations and the quit dialog. An overlay covers the current screen and
 //! captures the keyboard.
 
 use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
 
 use super::App;
 use super::confirm::{ConfirmDialog, OnConfirm};
+use super::finder::{Choice, Finder, KeyOutcome};
 use super::help::Help;
-use super::palette::{Choice, KeyOutcome, Palette};
 use crate::action::BACK;
 use crate::chord::Chord;
 use crate::program::Program;
@@ -19,7 +19,7 @@ const MAX_ESC_PRESSES: usize = 3;
 /// A dialog that captures the keyboard while it is open.
 pub(super) enum Overlay {
     Help(Help),
-    Palette(Palette),
+    Finder(Finder),
     Confirm(ConfirmDialog),
     /// The program is waiting for pending writes before it exits.
     Quitting {
@@ -36,7 +36,10 @@ impl<P: Program> App<P> {
                 let closes = help.key(&chord);
                 self.overlay = self.overlay.take().filter(|_| !closes);
             }
-            Some(Overlay::Palette(_)) => self.palette_key(key, &chord),
+            Some(Overlay::Finder(finder)) => {
+                let outcome = finder.key(key, &chord);
+                self.finish_finding(outcome);
+            }
             Some(Overlay::Confirm(question)) => {
                 if let Some(yes) = question.key(&chord) {
                     self.answer_question(yes);
@@ -52,20 +55,19 @@ impl<P: Program> App<P> {
     }
 
     pub(super) fn overlay_mouse(&mut self, event: MouseEvent) {
-        let items = if matches!(self.overlay, Some(Overlay::Palette(_))) { self.palette_items() } else { Vec::new() };
         match (&mut self.overlay, event.kind) {
             (Some(Overlay::Help(help)), MouseEventKind::ScrollDown) => help.scroll(3),
             (Some(Overlay::Help(help)), MouseEventKind::ScrollUp) => help.scroll(-3),
-            (Some(Overlay::Palette(palette)), MouseEventKind::ScrollDown) => palette.move_by(1, &items),
-            (Some(Overlay::Palette(palette)), MouseEventKind::ScrollUp) => palette.move_by(-1, &items),
+            (Some(Overlay::Finder(finder)), _) => {
+                let outcome = finder.mouse(event);
+                self.finish_finding(outcome);
+            }
             _ => {}
         }
     }
 
-    fn palette_key(&mut self, key: KeyEvent, chord: &str) {
-        let items = self.palette_items();
-        let Some(Overlay::Palette(palette)) = &mut self.overlay else { return };
-        match palette.key(key, chord, &items) {
+    fn finish_finding(&mut self, outcome: KeyOutcome) {
+        match outcome {
             KeyOutcome::Stay => {}
             KeyOutcome::Close => self.overlay = None,
             KeyOutcome::Choose(choice) => {

@@ -24,16 +24,17 @@ use crate::widgets::{Outcome, Part};
 use crate::{files, text};
 
 /// Open the calendar.
-pub const CALENDAR: Action = Action::new("calendar", &["c"], "calendar", "Dates of all your courses.").in_bar();
+pub const CALENDAR: Action =
+    Action::new("calendar", &["c"], "calendar", "Show the dates of all your courses.").in_bar();
 /// Toggle whether opening and closing dates are shown as well as due dates.
 pub const ALL_DATES: Action =
-    Action::new("all-dates", &["a"], "all dates", "Also show when work opens and closes, or only when it is due.")
+    Action::new("all-dates", &["."], "all dates", "Also show when work opens and closes, or only when it is due.")
         .in_bar();
 /// Export the dates to an `.ics` file.
 pub const EXPORT: Action = Action::new(
     "export",
     &["w"],
-    "to a file",
+    "export",
     "Write all dates to a file for calendar programs (.ics). Import it again to update them.",
 )
 .in_bar();

@@ -18,20 +18,16 @@ use crate::widgets::list::List;
 use crate::widgets::table::{Column, Table, Width};
 
 /// Open the notifications.
-pub const NOTIFICATIONS: Action = Action::new(
-    "news",
-    &["n"],
-    "notifications",
-    "Grades, answers, announcements, new work, decisions and changed dates of the last weeks.",
-)
-.in_bar();
+pub const NOTIFICATIONS: Action =
+    Action::new("news", &["!"], "notifications", "Show recent grades, answers, announcements and changed dates.")
+        .in_bar();
 /// Mark the selected notification as read.
 pub const READ: Action = Action::new("read", &["x"], "read", "Mark the selected notification as read.").in_bar();
 /// Mark all notifications as read.
 pub const ALL_READ: Action = Action::new("all-read", &["X"], "all read", "Mark everything as read.").in_bar();
 /// Toggle between unread and all notifications.
 pub const UNREAD_ONLY: Action =
-    Action::new("unread-only", &["u"], "new only", "Show only unread notifications, or all of the last four weeks.")
+    Action::new("unread-only", &["."], "unread only", "Show only unread notifications, or all of the last four weeks.")
         .in_bar();
 
 /// The actions of the notifications screen.

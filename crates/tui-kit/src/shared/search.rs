@@ -26,25 +26,27 @@ use crate::widgets::{Outcome, Part as _};
 /// Open the search.
 pub const SEARCH: Action = Action::new(
     "search",
-    &["f", "F"],
-    "find",
-    "Find materials, assignments, threads and announcements in all your courses.",
+    &["F"],
+    "search text",
+    "Search the text of materials, assignments, threads and announcements.",
 )
 .in_bar();
 /// Open the search, limited to the current course.
-pub const SEARCH_COURSE: Action = Action::new("search-course", &["F"], "find here", "Find something in this course.");
+pub const SEARCH_COURSE: Action =
+    Action::new("search-course", &["F"], "search text", "Search the text of this course's materials and threads.");
 /// Open the selected hit. Works while the user is typing the query.
 pub const OPEN_HIT: Action =
-    Action::new("open-hit", &["enter"], "open", "Open what is selected, at its page.").in_bar().in_text();
+    Action::new("open-hit", &["enter"], "open", "Open the selected result at its page.").in_bar().in_text();
 /// Select the next hit.
-pub const NEXT_HIT: Action = Action::new("next-hit", &["down"], "next", "Go to the next hit.").in_bar().in_text();
+pub const NEXT_HIT: Action = Action::new("next-hit", &["down"], "next", "Go to the next result.").in_bar().in_text();
 /// Select the previous hit.
-pub const PREVIOUS_HIT: Action = Action::new("previous-hit", &["up"], "previous", "Go to the hit before.").in_text();
+pub const PREVIOUS_HIT: Action =
+    Action::new("previous-hit", &["up"], "previous", "Go to the previous result.").in_text();
 
 /// The actions of the search screen.
-pub const HITS: Group = Group { name: "search", title: "Finding", actions: &[OPEN_HIT, NEXT_HIT, PREVIOUS_HIT] };
+pub const HITS: Group = Group { name: "search", title: "Search", actions: &[OPEN_HIT, NEXT_HIT, PREVIOUS_HIT] };
 /// The scope of [`SearchScreen`].
-pub const SCOPE: Scope = Scope { name: "search", title: "Finding", groups: &[&HITS] };
+pub const SCOPE: Scope = Scope { name: "search", title: "Search", groups: &[&HITS] };
 
 /// Roughly how many characters of an excerpt to show before the first match.
 const CONTEXT_CHARS: usize = 8;
@@ -271,7 +273,7 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
 
     fn view(&self, _model: &<P as Program>::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let title =
-            if self.course.is_empty() { "Find in all courses".into() } else { format!("Find in {}", self.course) };
+            if self.course.is_empty() { "Search all courses".into() } else { format!("Search {}", self.course) };
         let inner = canvas.pane(area, &title, true);
         self.query_input.view("Words: ", inner, canvas, true);
         let dim = canvas.ctx.theme.dim;

@@ -382,8 +382,8 @@ impl Home {
     fn view_outbox_warning(model: &Model, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         let message = match model.queued.len() {
             0 => return area,
-            1 => "Work for 1 assignment is queued here, NOT submitted. Press o for the outbox.".to_owned(),
-            count => format!("Work for {count} assignments is queued here, NOT submitted. Press o for the outbox."),
+            1 => "Work for 1 assignment is queued here, NOT submitted. Press Q for the outbox.".to_owned(),
+            count => format!("Work for {count} assignments is queued here, NOT submitted. Press Q for the outbox."),
         };
         let last = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
         canvas.line(last, Line::styled(message, canvas.ctx.theme.bad));

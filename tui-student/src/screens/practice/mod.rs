@@ -43,7 +43,7 @@ impl Listing<Student> for Mastery {
     type Value = Vec<TopicMastery>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Quiz, v1::EventKind::Grade];
-    const NO_SELECTION_MESSAGE: &'static str = "No topics yet. Press a to practise.";
+    const NO_SELECTION_MESSAGE: &'static str = "No topics yet. Press p to practise.";
 
     fn scope(&self) -> &'static Scope {
         &MASTERY_SCOPE
@@ -82,7 +82,7 @@ impl Listing<Student> for Mastery {
 
     fn view(&self, rows: &List<TopicMastery>, area: Rect, canvas: &mut Canvas<'_>) {
         let hint =
-            "Your levels come from your first answers in quizzes and practice. Press a to practise what you need most.";
+            "Your levels come from your first answers in quizzes and practice. Press p to practise what you need most.";
         let below = canvas.header(area, text::wrapped(hint, area.width, canvas.ctx.theme.dim));
         rows.view(below, canvas);
     }
@@ -123,6 +123,6 @@ fn table() -> Table<TopicMastery> {
         })
         .drop_order(1),
     ];
-    let empty = "No answers yet. Press a for the first question.";
+    let empty = "No answers yet. Press p for the first question.";
     Table::new(columns, |topic: &TopicMastery| topic.topic.clone(), empty)
 }

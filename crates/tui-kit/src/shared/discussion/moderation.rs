@@ -22,14 +22,14 @@ pub const MODERATE: Action = Action::new(
     "moderate",
     &["m"],
     "moderate",
-    "Take messages down, such as a posted solution, or make the thread private.",
+    "Hide messages, such as a posted solution, or make the thread private.",
 );
 /// Hides the selected message, or shows it again.
 pub const HIDE: Action = Action::new(
     "hide",
     &["x"],
-    "take down",
-    "Take the selected message down, which its author and the staff still read; or show it again.",
+    "hide",
+    "Hide the selected message, or show it again. Its author and the staff can still read it.",
 )
 .in_bar();
 /// Makes the thread private. This can't be undone.

@@ -18,7 +18,7 @@ use crate::widgets::table::{Column, Table, Width};
 pub const ASK: Action = Action::new("ask", &["a"], "ask", "Ask a question in this course.").in_bar();
 /// Toggles between all threads and only those waiting for an answer.
 pub const OPEN_ONLY: Action =
-    Action::new("open-only", &["o"], "open only", "Show only threads that wait for an answer, or all of them.")
+    Action::new("open-only", &["."], "open only", "Show only threads that wait for an answer, or all of them.")
         .in_bar();
 
 /// The actions of the thread list.

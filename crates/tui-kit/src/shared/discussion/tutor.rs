@@ -17,7 +17,7 @@ pub const HAND_OVER: Action =
     Action::new("hand-over", &["i"], "instructor", "Send the question to your instructor instead of the tutor.");
 /// Opens the pages cited in the tutor's last answer, one per key press.
 pub const CITED: Action =
-    Action::new("cited", &["c"], "cited page", "Open a page that the tutor cites. Press it again for the next one.");
+    Action::new("cited", &["o"], "cited page", "Open a page that the tutor cites. Press it again for the next one.");
 /// Endorses the last answer, or withdraws the endorsement.
 pub const ENDORSE: Action =
     Action::new("endorse", &["v"], "endorse", "Endorse the last answer of the tutor or a student, or undo that.");
@@ -155,8 +155,8 @@ pub(super) fn key_hints(conversation: &Conversation, role: Role, ctx: &RenderCon
     let citations = answer.tutor.as_ref().map(|tutor| merge_citations(&tutor.citations).0).unwrap_or_default();
     let open_hint = match citations.into_iter().filter(has_page).count() {
         0 => "",
-        1 => "c opens its page",
-        _ => "c opens its pages, one after another",
+        1 => "o opens its page",
+        _ => "o opens its pages, one after another",
     };
     let next = match role {
         Role::Student if conversation.thread.asked_of() != v1::AskedOf::Tutor => "",
@@ -235,8 +235,8 @@ mod tests {
             key_hints(&answered, Role::Student, &ctx)
         };
         assert_eq!(hint_for(&[]), None);
-        assert_eq!(hint_for(&[4]).as_deref(), Some("c opens its page"));
-        assert_eq!(hint_for(&[4, 1]).as_deref(), Some("c opens its pages, one after another"));
+        assert_eq!(hint_for(&[4]).as_deref(), Some("o opens its page"));
+        assert_eq!(hint_for(&[4, 1]).as_deref(), Some("o opens its pages, one after another"));
     }
 
     #[test]

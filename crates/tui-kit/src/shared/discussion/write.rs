@@ -32,7 +32,7 @@ pub const EDIT: Action =
         .in_text();
 /// Toggles whether the whole course or only the staff can see the question.
 pub const AUDIENCE: Action =
-    Action::new("audience", &["alt-p", "p"], "for whom", "Let the whole course see the question, or only its staff.")
+    Action::new("audience", &["alt-p", "p"], "audience", "Let the whole course see the question, or only its staff.")
         .in_bar()
         .in_text();
 /// Toggles whether other students see the asker's name.
@@ -218,7 +218,7 @@ impl<P: SharedScreens> WriteScreen<P> {
         self.title = LineInput::new(&unsent.title);
         self.body.set_text(&unsent.body);
         self.draft.resume(unsent.key, self.to_change());
-        cx.toast(Tone::Plain, "You wrote this before. It was NOT sent.");
+        cx.toast(Tone::Plain, "Restored your unsent draft.");
     }
 
     fn required_fields_message(&self) -> &'static str {

@@ -84,9 +84,9 @@ impl<R> Table<R> {
         focused: bool,
     ) {
         let ctx = canvas.ctx;
-        let is_selected = at == self.cursor.selected();
-        // Plain mode has no colours to show the focus, so only the focused table gets a pointer.
-        let pointer = if is_selected && (focused || !ctx.plain) { ctx.glyphs.pointer } else { "" };
+        // A screen shows one cursor, so only the focused table marks its selection.
+        let is_selected = focused && at == self.cursor.selected();
+        let pointer = if is_selected { ctx.glyphs.pointer } else { "" };
         let mut before = text::pad(pointer, POINTER_WIDTH.into(), "");
         let mut spans = Vec::new();
         for ((column, width), cell) in widths.iter().zip(cells) {
@@ -96,9 +96,9 @@ impl<R> Table<R> {
         let style = self.row_style.as_ref().map_or_else(Style::new, |style| style(&self.rows[self.shown[at]], ctx));
         canvas.line(area, Line::from(spans).style(style));
         if is_selected {
-            canvas.style(area, if focused { ctx.theme.selected } else { ctx.theme.selected_unfocused });
+            canvas.style(area, ctx.theme.selected);
             // Move the terminal's cursor to the selected row, since screen readers read the cursor's line.
-            if focused && ctx.plain && canvas.cursor.is_none() && !area.is_empty() {
+            if ctx.plain && canvas.cursor.is_none() && !area.is_empty() {
                 canvas.cursor = Some(area.as_position());
             }
         }
