@@ -91,7 +91,8 @@ pub async fn read_file(
         let tree =
             archive::tree(&file.name, &transfer::download_bytes(file, session).await?).map_err(Error::local_file)?;
         let page = v1::Page { number: 1, text: tree, scanned: false };
-        return material::show_pages(&v1::ReadPagesResponse { pages: vec![page], total_pages: 1 }, session);
+        let response = v1::ReadPagesResponse { pages: vec![page], total_pages: 1, ..Default::default() };
+        return material::show_pages(&response, session);
     }
     let file_id = file.file_id.clone();
     let request = v1::ReadFilePagesRequest { file_id, first_page: pages.page, page_count: pages.pages };

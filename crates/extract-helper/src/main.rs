@@ -5,11 +5,13 @@
 //! by hand.
 //!
 //! Start at `main`. The `confine` module sets the limits, `parse` calls the PDF parser, `accents` repairs accented
-//! letters, and `word` reads Word documents.
+//! letters, `layout` finds formulas and pictures, `word` reads Word documents, and `render` draws pages.
 
 mod accents;
 mod confine;
+mod layout;
 mod parse;
+mod render;
 mod word;
 
 use std::io::{self, BufWriter, Write};
@@ -17,7 +19,9 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::Parser;
-use lectern_extract::{Answer, DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Failure, FailureKind, Page, is_docx};
+use lectern_extract::{
+    Answer, DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Failure, FailureKind, Page, PageImage, is_docx,
+};
 
 /// The stack size of the parser thread. This is enough for valid documents, even deeply nested ones. Unbounded
 /// recursion overflows the stack and kills the process.
@@ -37,6 +41,18 @@ struct Arguments {
     /// Print one JSON object per line.
     #[arg(long)]
     json: bool,
+    /// Print this page as a PNG image instead. The file may also be a PNG or JPEG picture.
+    #[arg(long, value_name = "PAGE")]
+    draw: Option<u32>,
+    /// The maximum width of the image, in pixels.
+    #[arg(long, default_value_t = 1024, value_parser = clap::value_parser!(u16).range(1..))]
+    width: u16,
+    /// The maximum height of the image, in pixels.
+    #[arg(long, default_value_t = 1024, value_parser = clap::value_parser!(u16).range(1..))]
+    height: u16,
+    /// Print the positions of glyphs and shapes instead.
+    #[arg(long, hide = true)]
+    ink: bool,
     /// The CPU time limit, in seconds.
     #[arg(long, default_value_t = DEFAULT_CPU_SECONDS)]
     cpu_seconds: u64,
@@ -52,8 +68,8 @@ fn main() -> ExitCode {
     std::panic::set_hook(Box::new(|_| {}));
     let result = confine::confine(arguments.cpu_seconds, arguments.address_space_bytes)
         .map_err(|error| Failure { kind: FailureKind::Limits, detail: format!("cannot set its limits: {error}") })
-        .and_then(|()| print_pages(arguments.file.clone(), arguments.json));
-    match result.and_then(|end| print_end(&end, arguments.json)) {
+        .and_then(|()| run(&arguments));
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         // The process that reads the output has gone away, so the failure cannot be reported.
         Err(failure) if failure.kind == FailureKind::Output => ExitCode::FAILURE,
@@ -64,21 +80,35 @@ fn main() -> ExitCode {
     }
 }
 
-/// Parses the file on a thread with a large stack, and prints each page as soon as it is read.
-fn print_pages(file: PathBuf, json: bool) -> Result<Answer, Failure> {
-    let work = move || {
-        let mut out = BufWriter::new(io::stdout().lock());
-        let emit = |page| print_page(&mut out, page, json);
-        let pages = if is_docx(&file) { word::parse(&file, emit) } else { parse::parse(&file, emit) };
-        let flushed = out.flush();
-        pages.and_then(|pages| flushed.map_err(|error| output_failure(&error)).map(|()| Answer::end(pages)))
+fn run(arguments: &Arguments) -> Result<(), Failure> {
+    let (file, json) = (arguments.file.clone(), arguments.json);
+    if arguments.ink {
+        return layout::print_ink(&file).map_err(|error| output_failure(&error));
+    }
+    let Some(page) = arguments.draw else {
+        return print_end(&on_large_stack(move || print_pages(&file, json))?, json);
     };
+    let wanted = PageImage { page, max_width: arguments.width, max_height: arguments.height };
+    let png = on_large_stack(move || render::render(&file, wanted))?;
+    let mut out = io::stdout().lock();
+    out.write_all(&png).and_then(|()| out.flush()).map_err(|error| output_failure(&error))
+}
+
+/// Parses the file, and prints each page as soon as it is read.
+fn print_pages(file: &Path, json: bool) -> Result<Answer, Failure> {
+    let mut out = BufWriter::new(io::stdout().lock());
+    let emit = |page| print_page(&mut out, page, json);
+    let pages = if is_docx(file) { word::parse(file, emit) } else { parse::parse(file, emit) };
+    let flushed = out.flush();
+    pages.and_then(|pages| flushed.map_err(|error| output_failure(&error)).map(|()| Answer::end(pages)))
+}
+
+/// Runs `work` on a thread with a large stack, and turns a panic into a failure.
+fn on_large_stack<T: Send + 'static>(work: impl FnOnce() -> Result<T, Failure> + Send + 'static) -> Result<T, Failure> {
     let thread = std::thread::Builder::new().name("parser".into()).stack_size(STACK_BYTES).spawn(work);
     let thread = thread
         .map_err(|error| Failure { kind: FailureKind::Limits, detail: format!("cannot start its thread: {error}") })?;
-    thread.join().unwrap_or_else(|_| {
-        Err(Failure { kind: FailureKind::Damaged, detail: "the parser panicked outside a page".into() })
-    })
+    thread.join().unwrap_or_else(|_| Err(Failure { kind: FailureKind::Damaged, detail: "the parser panicked".into() }))
 }
 
 fn print_page(out: &mut impl Write, page: Page, json: bool) -> io::Result<()> {

@@ -58,6 +58,8 @@ pub enum FailureKind {
     Unreadable,
     /// The document declares more pages than the limit allows.
     TooLarge,
+    /// The page to draw doesn't exist. The detail is the number of pages.
+    NoSuchPage,
     /// The child could not set its resource limits.
     Limits,
     /// The child could not write its output, because the process that reads the output has gone away.
@@ -82,6 +84,7 @@ impl Failure {
                 ExtractError::Unreadable { path: file.to_owned(), source: std::io::Error::other(self.detail) }
             }
             FailureKind::TooLarge => ExtractError::TooLarge { detail: self.detail },
+            FailureKind::NoSuchPage => ExtractError::NoSuchPage { pages: self.detail.parse().unwrap_or(0) },
             FailureKind::Limits | FailureKind::Output => ExtractError::Helper { detail: self.detail },
         }
     }

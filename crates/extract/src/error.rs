@@ -31,6 +31,12 @@ pub enum ExtractError {
         /// Which limit was exceeded.
         detail: String,
     },
+    /// The page to draw doesn't exist.
+    #[error("there is no such page; the last one is {pages}")]
+    NoSuchPage {
+        /// The number of pages.
+        pages: u32,
+    },
     /// The program `lectern-extract` is missing or not executable.
     #[error("{path} is missing or cannot be run ({source}); install lectern-extract beside the server")]
     HelperMissing {

@@ -21,6 +21,8 @@
 //! - A page without text is flagged as [`Page::scanned`]. If no page can be read, the result is an error.
 //! - When [`extract_pages`] returns, the child has exited and been reaped.
 //!
+//! [`render_page`] runs the same program under the same limits, to draw a page or a picture.
+//!
 //! Plain text and Markdown need no child process: [`decode`] detects their encoding, and [`paginate_text`] splits them
 //! into pages. [`Notebook`] renders a Jupyter notebook as text.
 
@@ -28,6 +30,7 @@ mod answer;
 mod decode;
 mod error;
 mod limits;
+mod marks;
 mod notebook;
 mod page;
 mod parent;
@@ -38,8 +41,9 @@ pub use answer::{Answer, End, Failure, FailureKind};
 pub use decode::{Decoded, decode};
 pub use error::ExtractError;
 pub use limits::{DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Limits};
+pub use marks::{FORMULA_MARK, PICTURE_MARK, TEXT_VERSION, quotable};
 pub use notebook::{CellLine, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, is_notebook};
-pub use page::{MIN_TEXT_CHARS, Page};
-pub use parent::{default_helper, extract_pages, is_docx};
+pub use page::{MAX_IMAGE_BYTES, Page, PageImage, is_picture};
+pub use parent::{default_helper, extract_pages, is_docx, render_page};
 pub use sanitise::sanitise;
 pub use text::{LINES_PER_PAGE, paginate_text};

@@ -3,10 +3,27 @@
 use serde::{Deserialize, Serialize};
 use unicode_normalization::UnicodeNormalization as _;
 
-use crate::sanitise;
+use crate::{PICTURE_MARK, sanitise};
 
-/// A PDF page with fewer non-whitespace characters than this is treated as a scanned image.
-pub const MIN_TEXT_CHARS: usize = 20;
+/// The maximum size of a page's image. A larger image is scaled down, so that it fits in one response.
+pub const MAX_IMAGE_BYTES: usize = 3 << 20;
+
+/// A request for the image of a page.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub struct PageImage {
+    /// The page, counted from 1.
+    pub page: u32,
+    /// The maximum width in pixels.
+    pub max_width: u16,
+    /// The maximum height in pixels.
+    pub max_height: u16,
+}
+
+/// Returns true if `name` is the name of a picture that can be drawn: a PNG or JPEG file.
+pub fn is_picture(name: &str) -> bool {
+    let extension = name.rsplit_once('.').map_or("", |(_, extension)| extension);
+    ["png", "jpg", "jpeg"].iter().any(|known| extension.eq_ignore_ascii_case(known))
+}
 
 /// One page of text, sanitised for a terminal.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -15,7 +32,7 @@ pub struct Page {
     pub number: u32,
     /// The page's text. It contains no control characters except newline and tab.
     pub text: String,
-    /// True if the page has almost no extractable text, as with a scan, a drawing or a blank page. Also true, with
+    /// True if the page has no extractable text, as with a scan, a drawing or a blank page. Also true, with
     /// empty text, if the parser failed on this page of an otherwise readable document.
     pub scanned: bool,
 }
@@ -25,7 +42,7 @@ impl Page {
     /// is normalised to NFC, so that searches match accented letters.
     pub fn from_pdf(number: u32, text: &str) -> Self {
         let text: String = sanitise(text).nfc().collect();
-        let scanned = text.chars().filter(|c| !c.is_whitespace()).take(MIN_TEXT_CHARS).count() < MIN_TEXT_CHARS;
+        let scanned = text.split(PICTURE_MARK).all(|part| part.trim().is_empty());
         Self { number, text, scanned }
     }
 }
@@ -35,9 +52,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn page_with_under_twenty_characters_is_treated_as_scanned() {
-        assert!(Page::from_pdf(1, "a b c d e f g h i j k l m n o p q r s").scanned);
-        assert!(!Page::from_pdf(1, "a b c d e f g h i j k l m n o p q r s t").scanned);
+    fn short_slide_is_not_a_scan() {
+        assert!(!Page::from_pdf(1, "Questions?\n⟦picture⟧").scanned);
+        assert!(Page::from_pdf(1, "⟦picture⟧\n").scanned);
     }
 
     #[test]

@@ -10,13 +10,17 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, kill_process_group};
 
 use crate::answer::Answer;
-use crate::{ExtractError, Limits, Page};
+use crate::{ExtractError, Limits, MAX_IMAGE_BYTES, Page, PageImage};
 
 /// The file name of the helper program that runs as the child process.
 const PROGRAM: &str = "lectern-extract";
 
 /// How many bytes of the child's standard error are kept to explain a crash.
 const MAX_STDERR_BYTES: u64 = 8 << 10;
+
+/// The signature of a PNG file, and its final chunk.
+const PNG_START: &[u8] = b"\x89PNG\r\n\x1a\n";
+const PNG_END: &[u8] = b"IEND\xae\x42\x60\x82";
 
 /// Returns the path of `lectern-extract` if it is installed next to the running executable.
 pub fn default_helper() -> Option<PathBuf> {
@@ -40,8 +44,56 @@ pub fn is_docx(name: impl AsRef<Path>) -> bool {
 ///
 /// Pages are returned in order, numbered from 1. A document without pages fails with [`ExtractError::Damaged`].
 pub fn extract_pages(helper: &Path, file: &Path, limits: &Limits) -> Result<Vec<Page>, ExtractError> {
+    let finished = run_child(helper, file, &[], limits)?;
+    match parse_output(&finished.output) {
+        ParsedOutput::Pages(pages) if pages.is_empty() => Err(damaged("it has no pages")),
+        ParsedOutput::Pages(pages) => Ok(pages),
+        ParsedOutput::Failed(failure) => Err(failure.into_error(file)),
+        ParsedOutput::Malformed => Err(finished.crash(limits)),
+    }
+}
+
+/// Draws a page of a PDF, or a PNG or JPEG picture, by running `helper`. Returns a PNG image. Blocks like
+/// [`extract_pages`].
+pub fn render_page(helper: &Path, file: &Path, wanted: PageImage, limits: &Limits) -> Result<Vec<u8>, ExtractError> {
+    let options = [
+        format!("--draw={}", wanted.page),
+        format!("--width={}", wanted.max_width),
+        format!("--height={}", wanted.max_height),
+    ];
+    let finished = run_child(helper, file, &options, limits)?;
+    let output = &finished.output;
+    if output.starts_with(PNG_START) && output.ends_with(PNG_END) && output.len() <= MAX_IMAGE_BYTES {
+        return Ok(finished.output);
+    }
+    match parse_output(output) {
+        ParsedOutput::Failed(failure) => Err(failure.into_error(file)),
+        _ => Err(finished.crash(limits)),
+    }
+}
+
+/// A child process that has exited.
+struct Finished {
+    output: Vec<u8>,
+    status: ExitStatus,
+    elapsed: Duration,
+    diagnostics: mpsc::Receiver<Vec<u8>>,
+}
+
+impl Finished {
+    /// Returns the error for a child whose output is incomplete.
+    fn crash(&self, limits: &Limits) -> ExtractError {
+        // Every process that could write to the child's stderr is dead. This call therefore only waits for the reader
+        // thread to be scheduled.
+        let diagnostics = self.diagnostics.recv_timeout(Duration::from_secs(1)).unwrap_or_default();
+        classify_crash(self.status, &String::from_utf8_lossy(&diagnostics), limits, self.elapsed)
+    }
+}
+
+/// Runs the child until it closes its output or exceeds a limit.
+fn run_child(helper: &Path, file: &Path, options: &[String], limits: &Limits) -> Result<Finished, ExtractError> {
     let started = Instant::now();
-    let mut child = spawn_child(helper, file, limits)?;
+    let mut child = spawn_child(helper, file, options, limits)?;
     let stdout = child.stdout.take().expect("stdout is piped");
     let stderr = child.stderr.take().expect("stderr is piped");
     let (output_sender, output_receiver) = mpsc::sync_channel(1);
@@ -68,25 +120,11 @@ pub fn extract_pages(helper: &Path, file: &Path, limits: &Limits) -> Result<Vec<
     if output.len() as u64 > max_output {
         return Err(ExtractError::TooLarge { detail: format!("its text is longer than {max_output} bytes") });
     }
-    match parse_output(&output) {
-        ParsedOutput::Pages(pages) if pages.is_empty() => Err(damaged("it has no pages")),
-        // Lectern cuts a Word document into pages itself, so a short page is not a scan.
-        ParsedOutput::Pages(pages) if is_docx(file) => {
-            Ok(pages.into_iter().map(|page| Page { scanned: page.text.trim().is_empty(), ..page }).collect())
-        }
-        ParsedOutput::Pages(pages) => Ok(pages),
-        ParsedOutput::Failed(failure) => Err(failure.into_error(file)),
-        ParsedOutput::Malformed => {
-            // Every process that could write to the child's stderr is dead. This call therefore only waits for the
-            // reader thread to be scheduled.
-            let diagnostics = diagnostics_receiver.recv_timeout(Duration::from_secs(1)).unwrap_or_default();
-            Err(classify_crash(status, &String::from_utf8_lossy(&diagnostics), limits, elapsed))
-        }
-    }
+    Ok(Finished { output, status, elapsed, diagnostics: diagnostics_receiver })
 }
 
 /// Starts the child in its own process group, so that it can be killed along with any processes it spawns.
-fn spawn_child(helper: &Path, file: &Path, limits: &Limits) -> Result<Child, ExtractError> {
+fn spawn_child(helper: &Path, file: &Path, options: &[String], limits: &Limits) -> Result<Child, ExtractError> {
     // Use an absolute path: the child runs in `/`, and a path starting with '-' would be parsed as an option.
     let file =
         std::path::absolute(file).map_err(|source| ExtractError::Unreadable { path: file.to_owned(), source })?;
@@ -94,6 +132,7 @@ fn spawn_child(helper: &Path, file: &Path, limits: &Limits) -> Result<Child, Ext
         .arg("--json")
         .arg(format!("--cpu-seconds={}", limits.cpu_seconds))
         .arg(format!("--address-space-bytes={}", limits.address_space_bytes))
+        .args(options)
         .arg(file)
         .env_clear()
         .current_dir("/")

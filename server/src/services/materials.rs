@@ -1,12 +1,14 @@
-//! The material service: modules, materials, and the text of their pages.
+//! The material service: modules, materials, and the text and images of their pages.
 
 use std::sync::Arc;
 
+use lectern_extract::{PageImage, TEXT_VERSION};
 use lectern_lms::materials;
 use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1;
-use tonic::{Request, Response, Status};
+use tonic::{Code, Request, Response, Status};
 
+use super::errors::{self, reasons};
 use super::metadata::Caller;
 use super::pages::Format;
 use super::{Api, service};
@@ -16,6 +18,8 @@ const DEFAULT_PAGES: u32 = 10;
 const MAX_PAGES: u32 = 100;
 /// The size limit for the pages in one response. The first page is returned even if it is larger.
 const MAX_RESPONSE_BYTES: usize = 2 << 20;
+/// The maximum width and height of a page's image, in pixels.
+const MAX_IMAGE_SIDE: u16 = 2_048;
 
 service! {
     MaterialService {
@@ -29,6 +33,23 @@ service! {
             let (material, file) = self.query(&caller, move |view| materials::material_file(view, &asked)).await?;
             let pages = self.file_pages(caller.token_id, material.kind(), &file).await?;
             Ok(Response::new(excerpt(&pages, wanted.first_page, wanted.page_count)))
+        }
+
+        async fn render_page(
+            &self,
+            request: Request<v1::RenderPageRequest>,
+        ) -> Result<Response<v1::RenderPageResponse>, Status> {
+            let caller = Caller::of(&request)?;
+            let v1::RenderPageRequest { course, material, page, max_width, max_height } = request.into_inner();
+            let asked = v1::ReadPagesRequest { course, material, ..Default::default() };
+            let (material, file) = self.query(&caller, move |view| materials::material_file(view, &asked)).await?;
+            if material.kind() != v1::MaterialKind::Pdf && !lectern_extract::is_picture(&file.name) {
+                let message = "only PDF, PNG and JPEG files can be shown; download this file to see it";
+                return Err(errors::status(Code::FailedPrecondition, reasons::UNREADABLE_FILE, message));
+            }
+            let wanted = PageImage { page: page.max(1), max_width: side(max_width), max_height: side(max_height) };
+            let png = self.file_image(caller.token_id, wanted, &file).await?;
+            Ok(Response::new(v1::RenderPageResponse { png: png.to_vec() }))
         }
     }
 }
@@ -54,6 +75,27 @@ impl Api {
         };
         self.pages.for_account(&account, format, file, read_chunk).await
     }
+
+    /// Returns the image of a page, reading the file with the permissions of the token's owner.
+    async fn file_image(
+        &self,
+        token_id: Vec<u8>,
+        wanted: PageImage,
+        file: &FileRecord,
+    ) -> Result<Arc<Vec<u8>>, Status> {
+        let account = self.account_of(&token_id).await?;
+        let (api, file_id) = (self.clone(), file.file_id.clone());
+        let read_chunk = move |digest: Vec<u8>| {
+            let (api, token_id, file_id) = (api.clone(), token_id.clone(), file_id.clone());
+            async move { api.read_chunk_as_user(&token_id, &file_id, &digest).await }
+        };
+        self.pages.image(&account, wanted, file, read_chunk).await
+    }
+}
+
+/// Limits a requested width or height. 0 means the maximum.
+fn side(pixels: u32) -> u16 {
+    u16::try_from(pixels).ok().filter(|pixels| (1..MAX_IMAGE_SIDE).contains(pixels)).unwrap_or(MAX_IMAGE_SIDE)
 }
 
 /// Returns the requested pages, up to the response size limit. The first requested page is always included if it
@@ -68,7 +110,7 @@ pub(super) fn excerpt(pages: &[v1::Page], first_page: u32, page_count: u32) -> v
         is_first || bytes <= MAX_RESPONSE_BYTES
     });
     let total_pages = u32::try_from(pages.len()).unwrap_or(u32::MAX);
-    v1::ReadPagesResponse { pages: fitting.cloned().collect(), total_pages }
+    v1::ReadPagesResponse { pages: fitting.cloned().collect(), total_pages, text_version: TEXT_VERSION.into() }
 }
 
 #[cfg(test)]

@@ -1,20 +1,22 @@
-//! Extracts the text of files page by page, and keeps the text in a bounded cache.
+//! Extracts the text of files page by page, and draws their pages. Both results are kept in bounded caches.
 //!
 //! The cache is keyed by file id. If two people upload identical files, each file is parsed separately, so that
 //! response times don't reveal which files other people have.
 //!
 //! PDFs and Word documents are parsed in a child process, from a copy in this node's scratch directory.
-//! At most two extractions run at a time,
-//! and at most one per file. Parse failures are cached too, so a broken file is only parsed once. Parsing
+//! At most two extractions or drawings run at a time,
+//! and none runs twice at once. Parse failures are cached too, so a broken file is only parsed once. Parsing
 //! continues if the caller cancels: clients time out early and retry, and the retry finds the cached text.
 
 use std::collections::HashMap;
+use std::hash::Hash;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use lectern_extract::{
-    ExtractError, Limits, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, decode, is_docx, is_notebook,
+    ExtractError, Limits, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, PageImage, decode, is_docx, is_notebook,
 };
 use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1;
@@ -31,7 +33,7 @@ const MAX_QUEUED: usize = 32;
 const MAX_EXTRACTIONS_PER_ACCOUNT: usize = 8;
 /// The size of the largest text file that is split into pages.
 const MAX_TEXT_FILE_BYTES: u64 = 8 << 20;
-/// The maximum total size of the cached text.
+/// The maximum total size of the cached text, and of the cached images.
 const CACHE_BYTES: usize = 64 << 20;
 /// The maximum number of cached files.
 const CACHE_FILES: usize = 1_024;
@@ -47,31 +49,57 @@ pub enum Format {
     DetectText,
 }
 
-/// The cached result of an extraction: the file's pages, or an error message.
-type Extraction = Result<Arc<Vec<v1::Page>>, Arc<str>>;
-/// Holds one file's extraction result. Stays locked while the extraction runs.
-type Slot = Arc<tokio::sync::Mutex<Option<Extraction>>>;
-type Key = (Format, String);
+/// A result that can be cached: a value, or the reason why the file is unreadable.
+type Cached<V> = Result<Arc<V>, Arc<str>>;
+/// A file's pages.
+type Extraction = Cached<Vec<v1::Page>>;
+/// Holds one result. Stays locked while the result is computed.
+type Slot<V> = Arc<tokio::sync::Mutex<Option<Cached<V>>>>;
+type TextCache = Cache<(Format, String), Vec<v1::Page>>;
+type ImageCache = Cache<(PageImage, String), Vec<u8>>;
 /// The result of fetching a chunk.
 type FetchResult = Result<Vec<u8>, Status>;
 
 /// Extracts and caches the text of files, page by page.
 pub struct Pages {
     scratch: PathBuf,
-    cache: Arc<Mutex<Cache>>,
+    cache: Arc<Mutex<TextCache>>,
+    images: Arc<Mutex<ImageCache>>,
     limit: ConcurrencyLimit,
     account_quota: KeyedQuota<String>,
 }
 
-#[derive(Default)]
-struct Cache {
-    entries: HashMap<Key, Entry>,
+struct Cache<K, V> {
+    entries: HashMap<K, Entry<V>>,
     use_counter: u64,
 }
 
-struct Entry {
-    slot: Slot,
+impl<K, V> Default for Cache<K, V> {
+    fn default() -> Self {
+        Self { entries: HashMap::new(), use_counter: 0 }
+    }
+}
+
+struct Entry<V> {
+    slot: Slot<V>,
     last_use: u64,
+}
+
+/// A value whose size counts against the limit of a cache.
+trait ByteSize {
+    fn bytes(&self) -> usize;
+}
+
+impl ByteSize for Vec<v1::Page> {
+    fn bytes(&self) -> usize {
+        self.iter().map(|page| page.text.len() + size_of::<v1::Page>()).sum()
+    }
+}
+
+impl ByteSize for Vec<u8> {
+    fn bytes(&self) -> usize {
+        self.len()
+    }
 }
 
 impl Pages {
@@ -84,6 +112,7 @@ impl Pages {
         Ok(Self {
             scratch,
             cache: Arc::default(),
+            images: Arc::default(),
             limit: ConcurrencyLimit::new("documents being read", MAX_CONCURRENT, MAX_QUEUED),
             account_quota: KeyedQuota::new("of your document reads", MAX_EXTRACTIONS_PER_ACCOUNT),
         })
@@ -117,76 +146,130 @@ impl Pages {
         file: &FileRecord,
         fetch_chunk: impl Fn(Vec<u8>) -> F + Send + Sync + 'static,
     ) -> Result<Arc<Vec<v1::Page>>, Status> {
-        let slot = lock(&self.cache).entry((format, file.file_id.clone()));
+        let key = (format, file.file_id.clone());
+        let (file, scratch) = (file.clone(), self.scratch.clone());
+        let extract = async move {
+            match format {
+                _ if is_docx(&file.name) => read_document(&file, "docx", &scratch, &fetch_chunk).await,
+                Format::Pdf => read_document(&file, "pdf", &scratch, &fetch_chunk).await,
+                Format::Text => read_text(&file, &fetch_chunk, false).await,
+                Format::DetectText => read_text(&file, &fetch_chunk, true).await,
+            }
+        };
+        self.get_or_compute(&self.cache, key, extract).await
+    }
+
+    /// Returns a page of a PDF, or a picture, as a PNG image. Drawing it counts against the quota of `account`.
+    pub async fn image<F: Future<Output = FetchResult> + Send + 'static>(
+        &self,
+        account: &str,
+        wanted: PageImage,
+        file: &FileRecord,
+        fetch_chunk: impl Fn(Vec<u8>) -> F + Send + Sync + 'static,
+    ) -> Result<Arc<Vec<u8>>, Status> {
+        let quota_slot = self.account_quota.take(&account.to_owned())?;
+        let key = (wanted, file.file_id.clone());
+        let (file, scratch) = (file.clone(), self.scratch.clone());
+        let draw = async move {
+            let _quota_slot = quota_slot;
+            let copy = ScratchFile::copy(&file, "image", &scratch, &fetch_chunk).await?;
+            run_helper(copy, move |helper, path| lectern_extract::render_page(helper, path, wanted, &Limits::default()))
+                .await
+        };
+        self.get_or_compute(&self.images, key, draw).await
+    }
+
+    /// Returns the cached value for `key`, or runs `compute`. Once started, `compute` finishes even if the caller
+    /// cancels.
+    async fn get_or_compute<K, V>(
+        &self,
+        cache: &Arc<Mutex<Cache<K, V>>>,
+        key: K,
+        compute: impl Future<Output = Result<Cached<V>, Status>> + Send + 'static,
+    ) -> Result<Arc<V>, Status>
+    where
+        K: Clone + Eq + Hash + Send + 'static,
+        V: ByteSize + Send + Sync + 'static,
+    {
+        let slot = lock(cache).entry(key);
         let mut cached = slot.lock_owned().await;
-        let extraction = if let Some(extraction) = cached.clone() {
-            extraction
+        let result = if let Some(result) = cached.clone() {
+            result
         } else {
             let permit = self.limit.enter().await?;
-            let (file, scratch, cache) = (file.clone(), self.scratch.clone(), Arc::clone(&self.cache));
-            let extraction = tokio::spawn(async move {
+            let cache = Arc::clone(cache);
+            let computing = tokio::spawn(async move {
                 let _permit = permit;
-                let extraction = match format {
-                    _ if is_docx(&file.name) => read_document(&file, "docx", &scratch, &fetch_chunk).await,
-                    Format::Pdf => read_document(&file, "pdf", &scratch, &fetch_chunk).await,
-                    Format::Text => read_text(&file, &fetch_chunk, false).await,
-                    Format::DetectText => read_text(&file, &fetch_chunk, true).await,
-                };
-                *cached = extraction.as_ref().ok().cloned();
+                let result = compute.await;
+                *cached = result.as_ref().ok().cloned();
                 drop(cached);
                 lock(&cache).shrink(CACHE_BYTES, CACHE_FILES);
-                extraction
+                result
             });
-            extraction.await.map_err(|error| errors::internal(&error.to_string()))??
+            computing.await.map_err(|error| errors::internal(&error.to_string()))??
         };
-        extraction.map_err(|problem| errors::status(Code::FailedPrecondition, reasons::UNREADABLE_FILE, &*problem))
+        result.map_err(|problem| errors::status(Code::FailedPrecondition, reasons::UNREADABLE_FILE, &*problem))
     }
 }
 
-fn lock(cache: &Mutex<Cache>) -> MutexGuard<'_, Cache> {
+fn lock<T>(cache: &Mutex<T>) -> MutexGuard<'_, T> {
     cache.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Runs the extractor process, which chooses its parser by `extension`.
+/// Extracts a document's text. The extractor chooses its parser by `extension`.
 async fn read_document<F: Future<Output = FetchResult>>(
     file: &FileRecord,
     extension: &str,
     scratch: &Path,
     fetch_chunk: &impl Fn(Vec<u8>) -> F,
 ) -> Result<Extraction, Status> {
-    let helper = lectern_extract::default_helper()
-        .ok_or_else(|| errors::internal("lectern-extract is not installed beside lectern-server"))?;
-    // The path is unique, because only one extraction runs per file at a time.
-    let copy = ScratchFile(scratch.join(format!("{}.{extension}", file.file_id)));
-    write_copy(&copy.0, file, fetch_chunk).await?;
-    let extracting = tokio::task::spawn_blocking(move || {
-        let extracted = lectern_extract::extract_pages(&helper, &copy.0, &Limits::default());
-        drop(copy);
-        extracted
-    });
-    let extracted = extracting.await.map_err(|error| errors::internal(&error.to_string()))?;
-    match extracted {
-        Ok(pages) => Ok(Ok(Arc::new(pages.into_iter().map(to_proto).collect()))),
-        Err(error) => file_problem(&error).map(Err),
-    }
+    let copy = ScratchFile::copy(file, extension, scratch, fetch_chunk).await?;
+    run_helper(copy, |helper, path| {
+        let pages = lectern_extract::extract_pages(helper, path, &Limits::default())?;
+        Ok(pages.into_iter().map(to_proto).collect())
+    })
+    .await
 }
 
-/// Returns the message to cache if the file caused the error. Otherwise fails, so that the next read tries again.
-fn file_problem(error: &ExtractError) -> Result<Arc<str>, Status> {
-    match error {
-        // A slow file reaches the CPU limit first, unless the machine is overloaded.
-        ExtractError::TimedOut { after } if *after >= Limits::default().wall => {
-            Err(errors::busy("this server is too busy to read the document; try again in a minute"))
-        }
-        ExtractError::HelperMissing { .. } | ExtractError::Unreadable { .. } | ExtractError::Helper { .. } => {
-            Err(errors::internal(&error.to_string()))
-        }
-        _ => Ok(error.to_string().into()),
+/// Calls `run` with the paths of the extractor and of `copy`. An error is cacheable only if the file is at fault.
+async fn run_helper<V: Send + 'static>(
+    copy: ScratchFile,
+    run: impl FnOnce(&Path, &Path) -> Result<V, ExtractError> + Send + 'static,
+) -> Result<Cached<V>, Status> {
+    let helper = lectern_extract::default_helper()
+        .ok_or_else(|| errors::internal("lectern-extract is not installed beside lectern-server"))?;
+    let running = tokio::task::spawn_blocking(move || {
+        let result = run(&helper, &copy.0);
+        drop(copy);
+        result
+    });
+    match running.await.map_err(|error| errors::internal(&error.to_string()))? {
+        Ok(value) => Ok(Ok(Arc::new(value))),
+        Err(
+            error
+            @ (ExtractError::HelperMissing { .. } | ExtractError::Unreadable { .. } | ExtractError::Helper { .. }),
+        ) => Err(errors::internal(&error.to_string())),
+        Err(error) => Ok(Err(error.to_string().into())),
     }
 }
 
 /// A temporary file that is deleted on drop.
 struct ScratchFile(PathBuf);
+
+impl ScratchFile {
+    /// Copies `file` into the directory `scratch`, under a unique name.
+    async fn copy<F: Future<Output = FetchResult>>(
+        file: &FileRecord,
+        extension: &str,
+        scratch: &Path,
+        fetch_chunk: &impl Fn(Vec<u8>) -> F,
+    ) -> Result<Self, Status> {
+        static COPIES: AtomicU64 = AtomicU64::new(0);
+        let copy = Self(scratch.join(format!("{}.{extension}", COPIES.fetch_add(1, Ordering::Relaxed))));
+        write_copy(&copy.0, file, fetch_chunk).await?;
+        Ok(copy)
+    }
+}
 
 impl Drop for ScratchFile {
     fn drop(&mut self) {
@@ -262,8 +345,8 @@ fn to_proto(page: lectern_extract::Page) -> v1::Page {
     v1::Page { number: page.number, text: page.text, scanned: page.scanned }
 }
 
-impl Cache {
-    fn entry(&mut self, key: Key) -> Slot {
+impl<K: Clone + Eq + Hash, V: ByteSize> Cache<K, V> {
+    fn entry(&mut self, key: K) -> Slot<V> {
         self.use_counter += 1;
         let last_use = self.use_counter;
         let entry = self.entries.entry(key).or_insert_with(|| Entry { slot: Arc::default(), last_use });
@@ -289,10 +372,10 @@ impl Cache {
     }
 }
 
-impl Entry {
+impl<V: ByteSize> Entry<V> {
     fn bytes(&self) -> usize {
         match self.slot.try_lock().as_deref() {
-            Ok(Some(Ok(pages))) => pages.iter().map(|page| page.text.len() + size_of::<v1::Page>()).sum(),
+            Ok(Some(Ok(value))) => value.bytes(),
             Ok(Some(Err(problem))) => problem.len(),
             Ok(None) | Err(_) => 0,
         }
@@ -302,7 +385,7 @@ impl Entry {
 #[cfg(test)]
 mod tests {
     use std::future::{Ready, ready};
-    use std::sync::atomic::{AtomicUsize, Ordering};
+    use std::sync::atomic::AtomicUsize;
 
     use tokio::sync::{Notify, Semaphore};
     use tokio::task::JoinSet;
@@ -456,7 +539,7 @@ mod tests {
 
     #[test]
     fn evicts_least_recently_used_first() {
-        let mut cache = Cache::default();
+        let mut cache = TextCache::default();
         for digest in 0..3 {
             let page = v1::Page { number: 1, text: "x".repeat(100), scanned: false };
             let slot = cache.entry((Format::Text, digest.to_string()));

@@ -65,7 +65,7 @@ macro_rules! node {
                 // This can't fail, because `self` owns the sender.
                 let _ = self.answers.subscribe().wait_for(|answers| *answers).await;
                 let page = v1::Page { number: 1, text: self.text.into(), scanned: false };
-                Ok(Response::new(v1::ReadPagesResponse { pages: vec![page], total_pages: 1 }))
+                Ok(Response::new(v1::ReadPagesResponse { pages: vec![page], total_pages: 1, text_version: 0 }))
             }
 
             $(async fn $unanswered(&self, _: Request<v1::$request>) -> Result<Response<v1::$response>, Status> {
@@ -84,6 +84,7 @@ node! {
     update_material: UpdateMaterialRequest => UpdateMaterialResponse,
     delete_material: DeleteMaterialRequest => DeleteMaterialResponse,
     get_material: GetMaterialRequest => GetMaterialResponse,
+    render_page: RenderPageRequest => RenderPageResponse,
     mark_opened: MarkOpenedRequest => MarkOpenedResponse,
     list_openings: ListOpeningsRequest => ListOpeningsResponse,
 }

@@ -130,10 +130,9 @@ impl Scene {
             let pages = v1::ReadPagesRequest { course: course(), material: material.clone(), ..Default::default() };
             ask!(materials::list_openings, ListOpeningsRequest { course: course(), material: material.clone() });
             ask!(materials::get_material, GetMaterialRequest { course: course(), material: material });
-            all.push((
-                "ReadPagesRequest",
-                Box::new(move |view| Ok(materials::material_file(view, &pages)?.1.encode_to_vec())),
-            ));
+            for (name, pages) in [("ReadPagesRequest", pages.clone()), ("RenderPageRequest", pages)] {
+                all.push((name, Box::new(move |view| Ok(materials::material_file(view, &pages)?.1.encode_to_vec()))));
+            }
         }
         for user in ["ada", "bob", "tom", "ines"].map(str::to_owned) {
             let codes = v1::IssueCodesRequest { course: course(), users: vec![user.clone()], renew: false };
