@@ -56,6 +56,15 @@ pub const COMMAND_VERSION: u32 = 1;
 /// The name of the default section, which every course has.
 pub const DEFAULT_SECTION: &str = "Default";
 
+/// The grace period of a new course, in seconds.
+pub const DEFAULT_GRACE_SECONDS: u32 = 60;
+
+/// The storage quota for each student of a new course, in bytes.
+pub const DEFAULT_STUDENT_QUOTA: u64 = 1024 * 1024 * 1024;
+
+/// The storage quota of a new course, in bytes.
+pub const DEFAULT_COURSE_QUOTA: u64 = 50 * 1024 * 1024 * 1024;
+
 /// The name of the checker file with the public tests, which students may download.
 pub const PUBLIC_TESTS: &str = "public/tests.zip";
 

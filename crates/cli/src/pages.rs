@@ -33,6 +33,7 @@ pages! {
     ListUsersResponse.users: User;
     ListLinksResponse.links: AccountLink;
     ListCoursesResponse.courses: Course;
+    ListCourseBaseResponse.entries: BaseEntry;
     ListEnrollmentsResponse.enrollments: Enrollment;
     ListJoinCodesResponse.join_codes: JoinCode;
     ListTermsResponse.terms: Term;

@@ -43,6 +43,7 @@ pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
                 name,
                 position,
                 release_at_ms: dates::parse_release(release.as_deref(), &zone)?,
+                base_revision: None,
             };
             let module = session.call(request).await?.module.unwrap_or_default();
             session.show(json::module(&module), || format!("Changed module {}.", text::clean(&module.name)))
@@ -84,6 +85,7 @@ pub async fn run(command: MaterialCommand, session: &Session) -> Result<()> {
                 position,
                 release_at_ms: dates::parse_release(release.as_deref(), &zone)?,
                 upload_id,
+                base_revision: None,
             };
             let changed = session.call(request).await?.material.unwrap_or_default();
             session.show(json::material(&changed), || format!("Changed {material}."))

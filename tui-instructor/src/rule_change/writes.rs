@@ -62,7 +62,15 @@ macro_rules! rule_writes {
         pub fn course(write: &Request) -> &str {
             match write {
                 $(Request::$name(request) => &request.course,)*
+                Request::ArchiveItem(request) => &request.course,
                 Request::ChangeGrades(request) => &request.course,
+                Request::CreateAssignment(request) => &request.course,
+                Request::CreateAssignmentGroup(request) => &request.course,
+                Request::CreateItems(request) => &request.course,
+                Request::CreateSection(request) => &request.course,
+                Request::CreateTeamSet(request) => &request.course,
+                Request::DeleteAssignment(request) => &request.course,
+                Request::DeleteAssignmentGroup(request) => &request.course,
                 Request::DecideTimeRequest(request) => &request.course,
                 Request::DeleteTeam(request) => &request.course,
                 Request::ExtendForOutage(request) => request.extension.as_ref().map_or("", |it| &it.course),

@@ -247,6 +247,7 @@ fn edit_form(course: &str, material: &v1::Material, modules: &[v1::Module], zone
             position: None,
             release_at_ms: changed_date(form, "release", before.release_at_ms),
             upload_id: None,
+            base_revision: None,
         };
         if form.text("file").is_empty() {
             return Ok(FormAction::from(Change::UpdateMaterial(request)));
@@ -291,6 +292,7 @@ fn module_form(course: &str, module: Option<&v1::Module>, zone: TimeZone) -> For
                     .ok()
                     .filter(|new_position| *new_position != before.position),
                 release_at_ms: changed_date(form, "release", before.release_at_ms),
+                base_revision: None,
             }),
         }))
     })

@@ -6,6 +6,7 @@ use prost::Message;
 
 use crate::leaks_tests::COURSE;
 use crate::leaks_tests::scene::Scene;
+use crate::requests::course_base;
 use crate::requests::{
     accesses, accounts, announcements, assignments, attempts, audit, auth, bulk, calendar, checks, codes, comments,
     course_grade, courses, drafts, enrollments, extensions, feedback, files, gates, gradebook, graders, grades,
@@ -103,6 +104,7 @@ impl Scene {
         ask!(course_grade::explain_course_grade, ExplainCourseGradeRequest { course: course() });
         ask!(grading_policy::get_grading_policy, GetGradingPolicyRequest { course: course() });
         ask!(statistics::get_statistics, GetStatisticsRequest { course: course() });
+        ask!(course_base::list_course_base, ListCourseBaseRequest { course: course() });
         ask!(comments::list_comments, ListCommentsRequest { course: course() });
         ask!(extensions::list_extension_requests, ListExtensionRequestsRequest { course: course() });
         ask!(announcements::list_announcements, ListAnnouncementsRequest { course: course() });

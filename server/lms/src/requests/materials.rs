@@ -22,10 +22,10 @@ use crate::rules::{schedule, stored_files};
 use crate::store::hex::to_hex;
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::PageRequest;
-use crate::store::refusal::{Failure, Result, refuse};
+use crate::store::refusal::{Failure, Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::because;
-use crate::store::{Order, Store, StoreExt, StoreResult, ids, limits, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, ids, levels, limits, validate};
 
 pub use openings::list_openings;
 pub(crate) use openings::mark_opened;
@@ -45,6 +45,7 @@ pub(crate) fn create_module(
         name,
         position: access.course.last_module_position,
         release_at_ms: request.release_at_ms,
+        revision: 0,
     };
     let course_id = access.course.course_id.clone();
     tx.put(tables::Courses, key1(&course_id), &access.course);
@@ -61,6 +62,7 @@ pub(crate) fn update_module(
     let course_id = &access.course.course_id;
     let mut module =
         find_module(&*tx.store, course_id, &request.module_id)?.ok_or_else(|| no_module(&request.module_id))?;
+    module.revision = next_revision(tx, request.base_revision, module.revision, &module.name)?;
     if let Some(name) = &request.name {
         module.name = validate::line("name", name)?;
     }
@@ -135,6 +137,7 @@ pub(crate) fn create_material(
         release_at_ms: request.release_at_ms,
         created_at_ms: tx.now_ms(),
         opened_count: 0,
+        revision: 0,
         material_id,
     };
     put_material(tx, &material)?;
@@ -149,6 +152,7 @@ pub(crate) fn update_material(
     let access = tx.course(&request.course, Role::Staff)?;
     let course_id = &access.course.course_id;
     let mut material = find(&*tx.store, course_id, &request.material)?.ok_or_else(|| no_material(&request.material))?;
+    material.revision = next_revision(tx, request.base_revision, material.revision, &material.slug)?;
     if let Some(title) = &request.title {
         material.title = validate::line("title", title)?;
     }
@@ -363,6 +367,15 @@ fn require_capacity(tx: &Tx<'_, '_>, access: &CourseAccess, table: Table, limit:
     refuse(because::too_many_materials(&course, &limit))
 }
 
+/// Checks the revision that an update of a module or material is based on. Returns the revision after the update.
+fn next_revision(tx: &Tx<'_, '_>, base: Option<u64>, current: u64, name: &str) -> Result<u64> {
+    if tx.context.feature_level < levels::COURSE_FOLDERS {
+        return Ok(current);
+    }
+    check_revision(base, current, || Ok(because::material_changed(&name)))?;
+    Ok(current + 1)
+}
+
 /// Validates the release date in an update request. A value of 0 clears the date.
 fn parse_release_date(date_ms: i64) -> Result<Option<i64>> {
     let date = (date_ms != 0).then_some(date_ms);
@@ -413,6 +426,7 @@ fn to_proto_with(
         position: material.position,
         release_at_ms: material.release_at_ms,
         created_at_ms: material.created_at_ms,
+        revision: material.revision,
     })
 }
 

@@ -239,3 +239,28 @@ fn staff_see_when_students_first_opened_material() {
     assert_eq!(end, "");
     assert_eq!(openings("ada", "").unwrap_err(), "WRONG_ROLE", "students do not look at one another");
 }
+
+#[test]
+fn refuses_update_of_stale_revision() {
+    let mut class = Class::new();
+    create(&mut class, "a.md", |_| {}).unwrap();
+    let request = v1::UpdateMaterialRequest { material: "a".into(), base_revision: Some(0), ..Default::default() };
+    assert_eq!(update(&mut class, request.clone()).unwrap().revision, 1);
+    assert_eq!(update(&mut class, request).unwrap_err(), "STALE_REVISION");
+
+    let (course, module_id) = ("cs101".to_owned(), create_module(&mut class, "Week 1", None).module_id);
+    let request = v1::UpdateModuleRequest { course, module_id, base_revision: Some(0), ..Default::default() };
+    let mut send = || class.world.run::<v1::UpdateModuleResponse>("tom", Body::UpdateModule(request.clone()));
+    assert_eq!(send().unwrap().module.unwrap().revision, 1);
+    assert_eq!(send().unwrap_err(), "STALE_REVISION");
+}
+
+/// Nodes of release 0.2.0 must store the same record.
+#[test]
+fn has_no_revisions_below_level_10() {
+    let mut class = Class::new();
+    class.world.set_feature_level(levels::COURSE_FOLDERS - 1);
+    create(&mut class, "a.md", |_| {}).unwrap();
+    let request = v1::UpdateMaterialRequest { material: "a".into(), position: Some(7), ..Default::default() };
+    assert_eq!(update(&mut class, request).unwrap().revision, 0);
+}

@@ -13,6 +13,7 @@ pub mod calendar;
 pub mod checks;
 pub mod codes;
 pub mod comments;
+pub mod course_base;
 pub mod course_grade;
 pub mod courses;
 pub mod drafts;

@@ -79,6 +79,8 @@ pub const WORKER_TOKENS: u32 = 10;
 pub const GIT_HISTORY: u32 = 10;
 /// From this level, a node that finishes its join with a second token uses that token up.
 pub const ONE_TIME_JOINS: u32 = 10;
+/// From this level, a course stores the base of its folder, and modules and materials have revisions.
+pub const COURSE_FOLDERS: u32 = 10;
 /// From this level, runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
 /// From this level, a question's options can have weights.
@@ -121,6 +123,8 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::Pledge(request) if request.push.is_some() => GIT_HISTORY,
         Body::UpdateAssignment(request) if request.forget_starters => GIT_HISTORY,
         Body::SetChecker(request) if request.settings.as_ref().is_some_and(|it| it.history) => GIT_HISTORY,
+        Body::UpdateModule(request) if request.base_revision.is_some() => COURSE_FOLDERS,
+        Body::UpdateMaterial(request) if request.base_revision.is_some() => COURSE_FOLDERS,
         Body::LeaseChecks(request) if request.pause.is_some() => RUNNER_PAUSES,
         Body::UpdateUser(request) if request.username.is_some() => USERNAME_CHANGES,
         Body::CreateItems(request) if request.items.iter().any(has_weights) => OPTION_WEIGHTS,

@@ -32,11 +32,11 @@ pub const SECTIONS_PER_COURSE: usize = 200;
 /// Maximum extra time that a student can get on all quizzes, in percent.
 pub const EXTRA_TIME_PERCENT: u32 = 400;
 /// Default quota for one student's files and text in a course.
-pub const STUDENT_QUOTA: u64 = 1024 * 1024 * 1024;
+pub const STUDENT_QUOTA: u64 = lectern_proto::DEFAULT_STUDENT_QUOTA;
 /// Default quota for all files and text in a course.
-pub const COURSE_QUOTA: u64 = 50 * 1024 * 1024 * 1024;
+pub const COURSE_QUOTA: u64 = lectern_proto::DEFAULT_COURSE_QUOTA;
 /// Default grace period after a due date, in seconds.
-pub const GRACE_SECONDS: u32 = 60;
+pub const GRACE_SECONDS: u32 = lectern_proto::DEFAULT_GRACE_SECONDS;
 /// Lifetime of an upload session and its pledge, in milliseconds. The lifetime is extended while chunks keep arriving.
 pub const UPLOAD_WINDOW_MS: i64 = 60 * 60 * 1000;
 /// The slowest supported upload speed, in bytes per millisecond.

@@ -203,6 +203,8 @@ tables! {
     GradingHolds = 146: [ASSIGNMENT, Id("grader_id")] => GradingHoldRecord,
     GradersOf = 147: [ASSIGNMENT, USER] => Raw(Text),
     /// Comments shared by all graders use `NO_ID` as the grader id.
+    /// The base of a course's folder.
+    CourseBase = 106: [COURSE, Text("name")] => CourseBaseRecord,
     SavedComments = 148: [COURSE, Id("grader_id"), Id("comment_id")] => SavedCommentRecord,
     LineComments = 149: [ASSIGNMENT, USER, U32("attempt"), Id("comment_id")] => LineCommentRecord,
     Accesses = 155: [COURSE, Time("day"), Id("reader_id"), Id("student_id"), ASSIGNMENT] => AccessRecord,

@@ -20,7 +20,7 @@ use crate::records::{anonymous, final_grade, grade};
 use crate::requests::quizzes::{self, regrade};
 use crate::requests::{
     allowances, assignments, bulk, checks, courses, enrollments, grading_policy, groups, outages, overrides,
-    postponing, roster, rubrics, teams, time_requests,
+    postponing, roster, rubrics, sections, teams, time_requests,
 };
 use crate::rules::checks::{outcome, walk};
 use crate::rules::preview;
@@ -37,7 +37,7 @@ use crate::store::{Order, Store, StoreExt, decode, lookup};
 /// The number of enrolments per page. Callers can't choose it, because small pages would reveal anonymous scores.
 const PAGE: usize = 500;
 /// The maximum number of changes in one preview.
-const MAX_CHANGES: usize = 200;
+const MAX_CHANGES: usize = 1_000;
 
 /// Returns how some writes would change the grades of one page of students. Staff only.
 pub fn preview_rule_changes(
@@ -101,6 +101,14 @@ fn apply_change(tx: &mut Tx<'_, '_>, change: &v1::RuleChange) -> Result<bool> {
         Request::ExtendForOutage(it) => outages::extend_for_outage(tx, it).map(|_| false),
         Request::SetQuiz(it) => quizzes::set_quiz(tx, it).map(|_| it.lower),
         Request::SetChecker(it) => checks::set_checker(tx, it).map(|_| false),
+        Request::CreateAssignment(it) => assignments::create_assignment(tx, it).map(|_| false),
+        Request::DeleteAssignment(it) => assignments::delete_assignment(tx, it).map(|_| false),
+        Request::CreateAssignmentGroup(it) => groups::create_assignment_group(tx, it).map(|_| false),
+        Request::DeleteAssignmentGroup(it) => groups::delete_assignment_group(tx, it).map(|_| false),
+        Request::CreateSection(it) => sections::create_section(tx, it).map(|_| false),
+        Request::CreateTeamSet(it) => teams::create_team_set(tx, it).map(|_| false),
+        Request::CreateItems(it) => quizzes::create_items(tx, it).map(|_| false),
+        Request::ArchiveItem(it) => quizzes::archive_item(tx, it).map(|_| false),
         Request::SetRubric(it) => rubrics::set_rubric(tx, it).map(|_| it.lower),
         Request::UpdateItem(it) => quizzes::update_item(tx, it).map(|_| false),
         Request::RegradeItem(it) => regrade::regrade_item(tx, it).map(|_| it.lower),

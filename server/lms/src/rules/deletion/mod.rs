@@ -75,6 +75,7 @@ const MORE_OF_ASSIGNMENT: &[Table] = &[
 const MORE_OF_COURSE: &[Table] = &[
     Table::Announcements,
     Table::SavedComments,
+    Table::CourseBase,
     Table::GraderShares,
     Table::OutageExtensions,
     Table::TeamSets,
