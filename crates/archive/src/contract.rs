@@ -152,6 +152,7 @@ impl Assignment {
             prerequisite: settings.prerequisite,
             regrades_until: settings.regrades_until_ms,
             team_set: Some(assignment.team_set.clone()).filter(|name| !name.is_empty()),
+            sections: settings.sections,
         }
     }
 
@@ -175,6 +176,7 @@ impl Assignment {
             tutor_ceiling: self.ceiling()?.into(),
             topics: self.topics.clone(),
             team_set: self.team_set.clone().unwrap_or_default(),
+            sections: self.sections.clone(),
             late_rule: self.late_rule.clone(),
             retake: self.retake.clone().map(|it| v1::Retake { allowance: it.allowance, units: it.units }),
             anonymous_grading: self.anonymous_grading,

@@ -271,6 +271,9 @@ kind! {
         /// The name of the team set whose teams submit together. `None` for individual work.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         team_set: Option<String>,
+        /// The names of the sections that get the assignment. Empty for everyone.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        sections: Vec<String>,
         /// The late rule, if the assignment has its own.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "crate::late_rule")]
         late_rule: Option<LateRule>,

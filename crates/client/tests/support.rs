@@ -294,6 +294,7 @@ service!(SubmissionService {
     pledge: PledgeRequest => PledgeResponse,
     submit: SubmitRequest => SubmitResponse,
     withdraw_pledge: WithdrawPledgeRequest => WithdrawPledgeResponse,
+    submit_for_student: SubmitForStudentRequest => SubmitForStudentResponse,
     choose_attempt: ChooseAttemptRequest => ChooseAttemptResponse,
     get_submission: GetSubmissionRequest => GetSubmissionResponse,
     list_attempts: ListAttemptsRequest => ListAttemptsResponse,

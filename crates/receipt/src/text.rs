@@ -54,6 +54,9 @@ fn receipt_body(cluster_id: &str, submission: &Submission, key_id: &str) -> Stri
     write_field("student", &format!("{} {}", student.username, student.user_id));
     write_field("attempt", &submission.attempt.to_string());
     write_field("submission", &submission.submission_id);
+    if let Some(staff) = submission.by_staff.as_ref().and_then(|it| it.staff.as_ref()) {
+        write_field("submitted by staff", &format!("{} {}", staff.username, staff.user_id));
+    }
     write_field("handed in", &format_time(submission.submitted_at_ms));
     write_field("stored", &format_time(submission.stamped_at_ms));
     if let Some(unconfirmed_at_ms) = submission.unconfirmed_at_ms {

@@ -27,3 +27,5 @@ pub use crate::requests::{
 };
 #[doc(no_inline)]
 pub use crate::requests::{allowances::*, postponing::*, time_requests::*};
+#[doc(no_inline)]
+pub use crate::requests::{attendance::*, proctoring::*};

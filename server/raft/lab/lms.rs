@@ -266,7 +266,12 @@ fn post_grades(_: u64, rng: &mut Rng) -> (String, Body) {
 }
 
 fn announce(_: u64, rng: &mut Rng) -> (String, Body) {
-    let request = v1::CreateAnnouncementRequest { course: course(), title: "News".to_owned(), body: random_text(rng) };
+    let request = v1::CreateAnnouncementRequest {
+        course: course(),
+        title: "News".to_owned(),
+        body: random_text(rng),
+        sections: Vec::new(),
+    };
     (instructor(), Body::CreateAnnouncement(request))
 }
 

@@ -123,6 +123,7 @@ impl FakeNode {
             course: "cs101".into(),
             title: title.into(),
             body: "Merge conflicts are on Monday.".into(),
+            sections: Vec::new(),
         };
         self.run("ines", Body::CreateAnnouncement(request), notify);
     }

@@ -51,6 +51,7 @@ service! { GradingService {} }
 service! { HomeService {} }
 service! { MailService {} }
 service! { PracticeService {} }
+service! { ProctoringService {} }
 service! { LatenessService {} }
 service! { RegradeService {} }
 service! { RetentionService {} }

@@ -19,6 +19,7 @@
 
 mod accesses;
 mod accounts;
+mod attendance;
 mod audit;
 mod auth;
 mod authenticator;

@@ -41,6 +41,6 @@ impl Api {
     }
 }
 
-fn is_wrong_code(status: &Status) -> bool {
+pub(super) fn is_wrong_code(status: &Status) -> bool {
     status.get_details_error_info().is_some_and(|info| info.reason == Reason::WrongAccessCode.as_str())
 }

@@ -8,6 +8,7 @@ use lectern_identity::Providers;
 use lectern_rpc::v1::account_service_server::AccountServiceServer;
 use lectern_rpc::v1::announcement_service_server::AnnouncementServiceServer;
 use lectern_rpc::v1::assignment_service_server::AssignmentServiceServer;
+use lectern_rpc::v1::attendance_service_server::AttendanceServiceServer;
 use lectern_rpc::v1::audit_service_server::AuditServiceServer;
 use lectern_rpc::v1::auth_service_server::AuthServiceServer;
 use lectern_rpc::v1::bulk_grade_service_server::BulkGradeServiceServer;
@@ -27,6 +28,7 @@ use lectern_rpc::v1::mail_service_server::MailServiceServer;
 use lectern_rpc::v1::material_service_server::MaterialServiceServer;
 use lectern_rpc::v1::membership_service_server::MembershipServiceServer;
 use lectern_rpc::v1::practice_service_server::PracticeServiceServer;
+use lectern_rpc::v1::proctoring_service_server::ProctoringServiceServer;
 use lectern_rpc::v1::quiz_service_server::QuizServiceServer;
 use lectern_rpc::v1::receipt_service_server::ReceiptServiceServer;
 use lectern_rpc::v1::regrade_service_server::RegradeServiceServer;
@@ -160,6 +162,7 @@ fn services(api: &Api) -> Services {
         .with(server!(AccountServiceServer))
         .with(server!(AnnouncementServiceServer))
         .with(server!(AssignmentServiceServer))
+        .with(server!(AttendanceServiceServer))
         .with(server!(AuditServiceServer))
         .with(server!(BulkGradeServiceServer))
         .with(server!(CalendarServiceServer))
@@ -182,6 +185,7 @@ fn services(api: &Api) -> Services {
         .with(server!(RetentionServiceServer))
         .with(server!(RubricServiceServer))
         .with(server!(PracticeServiceServer))
+        .with(server!(ProctoringServiceServer))
         .with(server!(ReceiptServiceServer))
         .with(server!(RegradeServiceServer))
         .with(server!(SearchServiceServer))

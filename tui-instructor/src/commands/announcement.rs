@@ -10,7 +10,12 @@ pub async fn run(command: AnnouncementCommand, session: &Session) -> Result<()> 
     match command {
         AnnouncementCommand::Read(command) => threads::announcement(command, session).await,
         AnnouncementCommand::Post { course, title, body } => {
-            let request = v1::CreateAnnouncementRequest { course: course.to_string(), title, body: body.read()? };
+            let request = v1::CreateAnnouncementRequest {
+                course: course.to_string(),
+                title,
+                body: body.read()?,
+                sections: Vec::new(),
+            };
             let announcement = session.call(request).await?.announcement.unwrap_or_default();
             session.show(json::announcement(&announcement), || {
                 format!("Posted to {course} ({}).", announcement.announcement_id)

@@ -102,6 +102,47 @@ pub(crate) fn resolve_limit(
     Ok(ids)
 }
 
+/// Resolves section names, SIS ids or ids to sorted, unique ids. Refuses if a section is unknown.
+pub(crate) fn resolve(store: &dyn Store, course: &CourseRecord, names: &[String]) -> Result<Vec<String>> {
+    if names.is_empty() {
+        return Ok(Vec::new());
+    }
+    let sections = all(store, &course.course_id)?;
+    let mut ids = Vec::with_capacity(names.len());
+    for name in names.iter().map(|name| name.trim()) {
+        let by_id = |it: &&SectionRecord| !name.is_empty() && (it.section_id == name || it.sis_section_id == name);
+        let Some(section) = sections.iter().find(|it| it.name == name).or_else(|| sections.iter().find(by_id)) else {
+            let known: Vec<&str> = sections.iter().map(|it| it.name.as_str()).collect();
+            return refuse(because::no_section_among(&name, &course.slug, &known.join(", ")));
+        };
+        ids.push(section.section_id.clone());
+    }
+    ids.sort();
+    ids.dedup();
+    Ok(ids)
+}
+
+/// Resolves one section's name to its id. Returns `None` if the name is empty.
+pub(crate) fn resolve_optional(store: &dyn Store, course: &CourseRecord, name: &str) -> Result<Option<String>> {
+    if name.is_empty() { Ok(None) } else { Ok(resolve(store, course, &[name.to_owned()])?.pop()) }
+}
+
+/// Returns true if the member is in the section.
+pub(crate) fn contains(member: &EnrollmentRecord, section_id: &str) -> bool {
+    ids(member).any(|id| id == section_id)
+}
+
+/// Returns the names of these sections, sorted.
+pub(crate) fn names<'a>(
+    store: &dyn Store,
+    course_id: &str,
+    ids: impl IntoIterator<Item = &'a String>,
+) -> StoreResult<Vec<String>> {
+    let mut names = ids.into_iter().map(|id| name(store, course_id, id)).collect::<StoreResult<Vec<_>>>()?;
+    names.sort();
+    Ok(names)
+}
+
 /// Returns a section's name, or an empty string if the section doesn't exist.
 pub(crate) fn name(store: &dyn Store, course_id: &str, section_id: &str) -> StoreResult<String> {
     let section = store.record(tables::Sections, &key2(course_id, section_id))?;

@@ -81,7 +81,7 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Deleted, Kept, Derived, &[Idempotency]),
     (Kept, Kept, Derived, &[IdempotencyByTime, Schedule]),
     // The structure of courses.
-    (Kept, Deleted, Unneeded, &[CoursesBySlug, StarterVersions, CourseBase]),
+    (Kept, Deleted, Unneeded, &[CoursesBySlug, StarterVersions, CourseBase, RoomCodes]),
     (Kept, Kept, Unneeded, &[Courses, Sections, Modules, Materials, MaterialsBySlug, Assignments, AssignmentsBySlug]),
     (Kept, Kept, Unneeded, &[AssignmentCounts, AssignmentGroups, GradingPolicies, Rubrics, TeamAssignments]),
     (Kept, Kept, Unneeded, &[Items, ItemVersions, ItemBeliefs, PracticeItems, Quizzes, Checkers, CheckerVersions]),

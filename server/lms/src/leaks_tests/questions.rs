@@ -15,6 +15,7 @@ use crate::requests::{
     terms, threads, tutors, uploads,
 };
 use crate::requests::{allowances, time_requests};
+use crate::requests::{attendance, proctoring};
 use crate::store::refusal;
 
 pub(crate) const ASSIGNMENTS: [&str; 9] =
@@ -151,6 +152,8 @@ impl Scene {
             ask!(assignments::get_assignment, GetAssignmentRequest { course: course(), assignment: named() });
             ask!(attempts::list_submissions, ListSubmissionsRequest { course: course(), assignment: named() });
             ask!(overrides::list_overrides, ListOverridesRequest { course: course(), assignment: named() });
+            ask!(attendance::list_attendance, ListAttendanceRequest { course: course(), assignment: named() });
+            ask!(proctoring::list_examinees, ListExamineesRequest { course: course(), assignment: named() });
             ask!(statistics::get_statistics, GetStatisticsRequest { course: course(), assignment: named() });
             ask!(course_grade::list_admissions, ListAdmissionsRequest { course: course(), assignment: named() });
             ask!(drafts::get_draft, GetDraftRequest { course: course(), assignment: named() });

@@ -252,6 +252,7 @@ impl Scene {
             course: COURSE.into(),
             title: "News".into(),
             body: "words-of-an-announcement".into(),
+            sections: Vec::new(),
         };
         self.run::<v1::CreateAnnouncementResponse>("ines", Body::CreateAnnouncement(announcement));
         self.add_tutor_answer();

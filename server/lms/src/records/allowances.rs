@@ -9,6 +9,7 @@ use lectern_grading::late_rule::{self, LATE_DAYS};
 use lectern_proto::internal::v1::{AssignmentRecord, StudentAllowancesRecord};
 use lectern_proto::v1::{AllowanceBalance, GradingPolicy};
 
+use crate::records::audience;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{assignment, dates, group};
@@ -95,7 +96,7 @@ impl Book {
 
 /// Returns true if a student has begun a retake, or has a grade for one that takes no submissions.
 fn is_taken(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str, cell: Cell) -> StoreResult<bool> {
-    Ok(if cell.excused {
+    Ok(if cell.excused || audience::is_exempt(store, assignment, user_id)? {
         false
     } else if !assignment.settings.as_ref().is_some_and(dates::takes_submissions) {
         cell.score.is_some()

@@ -4,7 +4,7 @@ use lectern_proto::internal::v1::AssignmentRecord;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::records::{assignment_counts, dates};
+use crate::records::{assignment_counts, audience, dates};
 use crate::store::keys::key1;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
@@ -48,16 +48,41 @@ pub(crate) fn title(assignment: &AssignmentRecord) -> &str {
 
 /// Looks up an assignment by slug or id. Refuses if it doesn't exist or the caller can't see it.
 pub(crate) fn open(store: &dyn Store, access: &CourseAccess, slug_or_id: &str) -> Result<AssignmentRecord> {
-    let found = lookup::assignment(store, &access.course.course_id, slug_or_id)?;
-    found
-        .filter(|assignment| is_visible(access, assignment))
+    find_visible(store, access, slug_or_id)?
         .ok_or_else(|| because::no_assignment_for_you(&slug_or_id, &access.course.slug).into())
 }
 
-/// Returns true if the caller can see the assignment. Staff see all assignments and students only published ones.
-/// Nobody sees deleted assignments.
-pub(crate) fn is_visible(access: &CourseAccess, assignment: &AssignmentRecord) -> bool {
-    !assignment.deleted && (access.is_staff() || is_published(assignment))
+/// Looks up an assignment by slug or id. Returns `None` if it doesn't exist or the caller can't see it.
+pub(crate) fn find_visible(
+    store: &dyn Store,
+    access: &CourseAccess,
+    slug_or_id: &str,
+) -> StoreResult<Option<AssignmentRecord>> {
+    match lookup::assignment(store, &access.course.course_id, slug_or_id)? {
+        Some(assignment) if is_visible(store, access, &assignment)? => Ok(Some(assignment)),
+        _ => Ok(None),
+    }
+}
+
+/// Returns the published assignments that the caller can see, oldest first and without their descriptions.
+pub(crate) fn visible_assignments(store: &dyn Store, access: &CourseAccess) -> Result<Vec<AssignmentRecord>> {
+    let mut visible = Vec::new();
+    for assignment in published_assignments(store, &access.course.course_id)? {
+        if is_visible(store, access, &assignment)? {
+            visible.push(assignment);
+        }
+    }
+    Ok(visible)
+}
+
+/// Returns true if the caller can see the assignment. Staff see all assignments and students only published ones
+/// that are for them. Nobody sees deleted assignments.
+pub(crate) fn is_visible(store: &dyn Store, access: &CourseAccess, assignment: &AssignmentRecord) -> StoreResult<bool> {
+    if assignment.deleted || access.is_staff() {
+        return Ok(!assignment.deleted);
+    }
+    let user_id = access.enrollment.as_ref().map_or("", |enrollment| enrollment.user_id.as_str());
+    Ok(is_published(assignment) && audience::includes(store, assignment, user_id)?)
 }
 
 /// Returns true if the caller may read the assignment's description and attachments. Staff always may. Others must wait
@@ -67,7 +92,7 @@ pub(crate) fn is_open_to(view: &View<'_>, access: &CourseAccess, assignment: &As
         return Ok(true);
     }
     let dates = dates::effective(view.store, &access.course, assignment, view.actor.user_id())?;
-    Ok(is_visible(access, assignment) && dates.is_unlocked(view.now_ms))
+    Ok(is_visible(view.store, access, assignment)? && dates.is_unlocked(view.now_ms))
 }
 
 /// Returns true if any assignment in the course has student work or grades.

@@ -11,9 +11,9 @@ use lectern_proto::v1::{
 
 use crate::records::assignment::{self, points_possible};
 use crate::records::gradebook_rows::Row;
-use crate::records::{anonymous, final_grade, group, policy};
-use crate::store::Store;
+use crate::records::{anonymous, audience, final_grade, group, policy};
 use crate::store::refusal::Result;
+use crate::store::{Store, StoreResult};
 
 /// The inputs to a course's grade calculation: its assignments, groups and grading policy.
 pub(crate) struct Ledger {
@@ -38,6 +38,11 @@ impl Ledger {
         let rules = CourseRules::new(&policy, &groups, &infos);
         let plan = contract::plan(&groups, infos.into_iter());
         Ok(Self { assignments, groups, policy, rules, plan })
+    }
+
+    /// Reads a student's gradebook row. Work that their sections don't have, or are excused from, is marked as excused.
+    pub(crate) fn row(&self, store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<Row> {
+        audience::row(store, course_id, &self.assignments, user_id)
     }
 
     /// Returns a student's mark for each assignment. Anonymously graded work counts as not done, because a total would

@@ -7,14 +7,15 @@ use lectern_proto::internal::v1::{AssignmentRecord, OverrideRecord};
 use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 
 use crate::access::sections;
-use crate::records::quizzes::quiz;
-use crate::records::{dates, team_dates};
+use crate::records::quizzes::{attempt, quiz};
+use crate::records::{audience, dates, team_dates};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
 
 /// Returns the extension that applies to a student. The result combines the student's own extension, the extensions of
-/// the student's sections and teammates, and the student's course-wide extra time for quizzes.
+/// the student's sections and teammates, and the student's course-wide extra time for quizzes. Work for other
+/// sections counts as excused, and each reopened attempt adds an attempt.
 pub(crate) fn in_effect(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -26,7 +27,9 @@ pub(crate) fn in_effect(
     };
     let extra_seconds =
         combine_extra(store, overrides.extra_seconds, enrollment_extra_seconds(store, assignment, user_id)?)?;
-    Ok(OverrideSettings { extra_seconds, ..overrides })
+    let excused = overrides.excused || audience::is_exempt(store, assignment, user_id)?;
+    let extra_attempts = overrides.extra_attempts.saturating_add(attempt::continuations(store, assignment, user_id)?);
+    Ok(OverrideSettings { extra_attempts, excused, extra_seconds, ..overrides })
 }
 
 /// Adds up extra seconds from two sources. Below feature level [`levels::EXTRA_TIME_ADDS_UP`], only the larger amount
@@ -221,7 +224,7 @@ pub(crate) fn merge_sections(sections: impl IntoIterator<Item = OverrideSettings
 }
 
 /// Merges a student's own extension with the one from their sections. The student's own dates take precedence. For
-/// extra attempts and extra time, the larger value wins.
+/// extra attempts and extra time, the larger value wins. A section's excuse is left to `audience.rs`.
 pub(crate) fn merged(own: OverrideSettings, sections: OverrideSettings) -> OverrideSettings {
     OverrideSettings {
         unlock: own.unlock.or(sections.unlock),

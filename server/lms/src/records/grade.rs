@@ -8,7 +8,6 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::Ledger;
-use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{dates, effective_attempt, file, lateness, marking, submission};
 use crate::store::keys::{key2, key3};
@@ -276,7 +275,7 @@ pub(crate) fn describe(grade: &GradeRecord) -> Words {
 /// Returns a student's score for each assignment in `ledger`, as the student sees it. Scores that aren't posted are
 /// `None`.
 pub(crate) fn posted_marks(store: &dyn Store, ledger: &Ledger, course_id: &str, user_id: &str) -> Result<Vec<Mark>> {
-    Ok(ledger.marks(&Row::read(store, course_id, user_id)?, true))
+    Ok(ledger.marks(&ledger.row(store, course_id, user_id)?, true))
 }
 
 /// The maximum number of usernames listed in an audit entry.

@@ -9,6 +9,7 @@ pub(crate) mod assignment;
 pub(crate) mod assignment_counts;
 pub(crate) mod assignment_settings;
 pub(crate) mod attempt_lock;
+pub(crate) mod audience;
 pub(crate) mod checks;
 pub(crate) mod course_totals;
 pub mod dates;

@@ -12,7 +12,9 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::attempt;
-use crate::records::{anonymous, assigned_grader, dates, grade, lateness, line_comments, marking, team, upload};
+use crate::records::{
+    anonymous, assigned_grader, audience, dates, grade, lateness, line_comments, marking, team, upload,
+};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::because;
@@ -89,7 +91,17 @@ pub fn to_proto(
     let user_id = user_of(record.submitter.as_ref());
     let (due_at_ms, late) = (anonymous::due_at_ms(view, assignment, &record), lateness::is_late(&record));
     view.record_read(access, &assignment.assignment_id, user_id);
+    // The staff would recognise the student by the reason.
+    let is_anonymous = access.is_staff() && anonymous::is_active(assignment);
+    let by_staff = match record.by_staff.as_ref().filter(|_| !is_anonymous) {
+        Some(it) => Some(v1::StaffSubmission {
+            staff: Some(lookup::person(view.store, &it.user_id)?),
+            reason: it.reason.clone(),
+        }),
+        None => None,
+    };
     Ok(v1::Submission {
+        by_staff,
         team: anonymous::team(view, access, assignment, user_id, Some(&record))?,
         submitter: Some(anonymous::person(view, assignment, user_id)?),
         line_comments: line_comments::visible(view, access, assignment, user_id, record.attempt)?,
@@ -166,8 +178,8 @@ pub(crate) fn resolve_user(view: &View<'_>, access: &CourseAccess, user: &str) -
     Err(because::nobody_called(&user, &access.course.slug).into())
 }
 
-/// Summarises a student's status for an assignment. Returns `None` if the user isn't a student who receives grades, or
-/// if the caller can't see the user.
+/// Summarises a student's status for an assignment. Returns `None` if the user isn't a student who receives grades, if
+/// the assignment is for other sections, or if the caller can't see the user.
 pub(crate) fn summary(
     view: &View<'_>,
     access: &CourseAccess,
@@ -178,6 +190,9 @@ pub(crate) fn summary(
         return Ok(None);
     }
     let user_id = &enrollment.user_id;
+    if !audience::includes(view.store, assignment, user_id)? {
+        return Ok(None);
+    }
     let EffectiveAttempt { submission, counted, attempts } =
         effective_attempt::of(view.store, &assignment.assignment_id, user_id)?;
     let grade = grade::visible_grade(view, access, assignment, user_id)?;

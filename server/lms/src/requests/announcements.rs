@@ -3,11 +3,12 @@
 //! An edited announcement keeps its creation time, list position and read status, so fixing a typo doesn't make it
 //! unread again. The announcement shows who edited it and when. The staff can still read the original text.
 
-use lectern_proto::internal::v1::{AnnouncementRecord, CourseRecord};
+use lectern_proto::internal::v1::{AnnouncementRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, EventKind};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
+use crate::access::sections;
 use crate::rules::{audit, usage};
 use crate::store::ids::is_id;
 use crate::store::keys::{key1, key2};
@@ -35,6 +36,7 @@ pub(crate) fn create_announcement(
         body: request.body.clone(),
         author_user_id: tx.actor.user_id().into(),
         created_at_ms: tx.now_ms(),
+        section_ids: sections::resolve(&*tx.store, &access.course, &request.sections)?,
         ..AnnouncementRecord::default()
     };
     tx.put(tables::Announcements, key2(&record.course_id, &record.announcement_id), &record);
@@ -136,9 +138,20 @@ pub fn list_announcements(
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let rows = (Table::Announcements, &*key1(&access.course.course_id), Order::Descending);
-    let (announcements, next_page_token) =
-        paging::scan(view.store, rows, &page, |record| to_proto(view, &access, record).map(Some))?;
+    let (announcements, next_page_token) = paging::scan(view.store, rows, &page, |record: AnnouncementRecord| {
+        is_visible(&access, &record).then(|| to_proto(view, &access, record)).transpose()
+    })?;
     Ok(v1::ListAnnouncementsResponse { announcements, next_page_token })
+}
+
+/// Returns true if the announcement is for everyone, or for a section that the member is in now.
+pub(crate) fn is_for(record: &AnnouncementRecord, member: &EnrollmentRecord) -> bool {
+    record.section_ids.is_empty() || sections::ids(member).any(|id| record.section_ids.contains(id))
+}
+
+/// Returns true if the caller can read the announcement. Staff can read all of them.
+pub(crate) fn is_visible(access: &CourseAccess, record: &AnnouncementRecord) -> bool {
+    access.is_staff() || access.enrollment.as_ref().is_some_and(|member| is_for(record, member))
 }
 
 /// Marks an announcement as read by the actor.
@@ -154,14 +167,14 @@ pub(crate) fn mark_read(tx: &mut Tx<'_, '_>, access: &CourseAccess, announcement
 }
 
 /// Returns the course's recent announcements that the caller hasn't read.
-pub(crate) fn unread(view: &View<'_>, course: &CourseRecord) -> Result<Vec<v1::UnreadItem>> {
-    Ok(latest(view, course, true)?.into_iter().map(|(item, _)| item).collect())
+pub(crate) fn unread(view: &View<'_>, access: &CourseAccess) -> Result<Vec<v1::UnreadItem>> {
+    Ok(latest(view, access, true)?.into_iter().map(|(item, _)| item).collect())
 }
 
 /// Returns the course's recent announcements, each with a flag that is true if the caller hasn't read it. With
 /// `unread_only`, announcements that were read are skipped.
-pub(crate) fn latest(view: &View<'_>, course: &CourseRecord, unread_only: bool) -> Result<Vec<(v1::UnreadItem, bool)>> {
-    let course_id = &course.course_id;
+pub(crate) fn latest(view: &View<'_>, access: &CourseAccess, unread_only: bool) -> Result<Vec<(v1::UnreadItem, bool)>> {
+    let (course, course_id) = (&access.course, &access.course.course_id);
     let rows = view.store.prefix(tables::Announcements, &key1(course_id), None, Order::Descending, MAX_COUNTED)?;
     let mut latest = Vec::new();
     for (key, bytes) in rows {
@@ -171,6 +184,9 @@ pub(crate) fn latest(view: &View<'_>, course: &CourseRecord, unread_only: bool) 
             continue;
         }
         let record: AnnouncementRecord = decode(Table::Announcements, &bytes)?;
+        if !is_visible(access, &record) {
+            continue;
+        }
         let item = v1::UnreadItem {
             course_slug: course.slug.clone(),
             announcement_id: record.announcement_id,
@@ -197,7 +213,7 @@ fn find(store: &dyn Store, access: &CourseAccess, announcement_id: &str) -> Resu
         None
     };
     let slug = &access.course.slug;
-    record.ok_or_else(|| because::no_announcement(&announcement_id, &slug).into())
+    record.filter(|it| is_visible(access, it)).ok_or_else(|| because::no_announcement(&announcement_id, &slug).into())
 }
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, record: AnnouncementRecord) -> Result<v1::Announcement> {
@@ -205,6 +221,7 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, record: AnnouncementRecord) 
     let edited_by = Some(&*record.edited_by_user_id).filter(|user_id| !user_id.is_empty());
     Ok(v1::Announcement {
         course_slug: access.course.slug.clone(),
+        sections: sections::names(view.store, &record.course_id, &record.section_ids)?,
         title: record.title,
         body: record.body,
         author: Some(lookup::person(view.store, &record.author_user_id)?),
@@ -233,6 +250,7 @@ mod tests {
             course: "cs101".into(),
             title: title.into(),
             body: "See you there.".into(),
+            sections: Vec::new(),
         };
         let response: v1::CreateAnnouncementResponse = class.world.run(who, Body::CreateAnnouncement(request))?;
         Ok(response.announcement.unwrap())

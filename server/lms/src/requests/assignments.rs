@@ -15,7 +15,9 @@ use lectern_proto::v1::{self, EventKind, SubmissionType};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
+use crate::access::sections;
 use crate::records::assignment_settings::{accepts_type, check_settings, format_dates};
+use crate::records::audience::{self, Headcount};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::former_students::FormerStudents;
 use crate::records::late_terms::Terms;
@@ -59,6 +61,7 @@ pub(crate) fn create_assignment(
     }
     check_quiz(&*tx.store, None, &settings)?;
     check_late_settings(&*tx.store, &access, None, &settings)?;
+    settings.sections = resolve_audience(&*tx.store, &access, &[], &settings.sections)?;
     settings.team_set = team::set_id(&*tx.store, &access.course, &settings.team_set)?;
     anonymous::check(&*tx.store, &access, None, &settings)?;
     formulas::check_prerequisite(&*tx.store, &access, &request.slug, None, &mut settings)?;
@@ -98,6 +101,7 @@ pub(crate) fn update_assignment(
     settings.group = group::resolve_id(&*tx.store, &access.course.course_id, &settings.group)?;
     check_quiz(&*tx.store, Some(&before), &settings)?;
     check_late_settings(&*tx.store, &access, before.settings.as_ref(), &settings)?;
+    settings.sections = resolve_audience(&*tx.store, &access, audience::section_ids(&before), &settings.sections)?;
     settings.team_set = team::set_id(&*tx.store, &access.course, &settings.team_set)?;
     team::check_set(&*tx.store, &before, &settings.team_set, assignment::has_work(&*tx.store, &before)?)?;
     anonymous::check(&*tx.store, &access, Some(&before), &settings)?;
@@ -135,6 +139,7 @@ pub(crate) fn update_assignment(
     }
     starter_versions::update(tx, &before, &mut assignment, request.forget_starters)?;
     audit_changes(tx, &access, &before, &assignment, &request.reason);
+    audit_audience(tx, &access, &before, &assignment, &request.reason)?;
     if anonymous::is_active(&assignment) && !anonymous::is_active(&before) {
         anonymity::start_numbering(tx, &assignment)?;
     }
@@ -155,14 +160,50 @@ fn recalculate(tx: &mut Tx<'_, '_>, before: &AssignmentRecord, after: &Assignmen
         // This recalculation covers any other that the update has queued.
         tx.recalculations.clear();
         settle::points_changed(tx, after, old.points_possible)?;
-    } else if (&old.late_rule, &old.group, old.points_for_submitting, old.published)
-        != (&new.late_rule, &new.group, new.points_for_submitting, new.published)
+    } else if (&old.late_rule, &old.group, old.points_for_submitting, old.published, &old.sections)
+        != (&new.late_rule, &new.group, new.points_for_submitting, new.published, &new.sections)
     {
         settle::rules_changed(tx, &after.course_id, vec![after.assignment_id.clone()], None)?;
     }
     if old.retake != new.retake {
         settle::late_rules_changed(tx, &after.course_id, None)?;
     }
+    Ok(())
+}
+
+/// Resolves the sections that an assignment is for. They decide whose grade it counts for, so only instructors can change
+/// them.
+fn resolve_audience(
+    store: &dyn Store,
+    access: &CourseAccess,
+    before: &[String],
+    names: &[String],
+) -> Result<Vec<String>> {
+    let ids = sections::resolve(store, &access.course, names)?;
+    if ids != before {
+        access.require_instructor()?;
+    }
+    Ok(ids)
+}
+
+fn audit_audience(
+    tx: &mut Tx<'_, '_>,
+    access: &CourseAccess,
+    before: &AssignmentRecord,
+    after: &AssignmentRecord,
+    reason: &str,
+) -> StoreResult<()> {
+    let (course_id, old, new) = (&*after.course_id, audience::section_ids(before), audience::section_ids(after));
+    if old == new {
+        return Ok(());
+    }
+    let describe = |ids: &[String]| -> StoreResult<Words> {
+        let names = sections::names(&*tx.store, course_id, ids)?;
+        Ok(if names.is_empty() { trail::all_sections() } else { names.join(", ").to_words() })
+    };
+    let (old, new) = (describe(old)?, describe(new)?);
+    let (action, subject) = ("assignment.sections", format!("{}/{}", access.course.slug, after.slug));
+    audit::write(tx, audit::Entry { course_id, action, subject: &subject, before: &old, after: &new, reason: &reason });
     Ok(())
 }
 
@@ -236,14 +277,16 @@ pub fn list_assignments(view: &View<'_>, request: &v1::ListAssignmentsRequest) -
     let section_view = SectionView::for_caller(view.store, &access)?;
     let former = FormerStudents::for_caller(view.store, &access)?;
     let terms = Terms::of_caller(view, &access)?;
+    let mut headcount = Headcount::default();
     let prefix = key1(&access.course.course_id);
     let (assignments, next_page_token) =
         paging::collect(view.store, tables::Assignments, &prefix, Order::Ascending, &page, |_, bytes| {
             let assignment: AssignmentRecord = decode(Table::Assignments, bytes)?;
-            if !assignment::is_visible(&access, &assignment) {
+            if !assignment::is_visible(view.store, &access, &assignment)? {
                 return Ok(None);
             }
-            let mut found = to_proto_with(view, &access, assignment.clone(), section_view.as_ref(), &former)?;
+            let mut found =
+                to_proto_with(view, &access, assignment.clone(), section_view.as_ref(), &former, &mut headcount)?;
             super::checks::summary::add_to(view, &assignment, &mut found)?;
             if let Some(terms) = &terms {
                 terms.add_to_assignment(view, &access, &assignment, &mut found)?;
@@ -431,7 +474,8 @@ fn describe_anonymity(settings: &v1::AssignmentSettings) -> Words {
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, assignment: AssignmentRecord) -> Result<v1::Assignment> {
     let former = FormerStudents::for_caller(view.store, access)?;
-    to_proto_with(view, access, assignment, SectionView::for_caller(view.store, access)?.as_ref(), &former)
+    let section_view = SectionView::for_caller(view.store, access)?;
+    to_proto_with(view, access, assignment, section_view.as_ref(), &former, &mut Headcount::default())
 }
 
 /// Converts an assignment to its API form. `section_view` limits the counts to the students that the caller can see,
@@ -442,6 +486,7 @@ fn to_proto_with(
     assignment: AssignmentRecord,
     section_view: Option<&SectionView>,
     former: &FormerStudents,
+    headcount: &mut Headcount,
 ) -> Result<v1::Assignment> {
     let effective_dates = || dates::effective(view.store, &access.course, &assignment, view.actor.user_id());
     let dates = (!access.is_staff()).then(effective_dates).transpose()?;
@@ -457,7 +502,7 @@ fn to_proto_with(
             (access.course.student_count, former.subtract(stored, assignment.number))
         };
         Some(v1::AssignmentCounts {
-            students,
+            students: headcount.of(view.store, access, &assignment)?.unwrap_or(students),
             submitted: counts.submitted,
             graded: counts.graded,
             posted: counts.posted,
@@ -470,6 +515,9 @@ fn to_proto_with(
     let content_hidden = dates.is_some_and(|dates| !dates.is_unlocked(view.now_ms));
     let names_hidden = access.is_staff() && anonymous::is_active(&assignment);
     let (mut settings, mut attachments) = (assignment.settings, assignment.attachment_file_ids);
+    if let Some(settings) = &mut settings {
+        settings.sections = sections::names(view.store, &access.course.course_id, &settings.sections)?;
+    }
     if content_hidden {
         attachments.clear();
         if let Some(settings) = &mut settings {

@@ -9,6 +9,7 @@ use lectern_proto::v1::{self, CalendarDate, CourseState, DateKind, OverrideSetti
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
+use crate::records::audience;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{assignment, submission};
 use crate::store::hex::to_hex;
@@ -56,6 +57,11 @@ fn course_dates(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesR
             return Ok(());
         }
         let student = access.is_student().then(|| view.actor.user_id());
+        if let Some(user_id) = student
+            && !audience::includes(view.store, &it, user_id)?
+        {
+            return Ok(());
+        }
         let dates = match student {
             Some(user_id) => dates::effective(view.store, &access.course, &it, user_id)?,
             None => dates::with_override(view.store, &access.course, &it, &OverrideSettings::default())?,

@@ -9,7 +9,6 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::admission::{self, Admissions};
 use crate::records::course_totals::Ledger;
-use crate::records::gradebook_rows::Row;
 use crate::records::{anonymous, assignment, dates, final_grade, late_terms};
 use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
@@ -39,7 +38,7 @@ pub fn explain_course_grade(
         final_grade::read(view.store, course_id, user_id)?
     };
     let mut ledger = Ledger::open(view.store, course_id)?;
-    let row = Row::read(view.store, course_id, user_id)?;
+    let row = ledger.row(view.store, course_id, user_id)?;
     let marks = ledger.marks(&row, posted_only);
     let completed = access.course.state() == CourseState::Completed;
     let mut open = Vec::new();

@@ -23,7 +23,7 @@ use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment::{self, sections};
 use crate::access::sections;
 use crate::records::quizzes::quiz;
-use crate::records::{account, assignment};
+use crate::records::{account, assignment, audience};
 use crate::rules::audit::{self, Entry};
 use crate::rules::quizzes::closing;
 use crate::rules::{counts, deadline_sweep, unknown_fields};
@@ -191,7 +191,7 @@ pub(crate) fn on_membership_changed(tx: &mut Tx<'_, '_>, course_id: &str, studen
 }
 
 /// Rechecks deadlines and running quiz attempts after students changed sections, since sections can have their own
-/// dates. If `students` is `None`, rechecks all students.
+/// dates and assignments. If `students` is `None`, rechecks all students.
 pub(crate) fn on_sections_changed(
     tx: &mut Tx<'_, '_>,
     course_id: &str,
@@ -199,7 +199,7 @@ pub(crate) fn on_sections_changed(
 ) -> Result<()> {
     let Some(course) = lookup::course(tx.store, course_id)? else { return Ok(()) };
     let published = assignment::published_assignments(tx.store, course_id)?;
-    for assignment in published.iter().filter(|assignment| assignment.overrides > 0) {
+    for assignment in published.iter().filter(|it| it.overrides > 0 || audience::depends_on_sections(it)) {
         deadline_sweep::sweep_assignment(tx, assignment, students)?;
         if quiz::is_quiz(assignment) {
             closing::reschedule(tx, &course, assignment, students)?;

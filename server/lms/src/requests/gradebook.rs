@@ -38,9 +38,9 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
+use crate::records::audience::{self, Status};
 use crate::records::course_totals::{self, Ledger};
 use crate::records::dates::{self, EffectiveDates};
-use crate::records::gradebook_rows::Row;
 use crate::records::{anonymous, assignment_counts, extension, final_grade, recalculation, submission};
 use crate::store::hex::from_hex;
 use crate::store::keys::key1;
@@ -108,7 +108,7 @@ pub fn csv_page(
 pub(crate) fn student_total(view: &View<'_>, access: &CourseAccess, user_id: &str) -> Result<CourseTotal> {
     let course_id = &access.course.course_id;
     let mut ledger = Ledger::open(view.store, course_id)?;
-    let row = Row::read(view.store, course_id, user_id)?;
+    let row = ledger.row(view.store, course_id, user_id)?;
     let totals = ledger.totals(&ledger.marks(&row, false));
     Ok(ledger.total(&totals, final_grade::read(view.store, course_id, user_id)?))
 }
@@ -155,7 +155,7 @@ impl<'a> Gradebook<'a> {
     /// For anonymously graded work, the scores of excused students are returned too. Otherwise, excusing a student
     /// would change the mean and reveal that student's score.
     pub(crate) fn score(&self, enrollment: &EnrollmentRecord, column: usize) -> Result<Option<i64>> {
-        let row = Row::read(self.view.store, &enrollment.course_id, &enrollment.user_id)?;
+        let row = self.ledger.row(self.view.store, &enrollment.course_id, &enrollment.user_id)?;
         let assignment = &self.ledger.assignments[column];
         let cell = row.cell(assignment.number);
         Ok(cell.score.filter(|_| !cell.excused || anonymous::is_active(assignment)))
@@ -163,7 +163,7 @@ impl<'a> Gradebook<'a> {
 
     /// Returns a student's current percentage.
     pub(crate) fn current_percent(&mut self, enrollment: &EnrollmentRecord) -> Result<Option<Percent>> {
-        let row = Row::read(self.view.store, &enrollment.course_id, &enrollment.user_id)?;
+        let row = self.ledger.row(self.view.store, &enrollment.course_id, &enrollment.user_id)?;
         let marks = self.ledger.marks(&row, false);
         let totals = self.ledger.totals(&marks);
         Ok(self.ledger.total(&totals, None).current.map(Percent))
@@ -242,7 +242,7 @@ impl<'a> Gradebook<'a> {
         let (store, user_id) = (self.view.store, &enrollment.user_id);
         let user = store.record(tables::Users, &key1(user_id))?;
         let user = user.and_then(|record| record.user).unwrap_or_default();
-        let row = Row::read(store, &enrollment.course_id, user_id)?;
+        let row = self.ledger.row(store, &enrollment.course_id, user_id)?;
         let marks = self.ledger.marks(&row, false);
         let totals = self.ledger.totals(&marks);
         let mut cells = Vec::with_capacity(self.columns.len());
@@ -250,15 +250,22 @@ impl<'a> Gradebook<'a> {
         for (index, column) in self.columns.iter().enumerate() {
             let assignment = &self.ledger.assignments[index];
             let cell = row.cell(assignment.number);
+            let not_assigned =
+                cell.excused && audience::status(store, assignment, enrollment, cell)? == Status::NotAssigned;
             if anonymous::is_active(assignment) {
-                cells.push(GradebookCell { hidden: true, excused: cell.excused, ..GradebookCell::default() });
+                cells.push(GradebookCell {
+                    hidden: true,
+                    excused: cell.excused,
+                    not_assigned,
+                    ..GradebookCell::default()
+                });
                 continue;
             }
             cells.push(GradebookCell {
                 score: cell.score,
                 posted: cell.posted,
                 late: cell.late,
-                missing: cell.attempts == 0 && self.is_missing(column, assignment, enrollment)?,
+                missing: cell.attempts == 0 && !cell.excused && self.is_missing(column, assignment, enrollment)?,
                 needs_grading: cell.needs_grading,
                 attempts: cell.attempts,
                 grade_revision: cell.grade_revision,
@@ -268,6 +275,7 @@ impl<'a> Gradebook<'a> {
                 dropped_in_final: totals.dropped_in_final[index],
                 hidden: false,
                 frozen: cell.frozen,
+                not_assigned,
             });
         }
         let (current_score, current_possible, final_score, final_possible) = course_totals::sums(&totals);
@@ -304,7 +312,7 @@ impl<'a> Gradebook<'a> {
             text_cell(&section_names(&row)),
         ];
         cells.extend(row.cells.iter().map(score_cell));
-        let stored = Row::read(self.view.store, &self.access.course.course_id, &student.user_id)?;
+        let stored = self.ledger.row(self.view.store, &self.access.course.course_id, &student.user_id)?;
         let posted = self.ledger.totals(&self.ledger.marks(&stored, true));
         let posted = self.ledger.total(&posted, None).current;
         let total = row.total.unwrap_or_default();
@@ -335,6 +343,9 @@ impl<'a> Gradebook<'a> {
         assignment: &AssignmentRecord,
         enrollment: &EnrollmentRecord,
     ) -> Result<EffectiveDates> {
+        if audience::depends_on_sections(assignment) {
+            return Ok(dates::effective(self.view.store, &self.access.course, assignment, &enrollment.user_id)?);
+        }
         if column.overrides.is_empty() {
             return Ok(column.dates);
         }

@@ -91,6 +91,9 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
             response.next_page_token = last_key.as_deref().map(to_hex).unwrap_or_default();
             break;
         }
+        if !assignment::is_visible(view.store, &access, assignment)? {
+            continue;
+        }
         let grade = v1::MyGrade {
             excused: marks[index].excused,
             dropped: totals.dropped[index],
@@ -101,12 +104,31 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
         response.grades.push(grade);
         last_key = Some(key);
     }
+    response.not_assigned = not_assigned(view, &access, &ledger)?;
     response.groups = group::without_unpublished(ledger.groups, &ledger.assignments);
     response.policy = Some(ledger.policy);
     if let Some(terms) = late_terms::Terms::of_caller(view, &access)? {
         terms.add_to_grades(&mut response);
     }
     Ok(response)
+}
+
+/// Returns the assignments of other sections that a formula uses. A program needs them to calculate "what if".
+fn not_assigned(view: &View<'_>, access: &CourseAccess, ledger: &Ledger) -> Result<Vec<v1::GradebookColumn>> {
+    let mut columns = Vec::new();
+    for (index, assignment) in ledger.assignments.iter().enumerate() {
+        if ledger.rules.uses(index) && !assignment::is_visible(view.store, access, assignment)? {
+            columns.push(v1::GradebookColumn {
+                assignment_id: assignment.assignment_id.clone(),
+                slug: assignment.slug.clone(),
+                points_possible: points_possible(assignment),
+                group_id: assignment::group_id(assignment).into(),
+                in_formula: true,
+                ..v1::GradebookColumn::default()
+            });
+        }
+    }
+    Ok(columns)
 }
 
 fn my_grade(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<v1::MyGrade> {

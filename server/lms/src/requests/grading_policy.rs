@@ -24,7 +24,7 @@ pub fn get_grading_policy(
     let record = policy::read(view.store, &access.course.course_id)?;
     let mut groups = group::list(view.store, &access.course.course_id)?;
     if !access.is_staff() {
-        let published = assignment::published_assignments(view.store, &access.course.course_id)?;
+        let published = assignment::visible_assignments(view.store, &access)?;
         groups = group::without_unpublished(groups, &published);
     }
     Ok(v1::GetGradingPolicyResponse {

@@ -70,7 +70,7 @@ fn course_summary(
     unread: &mut Vec<v1::UnreadItem>,
 ) -> Result<HomeCourse> {
     let counts = threads::counts(view, access)?;
-    let announcements = announcements::unread(view, &access.course)?;
+    let announcements = announcements::unread(view, access)?;
     let mut course = HomeCourse {
         course_id: access.course.course_id.clone(),
         state: access.course.state,
@@ -135,6 +135,9 @@ fn add_student_items(
     let total = ledger.total(&totals, None);
     course.current_percent = total.current.filter(|_| !total.is_score);
     for assignment in &ledger.assignments {
+        if !assignment::is_visible(view.store, access, assignment)? {
+            continue;
+        }
         let grade = grade::grade(view.store, &assignment.assignment_id, view.actor.user_id())?;
         let grade = grade.filter(|grade| grade.posted);
         if access.course.state() == CourseState::Available && !access.has_completed() {

@@ -232,8 +232,12 @@ fn email_is_not_sent_after_opt_out_or_to_refused_address() {
 }
 
 fn announce(class: &mut Class) -> String {
-    let request =
-        v1::CreateAnnouncementRequest { course: "cs101".into(), title: "Exam moved".into(), body: "To Monday.".into() };
+    let request = v1::CreateAnnouncementRequest {
+        course: "cs101".into(),
+        title: "Exam moved".into(),
+        body: "To Monday.".into(),
+        sections: Vec::new(),
+    };
     let response: v1::CreateAnnouncementResponse = class.world.run("ines", Body::CreateAnnouncement(request)).unwrap();
     response.announcement.unwrap().announcement_id
 }

@@ -146,7 +146,7 @@ fn add_course(view: &View<'_>, access: &CourseAccess, found: &mut Vec<Notificati
         ..Notification::default()
     });
     found.extend(threads);
-    for (it, unread) in announcements::latest(view, &access.course, false)? {
+    for (it, unread) in announcements::latest(view, access, false)? {
         if unread || it.at_ms >= since_ms {
             found.push(Notification {
                 id: format!("announcement-{}", it.announcement_id),
@@ -162,7 +162,7 @@ fn add_course(view: &View<'_>, access: &CourseAccess, found: &mut Vec<Notificati
         }
     }
     if access.is_student() {
-        let assignments = assignment::published_assignments(view.store, &access.course.course_id)?;
+        let assignments = assignment::visible_assignments(view.store, access)?;
         found.extend(student_notifications(view, access, &assignments)?);
     } else {
         found.extend(staff_notifications(view, access)?);

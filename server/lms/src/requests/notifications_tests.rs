@@ -129,8 +129,12 @@ fn marking_all_as_read_clears_every_kind_of_notification() {
     let answer = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "Because.".into() };
     class.world.run::<v1::ReplyThreadResponse>("tom", Body::ReplyThread(answer)).unwrap();
     class.world.now_ms += 1;
-    let announcement =
-        v1::CreateAnnouncementRequest { course: "cs101".into(), title: "Welcome".into(), body: "Hello.".into() };
+    let announcement = v1::CreateAnnouncementRequest {
+        course: "cs101".into(),
+        title: "Welcome".into(),
+        body: "Hello.".into(),
+        sections: Vec::new(),
+    };
     class.world.run::<v1::CreateAnnouncementResponse>("ines", Body::CreateAnnouncement(announcement)).unwrap();
     let kinds: Vec<NotificationKind> = list_unread(&class, "ada").into_iter().map(|(kind, _)| kind).collect();
     assert_eq!(kinds, [NotificationKind::Announcement, NotificationKind::Message, NotificationKind::Extension]);
@@ -147,7 +151,8 @@ fn pages_are_ordered_newest_first() {
     for number in 0..7 {
         class.world.now_ms += 1;
         let title = format!("News {number}");
-        let request = v1::CreateAnnouncementRequest { course: "cs101".into(), title, body: "…".into() };
+        let request =
+            v1::CreateAnnouncementRequest { course: "cs101".into(), title, body: "…".into(), sections: Vec::new() };
         class.world.run::<v1::CreateAnnouncementResponse>("ines", Body::CreateAnnouncement(request)).unwrap();
     }
     let (mut titles, mut page_token) = (Vec::new(), String::new());

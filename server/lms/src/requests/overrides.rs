@@ -1,11 +1,11 @@
 //! Overrides, which users know as extensions. An override gives one student or section different dates or more
-//! attempts, or excuses a student from an assignment.
+//! attempts, or excuses them from an assignment.
 //!
 //! Each date is overridden separately, and a date that is not set is inherited from the assignment. A student's
 //! override takes precedence over their section's override. A team member's override applies to the whole team, but
 //! excusing a member excuses only that member (`records/team_dates.rs`).
 //!
-//! Only students can be excused, not sections. Being excused takes precedence over all other settings: the assignment
+//! A section's excuse is applied by `records/audience.rs`. Being excused takes precedence over all other settings: the assignment
 //! doesn't count towards the student's grade, it is not marked missing, and no submission is expected. The effective
 //! dates are computed only in `dates.rs`.
 
@@ -54,7 +54,10 @@ pub(super) fn save_override(
     require_revision(request.base_revision, before.as_ref())?;
     let stored = before.as_ref().and_then(|before| before.settings.as_ref());
     let settings = unknown_fields::keep(tx, &request.settings.unwrap_or_default(), stored)?;
-    validate_settings(&assignment, &settings, &target)?;
+    if settings.excused && matches!(target, Target::Section(_)) && tx.context.feature_level < levels::AUDIENCES {
+        return refuse(because::sections_are_not_excused());
+    }
+    validate_settings(&assignment, &settings)?;
     let is_removal = settings == OverrideSettings::default();
     let dates_of = |it: &OverrideSettings| [it.unlock, it.due, it.lock];
     let old = before.as_ref().and_then(|before| before.settings).unwrap_or_default();
@@ -96,6 +99,9 @@ pub(super) fn save_override(
     missing::schedule_sweep(tx, &assignment, overridden_at_ms(settings.due.as_ref()).or(own_due))?;
     if let Target::Student(student) = &target {
         gradebook_cells::change(tx, &assignment, &student.user_id, |cell| cell.excused = settings.excused)?;
+    } else {
+        assignment.excused_section_ids.retain(|id| id != target.id());
+        assignment.excused_section_ids.extend(settings.excused.then(|| target.id().to_owned()));
     }
     tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), &assignment);
     deadline_sweep::sweep_assignment(tx, &assignment, target.students().as_ref())?;
@@ -204,11 +210,8 @@ fn require_revision(base_revision: u64, current: Option<&OverrideRecord>) -> Res
     check_revision(base_revision, revision, || Ok(because::extension_changed(&revision)))
 }
 
-fn validate_settings(assignment: &AssignmentRecord, settings: &OverrideSettings, target: &Target) -> Result<()> {
+fn validate_settings(assignment: &AssignmentRecord, settings: &OverrideSettings) -> Result<()> {
     let own = assignment.settings.clone().unwrap_or_default();
-    if settings.excused && matches!(target, Target::Section(_)) {
-        return refuse(because::sections_are_not_excused());
-    }
     if settings.extra_attempts > MAX_EXTRA_ATTEMPTS {
         return refuse(because::too_many_extra_attempts(&MAX_EXTRA_ATTEMPTS));
     }

@@ -63,7 +63,7 @@ pub fn explain_scores(view: &View<'_>, request: &v1::ExplainScoresRequest) -> Re
     }
     let course_id = &access.course.course_id;
     let (user_id, assignments) = if request.assignment.is_empty() {
-        let mut all = assignment::published_assignments(view.store, course_id)?;
+        let mut all = assignment::visible_assignments(view.store, &access)?;
         all.retain(|it| !(access.is_staff() && anonymous::is_active(it)));
         (submission::resolve_user(view, &access, &request.user)?, all)
     } else {

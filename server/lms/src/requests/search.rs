@@ -279,7 +279,7 @@ fn check_candidate(
         DocumentId::Assignment(id) => match lookup::assignment(view.store, &access.course.course_id, id)? {
             Some(assignment) => {
                 hit.slug.clone_from(&assignment.slug);
-                assignment::is_visible(access, &assignment)
+                assignment::is_visible(view.store, access, &assignment)?
                     && (!in_text || assignment::is_open_to(view, access, &assignment)?)
             }
             None => false,
@@ -290,7 +290,8 @@ fn check_candidate(
         }
         DocumentId::Announcement(id) => {
             hit.id.clone_from(id);
-            true
+            let record = view.store.record(tables::Announcements, &key2(&access.course.course_id, id))?;
+            record.is_some_and(|record| announcements::is_visible(access, &record))
         }
     };
     Ok(visible.then_some(hit))

@@ -177,7 +177,12 @@ fn hidden_messages_are_not_searchable() {
 fn drops_stale_hits_in_edited_announcement() {
     let mut class = Class::new();
     let course = || "cs101".to_owned();
-    let announce = v1::CreateAnnouncementRequest { course: course(), title: "Room".into(), body: "Room 5".into() };
+    let announce = v1::CreateAnnouncementRequest {
+        course: course(),
+        title: "Room".into(),
+        body: "Room 5".into(),
+        sections: Vec::new(),
+    };
     let created: v1::CreateAnnouncementResponse = class.world.run("tom", Body::CreateAnnouncement(announce)).unwrap();
     let before = candidates(&class);
     // The clock hasn't advanced, so the stamp must change without a new timestamp.

@@ -9,6 +9,7 @@ use lectern_proto::v1::{self, EnrollmentState, EventKind};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::{enrollment, sections};
+use crate::records::audience;
 use crate::requests::enrollments;
 use crate::rules::audit;
 use crate::store::keys::{key1, key2};
@@ -80,8 +81,8 @@ pub(crate) fn delete_section(
     Ok(v1::DeleteSectionResponse {})
 }
 
-/// Returns a refusal if the section can't be deleted: it is the default section, or a person, join code or extension
-/// uses it.
+/// Returns a refusal if the section can't be deleted: it is the default section, or a person, join code, extension,
+/// assignment or announcement uses it.
 fn deletion_blocker(store: &dyn Store, access: &CourseAccess, section: &SectionRecord) -> Result<Option<Refusal>> {
     let name = &section.name;
     let (course_id, id) = (&section.course_id, &section.section_id);
@@ -105,6 +106,15 @@ fn deletion_blocker(store: &dyn Store, access: &CourseAccess, section: &SectionR
     paging::each(store, tables::Assignments, &key1(course_id), usize::MAX, |it| {
         if !it.deleted && store.contains(tables::Overrides, &key2(&it.assignment_id, id))? {
             refusal = Some(because::section_has_dates(&name, &it.slug));
+        }
+        if !it.deleted && audience::section_ids(&it).contains(id) {
+            refusal = Some(because::section_has_assignment(&name, &it.slug));
+        }
+        Ok(())
+    })?;
+    paging::each(store, tables::Announcements, &key1(course_id), usize::MAX, |it| {
+        if it.section_ids.contains(id) {
+            refusal = Some(because::section_has_announcement(&name, &it.title));
         }
         Ok(())
     })?;

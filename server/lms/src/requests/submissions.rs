@@ -10,6 +10,8 @@
 //!
 //! The queries for submissions are in `attempts.rs`.
 
+mod by_staff;
+
 use lectern_proto::internal::v1::{AssignmentRecord, FileUse, PledgeRecord, SubmissionRecord, UploadPurpose};
 use lectern_proto::v1::{self, AssignmentSettings, EventKind, FileDeclaration, SubmissionType};
 
@@ -27,6 +29,8 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{because, names};
 use crate::store::{Store, StoreExt, StoreResult, limits, validate};
+
+pub(crate) use by_staff::submit_for_student;
 
 /// The assignment that a student is submitting to, with the dates that apply to that student.
 struct SubmissionTarget {

@@ -276,8 +276,7 @@ pub(crate) fn check_message(body: &str) -> Result<()> {
 
 /// Looks up an assignment. Only staff can find unpublished assignments.
 fn visible_assignment(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
-    lookup::assignment(store, &access.course.course_id, name)?
-        .filter(|assignment| access.is_staff() || assignment::is_published(assignment))
+    assignment::find_visible(store, access, name)?
         .ok_or_else(|| because::no_assignment(&name, &access.course.slug).into())
 }
 
@@ -398,12 +397,8 @@ fn visible_author(
 pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> Result<v1::Thread> {
     let assignment_slug = match &*thread.assignment_id {
         "" => String::new(),
-        // Omit the slug if the assignment has been deleted. Also omit it if the assignment is unpublished and the
-        // caller isn't staff.
-        id => lookup::assignment(view.store, &thread.course_id, id)?
-            .filter(|assignment| access.is_staff() || assignment::is_published(assignment))
-            .map(|assignment| assignment.slug)
-            .unwrap_or_default(),
+        // Omit the slug if the assignment has been deleted, or if the caller can't see it.
+        id => assignment::find_visible(view.store, access, id)?.map(|assignment| assignment.slug).unwrap_or_default(),
     };
     Ok(v1::Thread {
         thread_id: thread.thread_id.clone(),

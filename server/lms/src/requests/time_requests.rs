@@ -147,8 +147,8 @@ pub(super) fn with_assignment(
     let Some(record) = store.record(tables::TimeRequests, key)? else { return Ok(None) };
     let is_student =
         enrollment::find(store, course_id, &record.user_id)?.is_some_and(|it| enrollment::is_graded_student(&it));
-    let assignment = lookup::assignment(store, course_id, &record.assignment_id)?;
-    Ok(assignment.filter(|it| is_student && assignment::is_visible(access, it)).map(|it| (record, it)))
+    let assignment = assignment::find_visible(store, access, &record.assignment_id)?;
+    Ok(assignment.filter(|_| is_student).map(|it| (record, it)))
 }
 
 fn pending(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<TimeRequestRecord> {

@@ -89,9 +89,19 @@ fn retry_restores_feedback_posts_and_descriptions() {
         ..v1::SetGradeRequest::default()
     };
     assert_retry_restores_texts(&mut class, "tom", Body::SetGrade(grade), &[&text]);
-    let announcement = v1::CreateAnnouncementRequest { course: course(), title: "New".into(), body: text.clone() };
+    let announcement = v1::CreateAnnouncementRequest {
+        course: course(),
+        title: "New".into(),
+        body: text.clone(),
+        sections: Vec::new(),
+    };
     assert_retry_restores_texts(&mut class, "tom", Body::CreateAnnouncement(announcement), &[&text]);
-    let announcement = v1::CreateAnnouncementRequest { course: course(), title: "Room".into(), body: "5".into() };
+    let announcement = v1::CreateAnnouncementRequest {
+        course: course(),
+        title: "Room".into(),
+        body: "5".into(),
+        sections: Vec::new(),
+    };
     let created: v1::CreateAnnouncementResponse =
         class.world.run("tom", Body::CreateAnnouncement(announcement)).unwrap();
     let update = v1::UpdateAnnouncementRequest {

@@ -75,6 +75,13 @@ pub(crate) fn finish_upload(
     Ok(finished)
 }
 
+/// Makes a student the owner of a file that the staff uploaded. The file then counts towards the student's usage.
+pub(crate) fn give_to_student(tx: &mut Tx<'_, '_>, file: FileRecord, user_id: &str) -> StoreResult<()> {
+    let file = FileRecord { owner_user_id: user_id.into(), ..file };
+    tx.put(tables::Files, key1(&file.file_id), &file);
+    usage::add_owned_file(tx, &file)
+}
+
 /// Lets all team members read the files that one member submitted.
 pub(crate) fn share(tx: &mut Tx<'_, '_>, file_ids: &[String], members: &BTreeSet<String>) -> StoreResult<()> {
     for id in file_ids {

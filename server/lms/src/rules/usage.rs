@@ -148,6 +148,11 @@ pub(crate) fn free_text(tx: &mut Tx<'_, '_>, course_id: &str, student: Option<&s
     Ok(())
 }
 
+/// Adds a file that the course already pays for to its owner's usage.
+pub(crate) fn add_owned_file(tx: &mut Tx<'_, '_>, file: &FileRecord) -> StoreResult<()> {
+    change(tx, &file.course_id, &file.owner_user_id, |usage| usage.bytes = usage.bytes.saturating_add(file.size))
+}
+
 /// Subtracts a deleted file from the usage.
 pub(crate) fn delete_file(tx: &mut Tx<'_, '_>, file: &FileRecord) -> StoreResult<()> {
     let free = |usage: &mut UsageRecord| usage.bytes = usage.bytes.saturating_sub(file.size);

@@ -97,7 +97,12 @@ fn only_retained_draft_revisions_use_quota() {
 #[test]
 fn announcement_uses_quota_until_deleted() {
     let mut class = class();
-    let request = v1::CreateAnnouncementRequest { course: "cs101".into(), title: "New".into(), body: "Words".into() };
+    let request = v1::CreateAnnouncementRequest {
+        course: "cs101".into(),
+        title: "New".into(),
+        body: "Words".into(),
+        sections: Vec::new(),
+    };
     let created: v1::CreateAnnouncementResponse = class.world.run("ines", Body::CreateAnnouncement(request)).unwrap();
     assert_eq!(used(&class, NO_ID), 8);
     let announcement_id = created.announcement.unwrap().announcement_id;

@@ -85,6 +85,8 @@ pub const COURSE_FOLDERS: u32 = 10;
 pub const RUNNER_PAUSES: u32 = 10;
 /// From this level, a question's options can have weights.
 pub const OPTION_WEIGHTS: u32 = 10;
+/// From this level, assignments, announcements and excuses can be for some sections.
+pub const AUDIENCES: u32 = 10;
 /// From this level, administrators can change usernames.
 pub const USERNAME_CHANGES: u32 = 10;
 /// From this level, counts of submissions, grades and opened materials leave out students who left the course.
@@ -117,6 +119,7 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::SetMailSettings(request) if request.kinds().any(|kind| kind > MailKind::Due) => MORE_MAIL,
         Body::SignInWithClaims(claims) if claims.groups_unknown => PROVIDER_CLAIMS,
         _ if has_late_rules(body) => LATE_RULES,
+        _ if has_audience(body) => AUDIENCES,
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
         Body::SetFinalGrade(request) if !request.label.is_empty() || !request.levels.is_empty() => FINAL_LABELS,
         Body::ChooseAttempt(request) if !request.user.is_empty() => ATTEMPT_LOCK,
@@ -249,6 +252,16 @@ fn deletes_work(body: &Body) -> bool {
     match body {
         Body::UpdateCourse(request) => request.with_work,
         Body::EraseUser(request) => request.with_work,
+        _ => false,
+    }
+}
+
+/// Returns true if the command limits an assignment or an announcement to some sections.
+fn has_audience(body: &Body) -> bool {
+    match body {
+        Body::CreateAssignment(request) => request.settings.as_ref().is_some_and(|it| !it.sections.is_empty()),
+        Body::UpdateAssignment(request) => request.settings.as_ref().is_some_and(|it| !it.sections.is_empty()),
+        Body::CreateAnnouncement(request) => !request.sections.is_empty(),
         _ => false,
     }
 }

@@ -159,6 +159,8 @@ tables! {
     OpenQuizAttempts = 64: [ASSIGNMENT, USER] => Raw(U32),
     /// Exam attempts in progress. The value is the course id.
     RunningExams = 65: [USER, ASSIGNMENT] => Raw(Text),
+    /// A code for the whole course uses `NO_ID` as the section id. Opening a code deletes the course's expired ones.
+    RoomCodes = 112: [COURSE, ASSIGNMENT, Id("section_id")] => RoomCodeRecord,
     StudentAllowances = 70: [COURSE, USER] => StudentAllowancesRecord,
     /// Requests for an extension.
     TimeRequests = 71: [COURSE, USER, ASSIGNMENT] => TimeRequestRecord,

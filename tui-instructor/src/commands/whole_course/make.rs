@@ -324,7 +324,7 @@ impl CourseCreator<'_> {
         for wanted in missing {
             let (title, body) = (wanted.title.clone(), wanted.body.clone());
             let course = self.course.to_string();
-            self.session.call(v1::CreateAnnouncementRequest { course, title, body }).await?;
+            self.session.call(v1::CreateAnnouncementRequest { course, title, body, sections: Vec::new() }).await?;
         }
         Ok(())
     }

@@ -185,7 +185,9 @@ impl<P: SharedScreens> WriteScreen<P> {
             Kind::Publication { from, assignment, .. } => {
                 Change::Publish { from: *from, request: published::request(course, assignment.clone(), title, body) }
             }
-            Kind::Announcement => Change::Announce(v1::CreateAnnouncementRequest { course, title, body }),
+            Kind::Announcement => {
+                Change::Announce(v1::CreateAnnouncementRequest { course, title, body, sections: Vec::new() })
+            }
             Kind::Edit { announcement_id, revision } => Change::Edit(v1::UpdateAnnouncementRequest {
                 course,
                 announcement_id: announcement_id.clone(),

@@ -37,6 +37,14 @@ pub(crate) fn latest(store: &dyn Store, assignment_id: &str, user_id: &str) -> S
     Ok(rows.into_iter().next().map(|(_, record)| record))
 }
 
+/// Returns how many of a student's attempts continue a reopened one.
+pub(crate) fn continuations(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
+    if !assignment.has_reopened {
+        return Ok(0);
+    }
+    Ok(latest(store, &assignment.assignment_id, user_id)?.map_or(0, |attempt| attempt.continuations))
+}
+
 /// Returns whether a student has an attempt in progress for the quiz.
 pub(crate) fn has_open_attempt(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<bool> {
     store.contains(tables::OpenQuizAttempts, &key2(assignment_id, user_id))

@@ -64,6 +64,7 @@ pub(crate) fn summary(
         title: assignment::title(assignment).into(),
         exam: attempt.exam,
         waits_for_marking: count(unmarked),
+        reopened: attempt.reopened,
     })
 }
 
@@ -119,6 +120,10 @@ fn visibility(
     }
     if running {
         return Ok(Visibility { questions: true, ..Visibility::default() });
+    }
+    if attempt.reopened {
+        // Its results would give away the answers to the continuation.
+        return Ok(Visibility::default());
     }
     student_visibility(view, &access.course, assignment, quiz, &attempt.user_id)
 }

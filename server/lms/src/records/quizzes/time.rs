@@ -9,14 +9,22 @@ use crate::records::quizzes::quiz;
 use crate::store::{Store, StoreResult};
 
 /// Returns when an attempt ends, or `None` if it has no deadline. The attempt ends at the time limit or the closing
-/// date, whichever comes first. Extra time and outages postpone the end.
+/// date, whichever comes first. Extra time and outages postpone the end. A reopened attempt has its own time instead.
 pub(crate) fn ends_at(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
 ) -> StoreResult<Option<i64>> {
-    let overrides = extension::in_effect(store, assignment, &attempt.user_id)?;
+    let overrides = with_added_time(store, assignment, attempt)?;
+    if let Some(continuation) = &attempt.continuation {
+        let Some(duration_ms) = continuation.duration_ms else {
+            return end_if_course_completed(store, course, assignment, attempt);
+        };
+        let added_ms = i64::from(overrides.extra_seconds.saturating_sub(continuation.extra_seconds)) * 1000;
+        let start_ms = continuation.reopened_at_ms;
+        return dates::extend_by_outages(store, start_ms, start_ms + duration_ms + added_ms).map(Some);
+    }
     let limit_ms = i64::from(limit_seconds(store, assignment, attempt)?) * 1000;
     let by_limit = (limit_ms > 0).then(|| attempt.started_at_ms.saturating_add(limit_ms));
     let earliest_end = |lock: Option<i64>| by_limit.into_iter().chain(lock).min();
@@ -31,6 +39,16 @@ pub(crate) fn ends_at(
         None => end_if_course_completed(store, course, assignment, attempt),
         end => Ok(end),
     }
+}
+
+/// Returns the student's extension, with the time that staff added to this attempt as extra time.
+fn with_added_time(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    attempt: &QuizAttemptRecord,
+) -> StoreResult<OverrideSettings> {
+    let overrides = extension::in_effect(store, assignment, &attempt.user_id)?;
+    Ok(OverrideSettings { extra_seconds: overrides.extra_seconds.saturating_add(attempt.added_seconds), ..overrides })
 }
 
 /// Returns an attempt's time limit in seconds, or 0 for no limit. If the quiz's limit has changed since the attempt
@@ -78,8 +96,13 @@ pub(crate) fn dates_for_lateness(
     attempt: &QuizAttemptRecord,
     ended_ms: i64,
 ) -> StoreResult<EffectiveDates> {
-    let overrides = extension::in_effect(store, assignment, &attempt.user_id)?;
+    let overrides = with_added_time(store, assignment, attempt)?;
     let usual = dates::with_override(store, course, assignment, &overrides)?;
+    if let Some(continuation) = &attempt.continuation {
+        // A continuation is never later than the attempt that it continues.
+        let moved_ms = ended_ms - continuation.overdue_ms.unwrap_or(0).max(0);
+        return Ok(EffectiveDates { due_at_ms: usual.due_at_ms.map(|due| due.max(moved_ms)), ..usual });
+    }
     let was_in_progress = usual.due_at_ms.is_some_and(|due| (attempt.started_at_ms..ended_ms).contains(&due));
     if !was_in_progress {
         return Ok(usual);

@@ -19,7 +19,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::assignment::{self, points_possible};
-use crate::records::gradebook_rows::Row;
+use crate::records::audience;
 use crate::records::{account, anonymous, effective_attempt, grade, lateness};
 use crate::requests::bulk::{Change, NewGrade, Plan, check_change_limit, find_assignment};
 use crate::requests::sis::{self, Line};
@@ -329,7 +329,7 @@ impl Reader<'_> {
         errors: &mut Vec<Words>,
     ) -> Result<()> {
         let by_number = anonymous_assignment(plan).is_some();
-        let gradebook_row = Row::read(self.view.store, &plan.access.course.course_id, user_id)?;
+        let gradebook_row = audience::row(self.view.store, &plan.access.course.course_id, &plan.assignments, user_id)?;
         for (at, assignment_index) in &columns.scores {
             let assignment = plan.assignments[*assignment_index].clone();
             let cell = row.cells.get(*at).map_or("", String::as_str);

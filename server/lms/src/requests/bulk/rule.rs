@@ -11,7 +11,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::assignment::points_possible;
-use crate::records::gradebook_rows::Row;
+use crate::records::audience;
 use crate::records::{anonymous, grade};
 use crate::requests::bulk::{Change, NewGrade, Plan, find_assignment};
 use crate::rules::settle;
@@ -109,7 +109,10 @@ fn students(
 ///
 /// Under anonymous grading nobody is skipped, since skipping an excused student would reveal their anonymous number.
 fn is_left_out(view: &View<'_>, assignment: &AssignmentRecord, student: &EnrollmentRecord) -> Result<bool> {
-    let row = Row::read(view.store, &student.course_id, &student.user_id)?;
+    if !audience::includes(view.store, assignment, &student.user_id)? {
+        return Ok(true);
+    }
+    let row = audience::row(view.store, &student.course_id, std::slice::from_ref(assignment), &student.user_id)?;
     Ok(row.cell(assignment.number).excused && !anonymous::is_active(assignment))
 }
 

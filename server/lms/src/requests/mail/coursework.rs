@@ -10,6 +10,7 @@ use crate::access::enrollment;
 use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::attempt;
 use crate::records::{dates, extension, grade, submission};
+use crate::requests::announcements;
 use crate::store::keys::key2;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, tables};
@@ -100,12 +101,15 @@ pub(super) fn announcement_emails(ctx: &TaskContext<'_>, id: &str) -> Result<Bat
         topic: Topic::Announcement,
         mail_id: ctx.mail_id("announcement", id),
         at_ms: announcement.created_at_ms,
-        title: announcement.title,
+        title: announcement.title.clone(),
         slug_or_number: id.into(),
     };
     ctx.for_members(|member| {
         let is_reader = enrollment::is_graded_student(member) && member.state() == EnrollmentState::Active;
-        if !is_reader || ctx.store.contains(tables::AnnouncementReads, &key2(&member.user_id, id))? {
+        if !is_reader
+            || !announcements::is_for(&announcement, member)
+            || ctx.store.contains(tables::AnnouncementReads, &key2(&member.user_id, id))?
+        {
             return Ok(None);
         }
         ctx.email_once(&member.user_id, content.clone())

@@ -255,6 +255,10 @@ fn of_assignment(
                 .flag("by_team", it.member_user_ids.len() > 1)
                 .text("text", it.text)
                 .text("comment", it.comment);
+            let record = match it.by_staff {
+                Some(by_staff) => record.text("submitted_by_staff_because", by_staff.reason),
+                None => record,
+            };
             let mut records = vec![record.files(file::file_refs(view.store, &it.file_ids)?)];
             if let Some(git) = it.git {
                 let packs = file::file_refs(view.store, &git_history::pack_ids(&git))?;

@@ -59,6 +59,7 @@ pub(crate) fn start_quiz_attempt(
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
         attempt: used + 1,
+        continuations: attempt::continuations(&*tx.store, &assignment, &user_id)?,
         state: QuizAttemptState::InProgress.into(),
         started_at_ms: tx.now_ms(),
         time_limit_seconds: quiz_settings.time_limit_seconds,

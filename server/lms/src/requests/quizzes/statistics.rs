@@ -43,7 +43,8 @@ pub fn get_item_statistics(
     let mut ungraded_attempts = 0;
     let prefix = key1(&assignment.assignment_id);
     paging::each(view.store, tables::QuizAttempts, &prefix, limits::STUDENTS_COUNTED, |attempt| {
-        let is_counted = attempt.attempt == 1 && !attempt::is_in_progress(&attempt);
+        let is_counted =
+            attempt.attempt == attempt.continuations + 1 && !attempt.reopened && !attempt::is_in_progress(&attempt);
         if is_counted
             && access.sees_user(view.store, &attempt.user_id)?
             && !is_former(view.store, &assignment.course_id, &attempt.user_id)?

@@ -203,8 +203,8 @@ impl<'a> Comparison<'a> {
 
     fn add(&mut self, student: &EnrollmentRecord) -> Result<()> {
         let (course_id, user_id) = (&student.course_id, &student.user_id);
-        let old_row = Row::read(self.before.store, course_id, user_id)?;
-        let new_row = Row::read(self.after.store, course_id, user_id)?;
+        let old_row = self.before.ledger.row(self.before.store, course_id, user_id)?;
+        let new_row = self.after.ledger.row(self.after.store, course_id, user_id)?;
         let (store, response) = (self.after.store, &mut self.response);
         for (assignment, possible_before) in &self.columns {
             let (old, new) = (old_row.cell(assignment.number), new_row.cell(assignment.number));

@@ -74,6 +74,7 @@ const MORE_OF_ASSIGNMENT: &[Table] = &[
 /// rows are deleted when the course is deleted.
 const MORE_OF_COURSE: &[Table] = &[
     Table::Announcements,
+    Table::RoomCodes,
     Table::SavedComments,
     Table::CourseBase,
     Table::GraderShares,

@@ -43,8 +43,9 @@ pub(crate) fn complete(
     tx.delete(tables::OpenQuizAttempts, attempt::open_attempt_key(&attempt));
     exams::end(tx, &attempt);
     submit(tx, course, assignment, &attempt, ended)?;
-    // If the highest score counts, another attempt must not lower a posted grade.
-    let lower = quiz.settings.as_ref().is_some_and(|it| matches!(it.keep(), KeepScore::Latest | KeepScore::Average));
+    // If the highest score counts, another attempt must not lower a posted grade. A continuation replaces a score.
+    let lower = attempt.continuation.is_some()
+        || quiz.settings.as_ref().is_some_and(|it| matches!(it.keep(), KeepScore::Latest | KeepScore::Average));
     update_grade(tx, assignment, &quiz, &attempt.user_id, lower)?;
     quiz_evidence::record_attempt(tx, course, assignment, &attempt)?;
     attempt_record::notify(tx, &attempt);

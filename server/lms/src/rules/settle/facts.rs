@@ -16,7 +16,7 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::checks::{checker, share};
 use crate::records::gradebook_rows::Cell;
 use crate::records::quizzes::{attempt, quiz, written};
-use crate::records::{dates, grade, late_rules, policy, team_dates};
+use crate::records::{audience, dates, grade, late_rules, policy, team_dates};
 use crate::rules::checks::scores;
 use crate::rules::missing::{self, Verdict};
 use crate::rules::settle::student::Cause;
@@ -118,7 +118,7 @@ impl<'a> Facts<'a> {
 
         let mut work = Work {
             possible: points_possible(assignment),
-            excused: cell.excused,
+            excused: cell.excused || audience::is_exempt(store, assignment, user_id)?,
             points_for_submitting: assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting),
             given: facts.given_score(store, user_id)?,
             ..Work::default()
@@ -286,8 +286,12 @@ impl<'a> Facts<'a> {
     fn add_quiz(&mut self, store: &dyn Store, user_id: &str, replace_person: bool, work: &mut Work) -> StoreResult<()> {
         let keep = quiz::read(store, self.assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default().keep();
         let prefix = key2(&self.assignment.assignment_id, user_id);
-        let mut unscored = Vec::new();
+        let (mut unscored, last) = (Vec::new(), self.last_attempt());
         for (_, taken) in store.records(tables::QuizAttempts, &prefix, None, Order::Ascending, limits::QUIZ_ATTEMPTS)? {
+            // A reopened attempt counts only until its continuation ends.
+            if taken.reopened && taken.attempt < last {
+                continue;
+            }
             let submitted = work.attempts.iter_mut().find(|it| it.number == taken.attempt);
             let Some(submitted) = submitted.filter(|_| !attempt::is_in_progress(&taken)) else { continue };
             let marking = written::marking(store, &taken)?;
@@ -300,7 +304,6 @@ impl<'a> Facts<'a> {
         if work.points_for_submitting {
             return Ok(());
         }
-        let last = self.last_attempt();
         if let Some(next) = unscored.into_iter().find(|number| keep != KeepScore::Latest || *number == last) {
             let earlier = self.record().filter(|grade| grade.automatic && grade.attempt > 0).map(|grade| Given {
                 source: Source::Quiz,
@@ -330,7 +333,7 @@ impl<'a> Facts<'a> {
             && dates::effective(view.store, rules.course, self.assignment, user_id)?.is_missing(settings, view.now_ms)
         {
             work.missing = if grade.adjusted_by_user_id.is_empty() { by_policy } else { Some(grade.entered_score) };
-        } else if by_policy.is_some() && !self.cell.excused {
+        } else if by_policy.is_some() && !work.excused {
             match missing::classify(view, rules.course, self.assignment, user_id)? {
                 Verdict::Missing => work.missing = by_policy,
                 Verdict::RecheckAt(time_ms) => self.recheck_at_ms = Some(time_ms),

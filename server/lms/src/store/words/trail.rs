@@ -78,6 +78,15 @@ phrases! {
     no_extended_date(): "none";
     more_attempts(count): "{count more attempt}";
     more_seconds(count): "{count second} more";
+    all_sections(): "all sections";
+    present(): "present";
+    absent(): "absent";
+    present_by_code(): "entered the room code";
+    room_code_until(at): "room code until {at}";
+    time_added(seconds, students): "{seconds second} more for {students}";
+    attempts_reopened(students): "reopened for {students}, with the time that was left";
+    attempts_reopened_for(seconds, students): "reopened for {students}, for {seconds second}";
+    submitted_by_staff(attempt, at): "attempt {attempt}, dated {at}";
     excused(): "excused";
     admitted(): "admitted";
     totals_in_points(): "totals in points";

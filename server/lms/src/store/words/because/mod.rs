@@ -3,6 +3,7 @@
 //! Each refusal has a machine-readable reason, a description of what happened, and optional advice on what to do.
 
 mod checks;
+mod classroom;
 mod courses;
 mod general;
 mod grading;
@@ -15,6 +16,7 @@ mod threads;
 mod work;
 
 pub(crate) use checks::*;
+pub(crate) use classroom::*;
 pub(crate) use courses::*;
 pub(crate) use general::*;
 pub(crate) use grading::*;
@@ -28,8 +30,9 @@ pub(crate) use work::*;
 
 use crate::store::words::Phrase;
 
-const SUBJECTS: [&[Phrase]; 11] = [
+const SUBJECTS: &[&[Phrase]] = &[
     checks::PHRASES,
+    classroom::PHRASES,
     courses::PHRASES,
     general::PHRASES,
     grading::PHRASES,
@@ -44,5 +47,5 @@ const SUBJECTS: [&[Phrase]; 11] = [
 
 /// Returns the message templates of all refusals.
 pub(super) fn all() -> impl Iterator<Item = &'static Phrase> {
-    SUBJECTS.into_iter().flatten()
+    SUBJECTS.iter().copied().flatten()
 }

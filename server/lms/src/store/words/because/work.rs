@@ -70,7 +70,8 @@ refusals! {
     extension_for_nobody() InvalidArgument: "the student or the section is missing", "name who the extension is for";
     extension_for_both() InvalidArgument: "both a student and a section are named", "name one of them";
     no_section_in_roster(name, course) NotFound: "{course} has no section `{name}`", "look at the roster for the names";
-    sections_are_not_excused() InvalidArgument: "students are excused one by one, not as a section";
+    sections_are_not_excused() InvalidArgument: "a section can be excused once all nodes run release 0.3.0",
+        "excuse its students one by one";
     too_many_extra_attempts(most) InvalidArgument: "at most {most} attempts can be added";
     too_much_quiz_time() InvalidArgument: "at most a week can be added to the time of a quiz";
     extra_time_is_for_quizzes() InvalidArgument: "only quizzes have extra time",

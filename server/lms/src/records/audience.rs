@@ -1,0 +1,172 @@
+//! Decides whom an assignment is for, if it is limited to some sections or excuses some.
+//!
+//! * The sections that a student was in on the due date decide. A later move adds no overdue work and removes none.
+//! * A student outside the audience keeps the assignment if they have work, a grade or their own extension.
+//! * Work that is not assigned counts like excused work, and the student doesn't see it.
+//!
+//! Nothing is stored for each student, so a change of the audience takes effect for everyone at once.
+
+use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
+
+use crate::access::actor::CourseAccess;
+use crate::access::{enrollment, sections};
+use crate::records::gradebook_rows::{Cell, Row};
+use crate::records::quizzes::{attempt, quiz};
+use crate::records::{dates, extension};
+use crate::store::keys::key2;
+use crate::store::{Store, StoreExt, StoreResult, tables};
+
+/// What a student's sections mean for an assignment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Status {
+    Assigned,
+    /// One of the student's sections is excused.
+    Excused,
+    /// The assignment is for other sections.
+    NotAssigned,
+}
+
+/// Returns the ids of the sections that an assignment is for. Empty means everyone.
+pub(crate) fn section_ids(assignment: &AssignmentRecord) -> &[String] {
+    assignment.settings.as_ref().map_or(&[][..], |settings| settings.sections.as_slice())
+}
+
+/// Returns true if a student's sections can decide whether the assignment counts.
+pub(crate) fn depends_on_sections(assignment: &AssignmentRecord) -> bool {
+    !section_ids(assignment).is_empty() || !assignment.excused_section_ids.is_empty()
+}
+
+/// Returns a student's status. `cell` is their gradebook cell for the assignment.
+pub(crate) fn status(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    student: &EnrollmentRecord,
+    cell: Cell,
+) -> StoreResult<Status> {
+    if !depends_on_sections(assignment) {
+        return Ok(Status::Assigned);
+    }
+    let own = sections_when_due(store, assignment, student)?;
+    let is_in = |ids: &[String]| own.iter().any(|id| ids.contains(id));
+    let audience = section_ids(assignment);
+    Ok(if !audience.is_empty() && !is_in(audience) && !is_involved(store, assignment, &student.user_id, cell)? {
+        Status::NotAssigned
+    } else if is_in(&assignment.excused_section_ids) {
+        Status::Excused
+    } else {
+        Status::Assigned
+    })
+}
+
+/// Like [`status`], but reads the student's records.
+pub(crate) fn status_of(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Status> {
+    if !depends_on_sections(assignment) {
+        return Ok(Status::Assigned);
+    }
+    let student = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
+    let cell = Row::read(store, &assignment.course_id, user_id)?.cell(assignment.number);
+    status(store, assignment, &student, cell)
+}
+
+/// Returns true if the student has the assignment, even if they are excused.
+pub(crate) fn includes(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
+    Ok(status_of(store, assignment, user_id)? != Status::NotAssigned)
+}
+
+/// Returns true if the assignment doesn't count for the student because of their sections.
+pub(crate) fn is_exempt(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
+    Ok(status_of(store, assignment, user_id)? != Status::Assigned)
+}
+
+/// Reads a student's gradebook row, and marks the cells that their sections exempt as excused. Never store this row.
+pub(crate) fn row(
+    store: &dyn Store,
+    course_id: &str,
+    assignments: &[AssignmentRecord],
+    user_id: &str,
+) -> StoreResult<Row> {
+    let mut row = Row::read(store, course_id, user_id)?;
+    if !assignments.iter().any(depends_on_sections) {
+        return Ok(row);
+    }
+    let student = enrollment::find(store, course_id, user_id)?.unwrap_or_default();
+    for assignment in assignments {
+        let cell = row.cell(assignment.number);
+        if status(store, assignment, &student, cell)? != Status::Assigned {
+            row.set(assignment.number, Cell { excused: true, ..cell });
+        }
+    }
+    Ok(row)
+}
+
+/// Counts the students who have an assignment. Reads the course's students at most once.
+#[derive(Default)]
+pub(crate) struct Headcount(Option<Vec<(EnrollmentRecord, Row)>>);
+
+impl Headcount {
+    /// Returns how many current students have the assignment, among those whom the caller can see. Returns `None` if
+    /// the assignment is for everyone.
+    pub(crate) fn of(
+        &mut self,
+        store: &dyn Store,
+        access: &CourseAccess,
+        assignment: &AssignmentRecord,
+    ) -> StoreResult<Option<u32>> {
+        if section_ids(assignment).is_empty() {
+            return Ok(None);
+        }
+        if self.0.is_none() {
+            let mut students = Vec::new();
+            for member in enrollment::of_course(store, &assignment.course_id)? {
+                if enrollment::is_current_student(&member) && access.sees(&member) {
+                    let row = Row::read(store, &member.course_id, &member.user_id)?;
+                    students.push((member, row));
+                }
+            }
+            self.0 = Some(students);
+        }
+        let mut count = 0;
+        for (student, row) in self.0.iter().flatten() {
+            count += u32::from(status(store, assignment, student, row.cell(assignment.number))? != Status::NotAssigned);
+        }
+        Ok(Some(count))
+    }
+}
+
+/// Returns the sections that a student was in on the due date, or is in now if they haven't moved since.
+fn sections_when_due<'a>(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    student: &'a EnrollmentRecord,
+) -> StoreResult<Vec<&'a String>> {
+    // Staff can publish work that is already due. It is for those who are in the section by then.
+    let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
+    if student.former_sections.last().is_some_and(|former| former.until_ms > published_at_ms) {
+        let inherited = extension::inherited(store, assignment, &student.user_id)?;
+        let decided_at_ms =
+            dates::configured_due_and_lock(assignment, &inherited).0.map(|due| due.max(published_at_ms));
+        let former = decided_at_ms.and_then(|at_ms| student.former_sections.iter().find(|it| it.until_ms > at_ms));
+        if let Some(former) = former {
+            return Ok(former.section_ids.iter().collect());
+        }
+    }
+    Ok(sections::ids(student).collect())
+}
+
+/// Returns true if the student has work, a grade or an extension. A score for missing work and an excuse don't count.
+fn is_involved(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str, cell: Cell) -> StoreResult<bool> {
+    if cell.attempts > 0 || (cell.score.is_some() && !cell.missing) {
+        return Ok(true);
+    }
+    if assignment.overrides > 0
+        && let Some(own) = store.record(tables::Overrides, &key2(&assignment.assignment_id, user_id))?
+        && own.settings.is_some_and(|settings| !settings.excused)
+    {
+        return Ok(true);
+    }
+    Ok(quiz::is_quiz(assignment) && attempt::has_open_attempt(store, &assignment.assignment_id, user_id)?)
+}
+
+#[cfg(test)]
+#[path = "audience_tests.rs"]
+mod tests;

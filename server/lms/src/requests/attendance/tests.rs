@@ -1,0 +1,144 @@
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, Presence, SubmissionType};
+
+use super::list_attendance;
+use crate::fixture::{Class, HOUR_MS};
+
+/// Returns a class with ada in section A and bob in section B, and the assignment `lab` without submissions.
+fn class() -> Class {
+    let mut class = Class::new();
+    class.move_to("ada", "A");
+    class.move_to("bob", "B");
+    class.assignment("lab", 2, |it| {
+        (it.submission_types, it.post_manually) = (vec![SubmissionType::None.into()], false);
+    });
+    class
+}
+
+fn open(class: &mut Class, who: &str, section: &str) -> Result<String, String> {
+    let (course, assignment, section) = ("cs101".into(), "lab".into(), section.into());
+    let request = v1::OpenRoomCodeRequest { course, assignment, section, ..Default::default() };
+    class.world.run::<v1::OpenRoomCodeResponse>(who, Body::OpenRoomCode(request)).map(|it| it.code.unwrap().code)
+}
+
+fn close(class: &mut Class, section: &str) -> v1::CloseRoomCodeResponse {
+    let (course, assignment, section) = ("cs101".into(), "lab".into(), section.into());
+    let request = v1::CloseRoomCodeRequest { course, assignment, section, mark_absent: true };
+    class.world.run("ines", Body::CloseRoomCode(request)).unwrap()
+}
+
+fn check_in(class: &mut Class, who: &str, code: &str) -> Result<v1::CheckInResponse, String> {
+    class.world.run(who, Body::CheckIn(v1::CheckInRequest { course: String::new(), code: code.into() }))
+}
+
+fn mark(class: &mut Class, who: &str, user: &str, presence: Presence) -> Result<v1::AttendanceRow, String> {
+    let request = v1::MarkAttendanceRequest {
+        course: "cs101".into(),
+        assignment: "lab".into(),
+        users: vec![user.into()],
+        presence: presence.into(),
+        ..v1::MarkAttendanceRequest::default()
+    };
+    class.world.run::<v1::MarkAttendanceResponse>(who, Body::MarkAttendance(request)).map(|mut it| it.rows.remove(0))
+}
+
+fn list(class: &Class, who: &str, section: &str) -> Vec<(String, Presence)> {
+    let (course, assignment, section) = ("cs101".into(), "lab".into(), section.into());
+    let request = v1::ListAttendanceRequest { course, assignment, section, ..Default::default() };
+    let rows = class.world.query(who, |view| list_attendance(view, &request)).unwrap().rows;
+    rows.iter().map(|row| (row.student.clone().unwrap().username, row.presence())).collect()
+}
+
+#[test]
+fn room_code_gives_points() {
+    let mut class = class();
+    let code = open(&mut class, "tom", "A").unwrap();
+    let first = check_in(&mut class, "ada", &format!("{} {}", &code[..3], &code[3..])).unwrap();
+    assert_eq!((first.score, first.repeated), (Some(2 * POINT), false));
+    assert!(check_in(&mut class, "ada", &code).unwrap().repeated);
+    assert_eq!(list(&class, "tom", ""), [("ada".into(), Presence::Present), ("bob".into(), Presence::Unspecified)]);
+}
+
+#[test]
+fn rejects_wrong_or_expired_code() {
+    let mut class = class();
+    assert_eq!(open(&mut class, "ada", "").unwrap_err(), "WRONG_ROLE");
+    let code = open(&mut class, "tom", "").unwrap();
+    assert_eq!(check_in(&mut class, "ada", "").unwrap_err(), "WRONG_ACCESS_CODE");
+    assert_eq!(check_in(&mut class, "eve", &code).unwrap_err(), "WRONG_ACCESS_CODE");
+    class.advance(HOUR_MS);
+    assert_eq!(check_in(&mut class, "ada", &code).unwrap_err(), "WRONG_ACCESS_CODE");
+}
+
+#[test]
+fn closing_marks_only_the_section_absent() {
+    let mut class = class();
+    let code = open(&mut class, "tom", "A").unwrap();
+    assert_eq!(close(&mut class, "A"), v1::CloseRoomCodeResponse { closed: 1, marked_absent: 1 });
+    assert_eq!(list(&class, "ines", ""), [("ada".into(), Presence::Absent), ("bob".into(), Presence::Unspecified)]);
+    assert_eq!(check_in(&mut class, "bob", &code).unwrap_err(), "WRONG_ACCESS_CODE");
+}
+
+#[test]
+fn absence_can_be_made_up_in_another_section() {
+    let mut class = class();
+    close(&mut class, "A");
+    class.advance(HOUR_MS);
+    class.limit_to("tom", &["B"]);
+    assert_eq!(list(&class, "tom", "").len(), 1);
+    let code = open(&mut class, "tom", "").unwrap();
+    assert_eq!(check_in(&mut class, "ada", &code).unwrap().guest_in, "B");
+    assert_eq!(list(&class, "tom", "B"), [("ada".into(), Presence::Present), ("bob".into(), Presence::Unspecified)]);
+}
+
+/// A friend may have passed the code on.
+#[test]
+fn code_does_not_undo_absence() {
+    let mut class = class();
+    let code = open(&mut class, "tom", "").unwrap();
+    check_in(&mut class, "ada", &code).unwrap();
+    class.advance(1);
+    assert_eq!(mark(&mut class, "tom", "ada", Presence::Absent).unwrap().score, Some(0));
+    assert_eq!(check_in(&mut class, "ada", &code).unwrap_err(), "WRONG_STATE");
+}
+
+#[test]
+fn clearing_removes_the_grade() {
+    let mut class = class();
+    assert_eq!(mark(&mut class, "tom", "ada", Presence::Present).unwrap().score, Some(2 * POINT));
+    assert_eq!(mark(&mut class, "tom", "ada", Presence::Unspecified).unwrap().score, None);
+}
+
+#[test]
+fn typed_grade_is_never_replaced() {
+    let mut class = class();
+    let (course, assignment, user) = ("cs101".into(), "lab".into(), "ada".into());
+    let request = v1::SetGradeRequest { course, assignment, user, score: POINT, ..Default::default() };
+    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+    let code = open(&mut class, "tom", "").unwrap();
+    assert_eq!(check_in(&mut class, "ada", &code).unwrap_err(), "WRONG_STATE");
+    assert_eq!(mark(&mut class, "tom", "ada", Presence::Absent).unwrap_err(), "WRONG_STATE");
+}
+
+#[test]
+fn limited_ta_changes_only_own_guests() {
+    let mut class = class();
+    class.limit_to("tom", &["B"]);
+    assert_eq!(open(&mut class, "tom", "A").unwrap_err(), "WRONG_ROLE");
+    assert_eq!(mark(&mut class, "tom", "ada", Presence::Absent).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(mark(&mut class, "tom", "ada", Presence::Present).unwrap().guest_in, "B");
+    mark(&mut class, "tom", "ada", Presence::Unspecified).unwrap();
+    mark(&mut class, "ines", "ada", Presence::Present).unwrap();
+    assert_eq!(mark(&mut class, "tom", "ada", Presence::Unspecified).unwrap_err(), "WRONG_ROLE");
+}
+
+#[test]
+fn limited_ta_cannot_grade_homework_of_guests() {
+    let mut class = class();
+    class.limit_to("tom", &["B"]);
+    class.change_settings("lab", |it| it.submission_types = vec![SubmissionType::Text.into()]);
+    assert!(mark(&mut class, "tom", "ada", Presence::Present).is_err());
+    let code = open(&mut class, "tom", "").unwrap();
+    assert_eq!(check_in(&mut class, "ada", &code).unwrap_err(), "WRONG_ROLE");
+}

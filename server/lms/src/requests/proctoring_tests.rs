@@ -1,0 +1,170 @@
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, Answer, ExamineeSelection, ExamineeState, KeepScore, QuizSettings};
+
+use super::list_examinees;
+use crate::fixture::HOUR_MS;
+use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, TestResult, settings, single};
+use crate::store::keys::key3;
+use crate::store::{StoreExt, tables};
+
+const MINUTE_MS: i64 = 60_000;
+
+fn named(user: &str) -> ExamineeSelection {
+    ExamineeSelection { users: vec![user.into()], ..ExamineeSelection::default() }
+}
+
+fn everyone() -> ExamineeSelection {
+    ExamineeSelection { everyone: true, ..ExamineeSelection::default() }
+}
+
+/// Returns an answer to the first question. Option 2 is correct.
+fn option(number: u32) -> Answer {
+    Answer { chosen: vec![number], ..Answer::default() }
+}
+
+fn add_time(exam: &mut Exam, who: &str, selection: ExamineeSelection, minutes: u32) -> TestResult<Vec<v1::Examinee>> {
+    let (course, assignment, selection) = ("cs101".into(), "q1".into(), Some(selection));
+    let request =
+        v1::AddQuizTimeRequest { course, assignment, selection, seconds: minutes * 60, reason: String::new() };
+    exam.class.world.run::<v1::AddQuizTimeResponse>(who, Body::AddQuizTime(request)).map(|it| it.examinees)
+}
+
+fn reopen(exam: &mut Exam, selection: ExamineeSelection, minutes: u32) -> TestResult<Vec<v1::Examinee>> {
+    let (course, assignment, selection) = ("cs101".into(), "q1".into(), Some(selection));
+    let request =
+        v1::ReopenQuizAttemptsRequest { course, assignment, selection, seconds: minutes * 60, reason: String::new() };
+    let response = exam.class.world.run::<v1::ReopenQuizAttemptsResponse>("tom", Body::ReopenQuizAttempts(request));
+    response.map(|it| it.examinees)
+}
+
+fn list(exam: &Exam, who: &str) -> TestResult<Vec<v1::Examinee>> {
+    let request = v1::ListExamineesRequest { course: "cs101".into(), assignment: "q1".into(), ..Default::default() };
+    exam.class.world.query(who, |view| list_examinees(view, &request)).map(|it| it.examinees)
+}
+
+fn is_late(exam: &Exam, attempt: u32) -> bool {
+    let key = key3(&exam.id, &exam.class.ada, attempt);
+    exam.class.world.store.record(tables::Submissions, &key).unwrap().unwrap().late
+}
+
+#[test]
+fn lists_who_has_started() {
+    let mut exam = Exam::new();
+    let ends_at_ms = exam.start("ada").unwrap().ends_at_ms;
+    exam.save("ada", (1, 1), option(2), 0).unwrap();
+    let rows: Vec<_> =
+        list(&exam, "tom").unwrap().iter().map(|it| (it.state(), it.ends_at_ms, it.questions_answered)).collect();
+    assert_eq!(rows, [(ExamineeState::InProgress, ends_at_ms, 1), (ExamineeState::NotStarted, None, 0)]);
+    assert_eq!(list(&exam, "ada").unwrap_err(), "WRONG_ROLE");
+}
+
+#[test]
+fn added_time_outlasts_closing_date() {
+    let mut exam = Exam::new();
+    exam.advance_time(HOUR_MS - 10 * MINUTE_MS);
+    exam.start("ada").unwrap();
+    assert_eq!(add_time(&mut exam, "tom", everyone(), 5).unwrap().len(), 1);
+    assert_eq!(add_time(&mut exam, "tom", named("ada"), 5).unwrap()[0].added_seconds, 600);
+    exam.advance_time(19 * MINUTE_MS);
+    exam.save("ada", (1, 1), option(2), 0).unwrap();
+    exam.advance_time(2 * MINUTE_MS);
+    assert!(exam.stored(&exam.class.ada, 1).timed_out && !is_late(&exam, 1));
+}
+
+#[test]
+fn adding_time_needs_running_attempt() {
+    let mut exam = Exam::new();
+    assert_eq!(add_time(&mut exam, "tom", everyone(), 5).unwrap_err(), "WRONG_STATE");
+    exam.start("ada").unwrap();
+    assert_eq!(add_time(&mut exam, "tom", named("bob"), 5).unwrap_err(), "WRONG_STATE");
+    assert_eq!(add_time(&mut exam, "tom", named("ada"), 0).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(add_time(&mut exam, "tom", ExamineeSelection::default(), 5).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(add_time(&mut exam, "ada", named("ada"), 5).unwrap_err(), "WRONG_ROLE");
+}
+
+#[test]
+fn limited_ta_adds_time_to_own_section() {
+    let mut exam = Exam::new();
+    exam.class.move_to("ada", "A");
+    exam.class.limit_to("tom", &["A"]);
+    exam.start("ada").unwrap();
+    exam.start("bob").unwrap();
+    assert_eq!(add_time(&mut exam, "tom", everyone(), 5).unwrap().len(), 1);
+    assert_eq!(exam.stored(&exam.class.bob, 1).added_seconds, 0);
+}
+
+#[test]
+fn reopened_attempt_keeps_answers_after_closing() {
+    let mut exam = Exam::new();
+    exam.start("ada").unwrap();
+    exam.save("ada", (1, 1), option(2), 0).unwrap();
+    exam.advance_time(2 * HOUR_MS);
+    assert_eq!(reopen(&mut exam, named("ada"), 0).unwrap_err(), "INVALID_ARGUMENT");
+    let now_ms = exam.class.world.now_ms;
+    assert_eq!(reopen(&mut exam, everyone(), 20).unwrap()[0].ends_at_ms, Some(now_ms + 20 * MINUTE_MS));
+    assert!(exam.start("ada").unwrap().resumed);
+    assert_eq!(exam.attempt("ada", "", 2).unwrap().questions[0].answer, Some(option(2)));
+    exam.advance_time(21 * MINUTE_MS);
+    assert!(exam.stored(&exam.class.ada, 2).timed_out && !is_late(&exam, 2));
+    assert_eq!(exam.grade(&exam.class.ada).unwrap().entered_score, 2 * POINT);
+}
+
+#[test]
+fn reopening_restores_time_that_was_left() {
+    let mut exam = Exam::new();
+    exam.start("ada").unwrap();
+    exam.advance_time(10 * MINUTE_MS);
+    assert_eq!(reopen(&mut exam, named("ada"), 0).unwrap_err(), "WRONG_STATE");
+    exam.finish("ada", 1).unwrap();
+    exam.advance_time(5 * MINUTE_MS);
+    let end_ms = exam.class.world.now_ms + LIMIT_MS - 10 * MINUTE_MS;
+    let reopened = reopen(&mut exam, named("ada"), 0).unwrap().remove(0);
+    assert_eq!((reopened.ends_at_ms, reopened.sees_results), (Some(end_ms), true));
+    assert_eq!(add_time(&mut exam, "tom", named("ada"), 1).unwrap()[0].ends_at_ms, Some(end_ms + MINUTE_MS));
+}
+
+#[test]
+fn continuation_replaces_earlier_score() {
+    for keep in [KeepScore::Highest, KeepScore::Average, KeepScore::Latest] {
+        let mut exam = Exam::new();
+        exam.set(QuizSettings { keep: keep.into(), ..settings((1..=5).map(single).collect()) }).unwrap();
+        exam.take("ada", &[option(2)]);
+        reopen(&mut exam, named("ada"), 5).unwrap();
+        exam.save("ada", (2, 1), option(1), 1).unwrap();
+        exam.finish("ada", 2).unwrap();
+        let grade = exam.grade(&exam.class.ada).unwrap();
+        assert_eq!((grade.entered_score, grade.attempt), (0, 2), "{keep:?}");
+    }
+}
+
+#[test]
+fn continuation_uses_no_attempt() {
+    let mut exam = Exam::new();
+    exam.take("ada", &[]);
+    reopen(&mut exam, named("ada"), 5).unwrap();
+    exam.finish("ada", 2).unwrap();
+    assert_eq!(exam.take("ada", &[]).attempt, 3);
+    assert_eq!(exam.start("ada").unwrap_err(), "NO_ATTEMPTS_LEFT");
+}
+
+#[test]
+fn reopening_hides_correct_answers() {
+    let mut exam = Exam::new();
+    exam.take("ada", &[option(1)]);
+    assert!(!exam.attempt("ada", "", 1).unwrap().questions.is_empty());
+    reopen(&mut exam, named("ada"), 5).unwrap();
+    assert!(exam.attempt("ada", "", 1).unwrap().questions.is_empty());
+    assert!(exam.attempt("ada", "", 2).unwrap().questions.iter().all(|question| question.result.is_none()));
+}
+
+#[test]
+fn continuation_of_late_attempt_stays_late() {
+    let mut exam = Exam::new();
+    exam.change_assignment(|it| it.lock_at_ms = None);
+    exam.advance_time(2 * HOUR_MS);
+    exam.take("ada", &[]);
+    reopen(&mut exam, named("ada"), 5).unwrap();
+    exam.finish("ada", 2).unwrap();
+    assert!(is_late(&exam, 2));
+}
