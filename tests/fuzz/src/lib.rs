@@ -23,6 +23,7 @@ pub const TARGETS: [(&str, Target); 29] = [
     ("course", files::course),
     ("dates", texts::dates),
     ("decode", texts::decoded),
+    ("diagnosis", texts::diagnosis),
     ("draft", texts::draft),
     ("formula", texts::formula),
     ("gift", files::gift),

@@ -134,6 +134,19 @@ pub(crate) fn markdown(bytes: &[u8]) {
     }
 }
 
+/// Diagnoses a failed test. The input is a student's file, a line `---`, and the test's output. Also checks that the
+/// question to the tutor can be parsed again.
+pub(crate) fn diagnosis(bytes: &[u8]) {
+    let text = String::from_utf8_lossy(bytes);
+    let (code, output) = text.split_once("\n---\n").unwrap_or((&*text, &*text));
+    lectern_diagnosis::explain_error(output);
+    for name in ["a.py", "a.c"] {
+        let files = [lectern_diagnosis::SourceFile { name: name.into(), text: code.into() }];
+        let question = lectern_diagnosis::TestQuestion::new("", "test", output, &files);
+        assert_eq!(lectern_diagnosis::TestQuestion::parse(&question.to_string()), Some(question));
+    }
+}
+
 /// Checks that a model's streamed response parses to the same result, no matter where the response is split. The
 /// input's first byte is the split offset.
 pub(crate) fn model_stream(bytes: &[u8]) {

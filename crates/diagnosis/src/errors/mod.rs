@@ -1,0 +1,206 @@
+//! Finds an error message of Python or C in a text, and explains it.
+
+mod c;
+mod python;
+
+use std::fmt;
+
+use crate::clip;
+use crate::syntax::{is_name_char, names};
+
+/// The maximum number of locations taken from one text.
+const MAX_LOCATIONS: usize = 200;
+
+/// A line of a file, as an error message names it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Location {
+    /// The path, as printed.
+    pub file: String,
+    /// The line number, starting at 1.
+    pub line: usize,
+}
+
+/// The explanation of an error message. `Display` writes the explanation and the question.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ErrorHelp {
+    /// The error message, as printed.
+    pub error: String,
+    /// Where the error happened.
+    pub location: Option<Location>,
+    /// What the error means, in Markdown. It never includes a correction.
+    pub explanation: String,
+    /// What the student should check.
+    pub question: String,
+    /// Words for finding the subject in a course's pages.
+    pub search_terms: &'static str,
+}
+
+impl fmt::Display for ErrorHelp {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.explanation, self.question)
+    }
+}
+
+/// Explains the messages that contain all of `signs`. In each table, the first matching rule applies.
+#[derive(Debug)]
+pub(crate) struct Rule {
+    signs: &'static [&'static str],
+    pub explanation: &'static str,
+    pub question: &'static str,
+    pub search_terms: &'static str,
+}
+
+const fn rule(
+    signs: &'static [&'static str],
+    explanation: &'static str,
+    question: &'static str,
+    search_terms: &'static str,
+) -> Rule {
+    Rule { signs, explanation, question, search_terms }
+}
+
+fn find_rule(rules: &'static [Rule], message: &str) -> Option<&'static Rule> {
+    // gcc's quotation marks depend on the locale.
+    let message = message.replace(['‘', '’', '`'], "'");
+    rules.iter().find(|rule| rule.signs.iter().all(|sign| message.contains(sign)))
+}
+
+/// An error message with its rule.
+#[derive(Debug)]
+pub(crate) struct FoundError<'a> {
+    pub message: &'a str,
+    pub rule: &'static Rule,
+    /// The places that the message names, the nearest to the error first.
+    pub locations: Vec<Location>,
+}
+
+/// Explains the last Python exception, or the first error of a C compiler or program, in `text`. The text may be a
+/// question that only mentions the error.
+pub fn explain_error(text: &str) -> Option<ErrorHelp> {
+    let FoundError { message, rule, locations } = find_error(text).or_else(|| find_mention(text))?;
+    Some(ErrorHelp {
+        error: clip(message),
+        location: locations.into_iter().find(|it| !it.file.starts_with("/usr/") && !it.file.contains("/lib/python")),
+        explanation: rule.explanation.into(),
+        question: rule.question.into(),
+        search_terms: rule.search_terms,
+    })
+}
+
+/// Finds an error message as a program prints it.
+pub(crate) fn find_error(text: &str) -> Option<FoundError<'_>> {
+    find_exception(text).or_else(|| find_compiler_error(text)).or_else(|| {
+        let (message, rule) = text.lines().find_map(|line| Some((line, find_rule(c::RUNTIME, line)?)))?;
+        let from = text.find(message)?;
+        Some(FoundError { message: message.trim(), rule, locations: locations(&text[from..]) })
+    })
+}
+
+fn find_exception(text: &str) -> Option<FoundError<'_>> {
+    let is_exception = |line: &&str| {
+        let name = line.split(':').next().unwrap_or_default();
+        name.chars().all(|c| is_name_char(c) || c == '.')
+            && (name.ends_with("Error") || name.ends_with("Exception"))
+            && (name != "Error" && name != "Exception" || text.contains("Traceback"))
+    };
+    // pytest starts the lines of an error with `E`.
+    let message = text.lines().map(|line| line.strip_prefix("E ").unwrap_or(line).trim()).rfind(is_exception)?;
+    let rule = find_rule(python::RULES, message).unwrap_or(&python::OTHER);
+    let mut locations = locations(text);
+    locations.reverse();
+    Some(FoundError { message, rule, locations })
+}
+
+fn find_compiler_error(text: &str) -> Option<FoundError<'_>> {
+    let is_error = |line: &&str| {
+        let is_located = line.contains(" error: ") && !line.contains("runtime error: ") && !locations(line).is_empty();
+        is_located || line.contains("undefined reference to ") || line.contains("multiple definition of ")
+    };
+    let line = text.lines().find(is_error)?;
+    let message = line.find("error: ").map_or(line, |at| &line[at..]).trim();
+    Some(FoundError { message, rule: find_rule(c::COMPILER, message).unwrap_or(&c::OTHER), locations: locations(line) })
+}
+
+/// Finds a known error inside a sentence, as in "why do I get a `KeyError`?".
+fn find_mention(text: &str) -> Option<FoundError<'_>> {
+    let name = names(text).find(|name| name.ends_with("Error") && find_rule(python::RULES, name).is_some());
+    let (message, rule) = if let Some(name) = name {
+        let message = text[text.find(name)?..].lines().next()?;
+        (message, find_rule(python::RULES, message)?)
+    } else if let Some(at) = text.find("error: ") {
+        let message = text[at..].lines().next()?;
+        (message, find_rule(c::COMPILER, message)?)
+    } else {
+        let lower = text.to_lowercase();
+        let is_crash = lower.contains("segfault") || lower.contains("segmentation fault");
+        ("Segmentation fault", find_rule(c::RUNTIME, "Segmentation fault").filter(|_| is_crash)?)
+    };
+    Some(FoundError { message, rule, locations: locations(text) })
+}
+
+/// Returns the places that a text names, as Python's `File "a.py", line 3` or as `a.c:3`.
+pub(crate) fn locations(text: &str) -> Vec<Location> {
+    let location = |file: &str, rest: &str| {
+        let line = rest.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()?;
+        Some(Location { file: file.into(), line })
+    };
+    let in_line = |line: &str| {
+        if let Some((file, rest)) = line.split_once("File \"").and_then(|(_, rest)| rest.split_once("\", line ")) {
+            return location(file, rest);
+        }
+        line.split([' ', '(']).find_map(|word| {
+            let (file, rest) = word.split_once(':')?;
+            let (_, extension) = file.rsplit_once('.')?;
+            location(file, rest).filter(|_| extension.starts_with(char::is_alphabetic))
+        })
+    };
+    text.lines().filter_map(in_line).take(MAX_LOCATIONS).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::HashSet;
+
+    use super::*;
+
+    #[test]
+    fn type_errors_get_different_explanations() {
+        let explanations: HashSet<String> = [
+            "TypeError: unsupported operand type(s) for //: 'str' and 'int'",
+            "TypeError: can only concatenate str (not \"int\") to str",
+            "TypeError: 'int' object is not callable",
+            "TypeError: 'NoneType' object is not subscriptable",
+            "TypeError: mean() missing 1 required positional argument: 'values'",
+        ]
+        .iter()
+        .map(|message| explain_error(message).unwrap().explanation)
+        .collect();
+        assert_eq!(explanations.len(), 5);
+    }
+
+    #[test]
+    fn finds_error_inside_question() {
+        assert!(explain_error("why do I get RecursionError?").unwrap().search_terms.contains("recursion"));
+        assert!(explain_error("my program has a segfault").unwrap().explanation.contains("memory"));
+        for text in ["What is a fence-post error?", "Error", "When is hw1 due? 12:30?", "error: I don't get it"] {
+            assert_eq!(explain_error(text), None, "{text}");
+        }
+    }
+
+    #[test]
+    fn location_skips_libraries() {
+        let traceback = "Traceback (most recent call last):\n  File \"a.py\", line 3, in <module>\n  \
+                         File \"/usr/lib/python3.11/random.py\", line 9, in choice\nIndexError: empty";
+        assert_eq!(explain_error(traceback).unwrap().location, Some(Location { file: "a.py".into(), line: 3 }));
+    }
+
+    /// A rule would never apply if an earlier one matched all of its messages.
+    #[test]
+    fn every_rule_is_reachable() {
+        for rules in [python::RULES, c::COMPILER, c::RUNTIME] {
+            for rule in rules {
+                assert_eq!(find_rule(rules, &rule.signs.join(" … ")).unwrap().signs, rule.signs);
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+//! Recognises a test that failed because a file wasn't submitted, or has another name.
+
+use crate::{Cause, Diagnosis, SourceFile, quote};
+
+/// The name under which tests get a submission's text.
+const TEXT_FILE: &str = "submission.txt";
+/// The maximum number of submitted files to list.
+const MAX_LISTED: usize = 8;
+/// Messages about a missing file, as the texts before and after its name.
+const MESSAGES: [(&str, &str); 8] = [
+    ("can't open file '", "'"),
+    ("No rule to make target '", "'"),
+    ("fatal error: ", ": No such file"),
+    ("error: ", ": No such file"),
+    ("cannot find ", ": No such file"),
+    ("no such file or directory: '", "'"),
+    ("cannot stat '", "'"),
+    ("error: file not found: ", "\n"),
+];
+
+pub(crate) fn diagnose(output: &str, files: &[SourceFile]) -> Option<Diagnosis> {
+    let path = output.split_inclusive('\n').find_map(|line| missing_path(line, files))?;
+    let wanted = path.trim_start_matches("/autograder/submission/").trim_start_matches("./");
+    if files.iter().any(|file| file.name == wanted) {
+        return None;
+    }
+    let base = |name: &str| name.rsplit('/').next().unwrap_or_default().to_owned();
+    let stem = |name: &str| base(name).to_lowercase().split('.').next().unwrap_or_default().to_owned();
+    let similar = files.iter().find(|file| stem(&file.name).contains(&stem(wanted)));
+    let explanation = match (similar, files) {
+        (Some(file), _) if base(&file.name) == wanted => {
+            format!("You have {}, but the test doesn't look inside that folder.", quote(&file.name))
+        }
+        (Some(file), _) => {
+            format!("You have {}. Names must match exactly, also in capital letters.", quote(&file.name))
+        }
+        (None, [only]) if only.name == TEXT_FILE => "You submitted text, but this test runs a file.".to_owned(),
+        (None, []) => "You submitted no files.".to_owned(),
+        (None, _) => {
+            let names: Vec<String> = files.iter().take(MAX_LISTED).map(|file| quote(&file.name)).collect();
+            let more = if files.len() > MAX_LISTED { " and more" } else { "" };
+            format!("You have {}{more}. Each attempt must include all files.", names.join(", "))
+        }
+    };
+    Some(Diagnosis {
+        cause: Cause::MissingFile,
+        summary: format!("The test needs the file {}, but can't find it.", quote(wanted)),
+        explanation,
+        question: "Which file names does the assignment ask for?".into(),
+        ..Diagnosis::default()
+    })
+}
+
+/// Returns the path that a line of output reports as missing.
+fn missing_path(line: &str, files: &[SourceFile]) -> Option<String> {
+    let between = |(before, after): &(&str, &str)| Some(line.split_once(before)?.1.split_once(after)?.0.to_owned());
+    if let Some((_, rest)) = line.split_once("No module named '") {
+        // If the student's own code imports the module, the traceback explains more.
+        let module = rest.split(['\'', '.']).next()?;
+        let imports = [format!("import {module}"), format!("from {module}")];
+        let is_own_import = files.iter().any(|file| imports.iter().any(|import| file.text.contains(import)));
+        return (!is_own_import).then(|| format!("{module}.py"));
+    }
+    // A missing header is a mistake in an `#include`, which the compiler's message points at.
+    MESSAGES.iter().find_map(between).filter(|path| !path.is_empty() && path.rsplit('.').next() != Some("h"))
+}

@@ -1,0 +1,259 @@
+//! Answers simple questions about the student's code: where a name gets its value, and which blocks enclose a line.
+//!
+//! Blocks are recognised by indentation, in C too. Scopes are ignored. So the answers are likely, but not certain.
+
+use std::path::Path;
+
+use crate::errors::Location;
+use crate::syntax::{Code, depth_change, mask, names};
+use crate::{CodeLine, SourceFile, clip};
+
+/// The extensions of languages with C's syntax for strings and comments.
+const C_LIKE: [&str; 6] = ["c", "h", "cc", "cpp", "hpp", "java"];
+/// The maximum number of lines in one statement. It limits the effect of an unclosed bracket.
+const MAX_STATEMENT_LINES: usize = 20;
+/// The maximum number of statements that are read.
+const MAX_STATEMENTS: usize = 20_000;
+/// The maximum number of statements in the history of a value.
+const MAX_ORIGINS: usize = 12;
+/// Names that show that code reads its input.
+const READERS: [&str; 13] = [
+    "input",
+    "stdin",
+    "fileinput",
+    "open",
+    "read",
+    "scanf",
+    "getchar",
+    "gets",
+    "cin",
+    "Scanner",
+    "get_int",
+    "get_float",
+    "get_string",
+];
+
+/// One statement, or the head of a block.
+#[derive(Debug)]
+pub(crate) struct Statement<'a> {
+    /// The position in [`Program::statements`].
+    index: usize,
+    file: &'a str,
+    pub line: usize,
+    pub is_python: bool,
+    indent: usize,
+    text: &'a str,
+    mask: String,
+}
+
+impl Statement<'_> {
+    pub fn code(&self) -> Code<'_> {
+        Code { text: self.text, mask: &self.mask }
+    }
+
+    pub fn to_line(&self) -> CodeLine {
+        CodeLine { file: self.file.into(), number: self.line, text: clip(self.text.lines().next().unwrap_or_default()) }
+    }
+
+    /// Returns the first word, such as `if`.
+    pub fn keyword(&self) -> &str {
+        names(&self.mask).next().unwrap_or_default()
+    }
+
+    pub fn is_loop(&self) -> bool {
+        matches!(self.keyword(), "for" | "while" | "do")
+    }
+
+    pub fn is_condition(&self) -> bool {
+        matches!(self.keyword(), "if" | "elif" | "else" | "while")
+    }
+
+    pub fn mentions(&self, name: &str) -> bool {
+        names(&self.mask).any(|it| it == name)
+    }
+
+    pub fn reads_input(&self) -> bool {
+        names(&self.mask).any(|name| READERS.contains(&name)) || self.mask.contains("System.in")
+    }
+
+    /// Returns the name of the Python function that the statement defines.
+    pub fn defined_function(&self) -> Option<&str> {
+        names(&self.mask).nth(1).filter(|_| self.keyword() == "def")
+    }
+
+    /// Splits an assignment or a Python `for` into its targets and its source.
+    pub fn assignment(&self) -> Option<(Code<'_>, Code<'_>)> {
+        let code = self.code();
+        if self.is_python && self.mask.starts_with("for ") {
+            let at = self.mask.find(" in ").filter(|at| *at > 3)?;
+            return Some((code.slice(4..at), code.slice(at + 4..self.mask.trim_end_matches(':').len())));
+        }
+        let is_comparison =
+            |at: usize| self.mask[..at].ends_with(['=', '<', '>', '!']) || self.mask[at + 1..].starts_with('=');
+        let at = code.find_outside_brackets('=').into_iter().find(|at| !is_comparison(*at))?;
+        Some((code.slice(0..at), code.slice(at + 1..self.mask.trim_end_matches(';').len())))
+    }
+
+    pub fn assigns(&self, name: &str) -> bool {
+        self.assignment().is_some_and(|(targets, _)| {
+            names(targets.mask.split('[').next().unwrap_or_default()).any(|target| target == name)
+        })
+    }
+
+    /// Returns true if the statement assigns to `name`, or may change its value in another way.
+    pub fn may_change(&self, name: &str) -> bool {
+        let changes = [".", "++", "--", " :="].map(|suffix| format!("{name}{suffix}"));
+        let prefixed = ["&", "++", "--"].map(|prefix| format!("{prefix}{name}"));
+        self.assigns(name) || changes.iter().chain(&prefixed).any(|change| self.mask.contains(change.as_str()))
+    }
+}
+
+/// The student's files, split into statements.
+#[derive(Debug)]
+pub(crate) struct Program<'a> {
+    files: &'a [SourceFile],
+    pub statements: Vec<Statement<'a>>,
+}
+
+impl<'a> Program<'a> {
+    pub fn new(files: &'a [SourceFile]) -> Self {
+        let mut program = Self { files, statements: Vec::new() };
+        for file in files {
+            let extension = Path::new(&file.name).extension().and_then(|it| it.to_str()).unwrap_or_default();
+            if extension == "py" || C_LIKE.contains(&extension) {
+                program.add_file(file, extension == "py");
+            }
+        }
+        program
+    }
+
+    fn add_file(&mut self, file: &'a SourceFile, is_python: bool) {
+        let masked = mask(&file.text, is_python);
+        let (mut start, mut end, mut first_line, mut depth) = (0, 0, 1, 0);
+        for (number, line) in (1..).zip(masked.split_inclusive('\n')) {
+            end += line.len();
+            // In C, braces enclose blocks and don't continue a statement.
+            depth += line.chars().filter(|c| is_python || !"{}".contains(*c)).map(depth_change).sum::<i64>();
+            if depth > 0 && number - first_line < MAX_STATEMENT_LINES && end < masked.len() {
+                continue;
+            }
+            let whole = &masked[start..end];
+            let (indent, mask) = (whole.len() - whole.trim_start().len(), whole.trim());
+            let text = file.text.get(start + indent..start + indent + mask.len()).unwrap_or_default();
+            let index = self.statements.len();
+            if !text.is_empty() && index < MAX_STATEMENTS {
+                let (file, mask) = (file.name.as_str(), mask.to_owned());
+                self.statements.push(Statement { index, file, line: first_line, is_python, indent, text, mask });
+            }
+            (start, first_line, depth) = (end, number + 1, 0);
+        }
+    }
+
+    /// Returns the line that an error message refers to, if it is in one of the student's files.
+    pub fn line_at(&self, location: &Location) -> Option<CodeLine> {
+        let path = location.file.trim_start_matches("./");
+        let is_library = ["/usr/", "/lib/python", "site-packages/"].iter().any(|folder| path.contains(folder));
+        let is_named = |file: &&SourceFile| {
+            path == file.name || path.ends_with(&format!("/{}", file.name)) || file.name.ends_with(&format!("/{path}"))
+        };
+        let file = self.files.iter().filter(is_named).max_by_key(|file| (file.name == path, file.name.len()));
+        let file = file.filter(|_| !is_library)?;
+        let text = file.text.lines().nth(location.line.checked_sub(1)?).unwrap_or_default();
+        Some(CodeLine { file: file.name.clone(), number: location.line, text: clip(text.trim()) })
+    }
+
+    /// Returns the statement that contains a line.
+    pub fn statement_at(&self, line: &CodeLine) -> Option<&Statement<'a>> {
+        self.statements.iter().rfind(|it| it.file == line.file && it.line <= line.number)
+    }
+
+    /// Returns the statements of the file that contains `statement`.
+    pub fn same_file(&self, statement: &Statement<'a>) -> Vec<&Statement<'a>> {
+        self.statements.iter().filter(|it| it.file == statement.file).collect()
+    }
+
+    /// Returns the statement before `statement`.
+    pub fn previous(&self, statement: &Statement<'a>) -> Option<&Statement<'a>> {
+        self.statements[..statement.index].last().filter(|it| it.file == statement.file)
+    }
+
+    /// Returns the heads of the blocks around a statement, innermost first.
+    pub fn enclosing(&self, statement: &Statement<'a>) -> Vec<&Statement<'a>> {
+        let (mut indent, mut heads) = (statement.indent, Vec::new());
+        for before in self.statements[..statement.index].iter().rev().take_while(|it| it.file == statement.file) {
+            if before.indent < indent && before.mask != "{" {
+                indent = before.indent;
+                heads.push(before);
+            }
+        }
+        heads
+    }
+
+    /// Returns the statements in the block that starts with `head`.
+    pub fn body(&self, head: &Statement<'a>) -> Vec<&Statement<'a>> {
+        let is_inside = |it: &&Statement<'a>| it.file == head.file && (it.indent > head.indent || it.mask == "{");
+        self.statements[head.index + 1..].iter().take_while(is_inside).collect()
+    }
+
+    /// Returns the definition of a Python function.
+    pub fn function(&self, name: &str) -> Option<&Statement<'a>> {
+        self.statements.iter().find(|it| it.defined_function() == Some(name))
+    }
+
+    /// Returns the statements that give `name` the value that it has in `user`, nearest first. For a function, these
+    /// are its `return` statements, or its head if it has none.
+    pub fn definitions(&self, name: &str, user: &Statement<'a>) -> Vec<&Statement<'a>> {
+        if let Some(head) = self.function(name) {
+            let returns: Vec<_> = self.body(head).into_iter().filter(|it| it.keyword() == "return").collect();
+            return if returns.is_empty() { vec![head] } else { returns };
+        }
+        let (before, after): (Vec<_>, Vec<_>) =
+            self.same_file(user).into_iter().filter(|it| it.assigns(name)).partition(|it| it.index < user.index);
+        // A later assignment only matters in a loop, or if `user` is in a function that is called after it.
+        let is_nested = user.indent > 0;
+        before.into_iter().rev().chain(after.into_iter().filter(|_| is_nested)).collect()
+    }
+
+    /// Returns the statements that the value of `expression` in `user` depends on, nearest first.
+    pub fn origins(&self, expression: &str, user: &Statement<'a>) -> Vec<&Statement<'a>> {
+        let mut found: Vec<&Statement<'a>> = Vec::new();
+        self.add_definitions(expression, user, &mut found);
+        let mut next = 0;
+        while let Some(&statement) = found.get(next) {
+            let source = statement.assignment().map_or(statement.code(), |(_, source)| source);
+            self.add_definitions(source.mask, statement, &mut found);
+            next += 1;
+        }
+        found
+    }
+
+    fn add_definitions<'s>(&'s self, expression: &str, user: &Statement<'a>, found: &mut Vec<&'s Statement<'a>>) {
+        for definition in names(expression).take(MAX_ORIGINS).flat_map(|name| self.definitions(name, user)) {
+            if found.len() < MAX_ORIGINS && found.iter().all(|it| it.index != definition.index) {
+                found.push(definition);
+            }
+        }
+    }
+
+    /// If `expression` is an element of a list that is written out in the code, returns that statement and the elements.
+    pub fn list_behind(&self, expression: &str, user: &Statement<'a>) -> Option<(&Statement<'a>, Vec<&str>)> {
+        let mut name = expression.split('[').next()?.trim();
+        // Follow a few steps, as from `coin` through `for coin in coins` to `coins = [...]`.
+        for _ in 0..3 {
+            let definition = *self.definitions(name, user).first()?;
+            let (_, source) = definition.assignment()?;
+            if source.mask.starts_with(['[', '(', '{']) {
+                let elements: Vec<&str> =
+                    source.inside(0)?.split(',').iter().map(|it| it.text.trim_matches(['"', '\''])).collect();
+                return (elements.len() > 2).then_some((definition, elements));
+            }
+            name = source.mask.split('[').next()?.trim();
+        }
+        None
+    }
+}
+
+/// Converts statements to the lines of a diagnosis.
+pub(crate) fn to_lines<'s, 'a: 's>(statements: impl IntoIterator<Item = &'s Statement<'a>>) -> Vec<CodeLine> {
+    statements.into_iter().map(Statement::to_line).collect()
+}

@@ -1,0 +1,137 @@
+//! The message that takes a failed test to the tutor.
+//!
+//! It is an ordinary Markdown message in a private thread. So the student and the staff can read exactly what the tutor
+//! gets, and the tutor needs no access to submissions or tests.
+
+use std::fmt;
+
+use crate::{Diagnosis, SourceFile, diagnose, longest_backtick_run};
+
+const TEST_HEADING: &str = "### Test: ";
+const FILE_HEADING: &str = "### File: ";
+/// The maximum size of the test's output in a message, in bytes.
+const MAX_OUTPUT_BYTES: usize = 4 * 1024;
+/// The maximum size of all code in a message, in bytes.
+const MAX_CODE_BYTES: usize = 24 * 1024;
+/// The maximum number of files in a message.
+const MAX_FILES: usize = 8;
+
+/// A question about a failed test. `Display` writes the message.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TestQuestion {
+    /// The student's own words.
+    pub words: String,
+    /// The test's name.
+    pub test: String,
+    /// The test's output, as the student sees it.
+    pub output: String,
+    /// The files that matter for the test, the most important first.
+    pub files: Vec<SourceFile>,
+}
+
+impl TestQuestion {
+    /// The words that are sent if the student adds none.
+    pub const DEFAULT_WORDS: &'static str = "Why did this test fail?";
+
+    /// Builds a question that fits in a message. If the diagnosis points at files, only those are included. If a file
+    /// is missing, only the names of the others are.
+    pub fn new(words: &str, test: &str, output: &str, files: &[SourceFile]) -> Self {
+        let diagnosis = diagnose(output, files);
+        let is_named = |file: &&SourceFile| diagnosis.lines.iter().any(|line| line.file == file.name);
+        let chosen = files.iter().filter(|file| diagnosis.lines.is_empty() || is_named(file));
+        let mut room = if diagnosis.cause == crate::Cause::MissingFile { 0 } else { MAX_CODE_BYTES };
+        let shorten = |file: &SourceFile| {
+            let text = &file.text[..file.text.floor_char_boundary(room)];
+            room -= text.len();
+            SourceFile { name: one_line(&file.name), text: text.trim_end().replace('\r', "") }
+        };
+        let files = chosen.take(MAX_FILES).map(shorten).collect();
+        let words = if words.trim().is_empty() { Self::DEFAULT_WORDS } else { words.trim() };
+        Self { words: words.into(), test: one_line(test), output: shorten_output(output.trim_end()), files }
+    }
+
+    /// Parses a message. Returns `None` if it isn't about a failed test.
+    pub fn parse(message: &str) -> Option<Self> {
+        let (words, rest) = message.split_once(&format!("\n{TEST_HEADING}"))?;
+        let (test, output, mut rest) = parse_section(rest)?;
+        let mut files = Vec::new();
+        while let Some((name, text, after)) = rest.trim_start().strip_prefix(FILE_HEADING).and_then(parse_section) {
+            files.push(SourceFile { name: name.into(), text: text.into() });
+            rest = after;
+        }
+        let words = format!("{}\n{}", words.trim(), rest.trim()).trim().to_owned();
+        Some(Self { words, test: test.into(), output: output.into(), files })
+    }
+
+    /// Explains the failure by rules.
+    pub fn diagnose(&self) -> Diagnosis {
+        diagnose(&self.output, &self.files)
+    }
+}
+
+impl fmt::Display for TestQuestion {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.words)?;
+        let files = self.files.iter().map(|file| (FILE_HEADING, &file.name, &file.text));
+        for (heading, name, text) in [(TEST_HEADING, &self.test, &self.output)].into_iter().chain(files) {
+            let fence = "`".repeat(longest_backtick_run(text).max(2) + 1);
+            write!(f, "\n\n{heading}{name}\n\n{fence}\n{text}\n{fence}")?;
+        }
+        Ok(())
+    }
+}
+
+/// Parses the rest of a heading and the code block below it. Also returns the remaining text.
+fn parse_section(text: &str) -> Option<(&str, &str, &str)> {
+    let (name, rest) = text.split_once("\n\n")?;
+    let (fence, rest) = rest.split_once('\n').filter(|(fence, _)| fence.starts_with("```"))?;
+    let (content, rest) = rest.split_once(&format!("\n{fence}"))?;
+    Some((name, content, rest))
+}
+
+fn one_line(text: &str) -> String {
+    text.replace(char::is_control, " ")
+}
+
+/// Keeps the start and the end of a long output. A difference is usually near the start, and an error at the end.
+fn shorten_output(output: &str) -> String {
+    if output.len() <= MAX_OUTPUT_BYTES {
+        return output.into();
+    }
+    let half = MAX_OUTPUT_BYTES / 2;
+    let (start, end) = (output.floor_char_boundary(half), output.floor_char_boundary(output.len() - half));
+    format!("{}\n…\n{}", &output[..start], &output[end..])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn file(name: &str, text: &str) -> SourceFile {
+        SourceFile { name: name.into(), text: text.into() }
+    }
+
+    #[test]
+    fn message_round_trips() {
+        let files = [file("a.py", "\ns = '''\n```\n### File: b\n'''\n"), file("empty.py", "")];
+        let question = TestQuestion::new("", "one\ntwo", "", &files);
+        assert_eq!(question.files.len(), 2);
+        assert_eq!(TestQuestion::parse(&question.to_string()), Some(question));
+        assert_eq!(TestQuestion::parse("Why?\n```\nprint(1)\n```"), None);
+    }
+
+    #[test]
+    fn only_relevant_files_are_sent() {
+        let files = [file("notes.txt", "private"), file("a.py", "print(x)")];
+        let output = "  File \"a.py\", line 1\nNameError: name 'x' is not defined";
+        assert_eq!(TestQuestion::new("", "t", output, &files).files, files[1..]);
+        let missing = TestQuestion::new("", "t", "python3: can't open file 'b.py': [Errno 2]", &files);
+        assert_eq!(missing.files, [file("notes.txt", ""), file("a.py", "")]);
+    }
+
+    #[test]
+    fn large_submission_fits_in_message() {
+        let files = vec![file("a.py", &"é\n".repeat(50_000)); 100];
+        assert!(TestQuestion::new("", "t", &"é".repeat(50_000), &files).to_string().len() < 32 * 1024);
+    }
+}

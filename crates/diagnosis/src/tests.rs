@@ -1,0 +1,131 @@
+//! Tests whole diagnoses. The outputs are those of the real tools.
+
+use serde_json::Value;
+
+use super::*;
+
+fn explain(name: &str, code: &str, output: &str) -> Diagnosis {
+    diagnose(output, &[SourceFile { name: name.into(), text: code.into() }])
+}
+
+fn line_numbers(diagnosis: &Diagnosis) -> Vec<usize> {
+    diagnosis.lines.iter().map(|line| line.number).collect()
+}
+
+/// Returns the mistakes in a set of broken submissions that the diagnosis misses. A diagnosis is right if its first line
+/// is one with the mistake, or if it has the labelled cause.
+fn misses(submissions: &str) -> Vec<String> {
+    let mut misses = Vec::new();
+    for line in submissions.lines() {
+        let case: Value = serde_json::from_str(line).unwrap();
+        let text = |field: &str| case[field].as_str().unwrap_or_default();
+        let diagnosis = explain(text("file"), text("code"), text("output"));
+        let lines = case["lines"].as_array().unwrap();
+        let has_line = diagnosis.lines.first().is_some_and(|first| lines.contains(&Value::from(first.number)));
+        if !has_line && diagnosis.cause.name() != text("cause") {
+            misses.push(format!("{}:\n{diagnosis}\n", text("mistake")));
+        }
+    }
+    misses
+}
+
+#[test]
+fn diagnoses_tuning_submissions() {
+    let misses = misses(include_str!("../submissions/tuning.jsonl"));
+    assert!(misses.is_empty(), "{}", misses.join("\n"));
+}
+
+#[test]
+fn traces_wrong_value_to_its_line() {
+    let code = "m = int(input(\"Minutes: \"))\nh = m // 60\nprint(m // 1440, \"d\", h, \"h\")\n";
+    let output =
+        format!("{HINT_PREFIX}A day has 24 hours.\nInput:\n3000\nExpected:\n2 d 2 h\nActual:\nMinutes: 2 d 50 h");
+    let expected = "\
+For the input `3000`, the output first differs in line 1:
+
+    expected  2 d 2 h
+    printed   2 d 50 h
+                  ^
+
+`h` is `50` here, but the test expects `2`. Look at:
+
+    a.py:2  h = m // 60
+    a.py:1  m = int(input(\"Minutes: \"))
+    a.py:3  print(m // 1440, \"d\", h, \"h\")
+
+Work the value out by hand for this test. At which step does your program get something else?
+
+Hint from your instructor: A day has 24 hours.";
+    assert_eq!(explain("a.py", code, &output).to_string(), expected);
+}
+
+#[test]
+fn traces_printf_in_c() {
+    let code = "int main(void)\n{\n    int m;\n    printf(\"Minutes: \");\n    scanf(\"%d\", &m);\n    int h = m / 6;\n    \
+                printf(\"%d h\\n\", h);\n}\n";
+    let diagnosis = explain("a.c", code, "Input:\n60\nExpected:\n1 h\nActual:\nMinutes: 10 h");
+    assert_eq!((diagnosis.cause, line_numbers(&diagnosis)), (Cause::Value, vec![6, 7]));
+}
+
+#[test]
+fn missing_semicolon_also_points_at_line_before() {
+    let code = "int main(void) {\n    int x = 1\n    printf(\"%d\", x);\n}\n";
+    let output = "a.c: In function ‘main’:\na.c:3:5: error: expected ‘,’ or ‘;’ before ‘printf’\n";
+    let diagnosis = explain("a.c", code, output);
+    assert_eq!(line_numbers(&diagnosis), [3, 2]);
+    assert!(diagnosis.explanation.contains("isn't finished"), "{diagnosis}");
+}
+
+#[test]
+fn sanitizer_report_points_at_own_code() {
+    let output = "==23==ERROR: AddressSanitizer: heap-buffer-overflow on address 0x602000000014\n    \
+                  #0 0x56 in memcpy ../sanitizer/common.inc:827\n    #1 0x57 in main /autograder/submission/d.c:2\n";
+    assert_eq!(line_numbers(&explain("d.c", "int main(void) {\n  return x[1];\n}", output)), [2]);
+}
+
+#[test]
+fn pytest_assertion_points_at_function() {
+    let code = "def other():\n    return 1\n\ndef double(x):\n    print(2 * x)\n";
+    let output = "def test_double():\n>       assert double(4) == 8\nE       assert None == 8\n\
+                  E        +  where None = double(4)\n\ntest_a.py:4: AssertionError";
+    let diagnosis = explain("a.py", code, output);
+    assert_eq!((diagnosis.cause, line_numbers(&diagnosis)), (Cause::Assertion, vec![4]));
+    assert!(diagnosis.explanation.contains("without `return`"), "{diagnosis}");
+}
+
+#[test]
+fn missing_file_names_similar_one() {
+    let output = "python3: can't open file '/autograder/submission/a.py': [Errno 2] No such file or directory";
+    assert!(explain("hw1/a.py", "", output).explanation.contains("inside that folder"));
+    assert!(
+        explain("submission.txt", "print(1)", &output.replace("a.py", "x.py")).explanation.contains("submitted text")
+    );
+}
+
+/// A program may print the word `ValueError` on purpose.
+#[test]
+fn compared_output_is_not_an_error() {
+    let diagnosis = explain("a.py", "print('ValueError: no')", "Expected:\nValueError: yes\nActual:\nValueError: no");
+    assert_eq!(diagnosis.cause, Cause::Wording);
+}
+
+#[test]
+fn unknown_failure_is_admitted() {
+    let diagnosis = explain("a.py", "print(1)", "Your essay is too short.");
+    assert_eq!((diagnosis.cause, diagnosis.lines.len()), (Cause::Unknown, 0));
+}
+
+/// Files and outputs that end at any character must not cause a panic.
+#[test]
+fn accepts_truncated_input() {
+    for line in include_str!("../submissions/tuning.jsonl").lines() {
+        let case: Value = serde_json::from_str(line).unwrap();
+        let (code, output) = (case["code"].as_str().unwrap().replace('e', "é"), case["output"].as_str().unwrap());
+        for (at, _) in code.char_indices() {
+            explain("minutes.py", &code[..at], output);
+        }
+        for (at, _) in output.char_indices().step_by(3) {
+            explain("minutes.py", &code, &output[..at]);
+        }
+    }
+}

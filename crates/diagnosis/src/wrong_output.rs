@@ -1,0 +1,371 @@
+//! Explains the first difference between the expected and the actual output, and traces it to the student's code.
+
+use crate::comparison::{Comparison, leading_lines, without_prompts};
+use crate::prints::{Printer, find_printer, is_print, prompts};
+use crate::program::{Program, Statement, to_lines};
+use crate::syntax::{is_name_char, names, number, tokens};
+use crate::{Cause, CodeLine, Diagnosis, clip, quote};
+
+/// The maximum number of functions that are checked for being called.
+const MAX_FUNCTIONS: usize = 100;
+
+/// The first pair of lines that differ. A missing line has no tokens.
+struct Difference<'s, 'a> {
+    program: &'s Program<'a>,
+    expected: Vec<&'s str>,
+    actual: Vec<&'s str>,
+    /// The position of the first token that differs.
+    position: usize,
+    /// True if the lines before this one are right.
+    follows_right_lines: bool,
+    printer: Option<Printer<'s, 'a>>,
+}
+
+fn finding(cause: Cause, explanation: impl Into<String>, lines: Vec<CodeLine>, question: &str) -> Diagnosis {
+    let search_terms = match cause {
+        Cause::Float => "division float integer",
+        Cause::IgnoresInput => "input",
+        Cause::Spacing | Cause::Case | Cause::Wording => "print output string",
+        _ => "",
+    };
+    let (explanation, question) = (explanation.into(), question.into());
+    Diagnosis { cause, explanation, lines, question, search_terms, ..Diagnosis::default() }
+}
+
+pub(crate) fn diagnose(comparison: &Comparison<'_>, program: &Program<'_>) -> Option<Diagnosis> {
+    let actual = without_prompts(comparison.actual, comparison.expected, &prompts(program));
+    let subject = match comparison.input {
+        "" => "The output".to_owned(),
+        input => format!("For the input {}, the output", quote(input)),
+    };
+    if actual.is_empty() {
+        let summary =
+            format!("{subject} is empty{}.", if comparison.actual.is_empty() { "" } else { " after the prompt" });
+        let evidence = vec![format!("expected  {}", clip(comparison.expected.lines().next()?))];
+        return Some(Diagnosis { summary, evidence, ..no_output(comparison, program) });
+    }
+    let Some(expected) = comparison.expected_text(actual) else {
+        let explanation = "The test compares the output with a regular expression.";
+        let question = "Which part of the pattern is the first that your output doesn't have?";
+        return Some(Diagnosis {
+            summary: format!("{subject} doesn't match the test's pattern:"),
+            evidence: vec![format!("pattern  {}", clip(comparison.expected)), format!("printed  {}", clip(actual))],
+            ..finding(Cause::Unknown, explanation, Vec::new(), question)
+        });
+    };
+    let (expected, mut actual): (Vec<&str>, Vec<&str>) = (expected.lines().collect(), actual.lines().collect());
+    let mut skipped = leading_lines(&actual, expected.first()?);
+    // If the expected lines are all there, the test failed because of the other ones.
+    if actual[skipped..].starts_with(&expected) && skipped > 0 {
+        skipped = 0;
+    }
+    actual.drain(..skipped);
+    let Some(at) = (0..expected.len().max(actual.len())).find(|at| expected.get(*at) != actual.get(*at)) else {
+        return Some(unexpected_prompt(comparison, program, &subject));
+    };
+    let (expected_line, actual_line) = (expected.get(at).copied(), actual.get(at).copied());
+    let difference = Difference::new(program, expected_line.unwrap_or(""), actual_line.unwrap_or(""), at > 0);
+    let is_input_read = || program.statements.iter().any(Statement::reads_input);
+    let ignores_input = !comparison.input.is_empty()
+        && difference.printer.as_ref().map_or(!program.statements.is_empty() && !is_input_read(), |printer| {
+            !program.same_file(printer.statement).into_iter().any(|it| it.reads_input() || it.keyword() == "from")
+        });
+    let found =
+        if ignores_input { difference.ignored_input() } else { difference.explain(&expected[at..], &actual[at..]) };
+    Some(Diagnosis {
+        summary: format!("{subject} first differs in line {}:", skipped + at + 1),
+        evidence: evidence(expected_line, actual_line),
+        ..found
+    })
+}
+
+/// Shows both lines, from shortly before the first character that differs.
+fn evidence(expected: Option<&str>, actual: Option<&str>) -> Vec<String> {
+    const CONTEXT_CHARS: usize = 40;
+    let same = expected.unwrap_or("").chars().zip(actual.unwrap_or("").chars()).take_while(|(a, b)| a == b).count();
+    let skipped = same.saturating_sub(CONTEXT_CHARS);
+    let show = |line: Option<&str>| match line {
+        None => "(no more lines)".to_owned(),
+        Some("") => "(an empty line)".to_owned(),
+        Some(line) => clip(&line.chars().skip(skipped).collect::<String>()),
+    };
+    let mut lines = vec![format!("expected  {}", show(expected)), format!("printed   {}", show(actual))];
+    if expected.is_some() && actual.is_some() {
+        lines.push(format!("          {}^", " ".repeat(same - skipped)));
+    }
+    lines
+}
+
+fn unexpected_prompt(comparison: &Comparison<'_>, program: &Program<'_>, subject: &str) -> Diagnosis {
+    let evidence = evidence(comparison.expected.lines().next(), comparison.actual.lines().next());
+    if comparison.actual == comparison.expected {
+        let question = "Does your output start or end with a space or an empty line?";
+        let summary = format!("{subject} differs only in characters that can't be seen.");
+        return Diagnosis { summary, ..finding(Cause::Spacing, "", Vec::new(), question) };
+    }
+    let lines = to_lines(program.statements.iter().filter(|it| it.reads_input()));
+    let explanation = "The results are right. But a prompt is output too, and this test compares all output.";
+    let found = finding(Cause::Wording, explanation, lines, "Which prompt does the assignment show, if any?");
+    Diagnosis { summary: format!("{subject} has other text before the results:"), evidence, ..found }
+}
+
+fn no_output(comparison: &Comparison<'_>, program: &Program<'_>) -> Diagnosis {
+    let is_unused = |head: &&Statement<'_>| {
+        let name = head.defined_function().unwrap_or_default();
+        // Search the text, because a call may be inside an f-string.
+        let uses = program.statements.iter().filter(|it| names(it.code().text).any(|it| it == name)).count();
+        uses == 1 && !name.starts_with("__")
+    };
+    let functions = program.statements.iter().filter(|it| it.defined_function().is_some());
+    if let Some(head) = functions.take(MAX_FUNCTIONS).find(is_unused) {
+        let name = quote(head.defined_function().unwrap_or_default());
+        let explanation = format!("{name} is defined, but never called. A definition alone runs nothing.");
+        return finding(Cause::NoOutput, explanation, vec![head.to_line()], "Which line should start the work?");
+    }
+    let expected = tokens(comparison.expected.lines().next().unwrap_or_default());
+    match find_printer(program, &expected, 0) {
+        Some(Printer { statement, .. }) if is_print(statement) => {
+            let lines = to_lines(program.enclosing(statement).into_iter().chain([statement]));
+            let explanation = format!("The program never reaches line {}, which prints.", statement.line);
+            finding(Cause::NoOutput, explanation, lines, "Which conditions must hold to get there? Do they?")
+        }
+        printer => {
+            let explanation =
+                "The test only sees what the program prints. A calculated or returned value isn't printed.";
+            let lines = to_lines(printer.map(|printer| printer.statement));
+            finding(Cause::NoOutput, explanation, lines, "Which line should print the result?")
+        }
+    }
+}
+
+impl<'s, 'a> Difference<'s, 'a> {
+    fn new(program: &'s Program<'a>, expected: &'s str, actual: &'s str, follows_right_lines: bool) -> Self {
+        let (expected, actual) = (tokens(expected), tokens(actual));
+        let position = expected.iter().zip(&actual).take_while(|(a, b)| a == b).count();
+        let shown = if actual.is_empty() { &expected } else { &actual };
+        let printer = find_printer(program, shown, position.min(shown.len().saturating_sub(1)));
+        Self { program, expected, actual, position, follows_right_lines, printer }
+    }
+
+    fn print_line(&self) -> Vec<CodeLine> {
+        to_lines(self.printer.as_ref().map(|printer| printer.statement))
+    }
+
+    /// Returns the expression that produced the differing token.
+    fn expression(&self) -> Option<&str> {
+        self.printer.as_ref()?.expression(self.position)
+    }
+
+    /// Returns the statements that the differing token depends on, nearest first.
+    fn origins(&self) -> Vec<&'s Statement<'a>> {
+        let Some((printer, expression)) = self.printer.as_ref().zip(self.expression()) else { return Vec::new() };
+        self.program.origins(expression, printer.statement)
+    }
+
+    /// Returns the heads of the blocks around the print statement, innermost first.
+    fn enclosing(&self) -> Vec<&'s Statement<'a>> {
+        self.printer.as_ref().map(|printer| self.program.enclosing(printer.statement)).unwrap_or_default()
+    }
+
+    /// Explains the difference. The arguments are the remaining lines of both outputs.
+    fn explain(&self, expected: &[&str], actual: &[&str]) -> Diagnosis {
+        let squeeze = |lines: &[&str]| lines.concat().split_whitespace().collect::<String>();
+        if squeeze(expected) == squeeze(actual) || (self.expected == self.actual && !self.actual.is_empty()) {
+            let explanation = "Only spaces or line breaks differ, but the test compares them too.";
+            return finding(
+                Cause::Spacing,
+                explanation,
+                self.print_line(),
+                "Where does the example have spaces and line breaks?",
+            );
+        }
+        if sorted(expected) == sorted(actual) {
+            let loops = self.enclosing().into_iter().filter(|it| it.is_loop());
+            let lines = [to_lines(loops), self.print_line()].concat();
+            let explanation = "All lines are right, but their order isn't.";
+            return finding(Cause::Order, explanation, lines, "Which line comes first in the assignment's example?");
+        }
+        if actual.is_empty() {
+            return self.missing_line();
+        }
+        if expected.is_empty() || (actual.contains(&expected[0]) && !expected.contains(&actual[0])) {
+            let conditions = self.enclosing().into_iter().filter(|it| it.is_condition());
+            let lines = [to_lines(conditions), self.print_line()].concat();
+            let explanation = "Your program prints a line that the test doesn't expect.";
+            return finding(Cause::ExtraLine, explanation, lines, "In which cases should that line be printed?");
+        }
+        if expected.contains(&actual[0]) {
+            return self.missing_line();
+        }
+        self.format_mistake().or_else(|| self.list_mistake()).unwrap_or_else(|| self.wrong_value())
+    }
+
+    fn missing_line(&self) -> Diagnosis {
+        if let Some(found) = self.list_mistake().filter(|found| found.cause == Cause::Value) {
+            return found;
+        }
+        let enclosing = self.enclosing();
+        if let Some(printer) = &self.printer
+            && !enclosing.iter().any(|it| it.is_loop())
+            && self
+                .program
+                .previous(printer.statement)
+                .is_some_and(|before| self.program.enclosing(before).iter().any(|it| it.is_loop()))
+        {
+            let explanation = format!("Line {} comes after the loop, so it prints only once.", printer.statement.line);
+            return finding(Cause::MissingLine, explanation, self.print_line(), "How often should it print?");
+        }
+        let around = enclosing.iter().copied().filter(|it| it.is_condition() || it.is_loop());
+        let exits = enclosing.iter().filter(|it| it.is_loop()).flat_map(|head| self.program.body(head));
+        let exits = exits.filter(|it| matches!(it.keyword(), "break" | "return"));
+        let lines = [to_lines(exits), to_lines(around), self.print_line()].concat();
+        let question = "Follow the program by hand up to that line. Why is it skipped?";
+        finding(Cause::MissingLine, "Your program leaves out a line.", lines, question)
+    }
+
+    fn ignored_input(&self) -> Diagnosis {
+        let lines = [to_lines(self.origins().last().copied()), self.print_line()].concat();
+        let explanation = "Your program never reads its input, so it prints the same in every test.";
+        finding(Cause::IgnoresInput, explanation, lines, "Where should the value come from?")
+    }
+
+    /// Recognises differences in how a line is written, as opposed to what was calculated.
+    fn format_mistake(&self) -> Option<Diagnosis> {
+        let wording =
+            |explanation: &str, question| Some(finding(Cause::Wording, explanation, self.print_line(), question));
+        let compare = "How exactly does the assignment's example write it?";
+        let (Some(expected), Some(actual)) = (self.expected.get(self.position), self.actual.get(self.position)) else {
+            return wording("One of the two lines ends early.", compare);
+        };
+        if expected.to_lowercase() == actual.to_lowercase() {
+            return Some(finding(Cause::Case, "Capital and small letters differ.", self.print_line(), compare));
+        }
+        if sorted(&self.expected) == sorted(&self.actual) {
+            let explanation = "The line has the right parts in another order.";
+            return Some(finding(Cause::Order, explanation, self.print_line(), "Which value belongs where?"));
+        }
+        match (number(expected), number(actual), *actual) {
+            (Some(_), Some(_), _) if actual.contains('.') && !expected.contains('.') => Some(self.float()),
+            (Some(a), Some(b), _) if (a - b).abs() < rounding_error(expected, actual) => {
+                wording("The value is right, but it has another number of digits.", compare)
+            }
+            (Some(_), Some(_), _) => None,
+            (_, _, "None") => {
+                let explanation = "`None` is the result of a function that ends without `return`.";
+                let lines = [to_lines(self.origins()), self.print_line()].concat();
+                Some(finding(Cause::Value, explanation, lines, "Does the function return its result in every case?"))
+            }
+            (_, _, "{") => wording(
+                "The braces are printed as they are. Only an f-string fills them in.",
+                "What kind of string is this?",
+            ),
+            (_, _, "(" | "[") => wording(
+                "A whole tuple or list is printed, so its brackets and commas appear too.",
+                "Does `print` get one value here, or several?",
+            ),
+            (None, None, _) if self.expression().is_some() => None,
+            _ => wording(&format!("The test expects {} where you print {}.", quote(expected), quote(actual)), compare),
+        }
+    }
+
+    fn float(&self) -> Diagnosis {
+        let makes_float = |code: &str| code.replace("//", "").contains('/') || names(code).any(|name| name == "float");
+        let mut lines = to_lines(self.origins().into_iter().filter(|it| makes_float(it.code().mask)));
+        let at = if self.expression().is_some_and(makes_float) { 0 } else { lines.len() };
+        lines.splice(at..at, self.print_line());
+        let mut explanation = "The test expects a whole number, but your program prints a float.".to_owned();
+        if self.printer.as_ref().is_some_and(|printer| printer.statement.is_python) {
+            explanation += " In Python, `/` always gives a float, and so does any calculation with a float.";
+        }
+        finding(Cause::Float, explanation, lines, "Where does the value first become a float?")
+    }
+
+    /// Recognises a line about the wrong element of a list that the program loops over.
+    fn list_mistake(&self) -> Option<Diagnosis> {
+        let printer = self.printer.as_ref()?;
+        let (position, (list, elements)) = (self.position..self.expected.len())
+            .filter(|at| self.expected.get(*at) != self.actual.get(*at))
+            .find_map(|at| Some((at, self.program.list_behind(printer.expression(at)?, printer.statement)?)))?;
+        let index = |token: Option<&&str>| elements.iter().position(|element| Some(element) == token);
+        let (expected, actual) = (index(self.expected.get(position)), index(self.actual.get(position)));
+        let wanted = quote(self.expected[position]);
+        if expected.is_none() {
+            let explanation = format!("The test expects {wanted}, which isn't among the values in line {}.", list.line);
+            return Some(finding(
+                Cause::Value,
+                explanation,
+                vec![list.to_line()],
+                "Does that line agree with the assignment?",
+            ));
+        }
+        let explanation = format!("The test expects a line for {wanted} first.");
+        if actual? < expected? {
+            let question = "In which order does your loop take the values?";
+            return Some(finding(
+                Cause::Order,
+                explanation,
+                [vec![list.to_line()], self.print_line()].concat(),
+                question,
+            ));
+        }
+        let lines = [to_lines(self.enclosing()), self.print_line()].concat();
+        Some(finding(
+            Cause::MissingLine,
+            explanation,
+            lines,
+            "Follow that round of the loop by hand. Why does it print nothing?",
+        ))
+    }
+
+    fn wrong_value(&self) -> Diagnosis {
+        let token = |tokens: &[&str]| quote(tokens.get(self.position).copied().unwrap_or_default());
+        let (expected, actual) = (token(&self.expected), token(&self.actual));
+        let by_hand = "Work the value out by hand for this test. At which step does your program get something else?";
+        let Some(expression) = self.expression() else {
+            let explanation = format!("The test expects {expected} where you print {actual}.");
+            return finding(Cause::Value, explanation, self.print_line(), by_hand);
+        };
+        let explanation = format!("{} is {actual} here, but the test expects {expected}.", quote(expression));
+        let origins = self.origins();
+        if let Some((name, head)) = self.unchanged_variable(&origins) {
+            let explanation = format!("{explanation} It depends on {}, which the loop never changes.", quote(name));
+            let lines = [vec![head.to_line()], self.print_line()].concat();
+            return finding(Cause::NeverChanges, explanation, lines, "Should that value be the same in every round?");
+        }
+        // Reading the input is rarely the mistake, so it comes last.
+        let (reads, steps): (Vec<_>, Vec<_>) = origins.into_iter().partition(|it| it.reads_input());
+        let is_calculated_in_print = !expression.chars().all(is_name_char)
+            && names(expression).next().is_none_or(|name| self.program.function(name).is_none());
+        let mut lines = [to_lines(steps), to_lines(reads)].concat();
+        let at = if is_calculated_in_print { 0 } else { lines.len() };
+        lines.splice(at..at, self.print_line());
+        finding(Cause::Value, explanation, lines, by_hand)
+    }
+
+    /// If a loop's first rounds are right, looks for an input variable that the value depends on and the loop never
+    /// changes. Returns it with the loop's head.
+    fn unchanged_variable(&self, origins: &[&'s Statement<'a>]) -> Option<(&'s str, &'s Statement<'a>)> {
+        let head = self.enclosing().into_iter().rfind(|it| it.is_loop()).filter(|_| self.follows_right_lines)?;
+        let body = self.program.body(head);
+        // If the loop updates any variable that the value depends on, the mistake is more likely in that update.
+        let outer: Vec<&'s Statement<'a>> = origins.iter().copied().filter(|it| it.line < head.line).collect();
+        let target = |statement: &'s Statement<'a>| names(statement.assignment()?.0.mask).last();
+        if outer.iter().copied().filter_map(target).any(|name| body.iter().any(|it| it.may_change(name))) {
+            return None;
+        }
+        Some((outer.into_iter().filter(|it| it.reads_input()).find_map(target)?, head))
+    }
+}
+
+fn sorted<'t>(items: &[&'t str]) -> Vec<&'t str> {
+    let mut items = items.to_vec();
+    items.sort_unstable();
+    items
+}
+
+/// Returns the largest difference between two numbers that rounding to the shorter one's digits explains.
+fn rounding_error(a: &str, b: &str) -> f64 {
+    let decimals = |number: &str| number.split_once('.').map_or(0, |(_, decimals)| decimals.len());
+    let fewest = i32::try_from(decimals(a).min(decimals(b))).unwrap_or(i32::MAX);
+    if decimals(a) == decimals(b) || fewest == 0 { f64::EPSILON } else { 0.51 * 0.1_f64.powi(fewest) }
+}
