@@ -12,6 +12,7 @@ pub(crate) mod attempt_lock;
 pub(crate) mod audience;
 pub(crate) mod checks;
 pub(crate) mod course_totals;
+pub(crate) mod coursework;
 pub mod dates;
 pub mod effective_attempt;
 pub(crate) mod extension;

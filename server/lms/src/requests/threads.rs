@@ -20,6 +20,7 @@
 pub(crate) mod guarded;
 pub(crate) mod moderation;
 pub(crate) mod published;
+pub(crate) mod staff_answers;
 pub(crate) mod tutor;
 
 use lectern_proto::internal::v1::{AssignmentRecord, ThreadMessageRecord, ThreadRecord};

@@ -9,18 +9,19 @@
 use lectern_proto::internal::v1::TutorRecord;
 use lectern_proto::v1::{
     AskedOf, GetAssignmentRequest, GetCourseRequest, GetThreadRequest, LeaveTutorRequest, LeaveTutorResponse,
-    ListAssignmentsRequest, ListMasteryRequest, ListMaterialsRequest, ListTutorsRequest, ListTutorsResponse,
-    PrepareAnswerRequest, PrepareAnswerResponse, RegisterTutorRequest, RegisterTutorResponse, Tutor, UserState,
+    ListAnnouncementsRequest, ListAssignmentsRequest, ListMasteryRequest, ListMaterialsRequest, ListMyGradesRequest,
+    ListTutorsRequest, ListTutorsResponse, PrepareAnswerRequest, PrepareAnswerResponse, RegisterTutorRequest,
+    RegisterTutorResponse, Tutor, UserState,
 };
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::access::delegation::{Delegation, Subject};
-use crate::requests::{assignments, courses, materials, quizzes, threads};
+use crate::requests::{announcements, assignments, courses, grades, materials, quizzes, threads};
 use crate::store::keys::key1;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
-use crate::store::{Order, StoreExt, lookup, tables, validate};
+use crate::store::{Order, StoreExt, levels, lookup, tables, validate};
 
 /// The maximum number of tutors that `list_tutors` returns.
 const MAX_TUTORS: usize = 64;
@@ -119,7 +120,15 @@ pub fn prepare_answer(view: &View<'_>, request: &PrepareAnswerRequest) -> Result
         ListMaterialsRequest { course: course.clone(), page_size, ..ListMaterialsRequest::default() };
     let assignments_request =
         ListAssignmentsRequest { course: course.clone(), page_size, ..ListAssignmentsRequest::default() };
+    let assignments = assignments::list_assignments(view, &assignments_request)?;
+    let announcements_request =
+        ListAnnouncementsRequest { course: course.clone(), page_size, ..ListAnnouncementsRequest::default() };
+    let grades_request = ListMyGradesRequest { course: course.clone(), page_size: 1, ..ListMyGradesRequest::default() };
     Ok(PrepareAnswerResponse {
+        announcements: announcements::list_announcements(view, &announcements_request)?.announcements,
+        staff_answers: threads::staff_answers::for_tutor(view, &access, &assignments.assignments)?,
+        total: if access.is_student() { grades::list_my_grades(view, &grades_request)?.total } else { None },
+        records_confidence: levels::has_adaptive_tutor(view.store)?,
         now_ms: view.now_ms,
         tutor_mode: access.course.tutor_mode,
         thread: Some(messages),
@@ -127,7 +136,7 @@ pub fn prepare_answer(view: &View<'_>, request: &PrepareAnswerRequest) -> Result
         materials: Some(materials::list_materials(view, &materials_request)?),
         assignment,
         course: courses::get_course(view, &GetCourseRequest { course: course.clone() })?.course,
-        assignments: Some(assignments::list_assignments(view, &assignments_request)?),
+        assignments: Some(assignments),
         published: threads::published::answers_for_tutor(view, &access)?,
     })
 }

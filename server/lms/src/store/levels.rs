@@ -102,6 +102,9 @@ pub const FORMULAS: u32 = 10;
 pub const MORE_MAIL: u32 = 10;
 /// From this level, a provider can leave a user's groups unknown, and its SIS ids match regardless of leading zeros.
 pub const PROVIDER_CLAIMS: u32 = 10;
+/// From this level, coursework counts towards mastery, practice gets no harder after a miss, and the tutor's answers
+/// record its confidence.
+pub const ADAPTIVE_TUTOR: u32 = 10;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = 10;
 
@@ -117,6 +120,7 @@ pub fn required_level(body: &Body) -> u32 {
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::SetMailSettings(request) if request.kinds().any(|kind| kind > MailKind::Due) => MORE_MAIL,
+        Body::AnswerAsTutor(request) if request.answer.as_ref().is_some_and(|it| it.confidence != 0) => ADAPTIVE_TUTOR,
         Body::SignInWithClaims(claims) if claims.groups_unknown => PROVIDER_CLAIMS,
         _ if has_late_rules(body) => LATE_RULES,
         _ if has_audience(body) => AUDIENCES,
@@ -146,6 +150,11 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::CreateThread(request) if !request.answer.is_empty() => PUBLISHED_ANSWERS,
         _ => FLOOR,
     }
+}
+
+/// Returns true if the cluster has reached [`ADAPTIVE_TUTOR`].
+pub(crate) fn has_adaptive_tutor(store: &dyn Store) -> StoreResult<bool> {
+    Ok(store.feature_level()? >= ADAPTIVE_TUTOR)
 }
 
 /// Returns true if the cluster has reached [`TYPED_ANSWERS`].

@@ -29,11 +29,18 @@ pub struct SelectionParams {
 /// The default target of 75% right answers, in millionths. This is hard enough to learn from without being
 /// discouraging.
 const DEFAULT_TARGET: i64 = 750_000;
+/// The target after a wrong answer, in millionths.
+const TARGET_AFTER_MISS: i64 = 900_000;
 
 impl SelectionParams {
     /// Creates parameters with the default target.
     pub fn new(now_ms: i64) -> SelectionParams {
         SelectionParams { target: Fixed::from_millionths(DEFAULT_TARGET), now_ms }
+    }
+
+    /// Creates parameters that prefer an easier question.
+    pub fn after_miss(now_ms: i64) -> SelectionParams {
+        SelectionParams { target: Fixed::from_millionths(TARGET_AFTER_MISS), now_ms }
     }
 }
 

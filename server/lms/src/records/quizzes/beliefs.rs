@@ -28,12 +28,10 @@ pub(crate) fn learner(stored: &LearnerRecord) -> Learner {
     }
 }
 
-pub(crate) fn learner_to_record(learner: &Learner) -> LearnerRecord {
-    LearnerRecord {
-        ability: belief_to_record(learner.ability),
-        recent: learner.recent.millionths(),
-        answers: learner.answers,
-    }
+/// Copies a learner into its record, leaving the record's other fields unchanged.
+pub(crate) fn update_learner_record(learner: &Learner, record: &mut LearnerRecord) {
+    record.ability = belief_to_record(learner.ability);
+    (record.recent, record.answers) = (learner.recent.millionths(), learner.answers);
 }
 
 /// Converts a record to a `Skill`. A missing proficiency defaults to the prior.

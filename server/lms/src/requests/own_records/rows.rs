@@ -130,7 +130,12 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
         }
         Table::Usage => Some(Record::new("storage").number("bytes", decode::<UsageRecord>(table, value)?.bytes)),
         Table::Learners => {
-            Some(Record::new("learning").number("answers", decode::<LearnerRecord>(table, value)?.answers))
+            let learner: LearnerRecord = decode(table, value)?;
+            let record = Record::new("learning").number("answers", learner.answers);
+            Some(match learner.chosen_style() {
+                lectern_proto::v1::ExplanationStyle::Unspecified => record,
+                style => record.variant("chosen_style", style.as_str_name(), "EXPLANATION_STYLE_"),
+            })
         }
         Table::Skills => {
             let skill: SkillRecord = decode(table, value)?;

@@ -18,7 +18,7 @@ const MAX_OPTIONS: usize = 50;
 const MAX_ACCEPTED_ANSWERS: usize = 100;
 /// The maximum number of topics per question.
 const MAX_TOPICS: usize = 20;
-const MAX_DIFFICULTY: u32 = 5;
+pub(crate) const MAX_DIFFICULTY: u32 = 5;
 
 /// Validates a question and returns it normalized for storage, or returns a refusal for the first problem.
 ///

@@ -40,7 +40,7 @@ pub(crate) use attempts::{finish_quiz_attempt, save_answer, start_quiz_attempt};
 pub use attempts::{get_quiz_attempt, list_quiz_attempts};
 pub(crate) use bank::{archive_item, create_items, update_item};
 pub use bank::{check_items, get_item, list_items};
-pub(crate) use practice::asking::{answer_practice, practise};
+pub(crate) use practice::asking::{answer_practice, practise, set_explanation_style};
 pub(crate) use practice::release::release_items;
 pub use practice::views::{get_topic_map, list_mastery};
 pub(crate) use regrade::regrade_item;

@@ -50,7 +50,7 @@ pub(crate) fn learn(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str, answers
         return Ok(());
     }
     let learner_key = key2(course_id, user_id);
-    let stored: LearnerRecord = tx.store.record(tables::Learners, &learner_key)?.unwrap_or_default();
+    let mut stored: LearnerRecord = tx.store.record(tables::Learners, &learner_key)?.unwrap_or_default();
     let mut learner = beliefs::learner(&stored);
     let mut topic_states: BTreeMap<String, TopicState> = BTreeMap::new();
     for answer in answers {
@@ -65,7 +65,8 @@ pub(crate) fn learn(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str, answers
         observe(&mut learner, &mut topic_states, &mut item, answer, tx.now_ms());
         tx.put(tables::ItemBeliefs, item_key, &beliefs::item_to_record(&item));
     }
-    tx.put(tables::Learners, learner_key, &beliefs::learner_to_record(&learner));
+    beliefs::update_learner_record(&learner, &mut stored);
+    tx.put(tables::Learners, learner_key, &stored);
     for (name, state) in topic_states {
         tx.put(tables::Skills, key3(course_id, user_id, &name), &state.skill);
         tx.put(tables::Topics, key2(course_id, &name), &state.topic);

@@ -13,12 +13,11 @@ use crate::rules::quizzes::learning::{self, FirstAnswer};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup};
 
 /// The maximum number of pending mastery updates that one command applies.
 const MAX_LESSONS_APPLIED: usize = 5;
-/// The maximum number of pending mastery updates that one command reads. A command reads more updates than it may
-/// apply, because updates from quizzes that never show their scores stay at the front of the list.
+/// The maximum number of pending mastery updates that one command reads below [`levels::ADAPTIVE_TUTOR`].
 const MAX_LESSONS_SCANNED: usize = 20;
 
 /// Updates the student's mastery from a submitted and scored attempt. If scores are hidden, saves the update for later.
@@ -68,13 +67,16 @@ pub(crate) fn last_seen_ms(tx: &Tx<'_, '_>, user_id: &str, item_id: &str) -> Sto
 }
 
 /// Applies the student's pending mastery updates for quizzes whose scores are now visible.
+///
+/// Reads at most one update for each quiz that hides its scores, so such quizzes can't block the others.
 pub(crate) fn apply_pending_lessons(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
-    let waiting = tx.store.records(tables::Lessons, &key1(user_id), None, Order::Ascending, MAX_LESSONS_SCANNED)?;
-    let mut applied = 0;
-    for (key, lesson) in waiting {
-        if applied == MAX_LESSONS_APPLIED {
-            break;
-        }
+    let skips_hidden = levels::has_adaptive_tutor(&*tx.store)?;
+    let max_scanned = if skips_hidden { usize::MAX } else { MAX_LESSONS_SCANNED };
+    let (mut after, mut applied): (Option<Vec<u8>>, usize) = (None, 0);
+    for _ in 0..max_scanned {
+        let mut next = tx.store.records(tables::Lessons, &key1(user_id), after.as_deref(), Order::Ascending, 1)?;
+        let Some((key, lesson)) = next.pop().filter(|_| applied < MAX_LESSONS_APPLIED) else { break };
+        after = Some(key.clone());
         let attempt_key = key3(&lesson.assignment_id, user_id, lesson.attempt);
         let attempt = tx.store.record(tables::QuizAttempts, &attempt_key)?;
         let course = lookup::course(&*tx.store, &lesson.course_id)?;
@@ -88,6 +90,9 @@ pub(crate) fn apply_pending_lessons(tx: &mut Tx<'_, '_>, user_id: &str) -> Resul
             apply_lesson(tx, &attempt, &lesson)?;
             tx.delete(tables::Lessons, key);
             applied += 1;
+        } else if skips_hidden {
+            // The key ends with the attempt's number.
+            after = Some(key2(&key[..key.len() - size_of::<u32>()], u32::MAX));
         }
     }
     Ok(())

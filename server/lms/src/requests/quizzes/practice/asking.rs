@@ -7,11 +7,12 @@ use lectern_proto::v1::{self, ItemContent, ItemKind};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::Tx;
+use crate::records::coursework::Coursework;
 use crate::records::mastery::{self, Candidate, Fixed, SelectionParams, Skill, Topic};
 use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{attempt, bank, beliefs, results, score};
-use crate::requests::quizzes::content;
+use crate::requests::quizzes::content::{self, MAX_DIFFICULTY};
 use crate::requests::quizzes::practice::views;
 use crate::rules::quizzes::learning::{self, FirstAnswer};
 use crate::rules::quizzes::{exams, quiz_evidence};
@@ -46,12 +47,20 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
             return Ok(v1::PractiseResponse { question: Some(to_proto(&*tx.store, pending)?) });
         }
     }
-    let number = before.map_or(0, |before| before.number) + 1;
+    let (number, missed_difficulty) = before.map_or((1, 0), |before| (before.number + 1, before.missed_difficulty));
     let mut draw = Draw::new(&*tx.store, &tx.context, &access.course.course_id, &user_id, number)?;
-    let items = candidates(&*tx.store, &access.course.course_id, &mut draw, |item| {
-        may_be_asked(item) && bank::matches_filter(item, &topic, 0)
-    })?;
-    let Some(item) = best_item(tx, &access.course.course_id, &user_id, items)? else {
+    let mut items = Vec::new();
+    // After a miss, allow a harder question only if there is no other.
+    let ceilings = if missed_difficulty == 0 { u32::MAX..=u32::MAX } else { missed_difficulty..=MAX_DIFFICULTY };
+    for ceiling in ceilings {
+        items = candidates(&*tx.store, &access.course.course_id, &mut draw, |item| {
+            item.difficulty <= ceiling && may_be_asked(item) && bank::matches_filter(item, &topic, 0)
+        })?;
+        if !items.is_empty() {
+            break;
+        }
+    }
+    let Some(item) = best_item(tx, &access.course.course_id, &user_id, items, missed_difficulty > 0)? else {
         let course = &access.course.slug;
         return refuse(match &*topic {
             "" => because::nothing_to_practise(&course),
@@ -69,6 +78,7 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
         done: false,
         seen_before: quiz_evidence::last_seen_ms(tx, &user_id, &item.item_id)?.is_some(),
         item_id: item.item_id,
+        missed_difficulty,
     };
     tx.put(tables::Practice, key, &record);
     Ok(v1::PractiseResponse { question: Some(to_proto(&*tx.store, &record)?) })
@@ -106,10 +116,23 @@ pub(crate) fn answer_practice(
     if counted {
         learning::learn(tx, &course_id, &user_id, &[FirstAnswer::new(&asked.item_id, &content, mark.right)])?;
     }
-    tx.put(tables::Practice, key, &PracticeRecord { done: true, ..asked });
-    let topics = content.topics.iter().map(|topic| views::topic_mastery(&*tx.store, &course_id, &user_id, topic));
-    let topics = topics.collect::<StoreResult<Vec<_>>>()?;
+    let missed_difficulty = if !mark.right && levels::has_adaptive_tutor(&*tx.store)? { content.difficulty } else { 0 };
+    tx.put(tables::Practice, key, &PracticeRecord { done: true, missed_difficulty, ..asked });
+    let topics = views::topic_mastery(&tx.view(), &course_id, &user_id, &content.topics)?;
     Ok(v1::AnswerPracticeResponse { result: Some(results::result(&content, &question, true)), counted, topics })
+}
+
+/// Saves the style that the student wants for the tutor's answers.
+pub(crate) fn set_explanation_style(
+    tx: &mut Tx<'_, '_>,
+    request: &v1::SetExplanationStyleRequest,
+) -> Result<v1::SetExplanationStyleResponse> {
+    let access = tx.course(&request.course, Role::Student)?;
+    let key = key2(&access.course.course_id, tx.actor.user_id());
+    let mut learner: LearnerRecord = tx.store.record(tables::Learners, &key)?.unwrap_or_default();
+    learner.set_chosen_style(request.style());
+    tx.put(tables::Learners, key, &learner);
+    Ok(v1::SetExplanationStyleResponse { style: learner.chosen_style })
 }
 
 fn open_for_practice(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
@@ -162,6 +185,8 @@ struct TopicState {
     skill: Skill,
     topic: Topic,
     answered_at_ms: Option<i64>,
+    /// How far the student's coursework moves their level in the topic, in millionths.
+    shift: i64,
 }
 
 /// Returns the question that the mastery model rates as most suitable for the student.
@@ -170,7 +195,9 @@ fn best_item(
     course_id: &str,
     user_id: &str,
     items: Vec<ItemRecord>,
-) -> StoreResult<Option<ItemRecord>> {
+    after_miss: bool,
+) -> Result<Option<ItemRecord>> {
+    let coursework = Coursework::read(&tx.view(), course_id, user_id)?;
     let learner: LearnerRecord = tx.store.record(tables::Learners, &key2(course_id, user_id))?.unwrap_or_default();
     let learner = beliefs::learner(&learner);
     let mut topic_states: BTreeMap<String, TopicState> = BTreeMap::new();
@@ -179,9 +206,10 @@ fn best_item(
             let skill = tx.store.record(tables::Skills, &key3(course_id, user_id, topic))?;
             let topic_record = tx.store.record(tables::Topics, &key2(course_id, topic))?;
             let answered_at_ms = skill.as_ref().map(|skill| skill.answered_at_ms);
-            let skill = beliefs::skill(&skill.unwrap_or_default());
-            let state = TopicState { skill, topic: beliefs::topic(&topic_record.unwrap_or_default()), answered_at_ms };
-            topic_states.insert(topic.clone(), state);
+            let record = skill.unwrap_or_else(|| views::empty_skill(topic));
+            let (skill, shift) = (beliefs::skill(&record), coursework.shift(&record));
+            let topic_beliefs = beliefs::topic(&topic_record.unwrap_or_default());
+            topic_states.insert(topic.clone(), TopicState { skill, topic: topic_beliefs, answered_at_ms, shift });
         }
     }
     let mut rated = Vec::new();
@@ -189,16 +217,19 @@ fn best_item(
         let belief = tx.store.record(tables::ItemBeliefs, &key1(&item.item_id))?;
         let states: Vec<&TopicState> = item.topics.iter().filter_map(|topic| topic_states.get(topic)).collect();
         let topics: Vec<(&Skill, &Topic)> = states.iter().map(|state| (&state.skill, &state.topic)).collect();
+        // Leave out the chance of a lucky guess: only the probability that the student knows the answer matters.
+        let p = mastery::predict(&learner, &topics, &beliefs::item(belief.as_ref(), item.difficulty), None);
+        let shift = states.iter().map(|state| state.shift).min().unwrap_or(0);
         rated.push(Candidate {
             id: &item.item_id,
-            // Leave out the chance of a lucky guess: only the probability that the student knows the answer matters.
-            p: mastery::predict(&learner, &topics, &beliefs::item(belief.as_ref(), item.difficulty), None),
+            p: Fixed::from_millionths(p.millionths() + shift),
             variance: topics.iter().map(|(skill, _)| skill.proficiency.variance).max().unwrap_or(Fixed::ZERO),
             item_seen_ms: quiz_evidence::last_seen_ms(tx, user_id, &item.item_id)?,
             topic_seen_ms: states.iter().filter_map(|state| state.answered_at_ms).min(),
         });
     }
-    let best = mastery::next_item(&SelectionParams::new(tx.now_ms()), rated).map(str::to_owned);
+    let params = if after_miss { SelectionParams::after_miss(tx.now_ms()) } else { SelectionParams::new(tx.now_ms()) };
+    let best = mastery::next_item(&params, rated).map(str::to_owned);
     Ok(items.into_iter().find(|item| Some(&item.item_id) == best.as_ref()))
 }
 
@@ -208,7 +239,8 @@ fn to_attempt_question(asked: &PracticeRecord) -> AttemptQuestionRecord {
 
 /// Returns the question as shown to the student, without the correct answer.
 fn to_proto(store: &dyn Store, asked: &PracticeRecord) -> StoreResult<v1::PracticeQuestion> {
-    let ItemContent { kind, prompt, options, topics, .. } = bank::version(store, &asked.item_id, asked.version)?;
+    let ItemContent { kind, prompt, options, topics, difficulty, .. } =
+        bank::version(store, &asked.item_id, asked.version)?;
     let option = |position: &u32| options.get((*position as usize).checked_sub(1)?).map(|option| option.text.clone());
     Ok(v1::PracticeQuestion {
         number: asked.number,
@@ -221,5 +253,7 @@ fn to_proto(store: &dyn Store, asked: &PracticeRecord) -> StoreResult<v1::Practi
         }),
         topics,
         seen_before: asked.seen_before,
+        difficulty: if levels::has_adaptive_tutor(store)? { difficulty } else { 0 },
+        no_harder: (1..=asked.missed_difficulty).contains(&difficulty),
     })
 }

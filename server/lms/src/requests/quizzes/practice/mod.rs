@@ -14,6 +14,8 @@
 //!   the correct answer, no later answer counts.
 //! * Mastery must not reveal scores that a quiz hides. While scores are hidden, the answers don't affect mastery. They
 //!   are deferred until the scores are shown.
+//! * Assignments count too, but are never stored in the model (`records/coursework.rs`).
+//! * After a miss, the next question is no harder, unless there is no such question.
 //! * The work per command is bounded. A command processes one attempt or one practice question, plus a few deferred
 //!   attempts (`LessonRecord`).
 

@@ -2,10 +2,11 @@ use lectern_proto::internal::v1::{LessonRecord, QuizAttemptRecord, TopicRecord, 
 use lectern_proto::v1::{self, Answer, ItemContent, ItemKind, ItemPool, QuizEntry, ResultsWhen, TopicMastery};
 
 use crate::fixture::{Class, HOUR_MS};
+use crate::requests::checks::fixture::{CheckFixture, report_of, test};
 use crate::requests::quizzes::fixture::{Exam, TestResult, add_items, chosen, item, settings, single, typed};
-use crate::store::StoreExt;
 use crate::store::keys::{NO_ID, key2, key3};
 use crate::store::tables::Table;
+use crate::store::{StoreExt, levels};
 
 /// Returns `count` choice questions on one topic. Option 2 is correct in each.
 fn items(count: usize, topic: &str) -> Vec<ItemContent> {
@@ -215,21 +216,30 @@ fn deferred_answers_are_applied_at_next_quiz_submission() {
     assert_eq!(answers, [1]);
 }
 
-#[test]
-fn permanently_hidden_scores_do_not_block_mastery() {
+/// Returns Ada's topics after she had 25 pending updates for a quiz that never shows its scores.
+fn mastery_behind_hidden_scores(feature_level: u32) -> Vec<TopicMastery> {
     let mut exam = with_hidden_scores();
     let ada = exam.class.ada.clone();
     let never = exam.class.assignment("never", 0, |_| {});
     let attempt = QuizAttemptRecord { assignment_id: never.clone(), ..exam.stored(&ada, 1) };
     exam.class.put(Table::QuizAttempts, key3(&never, &ada, 1_u32), &attempt);
-    for before in 0..5_u32 {
+    for before in 0..25_u32 {
         let (course_id, assignment_id) = (attempt.course_id.clone(), never.clone());
         let lesson = LessonRecord { course_id, assignment_id, attempt: 1, questions: vec![1] };
         exam.class.put(Table::Lessons, key3(&ada, NO_ID, before), &lesson);
     }
     exam.change_assignment(|it| it.post_manually = false);
-    exam.take("ada", &[chosen(&[2])]);
-    assert_eq!(mastery(&exam.class, "ada", "").unwrap().len(), 1);
+    add_items(&mut exam.class, items(1, "trees")).unwrap();
+    release(&mut exam.class, "tom", &[6]).unwrap();
+    exam.class.world.set_feature_level(feature_level);
+    next(&mut exam.class, "ada", "").unwrap();
+    mastery(&exam.class, "ada", "").unwrap()
+}
+
+#[test]
+fn permanently_hidden_scores_do_not_block_mastery() {
+    assert_eq!(mastery_behind_hidden_scores(levels::ADAPTIVE_TUTOR).len(), 1);
+    assert_eq!(mastery_behind_hidden_scores(levels::ADAPTIVE_TUTOR - 1), [], "as in release 0.2");
 }
 
 #[test]
@@ -300,4 +310,141 @@ fn essays_are_excluded_from_practice() {
     let request = v1::UpdateItemRequest { course: "cs101".into(), number: 1, content, version: 1 };
     class.world.run::<v1::UpdateItemResponse>("tom", Body::UpdateItem(request)).unwrap();
     assert_eq!(next(&mut class, "ada", "").unwrap_err(), "NOTHING_TO_PRACTISE");
+}
+
+/// Releases two questions on loops for each difficulty.
+fn release_all_difficulties(class: &mut Class) {
+    let graded = items(10, "loops").into_iter().zip((1..=5).cycle());
+    add_items(class, graded.map(|(item, difficulty)| ItemContent { difficulty, ..item }).collect()).unwrap();
+    release(class, "tom", &(1..=10).collect::<Vec<_>>()).unwrap();
+}
+
+#[test]
+fn practice_gets_no_harder_after_a_miss() {
+    let mut class = Class::new();
+    release_all_difficulties(&mut class);
+    let mut before = next(&mut class, "ada", "").unwrap();
+    assert!(!before.no_harder);
+    for _ in 0..8 {
+        practise(&mut class, "ada", false);
+        let question = next(&mut class, "ada", "").unwrap();
+        assert!(question.no_harder && question.difficulty <= before.difficulty, "{question:?} after {before:?}");
+        before = question;
+    }
+    practise(&mut class, "ada", true);
+    assert!(!next(&mut class, "ada", "").unwrap().no_harder);
+}
+
+#[test]
+fn easiest_question_follows_a_miss_if_all_are_harder() {
+    let mut class = Class::new();
+    let graded = [items(1, "loops"), items(2, "trees")].concat().into_iter().zip([1, 5, 3]);
+    add_items(&mut class, graded.map(|(item, difficulty)| ItemContent { difficulty, ..item }).collect()).unwrap();
+    release(&mut class, "tom", &[1, 2, 3]).unwrap();
+    let first = next(&mut class, "ada", "loops").unwrap();
+    answer(&mut class, "ada", first.number, None).unwrap();
+    let second = next(&mut class, "ada", "trees").unwrap();
+    assert_eq!((second.difficulty, second.no_harder), (3, false));
+}
+
+fn grade(class: &mut Class, user: &str, points: i64) {
+    let (course, assignment, score) = ("cs101".into(), "hw1".into(), points * lectern_proto::POINT);
+    let request = v1::SetGradeRequest { course, assignment, user: user.into(), score, ..Default::default() };
+    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+}
+
+/// Returns a class with posted grades on loops: 1 of 10 points for Ada, and 10 for Bob.
+fn graded_class() -> Class {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |settings| settings.topics = vec!["loops".into()]);
+    grade(&mut class, "ada", 1);
+    grade(&mut class, "bob", 10);
+    assert_eq!(mastery(&class, "ada", "").unwrap(), [], "the grade is not posted");
+    let request = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+    class
+}
+
+fn first_page(class: &Class, who: &str, page_size: u32) -> v1::ListMasteryResponse {
+    let request = v1::ListMasteryRequest { course: "cs101".into(), page_size, ..Default::default() };
+    class.world.query(who, |view| super::views::list_mastery(view, &request)).unwrap()
+}
+
+#[test]
+fn posted_grade_sets_level() {
+    let mut class = graded_class();
+    let percent = |class: &Class, who: &str| mastery(class, who, "").unwrap()[0].percent;
+    assert_eq!((percent(&class, "ada"), percent(&class, "bob")), (Some(21), Some(86)));
+    assert_eq!(mastery(&class, "tom", "ada"), mastery(&class, "ada", ""));
+    class.world.set_feature_level(levels::ADAPTIVE_TUTOR - 1);
+    assert_eq!(mastery(&class, "ada", "").unwrap(), []);
+}
+
+#[test]
+fn assignment_without_topics_sets_overall_style() {
+    let mut class = graded_class();
+    class.change_settings("hw1", |settings| settings.topics.clear());
+    let (ada, bob) = (first_page(&class, "ada", 0), first_page(&class, "bob", 0));
+    assert_eq!(ada.topics, []);
+    assert_eq!(ada.overall_style(), v1::ExplanationStyle::WorkedExample);
+    assert_eq!(bob.overall_style(), v1::ExplanationStyle::Questions);
+}
+
+#[test]
+fn coursework_sets_first_practice_difficulty() {
+    let mut class = graded_class();
+    release_all_difficulties(&mut class);
+    let (ada, bob) = (next(&mut class, "ada", "").unwrap(), next(&mut class, "bob", "").unwrap());
+    assert!(ada.difficulty < bob.difficulty, "{ada:?} {bob:?}");
+    let answered = practise(&mut class, "ada", true);
+    assert_eq!(answered.topics, mastery(&class, "ada", "").unwrap());
+    assert!(answered.topics[0].percent > Some(21));
+}
+
+#[test]
+fn coursework_topics_are_paged() {
+    let mut class = graded_class();
+    class.change_settings("hw1", |settings| settings.topics = vec!["loops".into(), "lists".into()]);
+    let first = first_page(&class, "ada", 1);
+    let request = v1::ListMasteryRequest {
+        course: "cs101".into(),
+        page_size: 1,
+        page_token: first.next_page_token,
+        ..Default::default()
+    };
+    let second = class.world.query("ada", |view| super::views::list_mastery(view, &request)).unwrap();
+    assert_eq!([&*first.topics[0].topic, &*second.topics[0].topic, &*second.next_page_token], ["lists", "loops", ""]);
+}
+
+#[test]
+fn only_visible_test_results_count() {
+    let settings =
+        v1::CheckerSettings { scores: v1::CheckScores::Shown.into(), results_per_day: 1, ..Default::default() };
+    let mut checked = CheckFixture::new(settings);
+    checked.class.change_settings("hw1", |settings| settings.topics = vec!["loops".into()]);
+    for (text, score) in [("first", 2), ("second", 9)] {
+        checked.submit("ada", text);
+        let lease = checked.lease("robin", 1).remove(0);
+        let tests =
+            vec![test("open", score, v1::TestVisibility::Visible), test("secret", 10, v1::TestVisibility::Hidden)];
+        assert!(checked.report("robin", &lease, report_of(tests)));
+    }
+    // The daily limit still hides the second result.
+    let expected = [v1::Coursework { assignment_slug: "hw1".into(), percent: 20, from_tests: true }];
+    assert_eq!(mastery(&checked.class, "ada", "").unwrap()[0].coursework, expected);
+    assert_eq!(mastery(&checked.class, "ines", "ada").unwrap()[0].coursework, expected);
+    checked.class.change_settings("hw1", |settings| settings.anonymous_grading = true);
+    assert_eq!(mastery(&checked.class, "ines", "ada").unwrap(), []);
+}
+
+#[test]
+fn chosen_style_survives_practice() {
+    let mut class = class();
+    let style = v1::ExplanationStyle::Questions;
+    let set = Body::SetExplanationStyle(v1::SetExplanationStyleRequest { course: "cs101".into(), style: style.into() });
+    class.world.run::<v1::SetExplanationStyleResponse>("ada", set.clone()).unwrap();
+    practise(&mut class, "ada", true);
+    assert_eq!(first_page(&class, "ada", 0).chosen_style(), style);
+    assert_eq!(first_page(&class, "bob", 0).chosen_style(), v1::ExplanationStyle::Unspecified);
+    assert_eq!(class.world.run::<v1::SetExplanationStyleResponse>("tom", set).unwrap_err(), "WRONG_ROLE");
 }

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use lectern_proto::internal::v1::{SkillRecord, TopicRecord};
+use lectern_proto::internal::v1::{LearnerRecord, SkillRecord, TopicRecord};
 use lectern_proto::v1::{self, ExplanationStyle, TopicMastery, TopicStanding};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
+use crate::records::coursework::Coursework;
 use crate::records::former_students::FormerStudents;
 use crate::records::mastery::Style;
 use crate::records::section_view::SectionView;
@@ -15,10 +16,10 @@ use crate::rules::quizzes::learning::{adjust_topic_stats, percent, style};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult};
+use crate::store::tables;
+use crate::store::{Store, StoreExt};
 
-/// The maximum number of a course's topics to scan for the topic map.
+/// The maximum number of a course's topics to scan.
 const MAX_TOPICS_SCANNED: usize = 5_000;
 /// The maximum number of topics in the topic map.
 const MAX_TOPICS_SHOWN: usize = 500;
@@ -26,38 +27,68 @@ const MAX_TOPICS_SHOWN: usize = 500;
 /// Returns a student's mastery of each topic.
 pub fn list_mastery(view: &View<'_>, request: &v1::ListMasteryRequest) -> Result<v1::ListMasteryResponse> {
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
-    let user_id = resolve_user(view, &access, &request.user)?;
+    let (course_id, user_id) = (&access.course.course_id, &resolve_user(view, &access, &request.user)?);
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let rows = (Table::Skills, &*key2(&access.course.course_id, &user_id), Order::Ascending);
-    let (topics, next_page_token) =
-        paging::scan(view.store, rows, &page, |skill: SkillRecord| Ok(Some(to_proto(&skill))))?;
-    Ok(v1::ListMasteryResponse { topics, next_page_token })
+    let coursework = Coursework::read(view, course_id, user_id)?;
+    // A topic that has only coursework has no stored skill.
+    let key = |topic: &str| key3(course_id, user_id, topic);
+    let mut skills: BTreeMap<Vec<u8>, SkillRecord> =
+        coursework.topics().map(|topic| (key(topic), empty_skill(topic))).collect();
+    paging::each(view.store, tables::Skills, &key2(course_id, user_id), MAX_TOPICS_SCANNED, |skill| {
+        skills.insert(key(&skill.topic), skill);
+        Ok(())
+    })?;
+    let mut rows = skills.iter().filter(|(key, _)| page.after.as_ref().is_none_or(|after| *key > after));
+    let topics: Vec<_> = rows.by_ref().take(page.rows).map(|(_, skill)| to_proto(skill, &coursework)).collect();
+    let last_key = rows.next().and(topics.last()).map(|last| key(&last.topic));
+    let learner: LearnerRecord = view.store.record(tables::Learners, &key2(course_id, user_id))?.unwrap_or_default();
+    let overall = coursework.overall_level(skills.values());
+    Ok(v1::ListMasteryResponse {
+        next_page_token: page.next_token(topics.len(), last_key.as_deref()),
+        topics,
+        overall_style: overall.map_or(ExplanationStyle::Unspecified, |level| style_to_proto(Some(level))).into(),
+        chosen_style: learner.chosen_style,
+    })
 }
 
-/// Returns a student's mastery of one topic.
+/// Returns a student's mastery of the given topics.
 pub(crate) fn topic_mastery(
-    store: &dyn Store,
+    view: &View<'_>,
     course_id: &str,
     user_id: &str,
-    topic: &str,
-) -> StoreResult<TopicMastery> {
-    let skill = store.record(tables::Skills, &key3(course_id, user_id, topic))?;
-    Ok(to_proto(&skill.unwrap_or_else(|| SkillRecord { topic: topic.into(), ..SkillRecord::default() })))
+    topics: &[String],
+) -> Result<Vec<TopicMastery>> {
+    let coursework = Coursework::read(view, course_id, user_id)?;
+    let mastery = |topic: &String| -> Result<TopicMastery> {
+        let skill = view.store.record(tables::Skills, &key3(course_id, user_id, topic))?;
+        Ok(to_proto(&skill.unwrap_or_else(|| empty_skill(topic)), &coursework))
+    };
+    topics.iter().map(mastery).collect()
 }
 
-fn to_proto(skill: &SkillRecord) -> TopicMastery {
+/// Returns the skill of a student who has answered no question on the topic.
+pub(super) fn empty_skill(topic: &str) -> SkillRecord {
+    SkillRecord { topic: topic.into(), ..SkillRecord::default() }
+}
+
+fn to_proto(skill: &SkillRecord, coursework: &Coursework) -> TopicMastery {
+    let level = coursework.level(skill);
     TopicMastery {
         topic: skill.topic.clone(),
         answers: skill.answers,
         right: skill.right,
-        percent: skill.mastery.map(percent),
+        percent: level.map(percent),
         answered_at_ms: skill.answered_at_ms,
-        style: match style(skill.mastery) {
-            Style::WorkedExample => ExplanationStyle::WorkedExample,
-            Style::Hints => ExplanationStyle::Hints,
-            Style::Questions => ExplanationStyle::Questions,
-        }
-        .into(),
+        style: style_to_proto(level).into(),
+        coursework: coursework.on_topic(&skill.topic),
+    }
+}
+
+fn style_to_proto(level: Option<i64>) -> ExplanationStyle {
+    match style(level) {
+        Style::WorkedExample => ExplanationStyle::WorkedExample,
+        Style::Hints => ExplanationStyle::Hints,
+        Style::Questions => ExplanationStyle::Questions,
     }
 }
 

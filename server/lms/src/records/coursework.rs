@@ -1,0 +1,147 @@
+//! Combines a student's assignment results with their answers to questions into one level.
+//!
+//! The results are read on demand, so a regrade or a withdrawn grade changes the level at once. Only results that the
+//! student can see count, because the level would reveal the others. Staff get the same level as the student.
+
+use lectern_proto::internal::v1::{AssignmentRecord, SkillRecord};
+use lectern_proto::v1;
+
+use crate::access::context::View;
+use crate::records::checks::shown::{self, Reader};
+use crate::records::checks::{check, checker, has_ended, of_attempt, total};
+use crate::records::quizzes::quiz;
+use crate::records::{anonymous, assignment, grade, submission};
+use crate::store::keys::key1;
+use crate::store::refusal::Result;
+use crate::store::{StoreExt, levels, tables};
+
+/// An assignment has the weight of this many answers. A level needs this weight in total.
+const WEIGHT: i64 = 5;
+/// The maximum number of results that count. The newest assignments are kept.
+const MAX_RESULTS: usize = 50;
+/// The number of a student's latest attempts that are searched for a visible test result.
+const MAX_ATTEMPTS: usize = 5;
+/// A probability of 1, in millionths.
+const ONE: i64 = 1_000_000;
+
+/// A student's assignment results in one course, oldest first.
+#[derive(Debug, Default)]
+pub(crate) struct Coursework {
+    results: Vec<AssignmentResult>,
+}
+
+#[derive(Debug)]
+struct AssignmentResult {
+    topics: Vec<String>,
+    summary: v1::Coursework,
+}
+
+impl Coursework {
+    /// Reads a student's results. There are none below [`levels::ADAPTIVE_TUTOR`].
+    pub(crate) fn read(view: &View<'_>, course_id: &str, user_id: &str) -> Result<Self> {
+        let mut results = Vec::new();
+        if !levels::has_adaptive_tutor(view.store)? {
+            return Ok(Self { results });
+        }
+        for assignment in assignment::published_assignments(view.store, course_id)?.into_iter().rev() {
+            // A quiz already counts through its answers. An anonymous result would identify the student to the staff.
+            if quiz::is_quiz(&assignment) || anonymous::is_active(&assignment) {
+                continue;
+            }
+            let (percent, from_tests) = match graded_percent(view, &assignment, user_id)? {
+                Some(percent) => (Some(percent), false),
+                None => (tested_percent(view, &assignment, user_id)?, true),
+            };
+            let Some(percent) = percent else { continue };
+            let summary = v1::Coursework { assignment_slug: assignment.slug, percent, from_tests };
+            results.push(AssignmentResult { topics: assignment.settings.unwrap_or_default().topics, summary });
+            if results.len() == MAX_RESULTS {
+                break;
+            }
+        }
+        results.reverse();
+        Ok(Self { results })
+    }
+
+    /// Returns the topics that have results. A topic can occur more than once.
+    pub(crate) fn topics(&self) -> impl Iterator<Item = &String> {
+        self.results.iter().flat_map(|result| &result.topics)
+    }
+
+    /// Returns the results on a topic.
+    pub(crate) fn on_topic(&self, topic: &str) -> Vec<v1::Coursework> {
+        let results = self.results.iter().filter(|result| result.topics.iter().any(|name| name == topic));
+        results.map(|result| result.summary.clone()).collect()
+    }
+
+    /// Returns the level in a skill's topic in millionths, or `None` if there is too little data.
+    pub(crate) fn level(&self, skill: &SkillRecord) -> Option<i64> {
+        weighted_mean(std::iter::once(answers_estimate(skill)).chain(self.on_topic(&skill.topic).iter().map(estimate)))
+    }
+
+    /// Returns how far the results move the level in a skill's topic, in millionths.
+    pub(crate) fn shift(&self, skill: &SkillRecord) -> i64 {
+        self.level(skill).map_or(0, |level| level - answers_estimate(skill).0)
+    }
+
+    /// Returns the level across all topics in millionths, or `None` if there is too little data.
+    pub(crate) fn overall_level<'a>(&self, skills: impl Iterator<Item = &'a SkillRecord>) -> Option<i64> {
+        weighted_mean(skills.map(answers_estimate).chain(self.results.iter().map(|result| estimate(&result.summary))))
+    }
+}
+
+/// Returns the estimate from a student's answers, and its weight. Uses Laplace's rule of succession until the mastery
+/// model has enough answers.
+fn answers_estimate(skill: &SkillRecord) -> (i64, i64) {
+    let answers = i64::from(skill.answers);
+    (skill.mastery.unwrap_or_else(|| (i64::from(skill.right) + 1) * ONE / (answers + 2)), answers)
+}
+
+/// Returns the estimate from one result by Laplace's rule of succession, and its weight.
+fn estimate(result: &v1::Coursework) -> (i64, i64) {
+    ((WEIGHT * i64::from(result.percent) * ONE / 100 + ONE) / (WEIGHT + 2), WEIGHT)
+}
+
+fn weighted_mean(estimates: impl Iterator<Item = (i64, i64)>) -> Option<i64> {
+    let (sum, weights) = estimates.fold((0, 0), |(sum, weights), (p, weight)| (sum + p * weight, weights + weight));
+    (weights >= WEIGHT).then(|| sum / weights)
+}
+
+/// Returns the posted grade before any late deduction. Skips points that say nothing about the work's quality: those
+/// for missing work, and those for submitting.
+fn graded_percent(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<u32>> {
+    if assignment.settings.as_ref().is_some_and(|settings| settings.points_for_submitting) {
+        return Ok(None);
+    }
+    let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
+    let grade = grade.filter(|grade| grade.posted && !grade.automatic);
+    Ok(grade.and_then(|grade| percent(grade.entered_score, assignment::points_possible(assignment))))
+}
+
+/// Returns the result of the always-visible tests, for the latest attempt that has one.
+fn tested_percent(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<u32>> {
+    let Some(record) = checker::of(view.store, assignment)?.filter(|record| !record.stopped) else { return Ok(None) };
+    let per_day = checker::settings(&checker::newest(view.store, &record)?).results_per_day;
+    let assignment_id = assignment.assignment_id.as_str();
+    for attempt in (1..=submission::attempts_used(view.store, assignment_id, user_id)?).rev().take(MAX_ATTEMPTS) {
+        let Some(row) = of_attempt(view.store, assignment_id, user_id, attempt)? else { continue };
+        let Some(check) = check(view.store, &row.check_id)?.filter(has_ended) else { continue };
+        if per_day > 0
+            && shown::visible_at_ms(view.store, (assignment_id, user_id), attempt, per_day)?
+                .is_some_and(|at_ms| at_ms > view.now_ms)
+        {
+            continue;
+        }
+        let report = view.store.record(tables::CheckReports, &key1(&check.check_id))?;
+        let Some(mut report) = report.and_then(|report| report.report) else { continue };
+        Reader { is_grader: false, is_closed: false, is_graded: false }.redact(&mut report, total::of_check(&check));
+        return Ok(percent(report.score, report.max_score));
+    }
+    Ok(None)
+}
+
+/// Returns a score as a percentage from 0 to 100, or `None` if no points are possible.
+fn percent(score: i64, possible: i64) -> Option<u32> {
+    let percent = score.saturating_mul(100).checked_div(possible)?;
+    u32::try_from(percent.clamp(0, 100)).ok()
+}
