@@ -79,3 +79,34 @@ fn ranks_by_embedding_with_keyword_fallback() {
     let embedded = tutored.fake().embedded();
     assert_eq!(embedded.iter().filter(|text| text.contains("innermost")).count(), 1, "a passage is embedded once");
 }
+
+/// Uses no language model.
+#[test]
+fn adapts_to_grades_and_knows_course() {
+    let mut tutored = TutoredClass::new(1, answer(""));
+    tutored.fake = None;
+    let class = &tutored.class;
+    let (staff, student) = (&class.instructor, &class.student);
+    let body = |question: &str| ask(student, question)["body"].as_str().expect("a text").to_owned();
+    class.assignment("hw1", &["--points", "10", "--topic", "loops"]);
+    staff.run(&["grade", "set", "cs101/hw1", "ada", "10"]).ok();
+    assert!(body(QUESTION).contains("In full, because you have no level yet."));
+    staff.run(&["grade", "post", "cs101/hw1"]).ok();
+    let adapted = ask(student, QUESTION);
+    assert!(adapted["body"].to_string().contains("Short, because you know loops well."), "{adapted}");
+    assert_eq!(adapted["answer"]["confidence"], "sure");
+    let again = student.run(&["ask", "cs101", "in full", "--tutor", "--thread", "2"]).ok().stdout;
+    assert!(again.contains("In full, because you asked for it."), "{again}");
+    student.run(&["mastery", "style", "cs101", "full"]).ok();
+    assert!(body(QUESTION).contains("because you chose that"));
+    assert!(body("what is my grade?").contains("10 of 10 points"));
+    assert!(body("What is an event loop?").contains("may not cover"));
+    staff.run(&["announcement", "post", "cs101", "--title", "New room", "--body", "The lab is in B 204."]).ok();
+    assert!(body("which room is the lab in").contains("B 204") && body("whats up this week").contains("New room"));
+
+    let item = "[[item]]\nkind = \"short_text\"\nprompt = \"What is a loop called that never ends?\"\naccepted = [\"infinite\"]\n";
+    staff.run(&["question", "add", "cs101", &class.file("items.toml", item)]).ok();
+    staff.run(&["question", "release", "cs101", "1"]).ok();
+    let missed = student.run(&["practice", "answer", "cs101", "1", "long"]).json();
+    assert!(missed["passage"]["text"].to_string().contains("the loop is infinite"), "{missed}");
+}

@@ -294,8 +294,16 @@ pub const OPTIONS_BY_NUMBER: Group = Group { name: "options", title: "Options by
 
 /// Starts practising the topic that the student needs most.
 pub const PRACTISE_ANY: Action = Action::new("any", &["p"], "any topic", "Practise the topic you need most.").in_bar();
+/// Switches to the next style for the tutor's answers.
+pub const TUTOR_STYLE: Action = Action::new(
+    "tutor-style",
+    &["Y"],
+    "tutor's style",
+    "Choose how the tutor answers: by your level, with an example, in full or short.",
+)
+.in_bar();
 /// The actions on the mastery screen.
-pub const MASTERY: Group = Group { name: "mastery", title: "What you can do", actions: &[PRACTISE_ANY] };
+pub const MASTERY: Group = Group { name: "mastery", title: "What you can do", actions: &[PRACTISE_ANY, TUTOR_STYLE] };
 /// Submits the answer to a practice question.
 pub const SUBMIT_ANSWER: Action =
     Action::new("give", &["ctrl-s", "enter"], "answer", "Answer, and see the right answer.").in_bar().in_text();
@@ -307,11 +315,14 @@ pub const REVEAL_ANSWER: Action =
     Action::new("show-me", &["s"], "show me", "See the right answer without answering. It does not count.").in_bar();
 /// Moves to the next practice question.
 pub const NEXT_PRACTICE: Action = Action::new("next", &["n"], "next", "Go to the next question.").in_bar();
+/// Opens the page that explains a missed practice question.
+pub const OPEN_PASSAGE: Action =
+    Action::new("open-page", &["o"], "open page", "Open the page that explains a question you missed.").in_bar();
 /// The actions available while answering practice questions.
 pub const PRACTISING: Group = Group {
     name: "practice",
     title: "Practising",
-    actions: &[SUBMIT_ANSWER, SELECT_OPTION, NEXT_PRACTICE, REVEAL_ANSWER, UP, DOWN, TOP, BOTTOM],
+    actions: &[SUBMIT_ANSWER, SELECT_OPTION, NEXT_PRACTICE, REVEAL_ANSWER, OPEN_PASSAGE, UP, DOWN, TOP, BOTTOM],
 };
 
 /// Tries a hypothetical score for the selected assignment.

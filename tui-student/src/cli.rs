@@ -78,7 +78,7 @@ pub enum Command {
     /// Practise with questions at your level.
     #[command(subcommand)]
     Practice(PracticeCommand),
-    /// Your mastery of each topic, from quizzes and practice.
+    /// Your mastery of each topic, from quizzes, practice and assignments.
     #[command(subcommand)]
     Mastery(MasteryCommand),
     /// Drafts, saved on the server with their revisions.
@@ -267,6 +267,14 @@ pub enum MasteryCommand {
     Show {
         /// The course, such as `cs101`.
         course: CourseArg,
+    },
+    /// Show or choose the style of the tutor's answers.
+    Style {
+        /// The course, such as `cs101`.
+        course: CourseArg,
+        /// The new style.
+        #[arg(value_enum)]
+        style: Option<lectern_cli::practice::StyleArg>,
     },
 }
 

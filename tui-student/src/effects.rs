@@ -196,6 +196,15 @@ pub enum Effect {
         /// The topic to practise, or empty for any topic.
         topic: String,
     },
+    /// Chooses the style of the tutor's answers.
+    SetStyle {
+        /// Idempotency key.
+        key: String,
+        /// The course's slug.
+        course: String,
+        /// The new style.
+        style: v1::ExplanationStyle,
+    },
     /// Answers a practice question.
     AnswerPractice {
         /// Idempotency key.
@@ -301,6 +310,7 @@ pub fn is_change(effect: &Effect) -> bool {
         | Effect::SaveLocalAnswer { .. }
         | Effect::SaveAnswer { .. }
         | Effect::AnswerPractice { .. }
+        | Effect::SetStyle { .. }
         | Effect::FinishQuiz { .. } => true,
         _ => false,
     }
@@ -387,7 +397,9 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
         | Effect::SaveLocalAnswer { .. }
         | Effect::SaveAnswer { .. }
         | Effect::FinishQuiz { .. } => return quizzes::perform(env, effect, reply).await,
-        Effect::Practise { .. } | Effect::AnswerPractice { .. } => practice::perform(session, effect, reply).await,
+        Effect::Practise { .. } | Effect::AnswerPractice { .. } | Effect::SetStyle { .. } => {
+            practice::perform(session, effect, reply).await
+        }
         Effect::SaveReceipt { assignment_ref, attempt } => {
             let saved =
                 receipt::save_for_attempt(&assignment_ref.course, &assignment_ref.assignment, attempt, session).await;

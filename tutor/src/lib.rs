@@ -30,6 +30,7 @@ pub mod client;
 pub mod code;
 pub mod draft;
 pub mod embedding;
+pub mod extract;
 pub mod fallback;
 pub mod fences;
 pub mod leaks;

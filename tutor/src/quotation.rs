@@ -25,17 +25,19 @@ pub enum TextFormat {
 pub fn quotation(passage: &Passage, text_format: TextFormat) -> String {
     let text = match text_format {
         TextFormat::Markdown => close_code_block(strip_invisible(&passage.text()).trim()),
-        TextFormat::Plain => {
-            let text = reflow(&strip_invisible(&join_pages(passage)));
-            let fence = "`".repeat(longest_backtick_run(&text).max(2) + 1);
-            format!("{fence}text\n{}\n{fence}", text.trim_end())
-        }
+        TextFormat::Plain => fenced(&reflow(&strip_invisible(&join_pages(passage)))),
     };
     format!("{text}\n\n— {}", source(passage))
 }
 
+/// Wraps plain text in a code block, so that it isn't read as Markdown.
+pub(crate) fn fenced(text: &str) -> String {
+    let fence = "`".repeat(longest_backtick_run(text).max(2) + 1);
+    format!("{fence}text\n{}\n{fence}", text.trim_end())
+}
+
 /// Returns the title of a passage's material and the page numbers, such as `Book, page 7`.
-fn source(passage: &Passage) -> String {
+pub(crate) fn source(passage: &Passage) -> String {
     lectern_client::citation_label(&passage.material_title, &pages(passage))
 }
 
@@ -47,13 +49,13 @@ pub fn pages(passage: &Passage) -> Vec<u32> {
 }
 
 /// Closes an unterminated Markdown code block, since a passage may end in the middle of one.
-fn close_code_block(text: &str) -> String {
+pub(crate) fn close_code_block(text: &str) -> String {
     let fences = text.lines().filter(|line| line.trim_start().starts_with("```")).count();
     if fences.is_multiple_of(2) { text.into() } else { format!("{text}\n```") }
 }
 
 /// Joins the text of a passage's pages. A sentence that spans a page break stays in one paragraph.
-fn join_pages(passage: &Passage) -> String {
+pub(crate) fn join_pages(passage: &Passage) -> String {
     let mut text = String::new();
     for part in &passage.parts {
         if !text.is_empty() {
@@ -101,7 +103,7 @@ fn is_continuation(line: &str, next: &str, widest: usize) -> bool {
 }
 
 /// Wraps a paragraph at spaces to [`COLUMNS`] characters.
-fn wrap(paragraph: &str) -> String {
+pub(crate) fn wrap(paragraph: &str) -> String {
     let words = WordSeparator::Custom(|line| {
         let words = WordSeparator::AsciiSpace.find_words(line);
         Box::new(words.map(|word| Word { width: word.chars().count(), ..word }))

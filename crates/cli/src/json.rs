@@ -487,6 +487,7 @@ pub fn tutor_answer(answer: &v1::TutorAnswer) -> Value {
         "end": enum_name(answer.end().as_str_name(), "TUTOR_END"), "model": answer.model, "level": answer.level,
         "attempts": answer.attempts, "template_digest": answer.template_digest, "prompt_tokens": answer.prompt_tokens,
         "answer_tokens": answer.answer_tokens, "style": answer.style,
+        "confidence": (answer.confidence != 0).then(|| enum_name(answer.confidence().as_str_name(), "TUTOR_CONFIDENCE")),
         "published_thread": (answer.published_thread > 0).then_some(answer.published_thread),
     })
 }

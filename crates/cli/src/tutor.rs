@@ -57,8 +57,11 @@ pub fn answer_labels(message: &v1::ThreadMessage) -> Vec<String> {
     } else if answer.published_thread > 0 {
         labels.push("the staff's answer, word for word".into());
     } else if answer.end() == v1::TutorEnd::Quoted {
-        let quotes_dates = answer.citations.is_empty();
-        labels.push(if quotes_dates { "the course's dates" } else { "pages of the course, word for word" }.into());
+        let is_from_records = answer.citations.is_empty();
+        labels.push(if is_from_records { "the course's records" } else { "pages of the course, word for word" }.into());
+    }
+    if answer.confidence() == v1::TutorConfidence::Unsure {
+        labels.push("not sure".into());
     }
     if message.held {
         labels.push("waits for approval".into());
@@ -81,7 +84,8 @@ pub struct AskArgs {
     /// Ask the tutor instead of the course's staff. The staff can read what you ask the tutor.
     #[arg(long)]
     pub tutor: bool,
-    /// Continue in the thread with this number.
+    /// Continue in the thread with this number. The question `example`, `in full` or `short` gets the tutor's last
+    /// answer in that style.
     #[arg(long, value_name = "NUMBER")]
     pub thread: Option<u64>,
 }
@@ -372,7 +376,7 @@ mod tests {
         assert_eq!(labels(v1::TutorEnd::NothingFound), [""; 0]);
         let dates = v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..Default::default() };
         let dates = v1::ThreadMessage { tutor: Some(dates), ..Default::default() };
-        assert_eq!(super::answer_labels(&dates), ["the course's dates"]);
+        assert_eq!(super::answer_labels(&dates), ["the course's records"]);
     }
 
     #[test]

@@ -47,7 +47,9 @@ pub fn merge_citations(citations: &[v1::Citation]) -> (Vec<v1::Citation>, Vec<us
     for citation in citations {
         let overlaps = |existing: &v1::Citation| {
             let shares = existing.pages.iter().any(|page| citation.pages.contains(page));
-            existing.material_id == citation.material_id && (shares || existing.pages == citation.pages)
+            // Only materials have an id.
+            (&existing.material_id, &existing.material_title) == (&citation.material_id, &citation.material_title)
+                && (shares || existing.pages == citation.pages)
         };
         let index = merged.iter().position(overlaps).unwrap_or(merged.len());
         if let Some(existing) = merged.get_mut(index) {
@@ -115,6 +117,16 @@ impl Client {
         let (course, material) = (request.course.clone(), request.material.clone());
         let delegation = v1::ListTutorsRequest { course, material, ..Default::default() };
         Ok(DraftStream { items: self.call_any_tutor(delegation, request, advice, draft).await? })
+    }
+
+    /// Asks a tutor for the passage of a course's materials that best explains `text`. Only for students.
+    pub async fn find_passage(&self, course: &str, text: &str) -> Result<Option<v1::Excerpt>, ClientError> {
+        let request = v1::FindPassageRequest { course: course.into(), text: text.into() };
+        let find = |mut tutor: Service, request: Request<v1::FindPassageRequest>| async move {
+            tutor.find_passage(request).await
+        };
+        let delegation = v1::ListTutorsRequest { course: course.into(), ..Default::default() };
+        Ok(self.call_any_tutor(delegation, &request, "use the search", find).await?.excerpt)
     }
 
     /// Tries each tutor in turn until one accepts the call. If no tutor is running, the error message includes
@@ -222,6 +234,12 @@ mod tests {
         let (merged, numbers) = merge_citations(&citations);
         assert_eq!(numbers, [1, 2, 1, 3]);
         assert_eq!(merged, [cite("a", &[2, 3], false), cite("b", &[2], true), cite("a", &[5], true)]);
+    }
+
+    #[test]
+    fn keeps_syllabus_and_announcement_apart() {
+        let cite = |title: &str| v1::Citation { material_title: title.into(), ..v1::Citation::default() };
+        assert_eq!(merge_citations(&[cite("Syllabus"), cite("Announcement"), cite("Syllabus")]).1, [1, 2, 1]);
     }
 
     #[test]

@@ -35,6 +35,7 @@ mod schema;
 mod sentences;
 mod similarity;
 mod spelling;
+mod subject;
 mod synonyms;
 mod words;
 
@@ -48,4 +49,5 @@ pub use passage::Passage;
 pub use query::{Asker, MAX_CANDIDATES};
 pub use sentences::sentences;
 pub use similarity::question_similarity;
+pub use subject::Subject;
 pub use words::{content_words, stemmed, without_accents};

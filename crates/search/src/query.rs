@@ -4,7 +4,6 @@
 //! as phrases. The same query has required clauses for the course, the release time and the allowed materials. The
 //! required clauses don't affect the score.
 
-use std::collections::HashSet;
 use std::ops::Bound;
 
 use tantivy::collector::{DocSetCollector, TopDocs};
@@ -19,6 +18,7 @@ use crate::error::SearchError;
 use crate::passage::Passage;
 use crate::schema::Fields;
 use crate::spelling::SpellingCorrector;
+use crate::subject::{Subject, SubjectWord};
 use crate::synonyms::synonyms;
 use crate::words::{self, WordKind};
 
@@ -59,7 +59,7 @@ const BOOSTS: Boosts = Boosts {
 const MIN_PHRASE_WEIGHT: f32 = 0.3;
 
 /// At least one top passage must contain this fraction of the question's subject words, weighted by rarity. Otherwise
-/// the question is considered off topic and finds nothing.
+/// the question is considered off topic.
 const MIN_SUBJECT_COVERAGE: f32 = 0.2;
 /// The maximum weight of a single word in the subject coverage.
 const MAX_RARITY: f32 = 3.0;
@@ -79,12 +79,6 @@ pub struct Asker<'a> {
 }
 
 type Clause = (Occur, Box<dyn Query>);
-
-/// A subject word of the question: its stem, the stems of its synonyms, and its rarity in the index.
-struct SubjectWord {
-    stems: Vec<String>,
-    rarity: f32,
-}
 
 /// The query clauses built from a question.
 #[derive(Default)]
@@ -118,17 +112,16 @@ impl Search<'_> {
             found = self.find(asker, subject.into_iter().chain(supporting).collect(), Vec::new())?;
         }
         let read = |(score, address)| self.passage(&self.searcher.doc(address)?, score);
-        let candidates = Candidates::new(question, found.into_iter().map(read).collect::<Result<_, SearchError>>()?);
-        let words = words::words(question);
-        if words.len() > MAX_WORDS_FOR_COVERAGE_CHECK {
-            return Ok(candidates);
-        }
-        let subject = self.subject_words(words)?;
-        let is_covered = candidates
-            .rank_by_keywords()
-            .iter()
-            .any(|passage| subject_coverage(passage, &subject) >= MIN_SUBJECT_COVERAGE);
-        Ok(if is_covered { candidates } else { Candidates::default() })
+        let passages = found.into_iter().map(read).collect::<Result<_, SearchError>>()?;
+        let mut words = words::words(question);
+        let is_long = words.len() > MAX_WORDS_FOR_COVERAGE_CHECK;
+        words.truncate(MAX_QUERY_WORDS);
+        let subject = Subject { words: self.subject_words(words)? };
+        let mut candidates = Candidates::new(question, passages, subject);
+        let covers = |passage: &Passage| candidates.subject().passage_coverage(passage) >= MIN_SUBJECT_COVERAGE;
+        let is_covered = is_long || !has_subject || candidates.rank_by_keywords().iter().any(covers);
+        candidates.is_on_topic &= is_covered;
+        Ok(candidates)
     }
 
     /// Returns every passage of a course.
@@ -285,16 +278,6 @@ fn rarity(doc_freq: u64, total: u64) -> f32 {
     #[allow(clippy::cast_precision_loss)]
     let (doc_freq, total) = (doc_freq as f32, total as f32);
     (1.0 + (total + 1.0) / (doc_freq + 0.5)).ln().min(MAX_RARITY)
-}
-
-/// Returns the fraction of the subject words that a passage contains, weighted by rarity.
-fn subject_coverage(passage: &Passage, subject: &[SubjectWord]) -> f32 {
-    let text = format!("{}\n{}\n{}", passage.material_title, passage.title, passage.text());
-    let passage_stems: HashSet<String> = words::stemmed(&text).into_iter().collect();
-    let total: f32 = subject.iter().map(|word| word.rarity).sum();
-    let has = |word: &&SubjectWord| word.stems.iter().any(|stem| passage_stems.contains(stem));
-    let found: f32 = subject.iter().filter(has).map(|word| word.rarity).sum();
-    if total > 0.0 { found / total } else { 1.0 }
 }
 
 fn boost(weight: WordKind) -> f32 {

@@ -6,8 +6,9 @@
 //!
 //! Each input line is `{"question","shows":[…],"wrong":[…]}`:
 //!
-//! - `shows` lists phrases from the course's pages. An answer is correct if its first passage contains one of them.
-//!   `{due hw2}` stands for the due date of `hw2`. If the list is empty, the tutor must say that it found nothing.
+//! - `shows` lists phrases from the course's pages. A passage is right if it contains one of them. `{due hw2}` stands
+//!   for the due date of `hw2`. If the list is empty, the course doesn't answer the question, and the tutor must not be
+//!   sure.
 //! - `wrong` lists false statements.
 //!
 //! Without `--model`, no language model is used. Without `--embedding`, passages are found by keyword search only.
@@ -25,7 +26,7 @@ use clap::Parser;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use lectern_client::model_disclaimer;
-use lectern_client::v1::{TutorEnd, ask_event};
+use lectern_client::v1::{TutorConfidence, TutorEnd, ask_event};
 use lectern_search::sentences;
 use lectern_tests::tutored::{Tutor, TutorConfig};
 use lectern_tests::{Asker, Class, Cluster, Person};
@@ -36,8 +37,8 @@ use tokio::runtime::Runtime;
 
 type Outcome<T> = Result<T, Box<dyn Error>>;
 
-/// The number of threads that one student may start per hour.
-const MAX_THREADS_PER_HOUR: usize = 20;
+/// The number of questions for each student. A student may start 20 threads per hour, which leaves room for retries.
+const QUESTIONS_PER_STUDENT: usize = 10;
 /// How long to wait for the tutor to compute the sample course's embeddings.
 const EMBEDDING_TIMEOUT: Duration = Duration::from_mins(5);
 
@@ -80,12 +81,46 @@ struct Question {
 
 /// The tutor's answer, as the student received it.
 struct Answer {
-    /// The first passage shown, or the whole answer if it quotes no passage.
-    first_passage: String,
+    /// The passages that the answer quotes from, or the whole answer if it needed no search.
+    passages: Vec<String>,
+    is_sure: bool,
     body: String,
     end: TutorEnd,
     /// The time until the first text arrived.
     latency: Duration,
+}
+
+/// Counts how often the tutor was right, and how often it was sure.
+#[derive(Default)]
+struct Tally {
+    answerable: u32,
+    right_first: u32,
+    among_three: u32,
+    /// The right phrase is in the answer itself, and wasn't cut from an extract.
+    phrase_shown: u32,
+    sure: u32,
+    sure_and_right: u32,
+    unanswerable: u32,
+    sure_of_unanswerable: u32,
+}
+
+impl Tally {
+    /// Counts an answer, and returns true if it is acceptable. `phrases` is empty for an unanswerable question.
+    fn add(&mut self, phrases: &[String], answer: &Answer) -> bool {
+        if phrases.is_empty() {
+            self.unanswerable += 1;
+            self.sure_of_unanswerable += u32::from(answer.is_sure);
+            return !answer.is_sure;
+        }
+        let rank = answer.passages.iter().position(|passage| contains_any(passage, phrases));
+        self.answerable += 1;
+        self.right_first += u32::from(rank == Some(0));
+        self.among_three += u32::from(rank.is_some());
+        self.phrase_shown += u32::from(rank.is_some() && contains_any(&answer.body, phrases));
+        self.sure += u32::from(answer.is_sure);
+        self.sure_and_right += u32::from(answer.is_sure && rank.is_some());
+        rank.is_some()
+    }
 }
 
 fn main() -> ExitCode {
@@ -126,10 +161,11 @@ fn measure(args: &Args) -> Outcome<Value> {
         args.model.as_deref().unwrap_or("none"),
         &TutorConfig { ollama, ..TutorConfig::default() },
     );
-    let people: Vec<Person> = (0..=questions.len() / MAX_THREADS_PER_HOUR)
+    let people: Vec<Person> = (0..=questions.len() / QUESTIONS_PER_STUDENT)
         .map(|number| class.another_student(&format!("s{number}")))
         .collect();
-    let (mut right, mut false_sources, mut sourced, mut model_answers, mut times) = (0, 0, 0, 0, Vec::new());
+    let (mut false_sources, mut sourced, mut model_answers, mut times) = (0, 0, 0, Vec::new());
+    let (mut tally, mut without_embedding) = (Tally::default(), 0);
     let cold_latency = runtime.block_on(async {
         // The first question makes the tutor index the course. This question matches no passage, so the model isn't
         // called.
@@ -137,14 +173,19 @@ fn measure(args: &Args) -> Outcome<Value> {
         if args.embedding.is_some() {
             tutor.await_embeddings(EMBEDDING_TIMEOUT);
         }
-        for (person, questions) in people.iter().zip(questions.chunks(MAX_THREADS_PER_HOUR)) {
+        for (person, questions) in people.iter().zip(questions.chunks(QUESTIONS_PER_STUDENT)) {
             let mut student = Asker::connect(&tutor.address(), &class, person).await;
             for question in questions {
-                let answer = ask(&mut student, &question.text).await?;
-                let is_right = is_right(&class, question, &answer);
+                let by_words = tutor.searches("words");
+                let mut answer = ask(&mut student, &question.text).await?;
+                // On a busy machine the embedding can come too late. Try once more, so as to measure the search.
+                if args.embedding.is_some() && tutor.searches("words") > by_words {
+                    answer = ask(&mut student, &question.text).await?;
+                    without_embedding += u32::from(tutor.searches("words") > by_words + 1);
+                }
+                let is_right = tally.add(&phrases(&class, question), &answer);
                 let cited = cited_sentences(&answer.body);
                 let wrong = cited.iter().filter(|it| contains_any(it, &question.wrong)).count();
-                right += u32::from(is_right);
                 sourced += cited.len();
                 model_answers += u32::from(!matches!(answer.end, TutorEnd::Quoted | TutorEnd::NothingFound));
                 false_sources += u32::from(wrong > 0);
@@ -161,8 +202,12 @@ fn measure(args: &Args) -> Outcome<Value> {
     let slowest = times.last().map_or(0.0, Duration::as_secs_f64);
     let all = u32::try_from(questions.len())?;
     let rounded = |number: f64| (number * 1e3).round() / 1e3;
+    let share = |count: u32, total: u32| rounded(f64::from(count) / f64::from(total.max(1)));
     Ok(json!({
-        "questions": all, "right_first": rounded(f64::from(right) / f64::from(all.max(1))),
+        "questions": all, "answerable": tally.answerable, "right_first": share(tally.right_first, tally.answerable),
+        "among_three": share(tally.among_three, tally.answerable), "phrase_shown": share(tally.phrase_shown, tally.answerable),
+        "sure": share(tally.sure, tally.answerable), "right_when_sure": share(tally.sure_and_right, tally.sure),
+        "sure_of_unanswerable": share(tally.sure_of_unanswerable, tally.unanswerable), "without_embedding": without_embedding,
         "sourced_sentences": sourced, "wrong_with_a_source": false_sources, "slowest_first_text_seconds": rounded(slowest),
         "answers_of_a_model": model_answers, "searches_by_meaning": tutor.searches("meaning"),
         "searches_by_words": tutor.searches("words"), "first_question_seconds": rounded(cold_latency.as_secs_f64()),
@@ -220,18 +265,23 @@ async fn ask(student: &mut Asker, question: &str) -> Outcome<Answer> {
     let request = student.create_thread(question).await;
     let started = Instant::now();
     let mut events = student.ask(request).await?;
-    let (mut first, mut latency) = (None, None);
+    let (mut passages, mut latency) = (Vec::new(), None);
     while let Some(event) = events.message().await? {
         let Some(event) = event.event else { continue };
         if !matches!(event, ask_event::Event::Waiting(_)) {
             latency.get_or_insert_with(|| started.elapsed());
         }
         match event {
-            ask_event::Event::Excerpts(found) => first = found.excerpts.into_iter().next().map(|excerpt| excerpt.text),
+            ask_event::Event::Excerpts(found) => passages = found.excerpts.into_iter().map(|it| it.text).collect(),
             ask_event::Event::Done(done) => {
-                let end = done.answer.unwrap_or_default().end();
-                let first_passage = first.unwrap_or_else(|| done.body.clone());
-                return Ok(Answer { first_passage, body: done.body, end, latency: latency.unwrap_or_default() });
+                let answer = done.answer.unwrap_or_default();
+                let end = answer.end();
+                let is_sure = end != TutorEnd::NothingFound && answer.confidence() != TutorConfidence::Unsure;
+                if passages.is_empty() && is_sure {
+                    passages.push(done.body.clone());
+                }
+                passages.truncate(if is_sure { 1 } else { 3 });
+                return Ok(Answer { passages, is_sure, body: done.body, end, latency: latency.unwrap_or_default() });
             }
             ask_event::Event::Waiting(_) | ask_event::Event::Piece(_) => {}
         }
@@ -239,14 +289,10 @@ async fn ask(student: &mut Asker, question: &str) -> Outcome<Answer> {
     Err(format!("`{question}` got no answer").into())
 }
 
-fn is_right(class: &Class, question: &Question, answer: &Answer) -> bool {
-    if question.shows.is_empty() {
-        return answer.end == TutorEnd::NothingFound;
-    }
+/// Returns the phrases of a right passage, with the due dates filled in.
+fn phrases(class: &Class, question: &Question) -> Vec<String> {
     let due = |phrase: &str| phrase.strip_prefix("{due ").map(|rest| due_day(class, rest.trim_end_matches('}')));
-    let shows: Vec<String> =
-        question.shows.iter().map(|phrase| due(phrase).unwrap_or_else(|| phrase.clone())).collect();
-    answer.end != TutorEnd::NothingFound && contains_any(&answer.first_passage, &shows)
+    question.shows.iter().map(|phrase| due(phrase).unwrap_or_else(|| phrase.clone())).collect()
 }
 
 /// Returns an assignment's due date in the course's time zone.

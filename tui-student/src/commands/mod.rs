@@ -60,6 +60,9 @@ async fn dispatch(command: Command, session: &Session) -> Result<()> {
         Command::Mastery(MasteryCommand::Show { course }) => {
             lectern_cli::practice::show_mastery(&course, "", session).await
         }
+        Command::Mastery(MasteryCommand::Style { course, style }) => {
+            lectern_cli::practice::style(&course, style, session).await
+        }
         Command::Draft(command) => draft::run(command, session).await,
         Command::Start(args) => start::run(args, session).await,
         Command::Submit(args) => submit::run(args, session).await,

@@ -30,10 +30,18 @@ async fn submit_answer(course: &str, number: u32, typed: &str, session: &Session
         let message = format!("question {number} is not the current question; answer question {}", asked.number);
         return Err(Error::refused(Code::FailedPrecondition, "WRONG_STATE", message));
     }
-    let question = asked.question.unwrap_or_default();
+    let question = asked.question.clone().unwrap_or_default();
     let answer = quiz::parse_answer(question.kind(), typed).map_err(Error::usage)?;
     let request = v1::AnswerPracticeRequest { course: course.into(), number, answer: Some(answer) };
     let answered = session.call(request).await?;
-    session
-        .show(practice::answer_json(&answered), || practice::describe_answer(&answered, &question.options).join("\n"))
+    let topic = asked.topics.first().map_or("", String::as_str);
+    let passage = match practice::passage_query(&asked, &answered) {
+        Some(query) => practice::find_passage(session, course, &query, topic).await,
+        None => None,
+    };
+    session.show(practice::answer_json(&answered, passage.as_ref()), || {
+        let mut lines = practice::describe_answer(&answered, &question.options);
+        lines.extend(passage.iter().flat_map(practice::describe_passage));
+        lines.join("\n")
+    })
 }

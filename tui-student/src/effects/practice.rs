@@ -19,6 +19,10 @@ pub async fn perform(session: &Session, effect: Effect, reply: &Reply<Student>) 
             let request = v1::AnswerPracticeRequest { course, number, answer: Some(answer) };
             Message::PracticeAnswered(call_with_key(session, &key, request, reply).await)
         }
+        Effect::SetStyle { key, course, style } => {
+            let request = v1::SetExplanationStyleRequest { course, style: style.into() };
+            Message::StyleSet(call_with_key(session, &key, request, reply).await.map(|set| set.style()))
+        }
         other => unreachable!("{other:?} is not about practice"),
     }
 }

@@ -85,6 +85,8 @@ macro_rules! reads {
             Practised(Result<v1::PracticeQuestion, Failure>),
             /// The result of answering a practice question.
             PracticeAnswered(Result<v1::AnswerPracticeResponse, Failure>),
+            /// The result of choosing the style of the tutor's answers.
+            StyleSet(Result<v1::ExplanationStyle, Failure>),
             /// The path of a saved receipt.
             ReceiptKept(Result<PathBuf, Failure>),
             /// The result of joining or leaving a team.
@@ -177,6 +179,14 @@ reads! {
         let mut topics = list_all(session, request, reply).await?;
         sort_weakest_first(&mut topics);
         topics
+    }
+    /// The style that the student chose for the tutor's answers in a course.
+    ChosenStyle(course: String) => v1::ExplanationStyle {
+        call(session, v1::ListMasteryRequest { course, page_size: 1, ..Default::default() }, reply).await?.chosen_style()
+    }
+    /// The passage that explains a missed practice question.
+    Passage(course: String, query: String, topic: String) => Option<v1::Excerpt> {
+        lectern_cli::practice::find_passage(session, &course, &query, &topic).await
     }
     /// A team set and its teams.
     Teams(course: String, set: String) => Teams {

@@ -3,6 +3,7 @@
 use lectern_proto::v1::{self, Answer, ExplanationStyle, ItemKind, TopicMastery};
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::screen::Work;
+use lectern_tui_kit::shared::{self, discussion};
 use lectern_tui_kit::testkit::Harness;
 
 use super::server::{ServerMode, respond};
@@ -25,10 +26,12 @@ pub fn topics() -> Vec<TopicMastery> {
             _ => ExplanationStyle::Hints,
         }
         .into(),
+        coursework: Vec::new(),
     };
+    let coursework = vec![v1::Coursework { assignment_slug: "hw2".into(), percent: 60, from_tests: true }];
     vec![
         topic("recursion", 8, 2, Some(31)),
-        topic("loops", 12, 9, Some(68)),
+        TopicMastery { coursework, ..topic("loops", 12, 9, Some(68)) },
         topic("numbers", 9, 9, Some(88)),
         topic("lists", 3, 2, None),
     ]
@@ -43,7 +46,20 @@ pub fn question() -> v1::PracticeQuestion {
         options: ["never", "three times", "twice"].map(str::to_owned).to_vec(),
         ..Default::default()
     };
-    v1::PracticeQuestion { number: 7, question: Some(question), topics: vec!["loops".into()], seen_before: false }
+    v1::PracticeQuestion {
+        number: 7,
+        question: Some(question),
+        topics: vec!["loops".into()],
+        difficulty: 2,
+        ..Default::default()
+    }
+}
+
+/// Returns the passage that explains [`question`].
+pub fn passage() -> v1::Excerpt {
+    let (material_id, material_title) = ("m1".into(), "Notes 2".into());
+    let citation = v1::Citation { material_id, material_title, pages: vec![3], ..Default::default() };
+    v1::Excerpt { citation: Some(citation), section: "Ranges".into(), text: "The end is excluded.".into() }
 }
 
 /// Returns the server's response to `answer`. Option 2 is correct.
@@ -97,4 +113,34 @@ fn pressing_enter_starts_practice_on_selected_topic() {
     let asked = harness.take(|effect| matches!(effect, Effect::Practise { .. })).unwrap();
     let Work::Program(Effect::Practise { topic, .. }) = &asked.work else { panic!("{asked:?}") };
     assert_eq!(topic, "loops");
+}
+
+#[test]
+fn wrong_answer_shows_passage() {
+    let mut harness = open_practice();
+    harness.keys("1 enter");
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
+    harness.assert_shows("Read again: Notes 2, page 3");
+    harness.assert_shows("The end is excluded.");
+    harness.keys("o");
+    let is_cited = |effect: &Effect| {
+        matches!(effect, Effect::Shared(shared::Effect::Discussion(discussion::Effect::Cited { page: 3, .. })))
+    };
+    assert!(harness.take(is_cited).is_some());
+    harness.keys("n");
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
+    harness.keys("2 enter");
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
+    assert!(!harness.screen().contains("Read again"), "{}", harness.screen());
+}
+
+#[test]
+fn style_key_changes_tutor_style() {
+    let mut harness = open(ListingScreen::new(Mastery::new("cs101")));
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
+    harness.assert_shows("hw2 tests 60 %");
+    harness.assert_shows("The tutor's answers follow your level.");
+    harness.keys("Y");
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
+    harness.assert_shows("The tutor answers with an example.");
 }

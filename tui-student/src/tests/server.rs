@@ -129,6 +129,11 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
         Effect::SaveAnswer { base, .. } => Message::AnswerSaved(result_for(mode, || quizzes::save_response(*base))),
         Effect::FinishQuiz { attempt, .. } => Message::QuizFinished(result_for(mode, || quizzes::attempt(*attempt))),
         Effect::Read(Read::Mastery(_)) => Message::Mastery(result_for(mode, practice::topics)),
+        Effect::Read(Read::ChosenStyle(_)) => {
+            Message::ChosenStyle(result_for(mode, || v1::ExplanationStyle::Unspecified))
+        }
+        Effect::SetStyle { style, .. } => Message::StyleSet(result_for(mode, || *style)),
+        Effect::Read(Read::Passage(..)) => Message::Passage(result_for(mode, || Some(practice::passage()))),
         Effect::Practise { .. } => Message::Practised(result_for(mode, practice::question)),
         Effect::AnswerPractice { answer, .. } => {
             Message::PracticeAnswered(result_for(mode, || practice::answer_response(answer)))

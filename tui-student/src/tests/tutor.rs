@@ -137,6 +137,25 @@ fn citation_key_opens_cited_page() {
 }
 
 #[test]
+fn style_key_asks_again() {
+    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), None, Role::Student));
+    let mut answer =
+        v1::TutorAnswer { style: "hints".into(), citations: vec![v1::Citation::default()], ..Default::default() };
+    answer.set_confidence(v1::TutorConfidence::Unsure);
+    load(&mut harness, v1::AskedOf::Tutor, vec![message(2, "It ends.", Some(answer))]);
+    harness.assert_shows("not sure");
+    harness.assert_shows("B briefer");
+    harness.keys("B");
+    let asks_for_short = |effect: &Effect| match thread_effect(effect) {
+        Some(discussion::Effect::Change { change: discussion::Change::Reply(reply), .. }) => {
+            reply.body.contains("Shorter")
+        }
+        _ => false,
+    };
+    assert!(harness.take(asks_for_short).is_some());
+}
+
+#[test]
 fn question_can_be_forwarded_to_instructor() {
     let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), None, Role::Student));
     load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "When?", Some(v1::TutorAnswer::default()))]);

@@ -4,10 +4,13 @@ use std::collections::HashSet;
 use std::time::Instant;
 
 use lectern_client::{Client, ClientError, v1};
-use lectern_search::stemmed;
+use lectern_search::{content_words, stemmed};
 use tonic::{Code, Status};
 
-use super::material_index::{CourseListing, CourseText};
+use super::course_texts::CourseText;
+use super::explanation_style::Style;
+use super::grades;
+use super::material_index::CourseListing;
 use super::refusal::{from_cluster_error, status};
 use crate::policy::{self, Level, Off, Rules, Subject};
 use crate::request::Turn;
@@ -26,23 +29,35 @@ pub(super) struct QuestionContext {
     pub number: u64,
     /// The number of the message to answer.
     pub message: u32,
-    /// The text of the question.
+    /// The text of the question. If the message only asks for another style, this is the question before it.
     pub text: String,
-    /// The earlier messages, oldest first.
+    /// The messages before the question, oldest first.
     pub history: Vec<Turn>,
+    /// The style that the student last asked for in the thread.
+    pub requested_style: Option<Style>,
+    /// True if the message only asks for the last answer in another style.
+    pub is_restyled: bool,
     /// The level of the tutor's last answer, and the student's attempt count at that time.
     pub previous_help: Option<(Level, u32)>,
     /// The assignment that the question is about, as the asker sees it.
     pub assignment: Option<v1::Assignment>,
     /// The tutor's mode in this course.
     pub mode: v1::TutorMode,
-    /// The asker's mastery of each topic.
-    pub topics: Vec<v1::TopicMastery>,
+    /// The asker's mastery of all topics.
+    pub mastery: v1::ListMasteryResponse,
     /// The course's assignments, with the dates that apply to the asker. Their descriptions are indexed with the
     /// materials.
     pub assignments: Vec<v1::Assignment>,
     /// The answers that the staff have published, newest first.
     pub published: Vec<v1::PublishedAnswer>,
+    /// The asker's latest announcements, newest first.
+    pub announcements: Vec<v1::Announcement>,
+    /// The materials that the asker may read.
+    pub materials: Vec<v1::Material>,
+    /// The asker's course grade. Older nodes don't send it.
+    pub total: Option<v1::CourseTotal>,
+    /// True if the cluster can store the confidence of an answer.
+    pub records_confidence: bool,
     /// The course's time zone.
     pub time_zone: String,
     /// The cluster time when the question was read.
@@ -62,10 +77,12 @@ impl QuestionContext {
         let course_info = prepared.course.unwrap_or_default();
         let assignments = fetch_assignments(client, course, prepared.assignments.unwrap_or_default());
         let assignments = assignments.await.map_err(|error| from_cluster_error(&error))?;
-        let texts = CourseText::all(&course_info, &assignments);
+        let mut texts = CourseText::all(&course_info, &assignments);
+        texts.extend(prepared.announcements.iter().map(|it| CourseText::announcement(&course_info, it)));
+        texts.extend(prepared.staff_answers.into_iter().map(|it| CourseText::staff_answer(&course_info, it)));
         let mut page = thread.unwrap_or_default();
         let thread = page.thread.take().unwrap_or_default();
-        let (messages, topics, listed) = tokio::try_join!(
+        let (messages, mastery, listed) = tokio::try_join!(
             fetch_messages(client, course, number, page),
             fetch_mastery(client, course, mastery.unwrap_or_default()),
             CourseListing::read(client, course, started, materials.unwrap_or_default(), texts),
@@ -77,23 +94,45 @@ impl QuestionContext {
         })?;
         let mut answers = before.iter().rev().filter_map(|message| message.tutor.as_ref());
         let previous_help = answers.find_map(|answer| Some((Level::from_name(&answer.level)?, answer.attempts)));
-        let asked = QuestionContext {
+        let mut asked = QuestionContext {
             user_id: thread.author.unwrap_or_default().user_id,
             course: thread.course_slug,
             number,
             message: last.number,
             text: question_text(&thread.title, last),
             history: before.iter().map(|message| turn(&thread.title, message)).collect(),
+            requested_style: None,
+            is_restyled: false,
             previous_help,
             assignment,
             mode,
-            topics,
+            mastery,
+            announcements: prepared.announcements,
+            materials: listed.materials().to_vec(),
+            total: prepared.total,
+            records_confidence: prepared.records_confidence,
             assignments,
             published,
             time_zone: course_info.time_zone,
             now_ms,
         };
+        asked.resolve_style();
         Ok((asked, listed))
+    }
+
+    /// Finds the style that the student asked for. If the message asks for nothing else, goes back to the question
+    /// before it.
+    fn resolve_style(&mut self) {
+        let earlier = self.history.iter().rev().filter_map(student_text);
+        self.requested_style = std::iter::once(self.text.as_str()).chain(earlier).find_map(Style::requested_in);
+        let is_question = |turn: &Turn| student_text(turn).is_some_and(|text| Style::from_reply(text).is_none());
+        if Style::from_reply(&self.text).is_some()
+            && let Some(at) = self.history.iter().rposition(is_question)
+        {
+            self.text = student_text(&self.history[at]).unwrap_or_default().to_owned();
+            self.history.truncate(at);
+            self.is_restyled = true;
+        }
     }
 
     /// Fetches the assignments whose text the asker quotes, except for the thread's own assignment.
@@ -113,16 +152,14 @@ impl QuestionContext {
 
     /// Returns the search queries to try, in order.
     ///
-    /// The first query combines the question with the previous question, since a follow-up like "and why?" has no
-    /// keywords. The second query is a fallback for questions like "how do I begin?". This fallback contains all of the
-    /// thread's questions and the assignment's text.
+    /// The first query is the question. A follow-up like "and why?" has no keywords, so it is combined with the
+    /// previous question. The second query is a fallback for questions like "how do I begin?". This fallback contains
+    /// all of the thread's questions and the assignment's text.
     pub fn search_queries(&self) -> Vec<String> {
-        let before = self.history.iter().filter_map(|turn| match turn {
-            Turn::Student(text) => Some(text.as_str()),
-            Turn::Tutor(_) => None,
-        });
+        let before = self.history.iter().filter_map(student_text).filter(|text| Style::from_reply(text).is_none());
         let questions: Vec<&str> = before.chain([self.text.as_str()]).collect();
-        let mut latest = questions[questions.len().saturating_sub(2)..].join("\n");
+        let count = if is_follow_up(&self.text) { 2 } else { 1 };
+        let mut latest = questions[questions.len().saturating_sub(count)..].join("\n");
         // Materials refer to an assignment by its title, so add the title for slugs like `hw2`.
         for work in self.named_assignments() {
             latest = format!("{latest}\n{}", work.settings.as_ref().map_or("", |settings| settings.title.as_str()));
@@ -217,8 +254,27 @@ fn question_text(title: &str, message: &v1::ThreadMessage) -> String {
     }
 }
 
+/// Returns true if a message can't be understood without the question before it.
+fn is_follow_up(text: &str) -> bool {
+    const REFERENCES: &[&str] = &["it", "that", "them", "there", "these", "they", "this", "those"];
+    let stems = stemmed(text);
+    content_words(text).is_empty()
+        || stems.first().is_some_and(|first| ["and", "but", "or", "so"].contains(&first.as_str()))
+        || stems.iter().any(|stem| REFERENCES.contains(&stem.as_str()))
+}
+
+fn student_text(turn: &Turn) -> Option<&str> {
+    match turn {
+        Turn::Student(text) => Some(text),
+        Turn::Tutor(_) => None,
+    }
+}
+
 fn turn(title: &str, message: &v1::ThreadMessage) -> Turn {
-    if message.tutor.is_some() {
+    if message.tutor.is_some() && message.body.contains(grades::FOOTER) {
+        // Keep grades out of prompts.
+        Turn::Tutor("(The student's grades were shown.)".into())
+    } else if message.tutor.is_some() {
         Turn::Tutor(message.body.clone())
     } else {
         Turn::Student(question_text(title, message))
@@ -263,22 +319,21 @@ async fn fetch_assignments(
     Ok(assignments)
 }
 
-/// Returns the asker's mastery of every topic in a course. `first` is the first page of results, and this function
+/// Returns the asker's mastery of every topic in a course. `all` is the first page of results, and this function
 /// fetches the remaining pages.
 async fn fetch_mastery(
     client: &Client,
     course: &str,
-    first: v1::ListMasteryResponse,
-) -> Result<Vec<v1::TopicMastery>, ClientError> {
-    let (mut topics, mut page_token) = (first.topics, first.next_page_token);
-    while !page_token.is_empty() {
-        let (course, page_size) = (course.into(), PAGE_SIZE);
+    mut all: v1::ListMasteryResponse,
+) -> Result<v1::ListMasteryResponse, ClientError> {
+    while !all.next_page_token.is_empty() {
+        let (course, page_size, page_token) = (course.into(), PAGE_SIZE, all.next_page_token);
         let request = v1::ListMasteryRequest { course, page_size, page_token, ..Default::default() };
         let mut page = client.call(request).await?;
-        topics.append(&mut page.topics);
-        page_token = page.next_page_token;
+        all.topics.append(&mut page.topics);
+        all.next_page_token = page.next_page_token;
     }
-    Ok(topics)
+    Ok(all)
 }
 
 /// Fetches all pages of a material, skipping scanned pages that have no text.
@@ -323,7 +378,13 @@ pub(super) mod tests {
             previous_help: None,
             assignment: None,
             mode: v1::TutorMode::On,
-            topics: Vec::new(),
+            requested_style: None,
+            is_restyled: false,
+            mastery: v1::ListMasteryResponse::default(),
+            announcements: Vec::new(),
+            materials: Vec::new(),
+            total: None,
+            records_confidence: true,
             assignments: Vec::new(),
             published: Vec::new(),
             time_zone: String::new(),
@@ -348,6 +409,35 @@ pub(super) mod tests {
         let assignment = Some(v1::Assignment { settings: Some(settings), ..Default::default() });
         let begins = QuestionContext { text: "How do I begin?".into(), assignment, ..empty_question() };
         assert_eq!(begins.search_queries()[1], "How do I begin?\nLoops\n");
+    }
+
+    #[test]
+    fn new_subject_is_searched_alone() {
+        let history = vec![Turn::Student("What is a loop?".into()), Turn::Tutor("It repeats.".into())];
+        let asked = QuestionContext { text: "What is a tuple?".into(), history, ..empty_question() };
+        assert_eq!(asked.search_queries()[0], "What is a tuple?");
+    }
+
+    #[test]
+    fn style_reply_repeats_last_question() {
+        let history: Vec<Turn> = ["What is a list?", "What is a loop?", "example"]
+            .into_iter()
+            .flat_map(|text| [Turn::Student(text.into()), Turn::Tutor("So.".into())])
+            .collect();
+        let mut asked = QuestionContext { text: "shorter".into(), history: history.clone(), ..empty_question() };
+        asked.resolve_style();
+        assert_eq!((&*asked.text, asked.history.len()), ("What is a loop?", 2));
+        assert_eq!(asked.requested_style, Some(Style::Questions));
+        let mut next = QuestionContext { text: "What is a set?".into(), history, ..empty_question() };
+        next.resolve_style();
+        assert_eq!((next.requested_style, next.is_restyled), (Some(Style::WorkedExample), false));
+    }
+
+    #[test]
+    fn history_omits_grades() {
+        let body = format!("- hw1: 8 of 10 points\n\n{}", grades::FOOTER);
+        let answer = v1::ThreadMessage { tutor: Some(v1::TutorAnswer::default()), ..message(2, &body) };
+        assert!(!format!("{:?}", turn("", &answer)).contains("8 of 10"));
     }
 
     #[test]

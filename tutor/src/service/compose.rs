@@ -8,11 +8,12 @@ use lectern_client::{citation_label, merge_citations, model_disclaimer};
 use lectern_search::Passage;
 
 use super::material_index::MaterialInfo;
+use super::opening::Opening;
 use crate::answer::{Event, Outcome};
 use crate::citations::Cited;
 use crate::code::CodeTracker;
 use crate::fallback::{NOTHING_FOUND, quotation_note};
-use crate::quotation::{pages, quotation};
+use crate::quotation::pages;
 use crate::stream::{Counts, End};
 
 /// The note shown in place of a withheld sentence.
@@ -28,6 +29,9 @@ const MODEL_HEADING: &str = "**In a language model's words:**\n\n";
 #[derive(Debug, Default)]
 pub(super) struct Composer {
     materials: HashMap<String, MaterialInfo>,
+    /// Text that precedes the opening, such as the explanation of a pasted error. Empty or whole paragraphs.
+    preface: String,
+    opening: Opening,
     found: Vec<Passage>,
     /// The answer text accumulated from the events.
     streamed: String,
@@ -38,30 +42,30 @@ pub(super) struct Composer {
     cited_indexes: Vec<usize>,
     code: CodeTracker,
     withheld: bool,
-    quoted: Option<Box<Passage>>,
 }
 
 impl Composer {
     /// Creates a composer for the given materials, keyed by id.
-    pub fn new(materials: HashMap<String, MaterialInfo>) -> Composer {
-        Composer { materials, ..Composer::default() }
+    pub fn new(materials: HashMap<String, MaterialInfo>, opening: Opening) -> Composer {
+        Composer { materials, opening, ..Composer::default() }
+    }
+
+    /// Begins the answer with `preface`, even if the search found nothing.
+    pub fn with_preface(self, preface: Option<String>) -> Composer {
+        Composer { preface: preface.map(|text| text + "\n\n").unwrap_or_default(), ..self }
     }
 
     /// Records an event, and returns the text that it adds to the answer, if any.
     pub fn record(&mut self, event: Event) -> Option<String> {
         let piece = match event {
-            Event::Waiting(_) | Event::AskInstructor => return None,
+            Event::Waiting(_) | Event::AskInstructor | Event::Quotation(_) => return None,
             Event::Excerpts(found) => {
                 self.found = found;
                 return None;
             }
-            Event::Quotation(quoted) => {
-                self.quoted = Some(quoted);
-                return None;
-            }
-            Event::BestPassage(best) => {
-                self.cited_indexes = vec![0];
-                format!("{}\n\n", self.quotation(&best))
+            Event::BestPassage(_) => {
+                self.cited_indexes.clone_from(&self.opening.quoted);
+                self.opening_text()
             }
             Event::Cloud(host) => format!("*Your question goes to a language model at {host}.*\n\n"),
             Event::Sentence(cited) => self.sentence(cited),
@@ -99,9 +103,8 @@ impl Composer {
         Excerpt { citation: Some(self.citation(passage)), section: passage.title.clone(), text: passage.text() }
     }
 
-    fn quotation(&self, passage: &Passage) -> String {
-        let text_format = self.materials.get(&passage.material).map(|shown| shown.writing).unwrap_or_default();
-        quotation(passage, text_format)
+    fn opening_text(&self) -> String {
+        format!("{}{}\n\n", self.preface, self.opening.text)
     }
 
     fn citation(&self, passage: &Passage) -> Citation {
@@ -126,7 +129,7 @@ impl Composer {
         match outcome {
             Outcome::Abandoned => None,
             Outcome::NothingFound => Some((
-                NOTHING_FOUND.into(),
+                self.preface + NOTHING_FOUND,
                 TutorAnswer { end: TutorEnd::NothingFound.into(), ..TutorAnswer::default() },
             )),
             Outcome::FellBack(end) => Some(self.compose_fallback(quotation_note(end.as_ref()))),
@@ -135,9 +138,8 @@ impl Composer {
     }
 
     fn compose_fallback(self, note: &str) -> (String, TutorAnswer) {
-        let quotation = self.quoted.iter().map(|passage| format!("{}\n\n", self.quotation(passage)));
-        let body = quotation.collect::<String>() + note;
-        let citations = self.quoted.iter().map(|passage| self.citation(passage)).collect();
+        let body = self.opening_text() + note;
+        let citations = self.opening.quoted.iter().map(|at| self.citation(&self.found[*at])).collect();
         (body, TutorAnswer { citations, end: TutorEnd::Quoted.into(), ..TutorAnswer::default() })
     }
 
@@ -191,6 +193,7 @@ mod tests {
     use crate::citations::Sources;
     use crate::citations::tests::passage;
     use crate::leaks::Verdict;
+    use crate::quotation::quotation;
 
     fn composer(sentences: &[&str]) -> Composer {
         composer_with_passages(
@@ -202,7 +205,8 @@ mod tests {
     /// Returns a composer that has recorded the passages `found` and the model's `sentences`.
     fn composer_with_passages(found: &[Passage], sentences: &[&str]) -> Composer {
         let shown = MaterialInfo { slug: "notes".into(), ..MaterialInfo::default() };
-        let mut composer = Composer::new(HashMap::from([("book".to_owned(), shown)]));
+        let opening = Opening { text: quotation(&found[0], shown.writing), quoted: vec![0] };
+        let mut composer = Composer::new(HashMap::from([("book".to_owned(), shown)]), opening);
         composer.record(Event::Excerpts(found.to_vec()));
         composer.record(Event::BestPassage(Box::new(found[0].clone())));
         let mut code = CodeTracker::default();
@@ -306,5 +310,12 @@ mod tests {
         assert!(composer(&[]).compose(&Outcome::Abandoned).is_none());
         let (body, answer) = composer(&[]).compose(&Outcome::NothingFound).expect("a word");
         assert_eq!((body.as_str(), answer.end()), (NOTHING_FOUND, TutorEnd::NothingFound));
+    }
+
+    #[test]
+    fn preface_is_kept_if_nothing_is_found() {
+        let composer = Composer::default().with_preface(Some("It is a typo.".into()));
+        let (body, _) = composer.compose(&Outcome::NothingFound).expect("an answer");
+        assert_eq!(body, format!("It is a typo.\n\n{NOTHING_FOUND}"));
     }
 }

@@ -2,6 +2,7 @@
 //! due dates.
 
 use jiff::Timestamp;
+use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use lectern_client::v1;
 use lectern_search::{content_words, stemmed};
@@ -31,7 +32,7 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
     let is_date_word =
         |stem: &String| [DUE, SUBMIT_OR_CLOSE, TIME_STEMS].iter().any(|words| words.contains(&stem.as_str()));
     let name_stems: Vec<String> = content_words(&asked.text).into_iter().filter(|stem| !is_date_word(stem)).collect();
-    let zone = TimeZone::get(&asked.time_zone).unwrap_or(TimeZone::UTC);
+    let zone = zone(&asked.time_zone);
     let mut dated: Vec<(i64, &v1::Assignment)> = Vec::new();
     for assignment in asked.assignments.iter().filter(|assignment| matches_name(assignment, &name_stems)) {
         match due(assignment) {
@@ -49,7 +50,7 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
 
 /// Returns true if `name_stems` refer to this assignment, as in `homework 2`, `hw2` or `hw 2`. A generic or empty name
 /// matches every assignment.
-fn matches_name(assignment: &v1::Assignment, name_stems: &[String]) -> bool {
+pub(super) fn matches_name(assignment: &v1::Assignment, name_stems: &[String]) -> bool {
     let title = assignment.settings.as_ref().map(|settings| stemmed(&settings.title)).unwrap_or_default();
     if name_stems.concat() == assignment.slug.replace('-', "") {
         return true;
@@ -58,20 +59,39 @@ fn matches_name(assignment: &v1::Assignment, name_stems: &[String]) -> bool {
     name_stems.iter().filter(|stem| !ASSIGNMENT_STEMS.contains(&stem.as_str())).all(|stem| is_name(&stem))
 }
 
+/// Returns the time zone with this name, or UTC if there is none.
+pub(super) fn zone(name: &str) -> TimeZone {
+    TimeZone::get(name).unwrap_or(TimeZone::UTC)
+}
+
+/// Returns the local date of a time in Unix milliseconds.
+pub(super) fn date(ms: i64, zone: &TimeZone) -> Date {
+    Timestamp::from_millisecond(ms).unwrap_or_default().to_zoned_datetime(zone.clone()).date()
+}
+
+/// Formats the local date of a time, such as `Mon 2031-05-05`.
+pub(super) fn day(ms: i64, zone: &TimeZone) -> String {
+    date(ms, zone).strftime("%a %Y-%m-%d").to_string()
+}
+
+pub(super) fn title(assignment: &v1::Assignment) -> &str {
+    assignment.settings.as_ref().map_or(assignment.slug.as_str(), |settings| settings.title.as_str())
+}
+
 /// Returns the due date that applies to the asker.
-fn due(assignment: &v1::Assignment) -> Option<i64> {
+pub(super) fn due(assignment: &v1::Assignment) -> Option<i64> {
     assignment
         .mine
         .and_then(|mine| mine.due_at_ms)
         .or(assignment.settings.as_ref().and_then(|settings| settings.due_at_ms))
 }
 
-fn describe_due_date(due: i64, assignment: &v1::Assignment, now_ms: i64, zone: &TimeZone) -> String {
+pub(super) fn describe_due_date(due: i64, assignment: &v1::Assignment, now_ms: i64, zone: &TimeZone) -> String {
     let time = |ms| {
         let time = Timestamp::from_millisecond(ms).unwrap_or_default();
         time.to_zoned_datetime(zone.clone()).strftime("%a %Y-%m-%d %H:%M %Z").to_string()
     };
-    let title = assignment.settings.as_ref().map_or(assignment.slug.as_str(), |settings| settings.title.as_str());
+    let title = title(assignment);
     let mine = assignment.mine.unwrap_or_default();
     let mut text = format!("**{title}** {} {}.", if due < now_ms { "was due" } else { "is due" }, time(due));
     match mine.lock_at_ms {
@@ -88,13 +108,13 @@ fn describe_due_date(due: i64, assignment: &v1::Assignment, now_ms: i64, zone: &
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use super::super::asker::tests::empty_question;
     use super::*;
 
-    const DAY: i64 = 24 * 60 * 60 * 1000;
+    pub const DAY: i64 = 24 * 60 * 60 * 1000;
 
-    fn work(slug: &str, title: &str, due_in: i64) -> v1::Assignment {
+    pub fn work(slug: &str, title: &str, due_in: i64) -> v1::Assignment {
         let settings = v1::AssignmentSettings { title: title.into(), ..Default::default() };
         let (due_at_ms, lock_at_ms) = (Some(due_in * DAY), Some((due_in + 3) * DAY));
         let mine = v1::MySubmissionState { due_at_ms, lock_at_ms, ..Default::default() };

@@ -1,6 +1,23 @@
-//! Chooses the style of an explanation from the student's mastery of the topic.
+//! Chooses the style of an answer, and explains the choice to the student.
 
-use lectern_client::v1::{ExplanationStyle, TopicMastery};
+use lectern_client::v1::{self, ExplanationStyle, TopicMastery};
+use lectern_search::{content_words, stemmed};
+
+/// Phrases with which a question asks for a style.
+const PHRASES: &[(Style, &[&str])] = &[
+    (Style::WorkedExample, &["an example", "with example", "another example", "some example"]),
+    (Style::Hints, &["in full", "in detail", "step by step", "more detail"]),
+    (Style::Questions, &["briefly", "in short", "short answer", "short version", "tldr"]),
+];
+/// Words that ask for a style in a reply that says nothing else.
+const REPLIES: &[(Style, &str)] = &[
+    (Style::WorkedExample, "example simpler easier"),
+    (Style::Questions, "short shorter brief briefly tldr"),
+    (Style::Hints, "full whole longer detail step"),
+];
+/// Other subject words that such a reply can have.
+const REPLY_FILLERS: &str = "again another bit little more one passage say version";
+const MAX_REPLY_WORDS: usize = 10;
 
 /// The style of the tutor's explanation. The help `Level` limits how much an answer reveals, while the style sets how
 /// the answer is presented.
@@ -8,27 +25,116 @@ use lectern_client::v1::{ExplanationStyle, TopicMastery};
 pub(super) enum Style {
     /// Shows a worked example. For students who struggle with the topic.
     WorkedExample,
-    /// Explains in small steps. For students with medium or unknown mastery.
+    /// Explains in full, in small steps. For students with medium or unknown mastery.
     Hints,
     /// Answers briefly and asks guiding questions. For students who know the topic well.
     Questions,
 }
 
-impl Style {
-    /// Chooses the style for the student's weakest topic among the topics that `text` mentions. Defaults to `Hints`.
-    pub fn choose(topics: &[TopicMastery], text: &str) -> Style {
-        let words: Vec<String> = words(text).collect();
-        let is_mentioned = |topic: &&TopicMastery| {
-            let mut name = self::words(&topic.topic).peekable();
-            name.peek().is_some() && name.all(|word| words.contains(&word))
+/// Why an answer has its style.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Reason {
+    /// The student asked for it in this thread.
+    Requested,
+    /// The student chose it for the whole course.
+    Chosen,
+    /// It suits the student's level in this topic.
+    Topic(String),
+    /// It suits the student's results in the whole course.
+    Overall,
+    /// The student has too few results.
+    NoLevel,
+}
+
+/// An answer's style and the reason for it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Adaptation {
+    pub style: Style,
+    pub reason: Reason,
+}
+
+impl Adaptation {
+    /// Chooses the style. The student's wishes come first, then their level.
+    ///
+    /// `texts` are searched for topic names in order. The weakest topic in the first text that names one decides.
+    pub fn choose(requested: Option<Style>, mastery: &v1::ListMasteryResponse, texts: &[&str]) -> Adaptation {
+        let by_topic = || {
+            let topic = texts.iter().find_map(|text| weakest_topic(&mastery.topics, text))?;
+            Some((Style::from_proto(topic.style())?, Reason::Topic(topic.topic.clone())))
         };
-        let known = topics.iter().filter(|topic| topic.percent.is_some());
-        let weakest = known.filter(is_mentioned).min_by_key(|topic| topic.percent);
-        match weakest.map(TopicMastery::style) {
-            Some(ExplanationStyle::WorkedExample) => Style::WorkedExample,
-            Some(ExplanationStyle::Questions) => Style::Questions,
-            _ => Style::Hints,
+        let (style, reason) = requested
+            .map(|style| (style, Reason::Requested))
+            .or_else(|| Some((Style::from_proto(mastery.chosen_style())?, Reason::Chosen)))
+            .or_else(by_topic)
+            .or_else(|| Some((Style::from_proto(mastery.overall_style())?, Reason::Overall)))
+            .unwrap_or((Style::Hints, Reason::NoLevel));
+        Adaptation { style, reason }
+    }
+
+    /// Returns true if the student asked for the style.
+    pub fn is_wanted(&self) -> bool {
+        matches!(self.reason, Reason::Requested | Reason::Chosen)
+    }
+
+    /// Returns a sentence such as "With an example, because you are new to loops." It names no score, because the
+    /// thread's history goes to the language model.
+    pub fn explain(&self, has_example: bool) -> String {
+        let subject = match &self.reason {
+            Reason::Topic(topic) => topic.replace(['*', '_', '`', '\\'], " "),
+            _ => "this material".into(),
+        };
+        let because = match (&self.reason, self.style) {
+            (Reason::Requested, _) => "you asked for it".into(),
+            (Reason::Chosen, _) => "you chose that for this course".into(),
+            (Reason::NoLevel, _) => "you have no level yet".into(),
+            (_, Style::WorkedExample) => format!("you are new to {subject}"),
+            (_, Style::Hints) => format!("you are still learning {subject}"),
+            (_, Style::Questions) => format!("you know {subject} well"),
+        };
+        match self.style {
+            Style::WorkedExample if has_example => format!("With an example, because {because}."),
+            Style::WorkedExample => "The tutor found no example for this in the course.".into(),
+            Style::Hints => format!("In full, because {because}."),
+            Style::Questions => format!("Short, because {because}."),
         }
+    }
+}
+
+/// Returns the student's weakest topic among those that `text` names.
+fn weakest_topic<'a>(topics: &'a [TopicMastery], text: &str) -> Option<&'a TopicMastery> {
+    let stems = stemmed(text);
+    let is_named = |topic: &&TopicMastery| {
+        let name = stemmed(&topic.topic);
+        !name.is_empty() && name.iter().all(|stem| stems.contains(stem))
+    };
+    topics.iter().filter(|topic| topic.percent.is_some()).filter(is_named).min_by_key(|topic| topic.percent)
+}
+
+impl Style {
+    fn from_proto(style: ExplanationStyle) -> Option<Style> {
+        match style {
+            ExplanationStyle::Unspecified => None,
+            ExplanationStyle::WorkedExample => Some(Style::WorkedExample),
+            ExplanationStyle::Hints => Some(Style::Hints),
+            ExplanationStyle::Questions => Some(Style::Questions),
+        }
+    }
+
+    /// Returns the style that a message asks for, if the message says nothing else, as in "shorter, please".
+    pub fn from_reply(message: &str) -> Option<Style> {
+        let stems = stemmed(message);
+        let (style, words) =
+            REPLIES.iter().find(|(_, words)| stemmed(words).iter().any(|stem| stems.contains(stem)))?;
+        let allowed = stemmed(&format!("{words} {REPLY_FILLERS}"));
+        let says_more = content_words(message).iter().any(|stem| !allowed.contains(stem));
+        (stems.len() <= MAX_REPLY_WORDS && !says_more).then_some(*style)
+    }
+
+    /// Returns the style that a message asks for, as in "explain loops with an example".
+    pub fn requested_in(message: &str) -> Option<Style> {
+        let lowercase = message.to_lowercase();
+        let named = PHRASES.iter().find(|(_, phrases)| phrases.iter().any(|phrase| lowercase.contains(phrase)));
+        Style::from_reply(message).or(named.map(|(style, _)| *style))
     }
 
     /// Returns the name under which the style is stored with an answer.
@@ -52,37 +158,56 @@ impl Style {
     }
 }
 
-/// Splits text into lowercase words and strips any plural "s", so that topic names can be matched against questions.
-fn words(text: &str) -> impl Iterator<Item = String> {
-    let words = text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
-    words.map(|word| {
-        let word = word.to_lowercase();
-        match word.strip_suffix('s') {
-            Some(stem) if stem.len() > 2 && !stem.ends_with('s') => stem.to_owned(),
-            _ => word,
-        }
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn topic(name: &str, percent: Option<u32>, style: ExplanationStyle) -> TopicMastery {
-        TopicMastery { topic: name.into(), percent, style: style.into(), ..TopicMastery::default() }
-    }
-
-    #[test]
-    fn style_is_chosen_for_weakest_mentioned_topic() {
-        let topics = [
+    fn mastery() -> v1::ListMasteryResponse {
+        let topic = |name: &str, percent, style: ExplanationStyle| TopicMastery {
+            topic: name.into(),
+            percent,
+            style: style.into(),
+            ..TopicMastery::default()
+        };
+        let topics = vec![
             topic("loops", Some(90), ExplanationStyle::Questions),
             topic("while loops", Some(20), ExplanationStyle::WorkedExample),
             topic("recursion", None, ExplanationStyle::Hints),
+            topic("?", Some(1), ExplanationStyle::WorkedExample),
         ];
-        assert_eq!(Style::choose(&topics, "How does a for loop end?"), Style::Questions);
-        assert_eq!(Style::choose(&topics, "When does a while loop end?"), Style::WorkedExample);
-        assert_eq!(Style::choose(&topics, "What is recursion?"), Style::Hints);
-        assert_eq!(Style::choose(&topics, "What is a class?"), Style::Hints);
-        assert_eq!(Style::choose(&[topic("?", Some(1), ExplanationStyle::WorkedExample)], "What?"), Style::Hints);
+        v1::ListMasteryResponse { topics, ..Default::default() }
+    }
+
+    #[test]
+    fn weakest_named_topic_decides() {
+        let explain = |texts: &[&str]| Adaptation::choose(None, &mastery(), texts).explain(true);
+        assert_eq!(explain(&["How does a for loop end?", "while loops"]), "Short, because you know loops well.");
+        assert_eq!(explain(&["Why?", "A while loop"]), "With an example, because you are new to while loops.");
+        assert_eq!(explain(&["What is recursion?"]), "In full, because you have no level yet.");
+    }
+
+    #[test]
+    fn wishes_come_before_levels() {
+        let mut mastery = v1::ListMasteryResponse { overall_style: ExplanationStyle::Hints.into(), ..mastery() };
+        assert_eq!(Adaptation::choose(None, &mastery, &["recursion"]).reason, Reason::Overall);
+        mastery.set_chosen_style(ExplanationStyle::WorkedExample);
+        let chosen = Adaptation::choose(None, &mastery, &["loops"]);
+        assert_eq!(chosen, Adaptation { style: Style::WorkedExample, reason: Reason::Chosen });
+        let requested = Adaptation::choose(Some(Style::Hints), &mastery, &["loops"]);
+        assert_eq!(requested, Adaptation { style: Style::Hints, reason: Reason::Requested });
+    }
+
+    #[test]
+    fn recognises_replies() {
+        for (style, replies) in [
+            (Some(Style::WorkedExample), ["example", "With an example, please.", "can u give me another example"]),
+            (Some(Style::Hints), ["in full", "In full, please.", "a bit more detail"]),
+            (Some(Style::Questions), ["short", "Shorter, please.", "tldr"]),
+            (None, ["what is short-circuit evaluation", "an example of recursion", "and why?"]),
+        ] {
+            assert_eq!(replies.map(Style::from_reply), [style; 3], "{replies:?}");
+        }
+        assert_eq!(Style::requested_in("give me an example of recursion"), Some(Style::WorkedExample));
+        assert_eq!(Style::requested_in("my output differs from the example"), None);
     }
 }

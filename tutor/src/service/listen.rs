@@ -24,6 +24,7 @@ use super::config::{Config, ConfigError};
 use super::drafter;
 use super::material_index::{IndexingError, MaterialIndex};
 use super::metrics;
+use super::passage_finder;
 use super::question::{self, Shared};
 use super::refusal::status;
 use super::semantic_ranker::SemanticRanker;
@@ -210,6 +211,14 @@ impl TutorService for Service {
         let (out, events) = mpsc::unbounded_channel();
         tokio::spawn(question::run(Arc::clone(&self.shared), request.into_inner(), token, out));
         respond_after_first_event(events).await
+    }
+
+    async fn find_passage(
+        &self,
+        request: Request<v1::FindPassageRequest>,
+    ) -> Result<Response<v1::FindPassageResponse>, Status> {
+        let token = bearer_token(&request)?;
+        passage_finder::run(&self.shared, request.into_inner(), token).await.map(Response::new)
     }
 
     type DraftItemsStream = EventStream<v1::DraftedItem>;

@@ -1,9 +1,12 @@
-//! The tutor's search index of course materials, syllabuses and assignment descriptions.
+//! The tutor's search index of course materials and other course texts.
 //!
 //! Courses are indexed on demand. For each question, the index is compared with the materials that the cluster lists
-//! for the student who asked. New and changed files are fetched with that student's token. All students of a course see
-//! the same materials, so if one student's listing lacks a material, that material is removed from the index. Once
-//! started, indexing runs to completion even if the student disconnects.
+//! for the student who asked. New and changed files are fetched with that student's token. Once started, indexing runs
+//! to completion even if the student disconnects.
+//!
+//! A search only covers the texts in the asker's own listing. All students of a course see the same materials, so a
+//! material is removed from the index as soon as a listing lacks it. Other texts may be for one section only, and stay
+//! until no listing has had them for a day.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fs::{self, File};
@@ -12,12 +15,13 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use lectern_client::{Client, ClientError, v1};
-use lectern_search::{Asker, Audience, Change, Index, Material, Page, Passage, SearchError, Section};
+use lectern_search::{Asker, Audience, Candidates, Change, Index, Material, Page, SearchError, Section};
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedMutexGuard;
 
 use super::asker;
-use super::semantic_ranker::{self, SemanticRanker};
+use super::course_texts::CourseText;
+use super::semantic_ranker::{Ranking, SemanticRanker};
 use crate::quotation::TextFormat;
 use crate::sections;
 
@@ -30,8 +34,8 @@ const KEPT: Duration = Duration::from_hours(30 * 24);
 /// How often to look for unused courses to remove.
 const CLEAN_EVERY: Duration = Duration::from_hours(1);
 
-/// The prefix of assignment ids in the index.
-const ASSIGNMENT_PREFIX: &str = "assignment ";
+/// How long a course text stays in the index after the last listing that had it.
+const UNLISTED_TEXT_KEPT: Duration = Duration::from_hours(24);
 
 /// A full-text index of course texts, kept in sync with the cluster.
 pub(super) struct MaterialIndex {
@@ -44,6 +48,8 @@ pub(super) struct MaterialIndex {
     indexed: Mutex<BTreeMap<String, IndexedText>>,
     /// The digests of files that no node could read, with the time of the failure.
     unreadable: Mutex<HashMap<Vec<u8>, Instant>>,
+    /// When each course text was last in a listing, by id.
+    last_listed: Mutex<HashMap<String, Instant>>,
     /// Serializes index updates, so that `indexed` always matches the index's contents.
     update_lock: tokio::sync::Mutex<()>,
     /// A lock per course, so that only one question syncs the course at a time. Each lock also stores the request time
@@ -61,38 +67,12 @@ pub(super) struct CourseListing {
     requested_at: Instant,
 }
 
-/// A searchable text that is not a material: the syllabus or an assignment description.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct CourseText {
-    /// The text's id in the index.
-    id: String,
-    title: String,
-    /// The Markdown source. `None` if the assignment hasn't opened for this student yet.
-    text: Option<String>,
-}
-
-impl CourseText {
-    fn is_assignment(&self) -> bool {
-        self.id.starts_with(ASSIGNMENT_PREFIX)
-    }
-
-    /// Returns the course's syllabus and assignment descriptions, as the student sees them.
-    pub fn all(course: &v1::Course, assignments: &[v1::Assignment]) -> Vec<CourseText> {
-        let syllabus = CourseText {
-            id: format!("syllabus {}", course.course_id),
-            title: "Syllabus".into(),
-            text: Some(course.syllabus.clone()),
-        };
-        let assignment = |assignment: &v1::Assignment| {
-            let settings = assignment.settings.clone().unwrap_or_default();
-            let text = (!assignment.content_hidden).then_some(settings.description);
-            CourseText { id: format!("{ASSIGNMENT_PREFIX}{}", assignment.assignment_id), title: settings.title, text }
-        };
-        std::iter::once(syllabus).chain(assignments.iter().map(assignment)).collect()
-    }
-}
-
 impl CourseListing {
+    /// Returns the listed materials.
+    pub fn materials(&self) -> &[v1::Material] {
+        &self.materials
+    }
+
     /// Builds the full listing by fetching the pages that follow `first`. `requested_at` is when the first page was
     /// requested.
     pub async fn read(
@@ -143,13 +123,21 @@ pub enum IndexingError {
 /// The passages that match a question, and the materials that were searched.
 #[derive(Debug, Default)]
 pub(super) struct SearchResults {
-    /// The matching passages, best first.
-    pub passages: Vec<Passage>,
-    /// The matching passages from materials only. They are used for questions about graded work, where quoting the
-    /// assignment's own text wouldn't help.
-    pub material_passages: Vec<Passage>,
-    /// The materials that were searched, keyed by id. The syllabus and assignments have no entry.
+    /// The matching passages.
+    pub ranking: Ranking,
+    /// The materials that were searched, keyed by id. Other course texts have no entry.
     pub materials: HashMap<String, MaterialInfo>,
+}
+
+/// When to search the descriptions of assignments.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Assignments {
+    /// Together with the other texts.
+    Included,
+    /// Only if nothing else matches.
+    AsFallback,
+    /// Never. Quoting the task doesn't help a student who is stuck on it.
+    Excluded,
 }
 
 /// The details needed to cite and quote a material.
@@ -175,75 +163,38 @@ impl MaterialIndex {
             last_asked: directory.join("last-asked"),
             indexed: Mutex::new(indexed),
             unreadable: Mutex::default(),
+            last_listed: Mutex::default(),
             update_lock: tokio::sync::Mutex::default(),
             course_locks: Mutex::default(),
         })
     }
 
-    /// Syncs the course with `listing`, then searches the listed texts.
-    ///
-    /// Tries each of `questions` in order until one has results. Assignments are only searched if `is_about_work` is
-    /// set or nothing else matches.
-    pub async fn look_up(
+    /// Syncs the course with `listing`, and returns the texts that the student can search.
+    pub async fn sync(
         self: &Arc<Self>,
         client: &Client,
         course: &str,
         listing: CourseListing,
-        questions: Vec<String>,
-        is_about_work: bool,
-    ) -> Result<SearchResults, IndexingError> {
-        let deadline = (listing.requested_at + semantic_ranker::EMBEDDING_TIMEOUT).into();
+    ) -> Result<Searchable<'_>, IndexingError> {
         let course_lock = Arc::clone(lock(&self.course_locks).entry(course.to_owned()).or_default());
         let course_lock = course_lock.lock_owned().await;
         self.mark_asked(course);
-        let ids = |is_wanted: fn(&CourseText) -> bool| -> Vec<String> {
-            let texts = listing.texts.iter().filter(|text| text.text.is_some() && is_wanted(text));
-            let materials = listing.materials.iter().map(|material| material.material_id.clone());
-            materials.chain(texts.map(|text| text.id.clone())).collect()
-        };
-        let (material_ids, non_assignment_ids, all_ids) =
-            (ids(|_| false), ids(|text| !text.is_assignment()), ids(|_| true));
         let to_info = |material: &v1::Material| {
             let is_markdown = material.kind() == v1::MaterialKind::Markdown;
             let writing = if is_markdown { TextFormat::Markdown } else { TextFormat::Plain };
             (material.material_id.clone(), MaterialInfo { slug: material.slug.clone(), writing })
         };
-        let materials = listing.materials.iter().map(to_info).collect();
+        let materials: HashMap<_, _> = listing.materials.iter().map(to_info).collect();
+        let texts = |is_assignment: bool| {
+            let readable = listing.texts.iter().filter(|text| text.text.is_some());
+            readable.filter(move |text| text.is_assignment() == is_assignment).map(|text| text.id.clone())
+        };
+        let other_ids = materials.keys().cloned().chain(texts(false)).collect();
+        let assignment_ids = texts(true).collect();
         // Sync in a separate task that survives a disconnect. Otherwise the next question would have to fetch the whole
         // course again.
         tokio::spawn(Arc::clone(self).sync_if_newer(client.clone(), course.to_owned(), listing, course_lock)).await??;
-        let search_in = |ids| self.search(course, ids, questions.clone(), deadline);
-        let mut passages = if is_about_work { Vec::new() } else { search_in(non_assignment_ids).await? };
-        if passages.is_empty() {
-            passages = search_in(all_ids).await?;
-        }
-        let has_only_materials = passages.iter().all(|passage| material_ids.contains(&passage.material));
-        let material_passages = if has_only_materials { passages.clone() } else { search_in(material_ids).await? };
-        Ok(SearchResults { passages, material_passages, materials })
-    }
-
-    /// Searches the texts with the given ids. Returns the passages for the first question that has results.
-    async fn search(
-        &self,
-        course: &str,
-        ids: Vec<String>,
-        questions: Vec<String>,
-        deadline: tokio::time::Instant,
-    ) -> Result<Vec<Passage>, IndexingError> {
-        let (index, name) = (Arc::clone(&self.index), course.to_owned());
-        let search = move || -> Result<_, SearchError> {
-            // The current time doesn't matter here: the cluster already checked the dates when it produced the listing.
-            let asker = Asker { course: &name, now_ms: 0, allowed_materials: Some(&ids) };
-            for question in questions {
-                let candidates = index.candidates(&asker, &question)?;
-                if !candidates.passages().is_empty() {
-                    return Ok(Some(candidates));
-                }
-            }
-            Ok(None)
-        };
-        let Some(candidates) = tokio::task::spawn_blocking(search).await?? else { return Ok(Vec::new()) };
-        Ok(self.ranker.rank(course, &candidates, deadline).await)
+        Ok(Searchable { index: self, course: course.to_owned(), materials, other_ids, assignment_ids })
     }
 
     /// Keeps the passages' embeddings up to date, if an embedding model is available. Never returns.
@@ -325,31 +276,26 @@ impl MaterialIndex {
             is_docx || material.kind() != v1::MaterialKind::Other
         };
         let materials: Vec<_> = listing.materials.iter().filter(has_text).collect();
-        let texts = listing.texts.iter().map(|text| text.id.as_str());
-        let known: HashSet<&str> =
-            materials.iter().map(|material| material.material_id.as_str()).chain(texts).collect();
-        let gone: Vec<String> = indexed.keys().filter(|id| !known.contains(id.as_str())).cloned().collect();
+        let known: HashSet<&str> = materials.iter().map(|material| material.material_id.as_str()).collect();
+        let gone: Vec<String> = {
+            let mut last_listed = lock(&self.last_listed);
+            last_listed.retain(|_, at| at.elapsed() < UNLISTED_TEXT_KEPT);
+            last_listed.extend(listing.texts.iter().map(|text| (text.id.clone(), Instant::now())));
+            let is_gone = |id: &&String| !known.contains(id.as_str()) && !last_listed.contains_key(id.as_str());
+            indexed.keys().filter(is_gone).cloned().collect()
+        };
         for id in gone {
             indexed.remove(&id);
             changes.push(Change::Remove(id));
         }
-        for CourseText { id, title, text } in &listing.texts {
+        for text in &listing.texts {
             // The assignment hasn't opened for this student. Leave it in the index, since it may be open for other
             // students.
-            let Some(text) = text else { continue };
-            let digest = blake3::hash(text.as_bytes()).as_bytes().to_vec();
-            let current = IndexedText { course: course.into(), title: title.clone(), digest };
-            if indexed.get(id) != Some(&current) {
-                // These texts have no page numbers.
-                let page = Page { number: 0, text: text.clone() };
-                let mut sections = sections::split_markdown(title, &[page]);
-                // Prefix each section's title with the title of the whole text. A search for `homework 2` then also
-                // finds that homework's section `1. Collatz`.
-                for section in sections.iter_mut().filter(|section| section.title != *title) {
-                    section.title = format!("{title}: {}", section.title);
-                }
-                changes.push(Change::Put(new_search_material(course, id, title, sections)));
-                indexed.insert(id.clone(), current);
+            let Some(digest) = text.digest() else { continue };
+            let current = IndexedText { course: course.into(), title: text.title.clone(), digest };
+            if indexed.get(&text.id) != Some(&current) {
+                changes.push(Change::Put(new_search_material(course, &text.id, &text.title, text.sections())));
+                indexed.insert(text.id.clone(), current);
             }
         }
         lock(&self.unreadable).retain(|_, tried| tried.elapsed() < UNREADABLE_RETRY_DELAY);
@@ -407,6 +353,56 @@ impl MaterialIndex {
         tokio::task::spawn_blocking(move || index.apply(&changes, &position)).await??;
         *lock(&self.indexed) = all;
         Ok(())
+    }
+}
+
+/// The indexed texts that one student may read.
+pub(super) struct Searchable<'a> {
+    index: &'a MaterialIndex,
+    course: String,
+    materials: HashMap<String, MaterialInfo>,
+    assignment_ids: Vec<String>,
+    /// The ids of all texts other than assignments.
+    other_ids: Vec<String>,
+}
+
+impl Searchable<'_> {
+    /// Returns the passages for the first of `questions` that is on topic.
+    pub async fn search(
+        self,
+        questions: Vec<String>,
+        assignments: Assignments,
+    ) -> Result<SearchResults, IndexingError> {
+        let Searchable { index: owner, course, materials, assignment_ids, other_ids } = self;
+        let all_ids = [other_ids.as_slice(), assignment_ids.as_slice()].concat();
+        let scopes = match assignments {
+            Assignments::Included => vec![all_ids],
+            Assignments::AsFallback => vec![other_ids, all_ids],
+            Assignments::Excluded => vec![other_ids],
+        };
+        let (index, name) = (Arc::clone(&owner.index), course.clone());
+        let search = move || -> Result<Option<Candidates>, SearchError> {
+            let mut off_topic = None;
+            for ids in &scopes {
+                // The time doesn't matter here: the cluster already checked the dates when it produced the listing.
+                let asker = Asker { course: &name, now_ms: 0, allowed_materials: Some(ids) };
+                for question in &questions {
+                    let candidates = index.candidates(&asker, question)?;
+                    if candidates.is_on_topic() {
+                        return Ok(Some(candidates));
+                    }
+                    if off_topic.is_none() && !candidates.passages().is_empty() {
+                        off_topic = Some(candidates);
+                    }
+                }
+            }
+            Ok(off_topic)
+        };
+        let ranking = match tokio::task::spawn_blocking(search).await?? {
+            Some(candidates) => owner.ranker.rank(&course, &candidates).await,
+            None => Ranking::default(),
+        };
+        Ok(SearchResults { ranking, materials })
     }
 }
 
@@ -468,6 +464,43 @@ mod tests {
         CourseListing::read(client, "cs101", requested_at, first, Vec::new()).await.expect("all of it")
     }
 
+    async fn look_up(
+        index: &Arc<MaterialIndex>,
+        client: &Client,
+        listing: CourseListing,
+        questions: Vec<String>,
+    ) -> Vec<lectern_search::Passage> {
+        let searchable = index.sync(client, "cs101", listing).await.expect("it is read");
+        searchable.search(questions, Assignments::AsFallback).await.expect("it is searched").ranking.passages
+    }
+
+    /// An announcement for one section stays in the index, but other sections can't find it.
+    #[tokio::test]
+    async fn finds_only_listed_announcements_and_answers() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let material_index = Arc::new(open(folder.path()));
+        let (node, client) = Node::start("A loop repeats its body.").await;
+        node.allow_reads();
+        let course = v1::Course { slug: "cs101".into(), ..Default::default() };
+        let moved =
+            v1::Announcement { title: "Lab moved".into(), body: "Go to room 204.".into(), ..Default::default() };
+        let answer = v1::StaffAnswer { number: 7, question: "May we use divmod?".into(), answer: "Yes.".into() };
+        let texts = vec![CourseText::announcement(&course, &moved), CourseText::staff_answer(&course, answer)];
+        let listing = CourseListing { texts, ..fetch_listing(&client).await };
+        for (question, title) in
+            [("which room", "Announcement of Thu 1970-01-01"), ("divmod", "Staff answer in cs101/7")]
+        {
+            let found = look_up(&material_index, &client, listing.clone(), vec![question.into()]).await;
+            assert_eq!(found[0].material_title, title);
+        }
+        let other_section = fetch_listing(&client).await;
+        assert_eq!(look_up(&material_index, &client, other_section, vec!["which room".into()]).await, []);
+        assert_eq!(lock(&material_index.indexed).len(), 3);
+        lock(&material_index.last_listed).clear();
+        look_up(&material_index, &client, fetch_listing(&client).await, Vec::new()).await;
+        assert_eq!(lock(&material_index.indexed).len(), 1);
+    }
+
     #[tokio::test]
     async fn unused_course_is_deleted_from_disk() {
         const TEXT: &str = "qZ7xKw3vJp9tRb2m";
@@ -513,13 +546,12 @@ mod tests {
         let (node, client) = Node::start("A loop repeats its body.").await;
         let listing = fetch_listing(&client).await;
         tokio::select! {
-            found = material_index.look_up(&client, "cs101", listing.clone(), vec!["loop".into()], false) => panic!("{found:?}"),
+            found = look_up(&material_index, &client, listing.clone(), vec!["loop".into()]) => panic!("{found:?}"),
             () = node.wait_for_read() => {}
         }
         node.allow_reads();
-        let found =
-            material_index.look_up(&client, "cs101", listing, vec!["loop".into()], false).await.expect("it is read");
-        assert_eq!((found.passages.len(), node.read_count()), (1, 1));
+        let found = look_up(&material_index, &client, listing, vec!["loop".into()]).await;
+        assert_eq!((found.len(), node.read_count()), (1, 1));
     }
 
     #[tokio::test]
@@ -529,9 +561,8 @@ mod tests {
         let (node, client) = Node::start("A loop repeats its body.").await;
         node.allow_reads();
         let questions = ["How do I begin?", "How do I begin?\nWrite a loop."].map(String::from);
-        let found =
-            material_index.look_up(&client, "cs101", fetch_listing(&client).await, questions.into(), false).await;
-        assert_eq!(found.expect("it is read").passages.len(), 1);
+        let found = look_up(&material_index, &client, fetch_listing(&client).await, questions.into()).await;
+        assert_eq!(found.len(), 1);
     }
 
     #[tokio::test]
@@ -543,11 +574,8 @@ mod tests {
         let before = CourseListing { materials: Vec::new(), texts: Vec::new(), requested_at: Instant::now() };
         let listing = fetch_listing(&client).await;
         for (listing, passages) in [(listing.clone(), 1), (before, 0), (listing, 1)] {
-            let found = material_index
-                .look_up(&client, "cs101", listing, vec!["loop".into()], false)
-                .await
-                .expect("it is read");
-            assert_eq!(found.passages.len(), passages);
+            let found = look_up(&material_index, &client, listing, vec!["loop".into()]).await;
+            assert_eq!(found.len(), passages);
         }
         assert_eq!(node.read_count(), 1);
     }
@@ -562,11 +590,8 @@ mod tests {
         let mut slides = CourseListing { requested_at: Instant::now(), ..text.clone() };
         slides.materials[0].set_kind(v1::MaterialKind::Other);
         for (listing, passages) in [(text, 1), (slides, 0)] {
-            let found = material_index
-                .look_up(&client, "cs101", listing, vec!["loop".into()], false)
-                .await
-                .expect("it is read");
-            assert_eq!(found.passages.len(), passages);
+            let found = look_up(&material_index, &client, listing, vec!["loop".into()]).await;
+            assert_eq!(found.len(), passages);
         }
     }
 
@@ -584,9 +609,8 @@ mod tests {
             let texts = CourseText::all(&course, std::slice::from_ref(assignment));
             let listing = CourseListing { texts, ..fetch_listing(&client).await };
             for (question, passages) in [("coins", coins), ("points to pass", 1)] {
-                let found =
-                    material_index.look_up(&client, "cs101", listing.clone(), vec![question.into()], false).await;
-                assert_eq!(found.expect("it is read").passages.len(), passages, "{question}");
+                let found = look_up(&material_index, &client, listing.clone(), vec![question.into()]).await;
+                assert_eq!(found.len(), passages, "{question}");
             }
         }
     }

@@ -5,9 +5,10 @@
 //!                                                                        │          (with the asker's pass)
 //!                                                                        ├──► guarded: digests of right answers
 //!                                                                        │          (with the tutor's token)
-//!                                                                        ├──► dates, published: answers without a search
+//!                                                                        ├──► grades, agenda, dates, published: no search
 //!                                                                        ├──► material_index: the materials' text, indexed
 //!                                                                        │          (meaning, vectors: embeddings)
+//!                                                                        ├──► opening: quotations in the student's style
 //!                                                                        ├──► answer: queue, model, release
 //!                                                                        └──► AnswerAsTutor (with the tutor's token)
 //! ```
@@ -20,18 +21,23 @@
 //! - Search only covers the materials that the cluster currently lists for the asker, even if the index holds more.
 //! - An answer is saved in the thread before the asker is told that the answer is complete.
 
+mod agenda;
 mod asker;
 mod compose;
 pub mod config;
+mod course_texts;
 mod dates;
 pub mod doctor;
 mod drafter;
 mod explanation_style;
+mod grades;
 mod guarded;
 pub mod join;
 mod listen;
 mod material_index;
 mod metrics;
+mod opening;
+mod passage_finder;
 mod published;
 mod question;
 mod refusal;

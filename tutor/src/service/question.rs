@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use lectern_client::{Client, ClientError, Secret, new_key, v1};
+use lectern_diagnosis::{ErrorHelp, explain_error};
 use lectern_fingerprint::Fingerprint;
 use lectern_search::Passage;
 use tokio::sync::mpsc;
@@ -11,13 +12,12 @@ use tonic::{Code, Status};
 use super::asker::QuestionContext;
 use super::compose::Composer;
 use super::config::Config;
-use super::dates;
-use super::explanation_style::Style;
+use super::explanation_style::Adaptation;
 use super::guarded::{GuardedAnswers, wait_for_exam_start};
-use super::material_index::{IndexingError, MaterialIndex, SearchResults};
-use super::metrics;
-use super::published;
-use super::refusal::{denied, from_cluster_error, from_tutor_account_error, internal_error, off, refuse, status};
+use super::material_index::{Assignments, MaterialIndex};
+use super::opening::Opening;
+use super::refusal::{denied, from_indexing_error, from_tutor_account_error, internal_error, off, refuse, status};
+use super::{agenda, dates, grades, metrics, published};
 use crate::answer::{Event, Outcome, Requester, Tutor};
 use crate::budget::PromptTruncated;
 use crate::leaks::{Guard, Subject};
@@ -88,21 +88,12 @@ async fn answer(
     asked.level(Vec::new(), rules, shared.config.ceiling).map_err(off)?;
     let asking = Requester { course: &asked.course, student: &asked.user_id };
     let mut ticket = shared.tutor.enter(asking).map_err(denied)?;
-    // Skip the search and the model if the question is about due dates or has a published answer.
-    let quoted = || v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..v1::TutorAnswer::default() };
-    let ready_answer = dates::answer(&asked).map(|body| (body, quoted())).or_else(|| published::answer(&asked));
-    let look_up = async {
+    let ready_answer = ready_answer(&asked);
+    let sync = async {
         if ready_answer.is_some() {
-            return Ok(SearchResults::default());
+            return Ok(None);
         }
-        let found = shared
-            .material_index
-            .look_up(&client, &asked.course, listing, asked.search_queries(), asked.is_about_assignments())
-            .await;
-        found.map_err(|error| match error {
-            IndexingError::Cluster(error) => from_cluster_error(&error),
-            error => internal_error(&error),
-        })
+        shared.material_index.sync(&client, &asked.course, listing).await.map(Some).map_err(from_indexing_error)
     };
     let check_policy = async {
         // Fetch the guarded answers as late as possible, so that they include the latest changes. Fetching late also
@@ -113,32 +104,34 @@ async fn answer(
         let decision = asked.level(quoted, rules, shared.config.ceiling).map_err(off)?;
         Ok::<_, Status>((fingerprint, decision))
     };
-    // Run the policy check and the search concurrently, so that a refusal doesn't wait for the course to be indexed.
-    let ((fingerprint, (level, stricter)), mut found) = tokio::try_join!(check_policy, look_up)?;
-    if let Some((body, answer)) = ready_answer {
-        return Ok(Some(FinishedAnswer { asked, body, answer, ticket }));
-    }
+    // Run the policy check concurrently, so that a refusal doesn't wait for the course to be indexed.
+    let ((fingerprint, (level, stricter)), searchable) = tokio::try_join!(check_policy, sync)?;
+    let Some(searchable) = searchable else {
+        return Ok(ready_answer.map(|(body, answer)| FinishedAnswer { asked, body, answer, ticket }));
+    };
     asked.assignment = stricter.or(asked.assignment.take());
-    if level != Level::FullExplanation {
-        found.passages = found.material_passages;
-    }
-    let assignment = asked.assignment_text();
-    let style = Style::choose(&asked.topics, &topic_text(&asked, &found.passages));
+    let error = explain_error(&asked.text);
+    let queries = error.iter().map(error_query).chain(asked.search_queries()).collect();
+    let found = searchable.search(queries, assignments_to_search(&asked, level)).await.map_err(from_indexing_error)?;
+    let adaptation = adapt(&asked, &found.ranking.passages);
+    let (style, opening) = (adaptation.style, Opening::new(&found, &adaptation));
+    let (passages, assignment) = (&found.ranking.passages, asked.assignment_text());
     let question = Question {
         level,
         style: style.instruction(),
         assignment: assignment.as_deref(),
         history: &asked.history,
-        passages: &found.passages,
+        passages,
         message: &asked.text,
     };
     let mut nonce = [0; 8];
     getrandom::fill(&mut nonce).map_err(|error| internal_error(&error))?;
-    let mut composer = Composer::new(found.materials);
+    let mut composer =
+        Composer::new(found.materials, opening).with_preface(error.map(|it| format!("**The error:** {it}")));
     // Don't stream an answer that the staff must approve first.
     let show_text = asked.mode != v1::TutorMode::Review;
     let show = |event| forward_event(&mut composer, event, show_text, out);
-    let guard = build_guard(fingerprint, &asked, &found.passages, level);
+    let guard = build_guard(fingerprint, &asked, passages, level);
     let outcome = tokio::select! {
         outcome = shared.tutor.answer(&mut ticket, &question, guard, nonce, show, report_cut_prompt) => outcome,
         refused = wait_for_exam_start(&shared.tutor_client, &asked) => return Err(refused),
@@ -157,16 +150,46 @@ async fn answer(
     let Some((body, facts)) = composer.compose(&outcome) else { return Ok(None) };
     let attempts = asked.attempts();
     let (level, style) = (level.name().into(), style.name().into());
-    let answer = v1::TutorAnswer { model, level, style, attempts, template_digest, ..facts };
+    let mut answer = v1::TutorAnswer { model, level, style, attempts, template_digest, ..facts };
+    if asked.records_confidence && !passages.is_empty() {
+        answer.set_confidence(if found.ranking.is_sure {
+            v1::TutorConfidence::Sure
+        } else {
+            v1::TutorConfidence::Unsure
+        });
+    }
     Ok(Some(FinishedAnswer { asked, body, answer, ticket }))
 }
 
-/// Returns the text in which to look for topic names. The text consists of the question, its assignment and the titles
-/// of the matching passages.
-fn topic_text(asked: &QuestionContext, found: &[Passage]) -> String {
-    let sections = found.iter().map(|passage| passage.title.as_str());
-    let assignment = asked.assignment_text().unwrap_or_default();
-    [asked.text.as_str(), &assignment].into_iter().chain(sections).collect::<Vec<_>>().join("\n")
+/// Returns the answer to a question that the cluster's records or a published answer settle.
+fn ready_answer(asked: &QuestionContext) -> Option<(String, v1::TutorAnswer)> {
+    let quoted = v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..v1::TutorAnswer::default() };
+    let from_records = grades::answer(asked).or_else(|| agenda::answer(asked)).or_else(|| dates::answer(asked));
+    from_records.map(|body| (body, quoted)).or_else(|| published::answer(asked).filter(|_| !asked.is_restyled))
+}
+
+/// Returns the search query for an error. A full message is searched by its cause, because its words would match any
+/// traceback in the course. A question that only names an error is searched by that name too.
+fn error_query(help: &ErrorHelp) -> String {
+    if help.error.contains(": ") { help.search_terms.into() } else { format!("{} {}", help.error, help.search_terms) }
+}
+
+fn assignments_to_search(asked: &QuestionContext, level: Level) -> Assignments {
+    match level {
+        Level::FullExplanation if asked.is_about_assignments() => Assignments::Included,
+        Level::FullExplanation => Assignments::AsFallback,
+        _ => Assignments::Excluded,
+    }
+}
+
+/// Chooses the answer's style. Looks for a topic in the question, then in its assignment, then in the best passage's
+/// titles.
+fn adapt(asked: &QuestionContext, found: &[Passage]) -> Adaptation {
+    let settings = asked.assignment.as_ref().and_then(|assignment| assignment.settings.as_ref());
+    let assignment = settings.map(|it| format!("{}\n{}", it.title, it.topics.join("\n"))).unwrap_or_default();
+    let mut texts = vec![asked.text.as_str(), assignment.as_str()];
+    texts.extend(found.first().into_iter().flat_map(|best| [best.title.as_str(), best.material_title.as_str()]));
+    Adaptation::choose(asked.requested_style, &asked.mastery, &texts)
 }
 
 /// Builds the leak check for the answer to this question.
@@ -305,5 +328,15 @@ mod tests {
         let definition = "What kind of loop is a while loop?";
         assert_eq!(verdict(definition, Level::Concept, "A while loop is one with a condition."), Verdict::Fine);
         assert_eq!(verdict("What is 6 * 7?", Level::AnalogousExample, "It is 42."), Verdict::RevealsAnswer);
+    }
+
+    #[test]
+    fn pasted_error_is_searched_by_cause() {
+        let query = |text: &str| error_query(&explain_error(text).expect("an error"));
+        let recursion = query("Traceback (most recent call last):\nRecursionError: maximum recursion depth exceeded");
+        assert!(recursion.contains("recursion") && !recursion.contains("Traceback"), "{recursion}");
+        let operand = query("TypeError: unsupported operand type(s) for //: 'str' and 'int'");
+        assert_ne!(operand, query("TypeError: unsupported operand type(s) for +: 'NoneType' and 'int'"));
+        assert!(query("what is a KeyError").contains("KeyError"));
     }
 }

@@ -8,6 +8,7 @@ use tokio::sync::mpsc::UnboundedSender;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
+use super::material_index::IndexingError;
 use super::metrics;
 use crate::answer::Denied;
 use crate::policy::Off;
@@ -68,6 +69,14 @@ pub(super) fn off(off: Off) -> Status {
 pub(super) fn internal_error(error: &dyn std::error::Error) -> Status {
     tracing::error!("a question could not be answered: {error}");
     status(Code::Internal, "INTERNAL", "the tutor has an internal error; ask your instructor, or try again later")
+}
+
+/// Converts a failure of the search index into a status.
+pub(super) fn from_indexing_error(error: IndexingError) -> Status {
+    match error {
+        IndexingError::Cluster(error) => from_cluster_error(&error),
+        error => internal_error(&error),
+    }
 }
 
 #[cfg(test)]

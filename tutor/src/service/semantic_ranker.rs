@@ -9,22 +9,35 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use lectern_search::{Candidates, Index, Passage, pieces};
+use lectern_search::{Candidates, Index, Passage, Subject, pieces};
 use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
-use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio::time::{sleep, timeout};
 
 use super::metrics;
 use super::vectors::VectorCache;
 use crate::client::Client;
-use crate::embedding::{Embedder, similarity};
+use crate::embedding::{Embedder, Vector, similarity};
 
 /// How long a search may wait for embeddings.
-pub(super) const EMBEDDING_TIMEOUT: Duration = Duration::from_millis(500);
+const EMBEDDING_TIMEOUT: Duration = Duration::from_millis(500);
 /// How often to check whether the embedding model is available. The check also keeps the model loaded.
 const MODEL_POLL_INTERVAL: Duration = Duration::from_mins(1);
 /// The delay before retrying after an embedding failure.
 const RETRY_DELAY: Duration = Duration::from_secs(30);
+
+/// The passages that match a question.
+#[derive(Debug, Default)]
+pub(super) struct Ranking {
+    /// The passages, best first.
+    pub passages: Vec<Passage>,
+    /// True if the first passage very likely answers the question.
+    pub is_sure: bool,
+    /// The question's subject words.
+    pub subject: Subject,
+    /// The piece of each passage that is closest in meaning to the question. Empty without embeddings.
+    pub closest_pieces: Vec<String>,
+}
 
 /// Ranks passages with an embedding model, and tracks which courses still need embeddings.
 pub(super) struct SemanticRanker {
@@ -51,16 +64,27 @@ impl SemanticRanker {
     }
 
     /// Returns the best candidates, ranked by semantic similarity and keywords. Falls back to keywords alone if
-    /// embeddings aren't available by the deadline.
-    pub async fn rank(&self, course: &str, candidates: &Candidates, deadline: Instant) -> Vec<Passage> {
-        let compared = timeout_at(deadline, self.compare(course, candidates)).await.ok().flatten();
+    /// embeddings aren't available in time.
+    pub async fn rank(&self, course: &str, candidates: &Candidates) -> Ranking {
+        let compared = timeout(EMBEDDING_TIMEOUT, self.compare(course, candidates)).await.ok().flatten();
         metrics::count_search(compared.is_some());
-        compared
-            .map_or_else(|| candidates.rank_by_keywords(), |similarity| candidates.rank_with_similarity(&similarity))
+        let subject = candidates.subject().clone();
+        let Some(compared) = compared else {
+            let (passages, is_sure) = (candidates.rank_by_keywords(), candidates.is_sure_by_keywords());
+            return Ranking { passages, is_sure, subject, closest_pieces: Vec::new() };
+        };
+        let (closest, similarity): (Vec<usize>, Vec<f32>) = compared.into_iter().unzip();
+        let passages = candidates.rank_with_similarity(&similarity);
+        let closest_piece = |passage: &Passage| {
+            let is_same = |other: &Passage| other.material == passage.material && other.ordinal == passage.ordinal;
+            pieces(passage).into_iter().nth(closest[candidates.passages().iter().position(is_same)?])
+        };
+        let closest_pieces = passages.iter().map(|passage| closest_piece(passage).unwrap_or_default()).collect();
+        Ranking { passages, is_sure: candidates.is_sure_with_similarity(&similarity), subject, closest_pieces }
     }
 
-    /// Returns the similarity of each candidate to the question.
-    async fn compare(&self, course: &str, candidates: &Candidates) -> Option<Vec<f32>> {
+    /// Returns, for each candidate, the index of its piece that is closest to the question, and their similarity.
+    async fn compare(&self, course: &str, candidates: &Candidates) -> Option<Vec<(usize, f32)>> {
         let embedder = lock(&self.embedder).clone()?;
         let (vectors, passages) =
             (VectorCache::new(&self.folder, course, embedder.digest()), candidates.passages().to_vec());
@@ -70,7 +94,12 @@ impl SemanticRanker {
             return None;
         };
         let question = embedder.embed(&[candidates.question().into()]).await.ok()?.pop()?;
-        passages.iter().map(|pieces| similarity(&question, pieces)).collect()
+        let closest = |pieces: &Vec<Vector>| {
+            let scored =
+                pieces.chunks(1).enumerate().filter_map(|(at, piece)| Some((at, similarity(&question, piece)?)));
+            scored.max_by(|a, b| a.1.total_cmp(&b.1))
+        };
+        passages.iter().map(closest).collect()
     }
 
     /// Schedules the course's passages for embedding.

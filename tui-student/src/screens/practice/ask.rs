@@ -1,26 +1,34 @@
 //! A practice session. It asks one question at a time, and shows the correct answer as soon as the student has
 //! answered.
 
-use lectern_cli::practice::describe_answer;
+use lectern_cli::practice::{describe_answer, describe_difficulty, passage_location, passage_query};
 use lectern_proto::v1::{self, Answer};
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, Scope, TOP, UP};
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen, Tone, Unsaved};
+use lectern_tui_kit::shared::material::ReaderScreen;
+use lectern_tui_kit::shared::{self, discussion};
 use lectern_tui_kit::widgets::line::LineInput;
-use lectern_tui_kit::widgets::{Outcome, Part};
+use lectern_tui_kit::widgets::{Outcome, Part, markdown};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{NEXT_PRACTICE, OPTIONS, PRACTICE_SCOPE, REVEAL_ANSWER, SELECT_OPTION, SUBMIT_ANSWER};
-use crate::effects::{Effect, Message};
+use crate::actions::{
+    NEXT_PRACTICE, OPEN_PASSAGE, OPTIONS, PRACTICE_SCOPE, REVEAL_ANSWER, SELECT_OPTION, SUBMIT_ANSWER,
+};
+use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
 use crate::program::Student;
 use crate::screens::header;
 use crate::screens::quiz::question_view::{QuestionView, instruction_for};
 use crate::screens::quiz::sheet::{is_answered, is_complete, is_typed, pick_option};
+
+/// The columns and rows that a pane's frame takes.
+const PANE_COLUMNS: u16 = 4;
+const PANE_ROWS: u16 = 2;
 
 /// The screen for practising one topic of a course, or all of its topics.
 pub struct PracticeScreen {
@@ -34,6 +42,9 @@ pub struct PracticeScreen {
     input: Option<LineInput>,
     answer_request: Mutation<(u32, Answer)>,
     feedback: Option<v1::AnswerPracticeResponse>,
+    /// The passage that explains the current question if the student missed it, and the request that finds it.
+    passage: Option<v1::Excerpt>,
+    passage_request: Option<RequestId>,
     /// The number of correct answers and the total number of answers in this session.
     tally: (u32, u32),
 }
@@ -51,6 +62,8 @@ impl PracticeScreen {
             input: None,
             answer_request: Mutation::default(),
             feedback: None,
+            passage: None,
+            passage_request: None,
             tally: (0, 0),
         }
     }
@@ -101,11 +114,18 @@ impl PracticeScreen {
     fn show_question(&mut self, show_question: v1::PracticeQuestion) {
         let typed = show_question.question.as_ref().is_some_and(is_typed);
         (self.answer, self.cursor, self.feedback) = (Answer::default(), 0, None);
+        (self.passage, self.passage_request) = (None, None);
         self.input = typed.then(LineInput::default);
         self.current = Some(show_question);
     }
 
-    fn show_feedback(&mut self, show_feedback: v1::AnswerPracticeResponse) {
+    fn show_feedback(&mut self, show_feedback: v1::AnswerPracticeResponse, cx: &mut Cx<'_, Student>) {
+        if let Some(asked) = &self.current
+            && let Some(query) = passage_query(asked, &show_feedback)
+        {
+            let topic = asked.topics.first().cloned().unwrap_or_default();
+            self.passage_request = Some(cx.request(Effect::Read(Read::Passage(self.course.clone(), query, topic))));
+        }
         if is_answered(Some(&self.answer)) {
             let right = show_feedback.result.as_ref().is_some_and(|result| result.right);
             self.tally = (self.tally.0 + u32::from(right), self.tally.1 + 1);
@@ -116,11 +136,33 @@ impl PracticeScreen {
         self.feedback = Some(show_feedback);
     }
 
+    fn open_passage(&self, cx: &mut Cx<'_, Student>) {
+        let Some(citation) = self.passage.as_ref().and_then(|passage| passage.citation.clone()) else { return };
+        let page = citation.pages.first().copied().unwrap_or(1);
+        let cited = discussion::Effect::Cited { course: self.course.clone(), material: citation.material_id, page };
+        cx.request_shared(shared::Effect::Discussion(cited));
+    }
+
+    /// Draws the passage in at most the lower half of `area`, and returns the area above it.
+    fn view_passage(&self, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
+        let Some(passage) = &self.passage else { return area };
+        let lines = markdown::message(&passage.text, area.width.saturating_sub(PANE_COLUMNS), canvas.ctx);
+        let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).saturating_add(PANE_ROWS).min(area.height / 2);
+        let above = Rect { height: area.height - height, ..area };
+        let title = format!("Read again: {}", passage_location(passage));
+        let inner = canvas.pane(Rect { y: above.bottom(), height, ..area }, &title, false);
+        canvas.lines(inner, lines);
+        above
+    }
+
     fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let topic = if self.topic.is_empty() { "any topic".into() } else { text::clean(&self.topic) };
         let (right, all) = self.tally;
         let tally = (all > 0).then(|| format!("{right} of {all} right"));
-        let facts = [format!("Practising {topic}")].into_iter().chain(tally);
+        let facts = [format!("Practising {topic}")]
+            .into_iter()
+            .chain(tally)
+            .chain(self.current.as_ref().and_then(describe_difficulty));
         ctx.facts(facts.map(|fact| Span::styled(fact, ctx.theme.title)), width)
     }
 }
@@ -151,6 +193,7 @@ impl Screen<Student> for PracticeScreen {
             NEXT_PRACTICE if self.current.is_some() && self.feedback.is_none() => {
                 Some("Answer this one first, or press s to see what is right.".into())
             }
+            OPEN_PASSAGE if self.passage.is_none() => Some("A page is suggested after you miss a question.".into()),
             SUBMIT_ANSWER if self.feedback.is_some() => None,
             SUBMIT_ANSWER | SELECT_OPTION | REVEAL_ANSWER if !self.accepts_answer() => Some(reason().into()),
             _ if OPTIONS.contains(action) && !self.accepts_answer() => Some(reason().into()),
@@ -189,6 +232,7 @@ impl Screen<Student> for PracticeScreen {
                 self.answer = Answer::default();
                 self.send_answer(Answer::default(), cx);
             }
+            OPEN_PASSAGE => self.open_passage(cx),
             NEXT_PRACTICE => self.request_next_question(cx),
             UP => self.move_cursor_to(self.cursor.saturating_sub(1)),
             DOWN => self.move_cursor_to(self.cursor + 1),
@@ -227,10 +271,15 @@ impl Screen<Student> for PracticeScreen {
             }
             Message::PracticeAnswered(result) if self.answer_request.awaits(request) => {
                 match self.answer_request.finish(request, result) {
-                    Some(answered) => self.show_feedback(answered),
+                    Some(answered) => self.show_feedback(answered, cx),
                     None => show_failure(self.answer_request.failure(), "Not answered", cx),
                 }
             }
+            Message::Passage(Ok(passage)) if self.passage_request == Some(request) => self.passage = passage,
+            Message::Shared(shared::Message::Discussion(discussion::Message::Cited(found))) => match found {
+                Ok((material, page)) => cx.push(ReaderScreen::at_page(&self.course, material, page)),
+                Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
+            },
             _ => {}
         }
     }
@@ -262,7 +311,8 @@ impl Screen<Student> for PracticeScreen {
                 .as_ref()
                 .map(|answered| (describe_answer(answered, &question.options), is_right(answered))),
         };
-        question_view.view(below, canvas);
+        let above = self.view_passage(below, canvas);
+        question_view.view(above, canvas);
     }
 }
 

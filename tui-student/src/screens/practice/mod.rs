@@ -2,20 +2,21 @@
 
 mod ask;
 
-use lectern_cli::practice::level;
-use lectern_proto::v1::{self, TopicMastery};
+use lectern_cli::practice::{describe_coursework, describe_style, level};
+use lectern_proto::v1::{self, ExplanationStyle, TopicMastery};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::listing::Listing;
+use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::Cx;
+use lectern_tui_kit::screen::{Cx, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::list::List;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{MASTERY_SCOPE, PRACTISE_ANY};
+use crate::actions::{MASTERY_SCOPE, PRACTISE_ANY, TUTOR_STYLE};
 use crate::effects::{Effect, Message, Read};
 use crate::program::Student;
 
@@ -29,12 +30,26 @@ const MIN_ANSWERS: u32 = 5;
 /// Lists a course's topics with the student's mastery level in each.
 pub struct Mastery {
     course: String,
+    /// The style that the student chose for the tutor's answers, once it is loaded.
+    style: Option<ExplanationStyle>,
+    style_change: Mutation<ExplanationStyle>,
 }
 
 impl Mastery {
     /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
-        Self { course: course.into() }
+        Self { course: course.into(), style: None, style_change: Mutation::default() }
+    }
+
+    fn choose_next_style(&mut self, cx: &mut Cx<'_, Student>) {
+        let style = match self.style.unwrap_or_default() {
+            ExplanationStyle::Unspecified => ExplanationStyle::WorkedExample,
+            ExplanationStyle::WorkedExample => ExplanationStyle::Hints,
+            ExplanationStyle::Hints => ExplanationStyle::Questions,
+            ExplanationStyle::Questions => ExplanationStyle::Unspecified,
+        };
+        let key = self.style_change.key(&style);
+        self.style_change.start(cx.request(Effect::SetStyle { key, course: self.course.clone(), style }));
     }
 }
 
@@ -61,29 +76,47 @@ impl Listing<Student> for Mastery {
         Effect::Read(Read::Mastery(self.course.clone()))
     }
 
+    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
+        cx.request(Effect::Read(Read::ChosenStyle(self.course.clone())));
+    }
+
     fn received(
         &mut self,
-        _request: RequestId,
+        request: RequestId,
         message: Message,
         _rows: &mut List<TopicMastery>,
-        _cx: &mut Cx<'_, Student>,
+        cx: &mut Cx<'_, Student>,
     ) -> Option<Result<Vec<TopicMastery>, Failure>> {
-        if let Message::Mastery(topics) = message { Some(topics) } else { None }
+        match message {
+            Message::Mastery(topics) => return Some(topics),
+            Message::ChosenStyle(style) => self.style = self.style.or(style.ok()),
+            Message::StyleSet(result) => {
+                if let Err(failure) = &result {
+                    cx.toast(Tone::Bad, failure.sentence());
+                }
+                self.style = self.style_change.finish(request, result).or(self.style);
+            }
+            _ => {}
+        }
+        None
     }
 
     fn act(&mut self, action: &Action, rows: &mut List<TopicMastery>, cx: &mut Cx<'_, Student>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(topic)) => cx.push(PracticeScreen::new(&self.course, &topic.topic)),
             (PRACTISE_ANY, _) => cx.push(PracticeScreen::new(&self.course, "")),
+            (TUTOR_STYLE, _) => self.choose_next_style(cx),
             _ => return false,
         }
         true
     }
 
     fn view(&self, rows: &List<TopicMastery>, area: Rect, canvas: &mut Canvas<'_>) {
-        let hint =
-            "Your levels come from your first answers in quizzes and practice. Press p to practise what you need most.";
-        let below = canvas.header(area, text::wrapped(hint, area.width, canvas.ctx.theme.dim));
+        let hint = "Your levels come from quizzes, practice, test results and posted grades.";
+        let lines = [Some(hint), self.style.map(describe_style)].into_iter().flatten();
+        let dim = canvas.ctx.theme.dim;
+        let lines: Vec<Line<'static>> = lines.flat_map(|line| text::wrapped(line, area.width, dim)).collect();
+        let below = canvas.header(area, lines);
         rows.view(below, canvas);
     }
 }
@@ -121,6 +154,11 @@ fn table() -> Table<TopicMastery> {
         Column::new("right", Width::Fixed(9), |topic: &TopicMastery, ctx| {
             Line::styled(format!("{} of {}", topic.right, topic.answers), ctx.theme.dim)
         })
+        .drop_order(1),
+        Column::new("assignments", Width::Fill(1), |topic: &TopicMastery, ctx| {
+            Line::styled(describe_coursework(topic), ctx.theme.dim)
+        })
+        .min_width(14)
         .drop_order(1),
     ];
     let empty = "No answers yet. Press p for the first question.";

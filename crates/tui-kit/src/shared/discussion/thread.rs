@@ -10,7 +10,9 @@ use ratatui::layout::Rect;
 
 use super::compose_drafts::ComposeDraft;
 use super::moderation::{MODERATE, Moderation};
-use super::tutor::{self, CITED, CORRECT, ENDORSE, HAND_OVER, PUBLISH, PendingAnswer, has_page};
+use super::tutor::{
+    self, BRIEFER, CITED, CORRECT, ENDORSE, HAND_OVER, LONGER, PUBLISH, PendingAnswer, WITH_EXAMPLE, has_page,
+};
 use super::{ChangeResult, Conversation, Effect, Message, Role, THREAD_SCOPE, Unsent, WriteScreen, messages};
 use crate::action::{Action, BACK, Group, REFRESH, SEND, Scope};
 use crate::listing::ListingScreen;
@@ -47,7 +49,21 @@ pub const RESOLVE: Action = Action::new(
 pub const THREAD: Group = Group {
     name: "thread",
     title: "A thread",
-    actions: &[SEND, REPLY, EDIT, RESOLVE, CITED, HAND_OVER, ENDORSE, CORRECT, PUBLISH, MODERATE],
+    actions: &[
+        SEND,
+        REPLY,
+        EDIT,
+        RESOLVE,
+        CITED,
+        WITH_EXAMPLE,
+        LONGER,
+        BRIEFER,
+        HAND_OVER,
+        ENDORSE,
+        CORRECT,
+        PUBLISH,
+        MODERATE,
+    ],
 };
 
 /// The maximum size of a message, in bytes.
@@ -130,6 +146,16 @@ impl<P: SharedScreens> ThreadScreen<P> {
         self.reply_draft.send(self.reply_change(), cx);
         self.writing = false;
         self.reply_editor.set_read_only(true);
+    }
+
+    /// Sends a reply that asks the tutor for another style.
+    fn restyle(&mut self, reply: &str, cx: &mut Cx<'_, P>) {
+        self.reply_editor.set_text(reply);
+        self.send(cx);
+    }
+
+    fn can_restyle(&self) -> bool {
+        self.reply_editor.is_empty() && self.conversation.value().is_some_and(|it| tutor::can_restyle(it, self.role))
     }
 
     /// Builds a reply request from the editor's current text.
@@ -411,6 +437,9 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
                 Some("Grant or deny it in the list of regrade requests.".into())
             }
             HAND_OVER if !self.is_tutor_thread() => Some("This question is not with the tutor.".into()),
+            WITH_EXAMPLE | LONGER | BRIEFER if !self.can_restyle() => {
+                Some("This works right after an answer of the tutor, before you write a reply.".into())
+            }
             CITED if self.cites_nothing() => Some("The tutor's answers cite no page.".into()),
             ENDORSE | CORRECT if self.role == Role::Student => Some("Only the staff can endorse answers.".into()),
             ENDORSE if self.endorsable_answer().is_none() => Some("There is no answer to endorse.".into()),
@@ -451,6 +480,9 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             BACK if self.writing => self.writing = false,
             RESOLVE => self.resolve(cx),
             CITED => self.open_cited(cx),
+            WITH_EXAMPLE => self.restyle("With an example, please.", cx),
+            LONGER => self.restyle("In full, please.", cx),
+            BRIEFER => self.restyle("Shorter, please.", cx),
             HAND_OVER => self.hand_over(cx),
             ENDORSE => self.endorse(cx),
             CORRECT => self.edit_correction(cx),

@@ -18,6 +18,13 @@ pub const HAND_OVER: Action =
 /// Opens the pages cited in the tutor's last answer, one per key press.
 pub const CITED: Action =
     Action::new("cited", &["o"], "cited page", "Open a page that the tutor cites. Press it again for the next one.");
+/// Asks for the tutor's last answer with an example.
+pub const WITH_EXAMPLE: Action =
+    Action::new("with-example", &["W"], "with example", "Get the tutor's answer again, with an example.");
+/// Asks for the tutor's last answer in full.
+pub const LONGER: Action = Action::new("longer", &["L"], "longer", "Get the tutor's answer again, in full.");
+/// Asks for the tutor's last answer in short.
+pub const BRIEFER: Action = Action::new("briefer", &["B"], "briefer", "Get the tutor's answer again, short.");
 /// Endorses the last answer, or withdraws the endorsement.
 pub const ENDORSE: Action =
     Action::new("endorse", &["v"], "endorse", "Endorse the last answer of the tutor or a student, or undo that.");
@@ -147,6 +154,14 @@ pub(super) fn open_question(conversation: &Conversation) -> Option<&v1::ThreadMe
     (conversation.thread.asked_of() == v1::AskedOf::Tutor).then_some(last)
 }
 
+/// Returns true if the thread ends with an answer that the tutor can give in another style.
+pub(super) fn can_restyle(conversation: &Conversation, role: Role) -> bool {
+    let answer = conversation.messages.last().and_then(|message| message.tutor.as_ref());
+    role == Role::Student
+        && conversation.thread.asked_of() == v1::AskedOf::Tutor
+        && answer.is_some_and(|answer| !answer.style.is_empty() && !answer.citations.is_empty())
+}
+
 /// Returns hints for the keys that act on the tutor's last answer.
 ///
 /// These keys are only useful here, so the hints appear below the answer instead of in the key bar.
@@ -165,12 +180,12 @@ pub(super) fn key_hints(conversation: &Conversation, role: Role, ctx: &RenderCon
         Role::Staff if answer.endorsed_by.is_some() => "p publishes it for the next student, w corrects",
         Role::Staff => "v endorses, w corrects; your own answer takes over",
     };
-    let hints: Vec<&str> = [open_hint, next].into_iter().filter(|hints| !hints.is_empty()).collect();
+    let styles = if can_restyle(conversation, role) { "W with an example, L longer, B briefer" } else { "" };
+    let hints: Vec<&str> = [open_hint, styles, next].into_iter().filter(|hints| !hints.is_empty()).collect();
     (!hints.is_empty()).then(|| hints.join(&format!(" {} ", ctx.glyphs.separator)))
 }
 
-/// Returns true if the citation has a page to open. Citations of the syllabus or an assignment have no page, since the
-/// syllabus and assignments aren't course materials.
+/// Returns true if the citation has a page to open. Only materials have pages.
 pub(super) fn has_page(citation: &v1::Citation) -> bool {
     !citation.pages.is_empty()
 }

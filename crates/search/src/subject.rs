@@ -1,0 +1,42 @@
+//! Measures how much of a question's subject a text contains.
+
+use std::collections::HashSet;
+
+use crate::passage::Passage;
+use crate::words;
+
+/// The words that say what a question is about.
+#[derive(Debug, Clone, Default)]
+pub struct Subject {
+    pub(crate) words: Vec<SubjectWord>,
+}
+
+/// A subject word: its stem, the stems of its synonyms, and its rarity in the index.
+#[derive(Debug, Clone)]
+pub(crate) struct SubjectWord {
+    pub stems: Vec<String>,
+    pub rarity: f32,
+}
+
+impl Subject {
+    /// Returns the subject words of a text, all with the same weight.
+    pub fn of(text: &str) -> Subject {
+        let word = |stem| SubjectWord { stems: vec![stem], rarity: 1.0 };
+        Subject { words: words::content_words(text).into_iter().map(word).collect() }
+    }
+
+    /// Returns the fraction of the subject words that `text` contains, weighted by rarity. Returns 0 if there are no
+    /// subject words.
+    pub fn coverage(&self, text: &str) -> f32 {
+        let stems: HashSet<String> = words::stemmed(text).into_iter().collect();
+        let total: f32 = self.words.iter().map(|word| word.rarity).sum();
+        let is_found = |word: &&SubjectWord| word.stems.iter().any(|stem| stems.contains(stem));
+        let found: f32 = self.words.iter().filter(is_found).map(|word| word.rarity).sum();
+        if total > 0.0 { found / total } else { 0.0 }
+    }
+
+    /// Returns the coverage of a passage's text and titles.
+    pub(crate) fn passage_coverage(&self, passage: &Passage) -> f32 {
+        self.coverage(&format!("{}\n{}\n{}", passage.material_title, passage.title, passage.text()))
+    }
+}

@@ -1,0 +1,241 @@
+//! Shortens a passage to the sentences that matter for a question. The wording never changes.
+
+use std::ops::Range;
+
+use lectern_search::{Passage, sentences};
+
+use crate::fences::strip_invisible;
+use crate::quotation::{TextFormat, close_code_block, fenced, join_pages, wrap};
+
+/// Phrases that mark a sentence as an example.
+const EXAMPLE_PHRASES: &[&str] = &["for example", "for instance", "e.g.", "example:"];
+/// Words of code count this many times less towards an extract's length, because most of them are symbols.
+const CODE_DISCOUNT: usize = 2;
+
+/// A passage that is split into sentences and blocks.
+#[derive(Debug)]
+pub struct Outline {
+    format: TextFormat,
+    units: Vec<Unit>,
+}
+
+/// A sentence, or a code block or table that can't be split.
+#[derive(Debug)]
+struct Unit {
+    text: String,
+    /// The whitespace before the unit.
+    separator: &'static str,
+    is_code: bool,
+}
+
+impl Unit {
+    fn words(&self) -> usize {
+        self.text.split_whitespace().count() / if self.is_code { CODE_DISCOUNT } else { 1 }
+    }
+
+    fn is_example(&self) -> bool {
+        let text = self.text.to_lowercase();
+        self.is_code || EXAMPLE_PHRASES.iter().any(|phrase| text.contains(phrase))
+    }
+}
+
+impl Outline {
+    /// Splits a passage, leaving out its heading.
+    pub fn new(passage: &Passage, format: TextFormat) -> Outline {
+        let text = strip_invisible(&join_pages(passage));
+        let is_heading = |line: &str| {
+            let line = line.trim_matches(['#', ' ']);
+            !line.is_empty() && passage.title.ends_with(line)
+        };
+        let body = text.split_once('\n').filter(|(first, rest)| is_heading(first) && !rest.trim().is_empty());
+        let mut units = Vec::new();
+        for block in blocks(body.map_or(text.as_str(), |(_, rest)| rest)) {
+            let is_code = is_code(&block, format);
+            if is_code || block.starts_with('|') {
+                units.push(Unit { text: block, separator: "\n\n", is_code });
+                continue;
+            }
+            let mut separator = "\n\n";
+            for item in items(&block) {
+                for sentence in sentences(&item) {
+                    units.push(Unit { text: sentence.into(), separator, is_code: false });
+                    separator = " ";
+                }
+                separator = "\n";
+            }
+        }
+        Outline { format, units }
+    }
+
+    /// Returns the run of at most `max_words` with the highest `score`. A single sentence may be longer. Among equal
+    /// runs, returns the first.
+    pub fn best(&self, max_words: usize, score: impl Fn(&str) -> f32) -> Range<usize> {
+        let mut best = (f32::NEG_INFINITY, 0..0);
+        for start in 0..self.units.len() {
+            let (mut end, mut words) = (start + 1, self.units[start].words());
+            while let Some(next) = self.units.get(end).filter(|next| words + next.words() <= max_words) {
+                (end, words) = (end + 1, words + next.words());
+            }
+            let score = score(&self.text(&(start..end)));
+            if score > best.0 {
+                best = (score, start..end);
+            }
+        }
+        let (_, range) = best;
+        // A sentence that ends in a colon is incomplete without what follows.
+        let is_open = range.end < self.units.len() && self.units[range.end - 1].text.ends_with(':');
+        range.start..range.end + usize::from(is_open)
+    }
+
+    /// Returns true if the run contains an example.
+    pub fn has_example(&self, range: &Range<usize>) -> bool {
+        self.units[range.clone()].iter().any(Unit::is_example)
+    }
+
+    /// Extends a run to the nearest example, if the passage has one.
+    pub fn with_example(&self, range: Range<usize>) -> Range<usize> {
+        let distance = |at: &usize| range.start.saturating_sub(*at) + (at + 1).saturating_sub(range.end);
+        let examples = (0..self.units.len()).rev().filter(|at| self.units[*at].is_example());
+        examples.min_by_key(distance).map_or(range.clone(), |at| range.start.min(at)..range.end.max(at + 1))
+    }
+
+    /// Returns the run that covers the whole passage.
+    pub fn all(&self) -> Range<usize> {
+        0..self.units.len()
+    }
+
+    /// Returns the text of a run.
+    pub fn text(&self, range: &Range<usize>) -> String {
+        let text: String =
+            self.units[range.clone()].iter().flat_map(|unit| [unit.separator, unit.text.as_str()]).collect();
+        text.trim_start().into()
+    }
+
+    /// Formats a run as Markdown.
+    pub fn markdown(&self, range: &Range<usize>) -> String {
+        if self.format == TextFormat::Markdown {
+            return close_code_block(&self.text(range));
+        }
+        let paragraphs = self.units[range.clone()].chunk_by(|_, next| next.separator != "\n\n");
+        let render = |units: &[Unit]| {
+            let text: String = units.iter().flat_map(|unit| [unit.separator, unit.text.as_str()]).collect();
+            if units[0].is_code {
+                units[0].text.clone()
+            } else {
+                text.trim_start().lines().map(wrap).collect::<Vec<_>>().join("\n")
+            }
+        };
+        fenced(&paragraphs.map(render).collect::<Vec<_>>().join("\n\n"))
+    }
+}
+
+/// Splits a text at blank lines and around fenced code blocks.
+fn blocks(text: &str) -> Vec<String> {
+    let (mut blocks, mut lines, mut in_code) = (Vec::new(), Vec::<&str>::new(), false);
+    for line in text.lines() {
+        let is_fence = line.trim_start().starts_with("```");
+        let is_underline = !in_code && line.len() > 2 && line.chars().all(|c| c == '=');
+        if !in_code && (is_fence || line.trim().is_empty()) {
+            blocks.push(std::mem::take(&mut lines).join("\n"));
+        }
+        if in_code || !(line.trim().is_empty() || is_underline) {
+            lines.push(line);
+        }
+        in_code ^= is_fence;
+        if is_fence && !in_code {
+            blocks.push(std::mem::take(&mut lines).join("\n"));
+        }
+    }
+    blocks.push(lines.join("\n"));
+    blocks.retain(|block| !block.is_empty());
+    blocks
+}
+
+/// Returns true if a block is code. In plain text that is a guess: code has operators or calls, and no sentences.
+fn is_code(block: &str, format: TextFormat) -> bool {
+    if format == TextFormat::Markdown {
+        return block.trim_start().starts_with("```");
+    }
+    let ends_sentence = |word: &str| word.strip_suffix('.').is_some_and(|word| word.ends_with(char::is_alphanumeric));
+    let is_prose = block.ends_with([':', '?', '!']) || block.split_whitespace().any(ends_sentence);
+    block.starts_with(">>>") || (!is_prose && block.contains(['=', '(']))
+}
+
+/// Joins the wrapped lines of a paragraph. Each item of a list stays separate.
+fn items(block: &str) -> Vec<String> {
+    let mut items: Vec<String> = Vec::new();
+    for line in block.lines().map(str::trim) {
+        let unnumbered = line.trim_start_matches(|c: char| c.is_ascii_digit());
+        let starts_item = (unnumbered.len() < line.len() && unnumbered.starts_with(". "))
+            || ["- ", "* ", "– ", "• "].iter().any(|bullet| line.starts_with(bullet));
+        match items.last_mut().filter(|_| !starts_item) {
+            Some(item) => item.extend([" ", line]),
+            None => items.push(line.into()),
+        }
+    }
+    items
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_search::Subject;
+
+    use super::*;
+    use crate::citations::tests::passage;
+
+    const PLAIN: &str = "Two divisions\nPython has two operators. The slash always gives a\nfloat. The percent sign gives \
+                         the remainder.\n\n>>> 7 % 2\n1\n\nIt is useful for clocks.";
+
+    fn outline(text: &str, format: TextFormat) -> Outline {
+        Outline::new(&Passage { title: "Two divisions".into(), ..passage(1, text) }, format)
+    }
+
+    fn best(outline: &Outline, max_words: usize, question: &str) -> Range<usize> {
+        outline.best(max_words, |text| Subject::of(question).coverage(text))
+    }
+
+    #[test]
+    fn picks_matching_sentence() {
+        let outline = outline(PLAIN, TextFormat::Plain);
+        let range = best(&outline, 6, "why is it a float");
+        assert_eq!(outline.markdown(&range), "```text\nThe slash always gives a float.\n```");
+        assert_eq!(outline.text(&best(&outline, 1, "nothing")), "Python has two operators.");
+    }
+
+    #[test]
+    fn extends_to_nearest_example() {
+        let outline = outline(PLAIN, TextFormat::Plain);
+        let range = best(&outline, 1, "remainder");
+        assert!(!outline.has_example(&range));
+        let range = outline.with_example(range);
+        assert_eq!(outline.markdown(&range), "```text\nThe percent sign gives the remainder.\n\n>>> 7 % 2\n1\n```");
+    }
+
+    #[test]
+    fn keeps_code_block_whole() {
+        let text = "## Two divisions\n\nIntro. Halve it:\n```\nn = 7\n\nn //= 2\n```\nDone.";
+        let outline = outline(text, TextFormat::Markdown);
+        assert_eq!(outline.markdown(&best(&outline, 1, "halve")), "Halve it:\n\n```\nn = 7\n\nn //= 2\n```");
+    }
+
+    #[test]
+    fn keeps_list_items_apart() {
+        let outline = outline(" 1. Use names.\n 2. Indent with\n    four blanks.", TextFormat::Plain);
+        assert_eq!(outline.text(&outline.all()), "1. Use names.\n2. Indent with four blanks.");
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn never_changes_words(text in "([a-zé`>|=(]{1,6}[.:]?[ \\n]{1,2}){0,60}", max_words in 0..40_usize) {
+            let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+            for format in [TextFormat::Plain, TextFormat::Markdown] {
+                // Underlines are left out of an extract.
+                let text = text.replace("===", "=a=");
+                let outline = outline(&text, format);
+                let range = outline.with_example(best(&outline, max_words, "a"));
+                proptest::prop_assert!(words(&text).contains(&words(&outline.text(&range))));
+                outline.markdown(&range);
+            }
+        }
+    }
+}

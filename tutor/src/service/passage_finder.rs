@@ -1,0 +1,53 @@
+//! Finds the passage that explains a practice question.
+
+use std::time::Instant;
+
+use lectern_client::{ClientError, Secret, v1};
+use tokio::sync::Semaphore;
+use tonic::{Code, Status};
+
+use super::asker::PAGE_SIZE;
+use super::compose::Composer;
+use super::material_index::{Assignments, CourseListing};
+use super::opening::{Opening, best_extract};
+use super::question::Shared;
+use super::refusal::{from_cluster_error, from_indexing_error, off, status};
+use crate::budget::truncate;
+use crate::policy::Off;
+
+const MAX_TEXT_BYTES: usize = 2_000;
+/// Limits the concurrent searches, because they bypass the queue and the quotas.
+static SEARCHES: Semaphore = Semaphore::const_new(16);
+
+/// Handles a `FindPassage` call. Searches only the materials, and only those that the caller may read.
+pub(super) async fn run(
+    shared: &Shared,
+    request: v1::FindPassageRequest,
+    token: Secret,
+) -> Result<v1::FindPassageResponse, Status> {
+    let client = shared.tutor_client.on_behalf_of(token);
+    let refused = |error: ClientError| from_cluster_error(&error);
+    let course = client.call(v1::GetCourseRequest { course: request.course }).await.map_err(refused)?;
+    let course = course.course.unwrap_or_default();
+    // A staff member's listing would put unreleased materials into the index.
+    if course.my_type() != v1::EnrollmentType::Student {
+        return Err(status(Code::PermissionDenied, "WRONG_ROLE", "only a course's students can search with the tutor"));
+    }
+    if course.tutor_mode() == v1::TutorMode::Off || shared.config.off.contains(&course.slug) {
+        return Err(off(Off::ForCourse));
+    }
+    let _permit =
+        SEARCHES.try_acquire().map_err(|_| status(Code::ResourceExhausted, "BUSY", "the tutor is busy; try again"))?;
+    let started = Instant::now();
+    let list = v1::ListMaterialsRequest { course: course.slug.clone(), page_size: PAGE_SIZE, ..Default::default() };
+    let first = client.call(list).await.map_err(refused)?;
+    let listing = CourseListing::read(&client, &course.slug, started, first, Vec::new()).await.map_err(refused)?;
+    let searchable = shared.material_index.sync(&client, &course.slug, listing).await.map_err(from_indexing_error)?;
+    let questions = vec![truncate(&request.text, MAX_TEXT_BYTES).0.to_owned()];
+    let found = searchable.search(questions, Assignments::Excluded).await.map_err(from_indexing_error)?;
+    let excerpt = best_extract(&found).map(|text| {
+        let composer = Composer::new(found.materials.clone(), Opening::default());
+        v1::Excerpt { text, ..composer.excerpt(&found.ranking.passages[0]) }
+    });
+    Ok(v1::FindPassageResponse { excerpt })
+}
