@@ -31,8 +31,9 @@ lectern_tests::pty_suite!(subject);
 /// Starts the program and navigates from the home screen, through the grading queue, to Ada's submission.
 fn open_ada_submission(class: &Class) -> Terminal {
     let mut terminal = launch(class).start();
-    terminal.wait_for("1 submission to grade");
+    terminal.wait_for("1 to grade");
     terminal.keys("w");
+    terminal.wait_for("Work to grade");
     terminal.wait_for("hw1");
     terminal.keys("enter");
     terminal.wait_for("Ada");

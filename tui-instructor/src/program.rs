@@ -89,6 +89,10 @@ impl Program for Instructor {
                 }
                 persist_drafts(&line_ref.work_ref.hw, cx);
             }
+            Message::Directory(course, Ok(directory)) if cx.model.account.signed_in => {
+                cx.model.cache.people.insert(course.clone(), directory.people);
+                cx.model.cache.materials.insert(course, directory.materials);
+            }
             Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
             Message::Marks(work_ref, Ok(answer)) => cx.model.grading.update_marks(&work_ref, &answer),
             Message::Rubric(hw, Ok(rubric)) => cx.model.grading.set_rubric(&hw, rubric),
@@ -137,6 +141,14 @@ impl Program for Instructor {
 
     fn places(model: &Model) -> Vec<Place> {
         places::all(model)
+    }
+
+    fn finder_opened(cx: &mut Cx<'_>) {
+        places::load(cx);
+    }
+
+    fn preview(model: &Model, place: &Place) -> Option<String> {
+        places::preview(model, place)
     }
 
     fn visit(place: &Place, cx: &mut Cx<'_>) {

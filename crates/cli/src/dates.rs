@@ -1,10 +1,14 @@
 //! Parses dates typed by the user. The results are Unix timestamps, so other modules only deal with UTC.
 
+mod informal;
+
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::{AmbiguousOffset, TimeZone};
 use jiff::{Span, Timestamp};
+
+use informal::Direction;
 
 /// The relative dates (such as `+3d`) that this process has parsed. Each entry holds the resulting timestamp and a hash
 /// of the typed text.
@@ -23,10 +27,35 @@ pub(crate) fn relative_dates() -> MutexGuard<'static, Vec<(i64, blake3::Hash)>> 
 /// * RFC 3339: `2026-10-01T21:59:59Z`.
 /// * A local date and time: `2026-10-01 23:59` or `1 Oct 2026 23:59`. The time 23:59 means 23:59:59.
 /// * A local date without a time, which means 23:59:59 on that day.
-/// * An offset from now: `+3d`, `+2h` or `+30m`. The result is truncated to whole seconds.
+/// * A coming day, with or without a time: `tomorrow`, `fri 17:00` or `Jan 19 5pm`.
+/// * An offset from now: `+1w`, `+3d`, `+2h` or `+30m`. The result is truncated to whole seconds.
 pub fn parse(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, String> {
-    let invalid =
-        |why: &str| format!("`{text}` is not a date{why}; write 2026-10-01 23:59, 2026-10-01T21:59:59Z or +3d");
+    parse_as(text, zone, now_ms, Direction::Future, false)
+}
+
+/// Parses a date like [`parse`], except that a date without a time means the start of that day.
+pub fn parse_start(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, String> {
+    parse_as(text, zone, now_ms, Direction::Future, true)
+}
+
+/// Parses the start or the end of a past period. `fri` and `Jan 19` mean the most recent such day.
+pub fn parse_past(text: &str, zone: &TimeZone, now_ms: i64, is_start: bool) -> Result<i64, String> {
+    parse_as(text, zone, now_ms, Direction::Past, is_start)
+}
+
+/// Returns a timestamp's date and time in `zone`.
+pub fn to_local(ms: i64, zone: &TimeZone) -> DateTime {
+    zone.to_datetime(Timestamp::from_millisecond(ms).unwrap_or_default())
+}
+
+/// Moves a timestamp by `span` on the wall clock of `zone`. A week after 23:59 is 23:59, even if the clocks change.
+pub fn shift(ms: i64, span: Span, zone: &TimeZone) -> Option<i64> {
+    let local = to_local(ms, zone).checked_add(span).ok()?;
+    Some(local.to_zoned_datetime(zone.clone()).ok()?.timestamp().as_millisecond())
+}
+
+fn parse_as(text: &str, zone: &TimeZone, now_ms: i64, direction: Direction, is_start: bool) -> Result<i64, String> {
+    let invalid = |why: &str| format!("`{text}` is not a date{why}; write fri, Jan 19 17:00, 2026-10-01 23:59 or +3d");
     if let Some(distance) = text.strip_prefix('+') {
         let date = (parse_relative(distance, now_ms).ok_or_else(|| invalid(""))?, blake3::hash(text.as_bytes()));
         let mut known = relative_dates();
@@ -38,7 +67,15 @@ pub fn parse(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, String> {
     if let Ok(time) = text.parse::<Timestamp>() {
         return Ok(time.as_millisecond());
     }
-    let local = parse_local(text).ok_or_else(|| invalid(""))?;
+    let formal =
+        parse_day(text).map(|day| (day, None)).or_else(|| parse_local(text).map(|it| (it.date(), Some(it.time()))));
+    let parsed = formal.or_else(|| informal::parse(text, to_local(now_ms, zone), direction));
+    let (day, time) = parsed.ok_or_else(|| invalid(""))?;
+    if is_start && time.is_none() {
+        let first = day.to_zoned_datetime(zone.clone()).map_err(|error| invalid(&format!(" ({error})")))?;
+        return Ok(first.timestamp().as_millisecond());
+    }
+    let local = day.to_datetime(time.unwrap_or_else(end_of_day));
     let ambiguous = zone.to_ambiguous_zoned_datetime(local);
     let name = zone.iana_name().unwrap_or("this time zone");
     match ambiguous.offset() {
@@ -61,18 +98,11 @@ pub fn parse(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, String> {
     Ok(zoned.timestamp().as_millisecond())
 }
 
-/// Parses a date like [`parse`], except that a date without a time means the start of that day.
-pub fn parse_start(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, String> {
-    match parse_day(text).and_then(|day| day.to_zoned_datetime(zone.clone()).ok()) {
-        Some(first) => Ok(first.timestamp().as_millisecond()),
-        None => parse(text, zone, now_ms),
-    }
-}
-
 fn parse_relative(text: &str, now_ms: i64) -> Option<i64> {
     let unit = text.chars().last()?;
     let number: i64 = text.strip_suffix(unit).filter(|digits| !digits.starts_with('-'))?.parse().ok()?;
     let span = match unit {
+        'w' => Span::new().try_hours(number.checked_mul(7 * 24)?).ok()?,
         'd' => Span::new().try_hours(number.checked_mul(24)?).ok()?,
         'h' => Span::new().try_hours(number).ok()?,
         'm' => Span::new().try_minutes(number).ok()?,
@@ -89,9 +119,6 @@ fn parse_day(text: &str) -> Option<Date> {
 }
 
 fn parse_local(text: &str) -> Option<DateTime> {
-    if let Some(date) = parse_day(text) {
-        return Some(date.to_datetime(end_of_day()));
-    }
     let parse_with = |time: &str| {
         let date_formats = ["%Y-%m-%d ", "%Y-%m-%dT", "%d %b %Y "];
         date_formats.into_iter().find_map(|day| DateTime::strptime(format!("{day}{time}"), text).ok())
@@ -156,7 +183,15 @@ mod tests {
         assert_eq!(begins("2026-10-01 08:00", "Europe/Berlin").unwrap(), "2026-10-01T06:00:00Z");
         assert_eq!(begins("+1h", "Europe/Berlin").unwrap(), "1970-01-01T01:00:00Z");
         assert_eq!(begins("2026-09-06", "America/Santiago").unwrap(), "2026-09-06T04:00:00Z", "a day without midnight");
-        assert!(begins("tomorrow", "Europe/Berlin").unwrap_err().contains("`tomorrow` is not a date"));
+        assert_eq!(begins("tomorrow", "Europe/Berlin").unwrap(), "1970-01-01T23:00:00Z");
+        assert!(begins("soon", "Europe/Berlin").unwrap_err().contains("`soon` is not a date"));
+    }
+
+    #[test]
+    fn shift_keeps_time_of_day() {
+        let zone = TimeZone::get("Europe/Berlin").unwrap();
+        let at = |text| parse(text, &zone, 0).unwrap();
+        assert_eq!(shift(at("2026-10-23"), Span::new().days(7), &zone), Some(at("2026-10-30")));
     }
 
     #[test]
@@ -164,7 +199,7 @@ mod tests {
         assert_eq!(berlin("+3d").unwrap(), "1970-01-04T00:00:00Z");
         assert_eq!(berlin("+90m").unwrap(), "1970-01-01T01:30:00Z");
         assert_eq!(parse("+1h", &TimeZone::UTC, 45_677), Ok(3_645_000));
-        for wrong in ["+", "+3", "+xd", "+-3d", "tomorrow", "2026-13-01", ""] {
+        for wrong in ["+", "+3", "+xd", "+-3d", "soon", "2026-13-01", ""] {
             assert!(berlin(wrong).is_err(), "{wrong}");
         }
     }

@@ -13,6 +13,8 @@
 pub(crate) use crate::clock::{advance, raise_feature_level};
 // Import this handler explicitly, because other modules have helpers with the same name.
 #[doc(no_inline)]
+pub use crate::requests::activity::*;
+#[doc(no_inline)]
 pub use crate::requests::course_base::*;
 pub(crate) use crate::requests::notifications::mark_read;
 #[doc(no_inline)]

@@ -3,7 +3,7 @@
 use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
 use lectern_tui_kit::shared::{discussion, search};
 
-use super::{ADD, BANK, DELETE, EDIT, LATE_RULES, QUIZ, TOPICS};
+use super::{ADD, BANK, DELETE, DUPLICATE, EDIT, LATE_RULES, MOVE_DATES, QUIZ, SELECT_ROW, TOPICS};
 
 /// One action per tab of the course screen. The keys 1 to 8 switch to these tabs.
 pub const SECTIONS: [Action; 8] = [
@@ -17,10 +17,10 @@ pub const SECTIONS: [Action; 8] = [
     Action::new("audit", &["8"], "audit", "Changes to grades, dates and settings of the course."),
 ];
 /// Switches to the next tab of the course screen.
-pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next section", "Go to the next section.");
+pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next tab", "Go to the next tab.");
 /// Switches to the previous tab of the course screen.
 pub const PREVIOUS_SECTION: Action =
-    Action::new("previous-section", &["shift-tab"], "previous section", "Go to the previous section.");
+    Action::new("previous-section", &["shift-tab"], "previous tab", "Go to the previous tab.");
 /// Opens the course settings.
 pub const COURSE_SETTINGS: Action = Action::new(
     "settings",
@@ -35,7 +35,7 @@ pub const OUTAGES: Action =
 
 pub(super) const COURSE: Group = Group {
     name: "course",
-    title: "Sections of a course",
+    title: "Tabs of a course",
     actions: &[
         SECTIONS[0],
         SECTIONS[1],
@@ -61,7 +61,7 @@ pub const MORE_TIME: Action = Action::new("more", &["+", "l", "right"], "more ti
 pub const LESS_TIME: Action = Action::new("less", &["-", "h", "left"], "less time", "Give an hour less.");
 /// After an outage, dates within a certain period are extended. This action lengthens that period by half a day.
 pub const MORE_DATES: Action =
-    Action::new("further", &[">"], "later dates, too", "Include dates up to half a day later.").in_bar();
+    Action::new("further", &[">"], "more dates", "Include dates up to half a day later.").in_bar();
 /// After an outage, dates within a certain period are extended. This action shortens that period by half a day.
 pub const FEWER_DATES: Action = Action::new("nearer", &["<"], "fewer dates", "Exclude the last half day of dates.");
 /// Extends the listed dates to make up for an outage.
@@ -77,7 +77,8 @@ pub const EXTENDING_SCOPE: Scope =
 
 /// Publishes or hides the selected assignment.
 pub const PUBLISH: Action =
-    Action::new("publish", &["p"], "publish/hide", "Publish the assignment, or hide it from students.").in_bar();
+    Action::new("publish", &["p"], "publish/hide", "Publish the selected assignments, or hide them from students.")
+        .in_bar();
 /// Opens the extensions of the selected assignment.
 pub const OVERRIDES: Action = Action::new(
     "overrides",
@@ -100,7 +101,10 @@ pub const ADMISSIONS_SCOPE: Scope =
 const ASSIGNMENTS: Group = Group {
     name: "assignments",
     title: "Assignments",
-    actions: &[ADD, EDIT, PUBLISH, DELETE, BANK, TOPICS, QUIZ, OVERRIDES, ADMISSIONS, LATE_RULES],
+    actions: &[
+        ADD, EDIT, DUPLICATE, PUBLISH, SELECT_ROW, MOVE_DATES, DELETE, BANK, TOPICS, QUIZ, OVERRIDES, ADMISSIONS,
+        LATE_RULES,
+    ],
 };
 const OVERRIDES_GROUP: Group = Group { name: "overrides", title: "Extensions", actions: &[ADD, EDIT, DELETE] };
 /// Key bindings for an assignment's list of extensions.
@@ -117,7 +121,7 @@ pub const EDIT_MODULE: Action =
     Action::new("edit-module", &["M"], "edit module", "Change the name or release date of the selected module.");
 /// Shows who opened the selected material.
 pub const WHO_OPENED: Action =
-    Action::new("opened", &["w"], "who opened it", "Show which students opened the selected material.").in_bar();
+    Action::new("opened", &["w"], "readers", "Show which students opened the selected material.").in_bar();
 
 const MATERIALS: Group =
     Group { name: "materials", title: "Materials", actions: &[ADD, EDIT, DELETE, NEW_MODULE, EDIT_MODULE, WHO_OPENED] };
@@ -139,7 +143,7 @@ pub const ANNOUNCEMENTS_SCOPE: Scope = Scope {
 
 /// Shows which staff members opened which submissions.
 pub const ACCESSES: Action =
-    Action::new("accesses", &["w"], "who read", "Show which staff members opened which submissions.").in_bar();
+    Action::new("accesses", &["w"], "access log", "Show which staff members opened which submissions.").in_bar();
 const AUDIT: Group = Group { name: "audit", title: "Audit", actions: &[ACCESSES] };
 /// Key bindings for a course's audit tab.
 pub const AUDIT_SCOPE: Scope = Scope { name: "audit", title: "Course: audit", groups: &[&AUDIT, &COURSE, &LIST] };

@@ -2,13 +2,15 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 
-use super::{ADD, COURSE, DELETE, EDIT};
+use super::{
+    ADD, COURSE, DELETE, EDIT, EXCUSE, FIRST_COLUMN, LAST_COLUMN, NEXT_SECTION_FILTER, PAGE_LEFT, PAGE_RIGHT,
+    SELECT_ROW, STUDENT_PAGE, TYPE_SCORES,
+};
 
 /// Selects the previous assignment column.
-pub const LEFT: Action = Action::new("left", &["h", "left"], "previous column", "Go one assignment to the left.");
+pub const LEFT: Action = Action::new("left", &["h", "left"], "previous column", "Move left.");
 /// Selects the next assignment column.
-pub const RIGHT: Action =
-    Action::new("right", &["l", "right"], "next column", "Go one assignment to the right.").in_bar();
+pub const RIGHT: Action = Action::new("right", &["l", "right"], "next column", "Move right.");
 /// Exports the gradebook as a CSV file in Canvas's format.
 pub const EXPORT: Action =
     Action::new("export", &["E"], "export", "Save the whole gradebook as CSV or .xlsx, in Canvas's columns.").in_bar();
@@ -29,19 +31,19 @@ pub const OVERRIDE: Action = Action::new(
     "override",
     &["o"],
     "extension",
-    "Give the selected student an extension: other dates or more attempts in the assignment, or an excuse.",
+    "Give the selected students an extension: other dates, more attempts or more quiz time.",
 )
 .in_bar();
 /// Sets the selected student's final grade manually.
 pub const FINAL_GRADE: Action =
-    Action::new("final-grade", &["f"], "final grade", "Set the student's final grade by hand.");
+    Action::new("final-grade", &["M"], "final grade", "Set the student's final grade by hand.");
 
 /// Opens the calculated columns and the result table.
 pub const FORMULAS: Action =
     Action::new("formulas", &["="], "formulas", "Show and change the calculated columns and the result table.");
 /// Explains the selected student's course grade.
 pub const EXPLAIN_GRADE: Action =
-    Action::new("explain", &["e"], "explain", "Show how the student's course grade came about.");
+    Action::new("explain", &["W"], "explain grade", "Show how the student's course grade is calculated.");
 
 /// Imports grades from a CSV file, after a preview.
 pub const IMPORT_GRADES: Action = Action::new(
@@ -53,7 +55,7 @@ pub const IMPORT_GRADES: Action = Action::new(
 /// Adjusts all scores of the selected assignment by a rule.
 pub const CURVE: Action = Action::new(
     "curve",
-    &["c"],
+    &["%"],
     "curve",
     "Change all scores of the selected assignment by a rule: add, scale, lift, or fill in missing ones.",
 );
@@ -68,7 +70,7 @@ pub const REGISTRAR: Action = Action::new(
 );
 /// Explains the selected student's scores.
 pub const EXPLAIN_SCORES: Action =
-    Action::new("explain-scores", &["D"], "explain scores", "Show how each of the student's scores came about.");
+    Action::new("explain-scores", &["D"], "explain scores", "Show how each of the student's scores is calculated.");
 /// Applies the current rules to frozen grades.
 pub const RECALCULATE: Action = Action::new(
     "recalculate",
@@ -93,7 +95,7 @@ pub const EXPORT_FINAL_GRADES: Action =
 /// Sets the selected student's grade from the final grades screen.
 pub const SET_FINAL_GRADE: Action = Action::new(
     "set-final",
-    &["f"],
+    &["M"],
     "set grade",
     "Set the student's final grade: a percentage, Incomplete, Withdrawn or pass/fail.",
 )
@@ -123,8 +125,9 @@ const GRADEBOOK: Group = Group {
     name: "gradebook",
     title: "Gradebook",
     actions: &[
-        RIGHT,
-        LEFT,
+        TYPE_SCORES,
+        STUDENT_PAGE,
+        NEXT_SECTION_FILTER,
         EXPORT,
         FINAL_GRADES,
         GROUPS,
@@ -141,6 +144,14 @@ const GRADEBOOK: Group = Group {
         EXPLAIN_SCORES,
         RECALCULATE,
         REGISTRAR,
+        SELECT_ROW,
+        EXCUSE,
+        RIGHT,
+        LEFT,
+        PAGE_RIGHT,
+        PAGE_LEFT,
+        FIRST_COLUMN,
+        LAST_COLUMN,
     ],
 };
 /// Key bindings for the list of imports and curves.
@@ -151,7 +162,7 @@ pub const GRADEBOOK_SCOPE: Scope =
 
 /// Edits the course's grading policy.
 pub const POLICY: Action =
-    Action::new("policy", &["p"], "policy", "Change the grading policy: grade names, lateness, missing work.").in_bar();
+    Action::new("policy", &["S"], "policy", "Change the grading policy: grade names, lateness, missing work.").in_bar();
 const GROUPS_GROUP: Group =
     Group { name: "groups", title: "Groups and weights", actions: &[ADD, EDIT, DELETE, POLICY] };
 /// Key bindings for the list of assignment groups.
@@ -163,7 +174,7 @@ pub const STATISTICS_SCOPE: Scope = Scope { name: "statistics", title: "Statisti
 pub const RESULT_TABLE: Action =
     Action::new("result-table", &["r"], "result table", "Change the table that gives the course grade.").in_bar();
 /// Adds a column that caps a value.
-pub const CAP: Action = Action::new("cap", &["c"], "cap", "Add a column that caps a value.").in_bar();
+pub const CAP: Action = Action::new("cap", &["<"], "cap", "Add a column that caps a value.").in_bar();
 /// Adds a column with the best of several percentages.
 pub const BEST_OF: Action =
     Action::new("best-of", &["b"], "best of", "Add a column with the best of several assignments or groups.").in_bar();

@@ -2,7 +2,7 @@
 
 use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, ROWS, Scope};
 
-use super::{ADD, DELETE, EDIT, OVERRIDE};
+use super::{ADD, DELETE, EDIT, FETCH_WORK, OVERRIDE, SELECT_ROW, STUDENT_PAGE};
 
 /// Toggles between showing only ungraded work and showing all students.
 pub const UNGRADED: Action =
@@ -11,7 +11,7 @@ pub const UNGRADED: Action =
 pub const POST: Action =
     Action::new("post", &["P"], "post", "Show the grades of this assignment to students.").in_bar();
 /// Toggles between showing only the students assigned to this grader and showing all students.
-pub const MY_STUDENTS_ONLY: Action = Action::new("mine", &["y"], "yours only", "Show only your own students, or all.");
+pub const MY_STUDENTS_ONLY: Action = Action::new("mine", &["m"], "yours only", "Show only your own students, or all.");
 /// Opens the list of the assignment's graders.
 pub const GRADERS: Action =
     Action::new("graders", &["A"], "graders", "Show each grader's students, progress and mean score.");
@@ -30,7 +30,7 @@ pub const TESTS: Action =
     Action::new("tests", &["T"], "tests", "Show the automatic tests: their settings, the queue, and how to set them.");
 /// Stops or restarts the automatic tests.
 pub const STOP_TESTS: Action =
-    Action::new("stop", &["s"], "stop", "Hide all results and check nothing more, or start again.").in_bar();
+    Action::new("stop", &["s"], "stop", "Stop the tests and hide their results, or start them again.").in_bar();
 const CHECKER: Group = Group { name: "checker", title: "Automatic tests", actions: &[EDIT, STOP_TESTS, DELETE] };
 /// Key bindings for an assignment's automatic tests.
 pub const CHECKER_SCOPE: Scope =
@@ -41,12 +41,26 @@ pub const HIDE: Action =
 
 /// Posts or hides the selected student's grade.
 pub const POST_ONE: Action =
-    Action::new("post-one", &["p"], "post one", "Show or hide the grade of the selected student.");
+    Action::new("post-one", &["p"], "post selected", "Post or hide the grades of the selected students.");
 
 const QUEUE: Group = Group {
     name: "queue",
     title: "Submissions",
-    actions: &[UNGRADED, MY_STUDENTS_ONLY, POST, HIDE, POST_ONE, OVERRIDE, EDIT_ASSIGNMENT, RUBRIC, TESTS, GRADERS],
+    actions: &[
+        UNGRADED,
+        MY_STUDENTS_ONLY,
+        POST,
+        HIDE,
+        POST_ONE,
+        OVERRIDE,
+        EDIT_ASSIGNMENT,
+        RUBRIC,
+        TESTS,
+        GRADERS,
+        SELECT_ROW,
+        STUDENT_PAGE,
+        FETCH_WORK,
+    ],
 };
 /// Key bindings for an assignment's list of submissions.
 pub const QUEUE_SCOPE: Scope = Scope { name: "queue", title: "Submissions", groups: &[&QUEUE, &LIST] };
@@ -104,7 +118,7 @@ pub const SELECT_LINE: Action =
     Action::new("lines", &["i"], "lines", "Select a line to comment on with m; Esc ends it.");
 /// Opens the list of saved comments, where the grader can insert a comment or save the one being written.
 pub const SAVED_COMMENTS: Action =
-    Action::new("library", &["alt-c"], "kept comments", "Insert a saved comment, or save the one you are writing.")
+    Action::new("library", &["alt-c"], "saved comments", "Insert a saved comment, or save the one you are writing.")
         .in_text();
 /// Starts or stops sharing a saved comment with the course's other graders.
 pub const SHARE: Action =
@@ -117,12 +131,13 @@ pub const COMMENTS_SCOPE: Scope = Scope { name: "comments", title: "Saved commen
 pub const GRADE_BY_CRITERION: Action = Action::new(
     "across",
     &["b"],
-    "by criterion",
-    "Grade this criterion for one student after the other, or stop that.",
-);
+    "by question",
+    "Grade one question or criterion for all students, or each student in full.",
+)
+.in_bar();
 /// Toggles whether the score applies to this student only or to the whole team.
 pub const GRADE_INDIVIDUALLY: Action =
-    Action::new("alone", &["t"], "this one alone", "Give the score to this student alone, or to the whole team.");
+    Action::new("alone", &["t"], "individual score", "Give the score to this student only, or to the whole team.");
 /// Waives or reapplies the late penalty.
 pub const WAIVE: Action =
     Action::new("waive", &["w"], "waive lateness", "Deduct nothing for lateness, or apply the late policy again.");
@@ -166,7 +181,7 @@ pub const ATTEMPT_CHANGES_SCOPE: Scope =
     Scope { name: "attempt-changes", title: "Grading: changes", groups: &[&ATTEMPT_CHANGES, &READER_MOVES] };
 /// Opens the current file in an external viewer.
 pub const OPEN_IN_VIEWER: Action =
-    Action::new("outside", &["o"], "open outside", "Open the file in your own viewer.").in_bar();
+    Action::new("outside", &["o"], "open externally", "Open the file in your own viewer.").in_bar();
 /// Lists all students with the status of their grades.
 pub const STUDENTS: Action =
     Action::new("students", &["l"], "students", "Show all students and the state of their grades.").in_bar();
@@ -179,6 +194,7 @@ const GRADING: Group = Group {
         PREVIOUS,
         FULL_POINTS_FOR_REST,
         NEXT_CRITERION,
+        GRADE_BY_CRITERION,
         SAVE,
         FEEDBACK,
         NEXT_PART,
@@ -189,7 +205,6 @@ const GRADING: Group = Group {
         COMMENT,
         SELECT_LINE,
         SAVED_COMMENTS,
-        GRADE_BY_CRITERION,
         GRADE_INDIVIDUALLY,
         WAIVE,
         EDIT_FEEDBACK,

@@ -1,9 +1,9 @@
 //! Actions for the home screen and the lists of courses, terms and work to grade.
 
-use lectern_tui_kit::action::{Action, Group, LIST, Scope};
+use lectern_tui_kit::action::{Action, Group, LIST, PANEL_KEYS, Scope};
 use lectern_tui_kit::shared::{account, calendar, notifications, search};
 
-use super::{ADD, DELETE, EDIT, IMPORT, REGRADES};
+use super::{ADD, DELETE, EDIT, IMPORT, NEXT_PANEL, REGRADES};
 
 /// Opens the threads of the selected course.
 pub const THREADS: Action =
@@ -26,7 +26,7 @@ pub const NEW_COURSE: Action = Action::new("new-course", &["a"], "new course", "
 /// Copies the selected course for another term.
 pub const COPY_COURSE: Action = Action::new(
     "copy-course",
-    &["y"],
+    &["d"],
     "copy course …",
     "Copy the selected course for another term and move its dates. You see the new dates first.",
 );
@@ -40,6 +40,9 @@ pub const DELETE_COURSE: Action = Action::new(
 /// Signs out on this device.
 pub const SIGN_OUT: Action = Action::new("sign-out", &["O"], "sign out", "Sign out on this device.");
 
+/// Opens the calendar. `c` means criterion in this program.
+pub const CALENDAR: Action = Action { keys: &["D"], ..calendar::CALENDAR };
+
 const HOME: Group = Group {
     name: "home",
     title: "Home",
@@ -49,7 +52,7 @@ const HOME: Group = Group {
         REQUESTS,
         notifications::NOTIFICATIONS,
         search::SEARCH,
-        calendar::CALENDAR,
+        CALENDAR,
         REGRADES,
         NEW_COURSE,
         COPY_COURSE,
@@ -62,10 +65,11 @@ const HOME: Group = Group {
         account::CHANGE_PASSWORD,
         account::TIME_ZONE,
         SIGN_OUT,
+        NEXT_PANEL,
     ],
 };
 /// Key bindings for the home screen.
-pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&HOME, &LIST] };
+pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&HOME, &PANEL_KEYS, &LIST] };
 
 /// Opens the list of academic terms.
 pub const TERMS: Action = Action::new("terms", &["t"], "terms", "Show the terms of courses.").in_bar();

@@ -9,7 +9,7 @@ pub const LATE_RULES: Action =
     Action::new("late-rules", &["L"], "late rules", "Show what late work costs in each group and assignment.");
 /// Edits the allowances that every student has, and the days off.
 pub const LATE_SETTINGS: Action =
-    Action::new("late-settings", &["p"], "allowances", "Change the course's allowances, weekend and holidays.")
+    Action::new("late-settings", &["S"], "allowances", "Change the course's allowances, weekend and holidays.")
         .in_bar();
 /// Opens the list of what each student has left.
 pub const BALANCES: Action =
@@ -21,7 +21,8 @@ pub const LATE_RULES_SCOPE: Scope =
     Scope { name: "late-rules", title: "Late rules", groups: &[&LATE_RULES_GROUP, &LIST] };
 
 /// Gives the selected student more units.
-pub const GIVE_UNITS: Action = Action::new("give", &["a"], "give more", "Give the student more units.").in_bar();
+pub const GIVE_UNITS: Action =
+    Action::new("give", &["a"], "give more", "Give the student more late days or other units.").in_bar();
 const BALANCES_GROUP: Group = Group { name: "balances", title: "Allowances", actions: &[GIVE_UNITS] };
 /// Key bindings for the list of students' allowances.
 pub const BALANCES_SCOPE: Scope = Scope { name: "balances", title: "Allowances", groups: &[&BALANCES_GROUP, &LIST] };

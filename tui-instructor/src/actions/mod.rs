@@ -4,6 +4,7 @@
 //! lists the key bindings of every screen.
 
 mod course;
+mod daily;
 mod gradebook;
 mod grading;
 mod home;
@@ -17,6 +18,7 @@ use lectern_tui_kit::shared::{account, calendar, discussion, material, notificat
 use lectern_tui_kit::widgets::file_picker::PICKER;
 
 pub use course::*;
+pub use daily::*;
 pub use gradebook::*;
 pub use grading::*;
 pub use home::*;
@@ -26,11 +28,11 @@ pub use quizzes::*;
 pub use requests::*;
 
 /// Adds an item to the current list.
-pub const ADD: Action = Action::new("add", &["a"], "add", "Add one.").in_bar();
+pub const ADD: Action = Action::new("add", &["a"], "add", "Add an item to this list.").in_bar();
 /// Edits the selected item.
-pub const EDIT: Action = Action::new("edit", &["e"], "edit", "Change what is selected.").in_bar();
+pub const EDIT: Action = Action::new("edit", &["e"], "edit", "Edit the selected item.").in_bar();
 /// Deletes the selected item.
-pub const DELETE: Action = Action::new("delete", &["x"], "delete", "Delete what is selected.").in_bar();
+pub const DELETE: Action = Action::new("delete", &["x"], "delete", "Delete the selected item.").in_bar();
 
 /// Opens the file picker, as an alternative to typing a path.
 pub const PICK_FILE: Action =
@@ -46,7 +48,7 @@ pub const FILE_FORM_SCOPE: Scope =
 pub const PICKER_SCOPE: Scope = Scope { name: "picker", title: "Choosing a file", groups: &[&PICKER] };
 
 /// Saves the changes shown in the import preview.
-pub const APPLY: Action = Action::new("apply", &["ctrl-s"], "do it", "Save the changes that are shown.").in_bar();
+pub const APPLY: Action = Action::new("apply", &["ctrl-s"], "apply", "Save the changes that are shown.").in_bar();
 const IMPORTING: Group = Group { name: "preview", title: "Import", actions: &[APPLY] };
 /// Key bindings for the import preview.
 pub const IMPORT_SCOPE: Scope = Scope { name: "import", title: "Import: preview", groups: &[&IMPORTING, &ROWS] };
@@ -78,6 +80,7 @@ pub const SCOPES: &[Scope] = &[
     TOPICS_SCOPE,
     QUIZ_SCOPE,
     PEOPLE_SCOPE,
+    STUDENT_SCOPE,
     JOIN_CODES_SCOPE,
     TEAM_SETS_SCOPE,
     TEAMS_SCOPE,

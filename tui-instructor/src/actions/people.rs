@@ -10,7 +10,7 @@ pub const IMPORT: Action =
         .in_bar();
 /// Creates one-time codes for everyone who has never signed in.
 pub const CODES: Action =
-    Action::new("codes", &["c"], "codes", "Create one-time codes for people who never signed in.").in_bar();
+    Action::new("codes", &["K"], "codes", "Create one-time codes for people who never signed in.").in_bar();
 /// Changes the selected person's role or enrolment state.
 pub const ROLE: Action = Action::new("role", &["e"], "role", "Change a person's role or state.").in_bar();
 
@@ -31,7 +31,7 @@ pub const TEAM_SETS_SCOPE: Scope =
     Scope { name: "team-sets", title: "Sets of teams", groups: &[&TEAM_SETS_GROUP, &LIST] };
 /// Assigns students who have no team to random teams.
 pub const ASSIGN_RANDOM_TEAMS: Action =
-    Action::new("draw", &["d"], "draw", "Put students without a team into random teams.").in_bar();
+    Action::new("draw", &["D"], "draw", "Put students without a team into random teams.").in_bar();
 /// Moves a member of the selected team to another team, or leaves the member without a team.
 pub const MOVE_MEMBER: Action =
     Action::new("move", &["m"], "move", "Move one member of the selected team into another team, or out of all.")
@@ -64,21 +64,21 @@ pub const SAVE_CODES: Action =
         .in_bar();
 /// Copies the selected code to the clipboard.
 pub const COPY_CODE: Action =
-    Action::new("copy-code", &["y"], "copy", "Copy the selected code to the clipboard.").in_bar();
+    Action::new("copy-code", &["Y"], "copy", "Copy the selected code to the clipboard.").in_bar();
 const CODES_GROUP: Group = Group { name: "codes", title: "One-time codes", actions: &[SAVE_CODES, COPY_CODE] };
 /// Key bindings for the list of one-time codes.
 pub const CODES_SCOPE: Scope = Scope { name: "codes", title: "One-time codes", groups: &[&CODES_GROUP, &ROWS] };
 
 /// Creates a one-time code for the selected account.
 pub const CODE: Action =
-    Action::new("code", &["c"], "code", "Create a one-time code to activate the account or set a new password.")
+    Action::new("code", &["K"], "code", "Create a one-time code to activate the account or set a new password.")
         .in_bar();
 /// Suspends or reactivates the selected account.
 pub const SUSPEND_ACCOUNT: Action =
     Action::new("suspend-account", &["x"], "suspend", "Suspend or reactivate the account.").in_bar();
 /// Permanently deletes the selected account. Its grades and work are kept under a pseudonym.
 pub const ERASE: Action =
-    Action::new("erase", &["X"], "delete for good …", "Delete the account. Grades and work stay, under a pseudonym.");
+    Action::new("erase", &["X"], "erase …", "Delete the account. Grades and work stay, under a pseudonym.");
 /// Opens the list of links between accounts and identity providers.
 pub const LINKS: Action = Action::new("links", &["L"], "links", "Show the links to your institution's sign-in.");
 const ACCOUNTS_GROUP: Group =

@@ -25,12 +25,12 @@ pub const ARCHIVED: Action = Action::new("archived", &["A"], "archived", "Show a
 pub const RELEASE: Action =
     Action::new("release", &["p"], "practice", "Release the question for practice, or withdraw it.").in_bar();
 /// Toggles showing the questions drafted by the language model.
-pub const DRAFTS: Action = Action::new("drafts", &["d"], "drafts", "Show drafts by the language model, or the others.");
+pub const DRAFTS: Action = Action::new("drafts", &["D"], "drafts", "Show drafts by the language model, or the others.");
 /// Approves a drafted question, so that quizzes can use it.
 pub const APPROVE: Action = Action::new("approve", &["y"], "approve", "Approve the draft, so that quizzes can use it.");
 /// Selects or unselects a question for a new quiz.
 pub const SELECT_QUESTION: Action =
-    Action::new("mark", &["m"], "select", "Select the question for a new quiz, or unselect it.").in_bar();
+    Action::new("mark", &["space", "m"], "select", "Select the question for a new quiz, or unselect it.").in_bar();
 /// Creates a quiz from the selected questions.
 pub const NEW_QUIZ: Action =
     Action::new("new-quiz", &["z"], "new quiz", "Make a quiz of the selected questions.").in_bar();

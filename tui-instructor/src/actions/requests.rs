@@ -13,7 +13,7 @@ pub const DECLINE: Action =
     Action::new("decline", &["x"], "decline", "Decline the work. It is kept and does not count.").in_bar();
 /// Toggles between showing only undecided late-work requests and showing all of them.
 pub const PENDING_ONLY: Action =
-    Action::new("pending-only", &["o"], "open only", "Show only requests to decide, or all.").in_bar();
+    Action::new("pending-only", &["."], "open only", "Show only requests to decide, or all.").in_bar();
 
 /// Opens the course's regrade requests.
 pub const REGRADES: Action = Action::new("regrades", &["R"], "regrades", "Show regrade requests.").in_bar();
@@ -24,12 +24,12 @@ pub const GRANT: Action =
 pub const DENY: Action = Action::new("deny", &["x"], "deny", "Deny the request with a comment.").in_bar();
 /// Reassigns a regrade request to another staff member.
 pub const REASSIGN: Action =
-    Action::new("route", &["m"], "pass on", "Pass the request on to another staff member.").in_bar();
+    Action::new("route", &["m"], "reassign", "Reassign the request to another staff member.").in_bar();
 /// Opens the submission that a regrade request refers to.
 pub const SEE_WORK: Action =
     Action::new("work", &["w"], "work", "Open the submission, its grade and its feedback.").in_bar();
 /// Toggles between showing only the regrade requests assigned to the user and showing all of them.
-pub const MINE_ONLY: Action = Action::new("mine-only", &["o"], "mine only", "Show only your requests, or all.");
+pub const MINE_ONLY: Action = Action::new("mine-only", &["."], "mine only", "Show only your requests, or all.");
 const REGRADES_GROUP: Group =
     Group { name: "regrades", title: "Regrade requests", actions: &[GRANT, DENY, REASSIGN, SEE_WORK, MINE_ONLY] };
 /// Key bindings for the list of regrade requests.

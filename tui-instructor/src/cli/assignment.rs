@@ -88,7 +88,7 @@ pub struct SettingsArgs {
     /// When it opens: `2026-10-01 08:00`, `+1d`, or `none`.
     #[arg(long)]
     pub unlock: Option<String>,
-    /// When it is due; 23:59 means 23:59:59.
+    /// When it is due: `fri`, `Jan 19 17:00` or `2026-10-12 23:59`. 23:59 means 23:59:59.
     #[arg(long)]
     pub due: Option<String>,
     /// When it closes. Later work becomes a late-work request.
@@ -189,6 +189,31 @@ pub enum AssignmentCommand {
         /// Whether to preview the change, and whether posted grades may fall.
         #[command(flatten)]
         consent: ConsentArgs,
+    },
+    /// Copy an assignment with its files, rubric, quiz, tests and section dates.
+    Duplicate {
+        /// The assignment to copy, such as `cs101/lab1`.
+        assignment: AssignmentRef,
+        /// The copy's short name. By default, the next unused number, such as lab2.
+        #[arg(long)]
+        name: Option<String>,
+        /// The copy's title. By default, the number in the title is raised too.
+        #[arg(long)]
+        title: Option<String>,
+        /// When the copy is due, such as `fri`. By default, a week later for each number. Other dates move with it.
+        #[arg(long)]
+        due: Option<String>,
+        /// Repeat weekly: the number of copies, each due a week after the last.
+        #[arg(long, default_value_t = 1)]
+        weeks: u32,
+        /// Whether students can see the copies.
+        #[arg(long, default_value_t = false, action = clap::ArgAction::Set)]
+        published: bool,
+    },
+    /// Show an assignment's submissions per day and its most failed tests.
+    Activity {
+        /// The assignment, such as `cs101/hw3`.
+        assignment: AssignmentRef,
     },
     /// Remove an assignment that has no submissions.
     Remove {

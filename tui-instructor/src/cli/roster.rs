@@ -183,6 +183,13 @@ pub enum RosterCommand {
         #[command(flatten)]
         consent: ConsentArgs,
     },
+    /// Show one student's grades, extensions, late days and questions.
+    Show {
+        /// The course, such as `cs101`.
+        course: CourseArg,
+        /// Username or id.
+        user: String,
+    },
     /// Give a student extra time in all current and future quizzes of the course.
     ExtraTime {
         /// The course, such as `cs101`.

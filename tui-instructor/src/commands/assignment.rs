@@ -8,7 +8,7 @@ use lectern_cli::{Result, Session, assignment, course, folder, input, output, tr
 use lectern_proto::{POINT, v1};
 use serde_json::json;
 
-use super::{dates, group, overrides, rule_change};
+use super::{activity, dates, duplicate, group, overrides, rule_change};
 use crate::cli::{AssignmentCommand, ConsentArgs, SettingsArgs};
 
 pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
@@ -34,6 +34,11 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
             let files = (starter.as_deref(), &*attachments, forget_starters);
             update(&assignment, &settings, files, reason.reason, (consent, scale), session).await
         }
+        AssignmentCommand::Duplicate { assignment, name, title, due, weeks, published } => {
+            let choices = duplicate::Choices { name, title, due, weeks, published };
+            Box::pin(duplicate::run(&assignment, choices, session)).await
+        }
+        AssignmentCommand::Activity { assignment } => activity::show(&assignment, session).await,
         AssignmentCommand::Remove { assignment, reason } => {
             let request = v1::DeleteAssignmentRequest {
                 course: assignment.course.clone(),

@@ -2,7 +2,7 @@
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::table::{cut, keep, spare};
-use lectern_cli::{Error, Result, Session, format, json, output, pages, text, zone};
+use lectern_cli::{Error, Result, Session, format, json, output, pages, text};
 use lectern_proto::v1;
 use serde_json::json;
 
@@ -43,8 +43,8 @@ async fn fetch_entries(
     session: &Session,
 ) -> Result<Vec<v1::AuditEntry>> {
     let course = course.map(|course| course.to_string()).unwrap_or_default();
-    let since_ms = filter.since.as_deref().map(|typed| dates::parse_start(typed, &zone::current())).transpose()?;
-    let until_ms = filter.until.as_deref().map(|typed| dates::parse(typed, &zone::current())).transpose()?;
+    let since_ms = filter.since.as_deref().map(|typed| dates::parse_past(typed, true)).transpose()?;
+    let until_ms = filter.until.as_deref().map(|typed| dates::parse_past(typed, false)).transpose()?;
     pages::at_most(session, limit, |page_token| v1::ListAuditRequest {
         course: course.clone(),
         actor: filter.by.clone(),

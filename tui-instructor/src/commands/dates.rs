@@ -30,6 +30,11 @@ pub fn parse_start(date: &str, zone: &TimeZone) -> Result<i64> {
     dates::parse_start(date, zone, text::now_ms()).map_err(Error::usage)
 }
 
+/// Parses the start or the end of a past period in the user's time zone, or returns a usage error.
+pub fn parse_past(date: &str, is_start: bool) -> Result<i64> {
+    dates::parse_past(date, &zone::current(), text::now_ms(), is_start).map_err(Error::usage)
+}
+
 /// Looks up a time zone by name. An empty name gives the user's own time zone.
 pub fn zone(name: &str) -> Result<TimeZone> {
     if name.is_empty() {

@@ -10,11 +10,11 @@ use lectern_proto::v1;
 use lectern_sis::Note;
 use serde_json::json;
 
+use super::student::LATE_JOINER_REASON;
 use super::{gradebook, overrides};
 
 /// The maximum number of students to name in the suggested `roster excuse` command.
 const MAX_NAMES_SHOWN: usize = 5;
-const EXCUSE_REASON: &str = "joined after it was due";
 
 /// The students to excuse, keyed by assignment slug.
 type Excused = BTreeMap<String, Vec<v1::PersonRef>>;
@@ -64,7 +64,7 @@ pub async fn excuse(course: &CourseArg, users: &[String], preview: bool, session
         for (slug, students) in &excused {
             let assignment = AssignmentRef { course: course.to_string(), assignment: slug.clone() };
             let ids: Vec<&str> = students.iter().map(|student| &*student.user_id).collect();
-            overrides::excuse(&assignment, &ids, EXCUSE_REASON, session).await?;
+            overrides::excuse(&assignment, &ids, LATE_JOINER_REASON, session).await?;
         }
     }
     let rows =

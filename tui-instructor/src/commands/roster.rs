@@ -45,6 +45,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             show_import(&response.rows, &registrar::totals(&response), &notes, consent.preview, session)
         }
         RosterCommand::Excuse { course, users, preview } => latecomers::excuse(&course, &users, preview, session).await,
+        RosterCommand::Show { course, user } => super::student::show(&course.to_string(), &user, session).await,
         RosterCommand::List { course, role } => {
             let kind = role.map_or(v1::EnrollmentType::Unspecified, Into::into);
             list(&course, kind, session).await

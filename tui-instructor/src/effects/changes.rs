@@ -12,8 +12,9 @@ use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{call_with_key, check_auth};
 
-use super::{Env, Message};
+use super::{Env, Message, TypedScore, daily};
 use crate::commands::criteria::{self, CriteriaImport};
+use crate::commands::duplicate::{self, Copies};
 use crate::commands::whole_course::{self, CopyOptions};
 use crate::commands::{grade_file, quiz, registrar};
 use crate::end_of_term::{self, Posted};
@@ -79,6 +80,23 @@ macro_rules! changes {
                 /// The request. Its upload id is filled in after the upload.
                 request: v1::SetCheckerRequest,
             },
+            /// Makes several changes in order, and stops at the first refusal. The list must not be nested.
+            Several(Vec<Change>),
+            /// Saves a score that was typed into the gradebook.
+            SetScore(TypedScore),
+            /// Excuses students from an assignment.
+            Excuse {
+                /// The assignment.
+                hw: AssignmentRef,
+                /// The students' ids.
+                users: Vec<String>,
+                /// The reason, for the audit trail.
+                reason: String,
+            },
+            /// Duplicates an assignment.
+            Duplicate(Copies),
+            /// Saves an assignment's submissions to a local folder.
+            FetchWork(AssignmentRef, PathBuf),
             /// Copies a course for another term.
             CopyCourse(CopyOptions),
             /// Posts the hidden grades of all assignments in the course with this slug.
@@ -110,6 +128,10 @@ macro_rules! changes {
             $($name(v1::$response),)*
             /// The tests were set. Contains warnings for the instructor.
             SetTests(Vec<&'static str>),
+            /// Several changes were made. If one was refused, says which and why.
+            Several(Option<String>),
+            /// A change of several steps was made. Contains a summary for the user.
+            Summary(String),
             /// A local file was written.
             SaveFile(PathBuf),
             /// A course was copied. Contains the new course's slug.
@@ -150,6 +172,18 @@ macro_rules! changes {
                 }
                 Change::SetTests { tests, request } => {
                     Made::SetTests(set_tests(env, key, tests, request, reply).await?)
+                }
+                Change::Several(_) => return Err(Failure::local("a list of changes cannot contain another list")),
+                Change::SetScore(typed) => Made::SetGrade(Box::pin(daily::set_score(session, key, typed, reply)).await?),
+                Change::Excuse { hw, users, reason } => {
+                    Made::Summary(check_auth(Box::pin(daily::excuse(&hw, &users, &reason, session)).await, reply).await?)
+                }
+                Change::Duplicate(copies) => {
+                    let created = check_auth(Box::pin(duplicate::create(&copies, session)).await, reply).await?;
+                    Made::Summary(duplicate::describe(&created, copies.published))
+                }
+                Change::FetchWork(hw, dir) => {
+                    Made::Summary(check_auth(Box::pin(daily::fetch_work(&hw, &dir, session)).await, reply).await?)
                 }
                 Change::CopyCourse(wanted) => {
                     let on_progress = |progress| reply.send_lossy(Message::Progress(progress));

@@ -3,6 +3,7 @@
 
 mod changes;
 mod consent;
+mod daily;
 mod reads;
 mod work;
 
@@ -30,11 +31,15 @@ use crate::rule_change::Plan;
 use crate::{private_files, retry};
 
 pub use changes::{Change, Made};
+pub use daily::{Agenda, Charts, Directory, TypedScore};
 pub use reads::{Message, Read, account_counts, grade_counts, roster_counts, team_counts};
 pub use work::MAX_SHOWN_FILES;
 
 /// How long `Effect::Pause` waits. This is longer than the repeat interval of a key that is held down.
 const PAUSE_DURATION: Duration = Duration::from_millis(200);
+
+/// How long `Effect::Cooldown` waits.
+const COOLDOWN_DURATION: Duration = Duration::from_secs(3);
 
 /// An operation that runs in the background and reports back with a message.
 #[derive(Clone, Debug, PartialEq)]
@@ -106,6 +111,8 @@ pub enum Effect {
     },
     /// Waits briefly and then replies. Used to debounce key presses.
     Pause,
+    /// Waits a few seconds and then replies. Limits how often costly reads are repeated.
+    Cooldown,
     /// Subscribes to change events from the server.
     Follow,
     /// An effect of the screens that are shared with the other programs.
@@ -258,7 +265,9 @@ impl Effect {
             | Self::LineComment { .. }
             | Self::SaveDrafts { .. }
             | Self::WriteFile { .. } => true,
-            Self::Read(_) | Self::Pause | Self::Follow | Self::Hold(_) | Self::LoadDrafts { .. } => false,
+            Self::Read(_) | Self::Pause | Self::Cooldown | Self::Follow | Self::Hold(_) | Self::LoadDrafts { .. } => {
+                false
+            }
             Self::Shared(effect) => shared::is_change(effect),
         }
     }
@@ -317,6 +326,9 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Instructor>) {
     let session = &env.session;
     let message = match effect {
         Effect::Read(read) => reads::answer(env, read, reply).await,
+        Effect::Change { key, change: Change::Several(changes) } => {
+            Message::Changed(Box::pin(daily::make_several(env, &key, changes, reply)).await.map(Box::new))
+        }
         Effect::Change { key, change } => {
             let attempt = || consent::make(env, &key, change.clone(), reply);
             Message::Changed(Box::pin(reply.retry_if_closed(attempt)).await.map(Box::new))
@@ -359,6 +371,10 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Instructor>) {
         Effect::WriteFile { path, bytes } => Message::Written(private_files::write(&path, &bytes).map(|()| path)),
         Effect::Pause => {
             tokio::time::sleep(PAUSE_DURATION).await;
+            Message::Paused
+        }
+        Effect::Cooldown => {
+            tokio::time::sleep(COOLDOWN_DURATION).await;
             Message::Paused
         }
         Effect::Follow => return env.follower.follow(session, reply).await,

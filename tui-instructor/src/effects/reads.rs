@@ -12,12 +12,14 @@ use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
+use super::daily::{self, Agenda, Charts, Directory};
 use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, QuizResults, Work, work};
 use crate::commands::criteria::{self, CriteriaImport};
 use crate::commands::fill::{self, FilledExport};
 use crate::commands::grade_file;
 use crate::commands::item::{self, first_line};
 use crate::commands::registrar::{self, RosterImportOptions, RosterImportPlan};
+use crate::commands::student::{self, StudentReport};
 use crate::commands::whole_course;
 use crate::diff::{self, Base, Diff};
 use crate::end_of_term::{self, Report};
@@ -51,7 +53,7 @@ macro_rules! reads {
             FileText(String, FileText),
             /// A change of rules is waiting for the user's answer.
             Prompt(Box<Prompt>),
-            /// The delay of an `Effect::Pause` has elapsed.
+            /// The delay of an `Effect::Pause` or `Effect::Cooldown` has elapsed.
             Paused,
             /// The result of writing a local file.
             Written(Result<PathBuf, Failure>),
@@ -156,9 +158,26 @@ reads! {
     Waiting(courses: Vec<String>) => Vec<v1::Assignment> {
         assignments_to_grade(session, courses, reply).await?
     }
-    /// A course's assignments.
+    /// A course's assignments, in the order of their due dates.
     Assignments(course: String) => Vec<v1::Assignment> {
         assignments(session, &course, reply).await?
+    }
+    /// A course's assignments and pending requests, for the home screen.
+    Agenda(course: String) of course: String => Agenda {
+        let assignments = assignments(session, &course, reply).await?;
+        Agenda { assignments, time_requests: daily::pending_time_requests(session, &course).await }
+    }
+    /// The data of the home screen's charts for an assignment.
+    Charts(hw: AssignmentRef) of hw: AssignmentRef => Box<Charts> {
+        Box::new(daily::charts(session, &hw, reply).await?)
+    }
+    /// A course's people and materials, for the finder.
+    Directory(course: String) of course: String => Directory {
+        daily::directory(session, &course, reply).await?
+    }
+    /// One student's grades, extensions, allowances and questions.
+    Student(course: String, user: String) => Box<StudentReport> {
+        Box::new(check_auth(student::fetch(&course, &user, session).await, reply).await?)
     }
     /// Loads an assignment.
     Assignment(hw: AssignmentRef) => v1::Assignment {
@@ -460,7 +479,7 @@ reads! {
 }
 
 /// The page size for list requests. This is the largest size that the server allows.
-const PAGE_SIZE: u32 = 500;
+pub(super) const PAGE_SIZE: u32 = 500;
 /// The maximum number of recent outages to load.
 const MAX_OUTAGES: usize = 500;
 /// The maximum number of recent entries to load from the audit and access logs.
@@ -473,7 +492,9 @@ async fn assignments(
 ) -> Result<Vec<v1::Assignment>, Failure> {
     let request =
         |page_token| v1::ListAssignmentsRequest { course: course.to_owned(), page_size: PAGE_SIZE, page_token };
-    list_all(session, request, reply).await
+    let mut assignments: Vec<v1::Assignment> = list_all(session, request, reply).await?;
+    assignments.sort_by_key(|it| it.settings.as_ref().and_then(|settings| settings.due_at_ms).unwrap_or(i64::MAX));
+    Ok(assignments)
 }
 
 async fn quiz(session: &Session, hw: AssignmentRef, reply: &Reply<Instructor>) -> Result<QuizResults, Failure> {

@@ -50,6 +50,8 @@ pub struct Cache {
     pub assignments: BTreeMap<String, Vec<v1::Assignment>>,
     /// Each course's enrollments.
     pub people: BTreeMap<String, Vec<v1::Enrollment>>,
+    /// Each course's materials, for the finder.
+    pub materials: BTreeMap<String, Vec<v1::Material>>,
     /// For each assignment, a summary of the attempt that counts for each student.
     pub submissions: BTreeMap<AssignmentRef, Vec<v1::SubmissionSummary>>,
     /// Each course's assignment groups and grading policy.

@@ -124,7 +124,7 @@ fn create_form() -> FormScreen {
         };
         Ok(FormAction::from(Change::CreateUser(request)))
     })
-    .note("The person needs a one-time code to sign in. Press c in the list to create it.")
+    .note("The person needs a one-time code to sign in. Press K in the list to create it.")
     .on_success(|made, cx| {
         if let Made::CreateUser(v1::CreateUserResponse { user: Some(user) }) = made {
             cx.toast(Tone::Good, format!("{} invited.", user.username));

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use lectern_cli::format::{parse_points, points};
 use lectern_cli::quiz;
-use lectern_proto::v1;
+use lectern_proto::v1::{self, SubmissionType};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
@@ -13,28 +13,35 @@ use super::fields::{Choice, check_number, choice, chosen, number, reason, split_
 use super::form::{FieldError, FormScreen};
 use super::import::one_path;
 use crate::commands::assignment::default_settings;
+use crate::commands::slug_of;
 use crate::effects::{Change, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
 
-/// The toggles for submission types, as field name, label and type.
-const SUBMISSION_TYPES: [Choice<v1::SubmissionType>; 4] = [
-    ("text", "Takes text", v1::SubmissionType::Text),
-    ("files", "Takes files", v1::SubmissionType::Files),
-    ("directory", "Takes a directory", v1::SubmissionType::Directory),
-    ("paper", "Submitted on paper", v1::SubmissionType::OnPaper),
+/// The common sets of submission types, as option name, label and types.
+const SUBMISSION_TYPES: [Choice<&[SubmissionType]>; 6] = [
+    ("text-files", "text or files", &[SubmissionType::Text, SubmissionType::Files]),
+    ("files", "files", &[SubmissionType::Files]),
+    ("directory", "a folder", &[SubmissionType::Directory]),
+    ("text", "text", &[SubmissionType::Text]),
+    ("paper", "on paper", &[SubmissionType::OnPaper]),
+    ("none", "nothing", &[SubmissionType::None]),
 ];
+
+/// The fields that the forms show without unfolding, in order.
+const MAIN_FIELDS: [&str; 9] =
+    ["title", "due", "points", "group", "types", "published", "slug", "description", "reason"];
 
 /// Creates an assignment.
 pub fn create(course: &str, model: &Model) -> FormScreen {
-    let mut fields =
-        vec![Field::text("slug", "Short name").required().hint("such as hw1; it never changes").check(check_slug)];
+    let slug_hint = "such as hw1; it never changes. Empty: made from the title";
+    let mut fields = vec![Field::text("slug", "Short name").hint(slug_hint).check(check_slug)];
     fields.extend(settings_fields(&default_settings(""), model, course));
     fields.extend([starter_field(), files_field(&[])]);
     let slug = course.to_owned();
-    FormScreen::new("New assignment", "the new assignment", Form::new(fields), move |form| {
+    FormScreen::new("New assignment", "the new assignment", Form::with_more(fields, &MAIN_FIELDS), move |form| {
         let request = v1::CreateAssignmentRequest {
             course: slug.clone(),
-            slug: form.text("slug"),
+            slug: short_name(form)?,
             settings: Some(settings(form, false, None)?),
             attachments_upload_id: String::new(),
         };
@@ -45,11 +52,11 @@ pub fn create(course: &str, model: &Model) -> FormScreen {
         .into())
     })
     .file_fields(&["attachments", "starter"])
-    .note("To make a quiz, press b for the question bank, select questions with m, then press z.")
+    .note("For a quiz, press b in the list of assignments instead.")
     .zone(zone_of(course, model))
     .on_success(|made, cx| {
         if let Made::CreateAssignment(v1::CreateAssignmentResponse { assignment: Some(assignment) }) = made {
-            cx.toast(Tone::Good, format!("{} is there.", assignment.slug));
+            cx.toast(Tone::Good, format!("Created {}. Press d on it to repeat it weekly.", assignment.slug));
         }
     })
 }
@@ -71,7 +78,7 @@ pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
     let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
     let title = format!("Settings of {}", assignment.slug);
     let zone = zone_of(&assignment.course_slug, model);
-    FormScreen::new(title, "the changed settings", Form::new(fields), move |form| {
+    FormScreen::new(title, "the changed settings", Form::with_more(fields, &MAIN_FIELDS), move |form| {
         let request = v1::UpdateAssignmentRequest {
             course: assignment.course_slug.clone(),
             assignment: assignment.slug.clone(),
@@ -104,40 +111,66 @@ pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
 
 /// Returns the change that publishes or unpublishes an assignment.
 pub fn publish(assignment: &v1::Assignment, published: bool) -> Change {
-    let settings = v1::AssignmentSettings { published, ..assignment.settings.clone().unwrap_or_default() };
+    update(assignment, String::new(), |settings| settings.published = published)
+}
+
+/// Returns the change that saves an assignment's settings after `edit` has changed them.
+pub fn update(assignment: &v1::Assignment, reason: String, edit: impl FnOnce(&mut v1::AssignmentSettings)) -> Change {
+    let mut settings = assignment.settings.clone().unwrap_or_default();
+    edit(&mut settings);
     Change::UpdateAssignment(v1::UpdateAssignmentRequest {
         course: assignment.course_slug.clone(),
         assignment: assignment.slug.clone(),
         settings: Some(settings),
-        attachments_upload_id: None,
-        reason: String::new(),
+        reason,
         revision: assignment.revision,
-        lower: false,
-        forget_starters: false,
+        ..Default::default()
     })
+}
+
+/// Returns the typed short name, or else makes one from the title's first part: `Lab 3: Lists` gives `lab-3`.
+fn short_name(form: &Form) -> Result<String, FieldError> {
+    let (typed, title) = (form.text("slug"), form.text("title"));
+    let stem = title.split(':').next().unwrap_or_default();
+    match &*typed {
+        "" if stem.is_ascii() && stem.contains(char::is_alphanumeric) => Ok(slug_of(stem).trim_end_matches('-').into()),
+        "" => Err(FieldError { field: "slug", message: "Type a short name, such as hw1.".into() }),
+        _ => Ok(typed),
+    }
+}
+
+/// Builds the choice of what students submit. An uncommon set of types is offered as an extra option.
+fn types_field(settings: &v1::AssignmentSettings) -> Field {
+    let current: Vec<SubmissionType> = settings.submission_types().collect();
+    let is_current =
+        |types: &[SubmissionType]| types.len() == current.len() && types.iter().all(|it| current.contains(it));
+    let selected = SUBMISSION_TYPES.iter().find(|(.., types)| is_current(types)).map(|(name, ..)| *name);
+    let mut options: Vec<(&str, String)> =
+        SUBMISSION_TYPES.iter().map(|(name, label, _)| (*name, (*label).into())).collect();
+    if selected.is_none() {
+        options.push(("other", lectern_cli::json::submission_types(settings).join(" or ").replace('_', " ")));
+    }
+    Field::choice("types", "Students submit", options).value(selected.unwrap_or("other"))
 }
 
 fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &str) -> Vec<Field> {
     let zone = zone_of(course, model);
-    let accepts = |kind: v1::SubmissionType| settings.submission_types.contains(&kind.into());
     let mut fields = vec![
         Field::text("title", "Title").required().value(&settings.title),
         Field::points("points", "Points").required().value(&points(settings.points_possible)),
         group_field(&settings.group, model, course),
-        Field::text("teams", "Teams")
-            .value(&settings.team_set)
-            .hint("the set whose teams submit together; empty: alone"),
+        Field::text("teams", "Teams").value(&settings.team_set).hint("a set of teams; empty: individual work"),
         Field::text("topics", "Topics").value(&settings.topics.join(", ")).hint("such as: loops, recursion"),
         Field::start_date("unlock", "Opens").date_value(settings.unlock_at_ms, &zone),
         Field::date("due", "Due").date_value(settings.due_at_ms, &zone),
         Field::date("lock", "Closes").date_value(settings.lock_at_ms, &zone),
         Field::date("regrades", "Regrades until").date_value(settings.regrades_until_ms, &zone),
         toggle("published", "Published", settings.published),
-        toggle("manually", "Grades posted by hand", settings.post_manually),
-        toggle("anonymous", "Graded anonymously", settings.anonymous_grading),
+        toggle("manually", "Post grades manually", settings.post_manually),
+        toggle("anonymous", "Anonymous grading", settings.anonymous_grading),
     ];
-    if !accepts(v1::SubmissionType::Quiz) {
-        fields.extend(SUBMISSION_TYPES.map(|(name, label, kind)| toggle(name, label, accepts(kind))));
+    if !settings.submission_types().any(|kind| kind == SubmissionType::Quiz) {
+        fields.push(types_field(settings));
         fields.push(toggle("for-submitting", "Points for submitting", settings.points_for_submitting));
     }
     fields.extend([
@@ -145,7 +178,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
             .value(&blank_if_zero(settings.allowed_attempts.into()))
             .hint("empty: any number")
             .check(check_number),
-        Field::text("extensions", "File endings")
+        Field::text("extensions", "File extensions")
             .value(&settings.allowed_extensions.join(" "))
             .hint("such as: py txt; empty: any"),
         Field::text("file-bytes", "Largest file")
@@ -160,7 +193,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
             .value(&lectern_cli::course_grade::one_line(&settings.prerequisite))
             .hint("such as: percent(homework) >= 50"),
         choice("tutor", "Tutor", &TUTOR_CEILINGS, settings.tutor_ceiling()),
-        Field::body("description", "What to do").value(&settings.description).hint("Markdown").rows(6),
+        Field::body("description", "Instructions").value(&settings.description).hint("Markdown"),
     ]);
     fields
 }
@@ -169,15 +202,15 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
 fn files_field(attached: &[v1::FileRef]) -> Field {
     let names: Vec<&str> = attached.iter().map(|file| &*file.name).collect();
     let hint = if names.is_empty() {
-        "that belong to it, with spaces between them".into()
+        "to attach, separated by spaces".into()
     } else {
-        format!("in the place of {}; empty: they stay", names.join(", "))
+        format!("replace {}; empty: keep them", names.join(", "))
     };
     Field::paths("attachments", "Files").hint(hint)
 }
 
 fn starter_field() -> Field {
-    Field::paths("starter", "Starter folder").hint("its files go to the top, and replace all attached files")
+    Field::paths("starter", "Starter folder").hint("students start with its files; they replace all attachments")
 }
 
 /// Returns the folder with the starter code, if the user entered one.
@@ -202,18 +235,18 @@ pub fn group_field(current: &str, model: &Model, course: &str) -> Field {
         options.push((current.to_owned(), current.to_owned()));
     }
     let hint = if is_weighted(model, course) {
-        "without one it does not count; made in the gradebook, with w"
+        "work without a group doesn't count; add groups in the gradebook"
     } else {
-        "made in the gradebook, with w"
+        "add groups in the gradebook, with w"
     };
     Field::choice("group", "Group", options).value(current).hint(hint)
 }
 
 /// The choices for the highest level of help that the tutor may give before the assignment is over.
 const TUTOR_CEILINGS: [Choice<v1::TutorCeiling>; 6] = [
-    ("default", "as it is configured", v1::TutorCeiling::Unspecified),
-    ("off", "off until it is over", v1::TutorCeiling::Off),
-    ("hint", "hints until it is over", v1::TutorCeiling::Hint),
+    ("default", "the tutor's default", v1::TutorCeiling::Unspecified),
+    ("off", "off while students can submit", v1::TutorCeiling::Off),
+    ("hint", "hints only", v1::TutorCeiling::Hint),
     ("question", "up to guiding questions", v1::TutorCeiling::GuidingQuestion),
     ("concept", "up to the concept", v1::TutorCeiling::Concept),
     ("example", "up to a similar example", v1::TutorCeiling::AnalogousExample),
@@ -236,22 +269,19 @@ pub fn dates(form: &Form) -> Result<[Option<i64>; 3], FieldError> {
     Ok([unlock, due, lock])
 }
 
-/// Reads the assignment settings from the form. A quiz keeps its submission type, since the form for a quiz has no
-/// submission type toggles. Settings that the form doesn't show come from `before`.
+/// Reads the assignment settings from the form. A quiz keeps its submission type, since its form has no
+/// such field. Settings that the form doesn't show come from `before`.
 fn settings(
     form: &Form,
     is_quiz: bool,
     before: Option<&v1::AssignmentSettings>,
 ) -> Result<v1::AssignmentSettings, FieldError> {
     let [unlock_at_ms, due_at_ms, lock_at_ms] = dates(form)?;
-    let mut types: Vec<i32> = if is_quiz {
-        vec![v1::SubmissionType::Quiz.into()]
-    } else {
-        SUBMISSION_TYPES.iter().filter(|(name, ..)| form.toggle(name)).map(|(.., kind)| i32::from(*kind)).collect()
+    let common = SUBMISSION_TYPES.iter().find(|(name, ..)| !is_quiz && *name == form.choice("types"));
+    let types: Vec<i32> = match common {
+        Some((.., types)) => types.iter().map(|kind| i32::from(*kind)).collect(),
+        None => before.map(|before| before.submission_types.clone()).unwrap_or_default(),
     };
-    if types.is_empty() {
-        types.push(v1::SubmissionType::None.into());
-    }
     let extensions = form.text("extensions");
     let extensions = extensions.split([' ', ',']).map(|extension| extension.trim_start_matches('.').to_lowercase());
     Ok(v1::AssignmentSettings {

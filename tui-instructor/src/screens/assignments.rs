@@ -14,7 +14,6 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::admissions::Admissions;
-use super::assignment_form;
 use super::bank::BankScreen;
 use super::fields::{name_confirmation, reason};
 use super::form::{FormAction, FormScreen};
@@ -25,7 +24,11 @@ use super::queue::QueueScreen;
 use super::quiz::QuizScreen;
 use super::topics::Topics;
 use super::words;
-use crate::actions::{self, ADD, ADMISSIONS, BANK, DELETE, EDIT, LATE_RULES, OVERRIDES, PUBLISH, QUIZ, TOPICS};
+use super::{assignment_form, batch, charts};
+use crate::actions::{
+    self, ADD, ADMISSIONS, BANK, DELETE, DUPLICATE, EDIT, LATE_RULES, MOVE_DATES, OVERRIDES, PUBLISH, QUIZ, SELECT_ROW,
+    TOPICS,
+};
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
@@ -60,9 +63,30 @@ impl Assignments {
         let change = assignment_form::publish(assignment, !is_published(assignment));
         self.publishing.ask(confirm, change, cx);
     }
+
+    /// Asks to publish several assignments, or to hide them if all are published.
+    fn confirm_publish_all(&mut self, assignments: &[&v1::Assignment], cx: &mut Cx<'_>) {
+        let publish = !assignments.iter().all(|it| is_published(it));
+        let changed: Vec<&v1::Assignment> =
+            assignments.iter().copied().filter(|it| is_published(it) != publish).collect();
+        let count = text::count(changed.len() as u64, "assignment");
+        let confirm = Confirm {
+            question: if publish { format!("Publish {count}?") } else { format!("Hide {count} from students?") },
+            consequence: changed.iter().map(|it| &*it.slug).collect::<Vec<_>>().join(", "),
+            yes: if publish { "publish" } else { "hide" }.into(),
+        };
+        let changes = changed.iter().map(|it| assignment_form::publish(it, publish)).collect();
+        self.publishing.ask(confirm, Change::Several(changes), cx);
+    }
 }
 
-fn is_published(assignment: &v1::Assignment) -> bool {
+/// Returns the course and slug of an assignment.
+pub fn reference(assignment: &v1::Assignment) -> AssignmentRef {
+    AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() }
+}
+
+/// Returns true if students can see the assignment.
+pub fn is_published(assignment: &v1::Assignment) -> bool {
     assignment.settings.as_ref().is_some_and(|settings| settings.published)
 }
 
@@ -94,7 +118,8 @@ impl Listing<Instructor> for Assignments {
 
     const EVENTS: &'static [v1::EventKind] =
         &[v1::EventKind::Assignment, v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::Submission];
-    const ROW_ACTIONS: &'static [Action] = &[OPEN, EDIT, DELETE, PUBLISH, QUIZ, OVERRIDES, ADMISSIONS];
+    const ROW_ACTIONS: &'static [Action] =
+        &[OPEN, EDIT, DELETE, PUBLISH, QUIZ, OVERRIDES, ADMISSIONS, DUPLICATE, MOVE_DATES, SELECT_ROW];
     const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -110,8 +135,8 @@ impl Listing<Instructor> for Assignments {
         "assignments".into()
     }
 
-    fn heading(&self, _rows: &List<v1::Assignment>) -> String {
-        "Assignments".into()
+    fn heading(&self, rows: &List<v1::Assignment>) -> String {
+        words::with_selected("Assignments", rows.table().marked().len())
     }
 
     fn course_id<'a>(&'a self, model: &'a Model) -> Option<&'a str> {
@@ -134,9 +159,11 @@ impl Listing<Instructor> for Assignments {
             Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
             Message::Changed(result) => {
                 let made = self.publishing.finish(request, result, cx)?;
-                if let Made::UpdateAssignment(v1::UpdateAssignmentResponse { assignment: Some(it) }) = *made {
-                    let state = if is_published(&it) { "published" } else { "hidden" };
+                if let Made::UpdateAssignment(v1::UpdateAssignmentResponse { assignment: Some(it), .. }) = &*made {
+                    let state = if is_published(it) { "published" } else { "hidden" };
                     cx.toast(Tone::Good, format!("{} is {state}.", it.slug));
+                } else {
+                    batch::report(&made, "Saved.", cx);
                 }
                 rows.ask(cx, self.read());
             }
@@ -146,6 +173,9 @@ impl Listing<Instructor> for Assignments {
     }
 
     fn disabled(&self, action: &Action, rows: &List<v1::Assignment>) -> Option<String> {
+        if [DUPLICATE, DELETE, OVERRIDES].contains(action) && !rows.table().marked().is_empty() {
+            return Some("This works on one assignment. Press esc to unselect the others.".into());
+        }
         let settings = rows.selected().and_then(|it| it.settings.as_ref());
         if *action == ADMISSIONS && settings.is_some_and(|it| it.prerequisite.is_empty()) {
             return Some("This assignment has no prerequisite. Press e to add one.".into());
@@ -155,14 +185,23 @@ impl Listing<Instructor> for Assignments {
     }
 
     fn act(&mut self, action: &Action, rows: &mut List<v1::Assignment>, cx: &mut Cx<'_>) -> bool {
-        let course = self.course.clone();
+        if *action == SELECT_ROW {
+            rows.table_mut().toggle_mark();
+            return true;
+        }
+        let (targets, course) = (rows.table().targets(), self.course.clone());
         let hw = |it: &v1::Assignment| AssignmentRef { course, assignment: it.slug.clone() };
         match (*action, rows.selected()) {
             (OPEN, Some(assignment)) => cx.push(QueueScreen::new(assignment.clone())),
             (ADD, _) => cx.push(assignment_form::create(&self.course, cx.model)),
             (EDIT, Some(assignment)) => cx.push(assignment_form::edit(assignment, cx.model)),
             (DELETE, Some(assignment)) => cx.push(delete_form(assignment)),
-            (PUBLISH, Some(assignment)) => self.confirm_publish(assignment, cx),
+            (DUPLICATE, Some(assignment)) => cx.push(batch::duplicate(assignment, rows.table().rows(), cx.model)),
+            (MOVE_DATES, _) => {
+                cx.push(batch::move_dates(&self.course, targets.into_iter().cloned().collect(), cx.model))
+            }
+            (PUBLISH, _) if targets.len() == 1 => self.confirm_publish(targets[0], cx),
+            (PUBLISH, _) => self.confirm_publish_all(&targets, cx),
             (BANK, _) => cx.push(BankScreen::new(&self.course)),
             (LATE_RULES, _) => cx.push(screen_of(LateRuleList { course: self.course.clone() })),
             (TOPICS, _) => cx.push(screen_of(Topics { course: self.course.clone() })),
@@ -199,20 +238,17 @@ impl Listing<Instructor> for Assignments {
 
 fn columns() -> Vec<Column<v1::Assignment>> {
     vec![
-        Column::new("assignment", Width::Fixed(12), |it: &v1::Assignment, _| Line::raw(it.slug.clone()))
+        Column::new("title", Width::Fill(2), title).min_width(22),
+        Column::new("name", Width::Fixed(8), |it: &v1::Assignment, ctx| Line::styled(it.slug.clone(), ctx.theme.dim))
             .sorted_by(|a, b| a.slug.cmp(&b.slug)),
-        Column::new("title", Width::Fill(2), |it: &v1::Assignment, ctx| title(it, ctx)).min_width(20),
         Column::new("due", Width::Fixed(17), due).drop_order(2).sorted_by(|a, b| due_at_ms(a).cmp(&due_at_ms(b))),
-        Column::new("", Width::Fixed(24), |it: &v1::Assignment, ctx| {
-            due_at_ms(it).map_or_else(Line::default, |due| Line::styled(ctx.relative_time(due), ctx.theme.dim))
-        })
-        .drop_order(5),
-        Column::new("submitted", Width::Fixed(9), |it: &v1::Assignment, _| {
-            let counts = it.counts.unwrap_or_default();
-            Line::raw(format!("{}/{}", counts.submitted, counts.students))
+        Column::new("", Width::Fixed(12), |it: &v1::Assignment, ctx| {
+            due_at_ms(it).map_or_else(Line::default, |due| Line::styled(short_distance(due, ctx), ctx.theme.dim))
         })
         .right()
-        .drop_order(1),
+        .drop_order(5),
+        Column::new("", Width::Fixed(10), submitted_bar).drop_order(6),
+        Column::new("submitted", Width::Fixed(9), submitted).right().drop_order(1),
         Column::new("to grade", Width::Fixed(8), |it: &v1::Assignment, ctx| {
             words::count(it.counts.unwrap_or_default().needs_grading, ctx)
         })
@@ -234,6 +270,28 @@ fn columns() -> Vec<Column<v1::Assignment>> {
 pub fn title(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
     let title = assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default();
     words::title_with_note(&title, if is_published(assignment) { "" } else { "not published" }, ctx)
+}
+
+/// Renders how many students have submitted, such as `22/30`.
+pub fn submitted(assignment: &v1::Assignment, _ctx: &RenderContext) -> Line<'static> {
+    let counts = assignment.counts.unwrap_or_default();
+    Line::raw(format!("{}/{}", counts.submitted, counts.students))
+}
+
+/// Renders the share of students who have submitted as a bar. Plain mode has no bar.
+pub fn submitted_bar(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
+    if ctx.plain {
+        return Line::default();
+    }
+    let counts = assignment.counts.unwrap_or_default();
+    Line::from(charts::bar(counts.submitted.into(), counts.students.into(), 10, ctx.theme.focus, ctx).to_vec())
+}
+
+/// Formats a time relative to now in its largest unit, such as `in 3 days`.
+pub fn short_distance(ms: i64, ctx: &RenderContext) -> String {
+    let span = text::span(ms.abs_diff(ctx.now_ms) / 1_000);
+    let largest = span.split(' ').take(2).collect::<Vec<_>>().join(" ");
+    if ms >= ctx.now_ms { format!("in {largest}") } else { format!("{largest} ago") }
 }
 
 /// Renders an assignment's due date.

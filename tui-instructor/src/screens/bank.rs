@@ -206,7 +206,7 @@ impl Screen<Instructor> for BankScreen {
                 Some("No question is selected.".into())
             }
             APPROVE if self.filter != QuestionUse::Drafts => {
-                Some("Only drafts can be approved. Press d to show them.".into())
+                Some("Only drafts can be approved. Press D to show them.".into())
             }
             RELEASE if self.filter != QuestionUse::Bank => {
                 Some("Archived questions and drafts cannot be practised.".into())

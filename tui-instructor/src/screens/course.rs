@@ -9,7 +9,7 @@ use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::program::{Change, KitAnswer, concerns};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{Screen, Unsaved};
 use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
 use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
 use lectern_tui_kit::text;
@@ -278,6 +278,10 @@ impl Screen<Instructor> for CourseScreen {
         for section in self.sections.iter_mut().flatten() {
             section.changed(change, cx);
         }
+    }
+
+    fn unsaved(&self, model: &Model) -> Option<Unsaved> {
+        self.sections.iter().flatten().find_map(|section| section.unsaved(model))
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {

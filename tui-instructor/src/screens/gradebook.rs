@@ -2,14 +2,16 @@
 
 mod pages;
 mod rows;
+mod typing;
 
+use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
 use lectern_tui_kit::confirmed_change::ConfirmedChange;
 use lectern_tui_kit::program::{Change, concerns};
 use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Screen, Tone};
+use lectern_tui_kit::screen::{Screen, Tone, Unsaved};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
@@ -25,10 +27,12 @@ use super::grid::{Grid, GridColumn, GridRow};
 use super::groups::Groups;
 use super::listing::screen_of;
 use super::statistics::StatisticsScreen;
-use super::{bulk, final_grade, form, overrides};
+use super::student::StudentScreen;
+use super::{assignments, batch, bulk, final_grade, form, overrides, words};
 use crate::actions::{
-    self, CHANGES, CURVE, EXPLAIN_GRADE, EXPLAIN_SCORES, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES,
-    FORMULAS, GROUPS, IMPORT_GRADES, OVERRIDE, RECALCULATE, REGISTRAR, STATISTICS,
+    self, CHANGES, CURVE, EXCUSE, EXPLAIN_GRADE, EXPLAIN_SCORES, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE,
+    FINAL_GRADES, FORMULAS, GROUPS, IMPORT_GRADES, NEXT_SECTION_FILTER, OVERRIDE, RECALCULATE, REGISTRAR, SELECT_ROW,
+    STATISTICS, STUDENT_PAGE, TYPE_SCORES,
 };
 use crate::commands::table_file::Export;
 use crate::effects::{self, Effect, Message, Read};
@@ -37,6 +41,7 @@ use crate::model::{AssignmentRef, Model, names};
 use crate::program::{Cx, Instructor};
 use pages::{Pages, Reload};
 use rows::{TOTAL_COLUMNS, columns};
+use typing::Typing;
 
 /// The course tab that shows the gradebook.
 pub struct GradebookSection {
@@ -55,6 +60,7 @@ pub struct GradebookSection {
     /// assignments without a group.
     uncounted: Vec<String>,
     extension_lookup: overrides::ExtensionLoader,
+    typing: Typing,
 }
 
 impl GradebookSection {
@@ -72,6 +78,7 @@ impl GradebookSection {
             recalculation: ConfirmedChange::default(),
             uncounted: Vec::new(),
             extension_lookup: overrides::ExtensionLoader::default(),
+            typing: Typing::default(),
         }
     }
 
@@ -99,7 +106,7 @@ impl GradebookSection {
     }
 
     /// Inserts a loaded page into the grid.
-    fn insert_page(&mut self, mut page: v1::GetGradebookResponse) {
+    fn insert_page(&mut self, mut page: v1::GetGradebookResponse, model: &Model) {
         let rows = self.grid.rows_mut().iter_mut().chain(&mut page.rows);
         names::disambiguate(rows.filter_map(|row| row.student.as_mut()));
         let columns = columns(&page);
@@ -114,13 +121,51 @@ impl GradebookSection {
         let old_rows = self.pages.mark_loaded(self.requested_page, page.rows.len(), &page.next_page_token);
         self.uncounted = end_of_term::uncounted_slugs(&page);
         (self.columns, self.summary_count) = (page.columns, page.calculated_columns.len() + page.groups.len());
-        self.grid.set_columns(columns);
+        let ranks = self.column_ranks(model);
+        self.grid.set_columns(columns, |column| ranks.get(column).copied());
         self.grid.replace(all_rows.unwrap_or(old_rows), page.rows);
+        self.show_typed();
+    }
+
+    /// Returns a sort key for each column: the totals first, then the assignments by due date, then the groups.
+    fn column_ranks(&self, model: &Model) -> Vec<(u8, i64)> {
+        let known = model.cache.assignments.get(&self.course).map(Vec::as_slice).unwrap_or_default();
+        let due = |column: &v1::GradebookColumn| {
+            known.iter().find(|it| it.slug == column.slug).and_then(assignments::due_at_ms).unwrap_or(i64::MAX)
+        };
+        let mut ranks = [vec![(0, 0); TOTAL_COLUMNS], vec![(2, 0); self.summary_count]].concat();
+        ranks.extend(self.columns.iter().map(|column| (1, due(column))));
+        ranks
+    }
+
+    /// Returns the grid's index of the first assignment. The grid shows the columns in another order.
+    fn first_assignment_column(&self) -> usize {
+        TOTAL_COLUMNS + self.summary_count
+    }
+
+    fn selected_students(&self) -> Vec<v1::PersonRef> {
+        self.grid.targets().iter().filter_map(|row| row.student.clone()).collect()
+    }
+
+    fn open_student(&self, cx: &mut Cx<'_>) {
+        if let Some(student) = self.grid.selected().and_then(|row| row.student.as_ref()) {
+            cx.push(StudentScreen::new(&self.course, student));
+        }
+    }
+
+    /// Returns the pane's title, which names the section and the selected assignment.
+    fn heading(&self) -> String {
+        let section = self.grid.section().map(|section| format!(" of {section}")).unwrap_or_default();
+        let assignment = self
+            .selected_assignment()
+            .map(|column| format!(" · {}, {}", column.title, lectern_cli::text::with_points(column.points_possible)));
+        let heading = words::with_selected(&format!("Gradebook{section}"), self.grid.marked_count());
+        text::clean(&(heading + &assignment.unwrap_or_default()))
     }
 
     /// Returns the selected column's index among the assignments, or `None` for a total or group column.
     fn assignment_index(&self) -> Option<usize> {
-        self.grid.column().checked_sub(TOTAL_COLUMNS + self.summary_count)
+        self.grid.column().checked_sub(self.first_assignment_column())
     }
 
     /// Returns the assignment in the selected column.
@@ -139,17 +184,22 @@ impl GradebookSection {
         cx.push(StatisticsScreen::new(AssignmentRef { course: self.course.clone(), assignment }));
     }
 
-    /// Starts giving the selected student an extension for the selected assignment.
+    /// Starts giving the selected students an extension for the selected assignment.
     fn grant_extension(&mut self, cx: &mut Cx<'_>) {
-        let (Some(column), Some(row)) = (self.selected_assignment(), self.grid.selected()) else { return };
-        let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
-        self.extension_lookup.load(hw, row.student.clone().unwrap_or_default(), cx);
+        let Some(assignment) = self.selected_assignment().map(|column| column.slug.clone()) else { return };
+        let mut students = self.selected_students();
+        if students.len() > 1 {
+            cx.push(batch::more_time(&self.course, vec![assignment], students));
+        } else if let Some(student) = students.pop() {
+            self.extension_lookup.load(AssignmentRef { course: self.course.clone(), assignment }, student, cx);
+        }
     }
 
-    /// Opens the grading screen for the selected assignment, starting at the selected student.
+    /// Opens the grading screen for the selected assignment, starting at the selected student. On a total, opens the
+    /// student's page.
     fn open_grading(&self, cx: &mut Cx<'_>) {
         let (Some(column), Some(row)) = (self.selected_assignment(), self.grid.selected()) else {
-            return cx.toast(Tone::Plain, "Select an assignment with l first.");
+            return self.open_student(cx);
         };
         let students: Vec<v1::PersonRef> = self.grid.shown_rows().filter_map(|row| row.student.clone()).collect();
         let index = students.iter().position(|student| student.username == row.key()).unwrap_or(0);
@@ -172,13 +222,20 @@ impl Screen<Instructor> for GradebookSection {
             EXPORT | REGISTRAR if self.exporting.is_some() => Some("The export is being fetched.".into()),
             OPEN if self.grid.selected().is_none() => Some("There are no students to grade.".into()),
             RECALCULATE if self.recalculation.is_under_way() => Some("The grades are being recalculated.".into()),
-            OVERRIDE | FINAL_GRADE | EXPLAIN_GRADE | EXPLAIN_SCORES if self.grid.selected().is_none() => {
+            TYPE_SCORES if self.columns.is_empty() => Some("No assignment is published yet.".into()),
+            NEXT_SECTION_FILTER if self.grid.section().is_none() && !self.grid.has_sections() => {
+                Some("All students are in one section.".into())
+            }
+            OVERRIDE | FINAL_GRADE | EXPLAIN_GRADE | EXPLAIN_SCORES | EXCUSE | SELECT_ROW | STUDENT_PAGE
+            | TYPE_SCORES
+                if self.grid.selected().is_none() =>
+            {
                 Some("No student is selected.".into())
             }
             OPEN if self.is_anonymous() => {
                 Some("This is graded anonymously. Press 1 and open the assignment to grade it.".into())
             }
-            CURVE | OVERRIDE | EXPORT_SCORES if self.selected_assignment().is_none() => {
+            CURVE | OVERRIDE | EXCUSE | EXPORT_SCORES if self.selected_assignment().is_none() => {
                 Some("Select an assignment with l first.".into())
             }
             _ => None,
@@ -188,7 +245,7 @@ impl Screen<Instructor> for GradebookSection {
     fn opened(&mut self, cx: &mut Cx<'_>) {
         if let Some(page) = cx.model.cache.gradebooks.get(&self.course) {
             self.reading = Remote::known(());
-            self.insert_page(page.clone());
+            self.insert_page(page.clone(), cx.model);
         }
         self.load_next_page(cx);
     }
@@ -200,6 +257,14 @@ impl Screen<Instructor> for GradebookSection {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
             OPEN => self.open_grading(cx),
+            TYPE_SCORES => self.start_typing(),
+            BACK if self.typing.is_active() => self.stop_typing(),
+            STUDENT_PAGE => self.open_student(cx),
+            EXCUSE => {
+                if let Some(column) = self.selected_assignment() {
+                    cx.push(batch::excuse(&self.course, vec![column.slug.clone()], &self.selected_students(), ""));
+                }
+            }
             EXPORT => self.exporting = Some(cx.request(Effect::Read(Read::GradebookCsv(self.course.clone())))),
             REGISTRAR => self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone())))),
             FINAL_GRADES => cx.push(FinalGradesScreen::new(&self.course)),
@@ -255,12 +320,39 @@ impl Screen<Instructor> for GradebookSection {
         true
     }
 
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.grid)
+    fn text_focus(&self) -> bool {
+        self.typing.is_active() || self.grid.text_focus()
     }
 
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        Some(&mut self.grid)
+    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
+        if self.typing.is_active() {
+            return self.type_key(key, cx);
+        }
+        let outcome = self.grid.key(key);
+        self.on_outcome(outcome, cx);
+    }
+
+    fn paste(&mut self, pasted: &str, cx: &mut Cx<'_>) {
+        if self.typing.is_active() {
+            return self.edit_text(|input| input.paste(pasted), cx);
+        }
+        self.grid.paste(pasted);
+        self.load_next_page(cx);
+    }
+
+    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
+        if !self.typing.is_active() {
+            let outcome = self.grid.mouse(event);
+            self.on_outcome(outcome, cx);
+        }
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        self.confirm_score(request, cx);
+    }
+
+    fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
+        self.typing.unsaved()
     }
 
     fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
@@ -277,7 +369,7 @@ impl Screen<Instructor> for GradebookSection {
                     if self.requested_page == 0 {
                         cx.model.cache.gradebooks.insert(self.course.clone(), page.clone());
                     }
-                    self.insert_page(page);
+                    self.insert_page(page, cx.model);
                     self.load_next_page(cx);
                 }
             }
@@ -298,8 +390,9 @@ impl Screen<Instructor> for GradebookSection {
                 cx.toast(Tone::Bad, failure.sentence());
             }
             Message::Changed(result) => {
+                self.finish_score(request, &result, cx);
                 if self.recalculation.finish(request, result, cx).is_some() {
-                    cx.toast(Tone::Good, "The grades are recalculated.");
+                    cx.toast(Tone::Good, "Grades recalculated.");
                 }
             }
             Message::Overrides(result) => self.extension_lookup.finish(request, result, cx),
@@ -340,7 +433,7 @@ impl Screen<Instructor> for GradebookSection {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, "Gradebook", true);
+        let inner = canvas.pane(area, &self.heading(), true);
         let Some(content_area) = placeholders::draw_load_state(&self.reading, "the gradebook", inner, canvas) else {
             return;
         };
@@ -357,12 +450,17 @@ impl Screen<Instructor> for GradebookSection {
         let has_frozen = self.grid.on_screen().iter().any(|index| is_frozen(&self.grid.rows()[*index]));
         let footer = has_frozen.then(|| "! frozen".to_owned()).into_iter().chain(footer);
         let footer = footer.map(|footer| Line::styled(footer, theme.dim));
-        let lines = canvas.ctx.facts(uncounted.chain(footer), content_area.width);
-        canvas.lines(legend, lines);
+        let refused = Some(self.typing.refused_count())
+            .filter(|count| *count > 0)
+            .map(|count| Line::styled(format!("{count} NOT saved (?): press e on the cell, then enter"), theme.bad));
+        let lines = canvas.ctx.facts(refused.into_iter().chain(uncounted).chain(footer), content_area.width);
+        if !self.view_input(legend, canvas) {
+            canvas.lines(legend, lines);
+        }
         let above = Rect { height: content_area.height.saturating_sub(1), ..content_area };
         self.grid.view("This course has no students yet.", above, canvas);
     }
 }
 
 /// The explanations of the gradebook's symbols, most important first.
-const LEGEND: [&str; 4] = ["(7) hidden from the student", "L late", "* dropped", "current: without missing work"];
+const LEGEND: [&str; 4] = ["(7) not posted", "L late", "* dropped", "current: without missing work"];

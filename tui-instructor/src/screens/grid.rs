@@ -5,7 +5,7 @@
 
 use std::cell::{Cell, RefCell};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use crossterm::event::{KeyCode, KeyEvent, MouseEvent, MouseEventKind};
@@ -18,7 +18,8 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{LEFT, RIGHT};
+use super::charts;
+use crate::actions::{FIRST_COLUMN, LAST_COLUMN, LEFT, NEXT_SECTION_FILTER, PAGE_LEFT, PAGE_RIGHT, RIGHT, SELECT_ROW};
 
 /// The space between two columns.
 const GAP: u16 = 2;
@@ -28,9 +29,17 @@ const POINTER_WIDTH: u16 = 2;
 /// The maximum width of the name column.
 const MAX_NAME_WIDTH: u16 = 28;
 /// The width of the percentage bar next to each name.
-const BAR_WIDTH: u16 = 10;
+const BAR_WIDTH: u8 = 10;
 /// The minimum table width at which the bars are shown.
 const MIN_WIDTH_FOR_BAR: u16 = 96;
+/// The minimum table width at which ids and sections are shown.
+const MIN_WIDTH_FOR_DETAILS: u16 = 140;
+/// The maximum width of a row's id and section.
+const MAX_DETAILS_WIDTH: u16 = 26;
+/// The number of rows whose names and details are measured, so that drawing a large course takes no longer.
+const MEASURED_ROWS: usize = 100;
+/// The minimum and maximum width of a value column.
+const CELL_WIDTHS: (usize, usize) = (5, 14);
 /// A cell is highlighted as good if its value reaches this percentage of the column's maximum.
 const HIGH_PERCENT: i64 = 90;
 
@@ -81,6 +90,16 @@ pub trait GridRow {
     /// Returns the text used to sort by name and to match the filter.
     fn search_text(&self) -> String;
 
+    /// Returns the names of the row's sections.
+    fn sections(&self) -> Vec<&str> {
+        Vec::new()
+    }
+
+    /// Returns the text that a wide screen shows after the name.
+    fn details(&self) -> String {
+        String::new()
+    }
+
     /// Returns the cell in a value column. Column 0 is the first column after the name.
     fn cell(&self, column: usize) -> GridCell;
 
@@ -99,7 +118,9 @@ pub trait GridRow {
 /// A sortable, filterable table with a fixed name column and horizontally scrolling value columns.
 pub struct Grid<R> {
     columns: Vec<GridColumn>,
-    /// The indexes of the columns that aren't hidden.
+    /// The indexes of all columns, in display order.
+    order: Vec<usize>,
+    /// The indexes of the columns that aren't hidden, in display order.
     visible_columns: Vec<usize>,
     /// The cached mean of each column over the filtered rows. Calculated on the first draw after the rows change.
     means: RefCell<BTreeMap<usize, Option<i64>>>,
@@ -115,14 +136,23 @@ pub struct Grid<R> {
     filtering: bool,
     /// The position of the leftmost value column on the screen. Set while drawing.
     first_column: Cell<usize>,
-    /// The x coordinate where the value columns start, and the width of each. Set while drawing.
-    drawn_columns: Cell<(u16, u16)>,
+    /// The x coordinate at which each column on the screen starts, and the column's index. Set while drawing.
+    drawn_columns: RefCell<Vec<(u16, usize)>>,
+    /// The shape of each column that was drawn. Shapes never shrink, so that columns don't jump while scrolling.
+    shapes: RefCell<BTreeMap<usize, Shape>>,
+    /// The section whose rows are shown, or `None` for all rows.
+    section: Option<String>,
+    /// The keys of the rows that the user has marked.
+    marks: BTreeSet<String>,
+    /// Cells to draw instead of the rows' own, by row key and column.
+    pub overlays: BTreeMap<(String, usize), GridCell>,
 }
 
 impl<R> Default for Grid<R> {
     fn default() -> Self {
         Self {
             columns: Vec::new(),
+            order: Vec::new(),
             visible_columns: Vec::new(),
             means: RefCell::default(),
             rows: Vec::new(),
@@ -133,7 +163,11 @@ impl<R> Default for Grid<R> {
             filter: LineInput::default(),
             filtering: false,
             first_column: Cell::default(),
-            drawn_columns: Cell::default(),
+            drawn_columns: RefCell::default(),
+            shapes: RefCell::default(),
+            section: None,
+            marks: BTreeSet::new(),
+            overlays: BTreeMap::new(),
         }
     }
 }
@@ -144,9 +178,14 @@ impl<R: GridRow> Grid<R> {
         &self.columns
     }
 
-    /// Replaces the value columns.
-    pub fn set_columns(&mut self, columns: Vec<GridColumn>) {
+    /// Replaces the value columns. They are shown in the order of their `rank`.
+    pub fn set_columns<K: Ord>(&mut self, columns: Vec<GridColumn>, rank: impl Fn(usize) -> K) {
         self.column = self.column.min(columns.len().saturating_sub(1));
+        if columns.len() != self.columns.len() {
+            self.shapes.borrow_mut().clear();
+        }
+        self.order = (0..columns.len()).collect();
+        self.order.sort_by_cached_key(|at| rank(*at));
         self.columns = columns;
         self.rearrange();
     }
@@ -188,10 +227,60 @@ impl<R: GridRow> Grid<R> {
         self.column
     }
 
+    /// Selects the first column on the screen or after it for which `is_wanted` returns true.
+    pub fn select_column(&mut self, is_wanted: impl Fn(usize) -> bool) {
+        let (before, rest) = self.visible_columns.split_at(self.first_column.get().min(self.visible_columns.len()));
+        self.column = rest.iter().chain(before).copied().find(|at| is_wanted(*at)).unwrap_or(self.column);
+    }
+
+    /// Returns the number of marked rows.
+    pub fn marked_count(&self) -> usize {
+        self.marks.len()
+    }
+
+    /// Returns the rows that an action applies to: the marked rows, or else the selected row.
+    pub fn targets(&self) -> Vec<&R> {
+        if self.marks.is_empty() {
+            return self.selected().into_iter().collect();
+        }
+        self.rows.iter().filter(|row| self.marks.contains(row.key())).collect()
+    }
+
+    /// Returns the section whose rows are shown, or `None` if all are.
+    pub fn section(&self) -> Option<&str> {
+        self.section.as_deref()
+    }
+
+    /// Returns true if the rows are in more than one section.
+    pub fn has_sections(&self) -> bool {
+        let Some(first) = self.rows.first().map(GridRow::sections) else { return false };
+        self.rows.iter().any(|row| row.sections() != first)
+    }
+
+    /// Shows the next section in alphabetical order, or all rows after the last section.
+    fn next_section(&mut self) {
+        let current = self.section.as_deref().unwrap_or_default();
+        let next = self.rows.iter().flat_map(GridRow::sections).filter(|name| *name > current).min();
+        self.section = next.map(ToOwned::to_owned);
+        self.rearrange();
+    }
+
+    fn toggle_mark(&mut self) {
+        let Some(key) = self.selected().map(|row| row.key().to_owned()) else { return };
+        if !self.marks.remove(&key) {
+            self.marks.insert(key);
+        }
+        self.move_by(1);
+    }
+
     fn arrange(&mut self, key: Option<String>) {
         let query = text::folded(self.filter.text());
         let rows = &self.rows;
-        let matches_filter = |row: &R| query.is_empty() || text::folded(&row.search_text()).contains(&query);
+        let section = self.section.as_deref();
+        let matches_filter = |row: &R| {
+            section.is_none_or(|section| row.sections().contains(&section))
+                && (query.is_empty() || text::folded(&row.search_text()).contains(&query))
+        };
         let mut shown: Vec<usize> = (0..rows.len()).filter(|at| matches_filter(&rows[*at])).collect();
         let order = |at: usize, column: usize| rows[at].value(column - 1);
         match self.sorting {
@@ -205,16 +294,15 @@ impl<R: GridRow> Grid<R> {
         let rows = &self.rows;
         let is_visible =
             |at: &usize| !self.columns[*at].is_hidden_while_empty || rows.iter().any(|row| row.value(*at).is_some());
-        self.visible_columns = (0..self.columns.len()).filter(is_visible).collect();
+        self.visible_columns = self.order.iter().copied().filter(is_visible).collect();
         self.column = self.visible_columns.get(self.column_position()).copied().unwrap_or(0);
         let found = key.and_then(|key| self.shown_rows.iter().position(|at| self.rows[*at].key() == key));
         self.cursor.select(found.unwrap_or(self.cursor.selected()), self.shown_rows.len());
     }
 
-    /// Returns the selected column's position among the visible columns. If the selected column is hidden, returns the
-    /// position of the next visible column.
+    /// Returns the selected column's position among the visible columns. Returns 0 if that column is hidden.
     fn column_position(&self) -> usize {
-        self.visible_columns.partition_point(|at| *at < self.column).min(self.visible_columns.len().saturating_sub(1))
+        self.visible_columns.iter().position(|at| *at == self.column).unwrap_or(0)
     }
 
     fn move_column(&mut self, step: isize) {
@@ -255,21 +343,69 @@ impl<R: GridRow> Grid<R> {
 
     /// Returns the column at the screen coordinate `x`. If `x` is within the name column, returns the selected column.
     fn column_at(&self, x: u16) -> usize {
-        let (start, cell_width) = self.drawn_columns.get();
-        let after_names = x.checked_sub(start).map(|x| self.first_column.get() + usize::from(x / (cell_width + GAP)));
-        after_names.and_then(|position| self.visible_columns.get(position)).copied().unwrap_or(self.column)
+        self.drawn_columns.borrow().iter().rfind(|(start, _)| *start <= x).map_or(self.column, |(_, column)| *column)
     }
 
-    /// Returns the range of non-hidden columns that fit on the screen, and the width of each column.
-    fn on_screen_columns(&self, width: u16) -> (Range<usize>, u16) {
-        let widest = self.columns.iter().map(|column| text::width(&column.title)).max().unwrap_or(0);
-        let cell_width = u16::try_from(widest).unwrap_or(u16::MAX).clamp(8, 12);
-        let fits = usize::from(width / (cell_width + GAP)).max(1);
-        let (count, selected) = (self.visible_columns.len(), self.column_position());
-        let lowest = (selected + 1).saturating_sub(fits);
-        let first = self.first_column.get().clamp(lowest, selected.max(lowest)).min(count.saturating_sub(fits));
+    /// Returns the number of columns on the screen.
+    fn page_columns(&self) -> isize {
+        isize::try_from(self.drawn_columns.borrow().len()).unwrap_or(1).max(1)
+    }
+
+    fn cell(&self, row: &R, column: usize) -> GridCell {
+        let overlay = (!self.overlays.is_empty()).then(|| self.overlays.get(&(row.key().to_owned(), column)));
+        overlay.flatten().cloned().unwrap_or_else(|| row.cell(column))
+    }
+
+    fn mean_text(&self, column: usize) -> String {
+        self.mean(column).map(self.columns[column].format_mean).unwrap_or_default()
+    }
+
+    /// Returns the shape that fits a column's title, its mean and its cells on the screen.
+    fn shape(&self, column: usize) -> Shape {
+        let mut shape = self.shapes.borrow().get(&column).copied().unwrap_or_default();
+        // The sort arrow takes a cell.
+        shape.other = shape.other.max(text::width(&self.columns[column].title) + 1);
+        for at in self.on_screen() {
+            shape.fit(&self.cell(&self.rows[*at], column).text);
+        }
+        shape.fit(&self.mean_text(column));
+        self.shapes.borrow_mut().insert(column, shape);
+        shape
+    }
+
+    /// Returns the columns that fit into `width`, with their shapes. Scrolls as little as needed to show the selection.
+    fn on_screen_columns(&self, width: u16) -> Vec<(usize, Shape)> {
+        let fitting = |columns: &mut dyn Iterator<Item = &usize>| {
+            let (mut found, mut used) = (Vec::new(), 0);
+            for column in columns {
+                let shape = self.shape(*column);
+                used += shape.width() + usize::from(GAP);
+                if used > usize::from(width) && !found.is_empty() {
+                    break;
+                }
+                found.push((*column, shape));
+            }
+            found
+        };
+        let (all, selected) = (&self.visible_columns, self.column_position());
+        let Some(up_to_selected) = all.get(..=selected) else { return Vec::new() };
+        let lowest = selected + 1 - fitting(&mut up_to_selected.iter().rev()).len();
+        let first = self.first_column.get().clamp(lowest, selected);
         self.first_column.set(first);
-        (first..(first + fits).min(count), cell_width)
+        fitting(&mut all[first..].iter())
+    }
+
+    fn layout(&self, width: u16, ctx: &RenderContext) -> RowLayout {
+        let widest = |text_of: &dyn Fn(&R) -> String, max: u16| {
+            let widths = self.rows.iter().take(MEASURED_ROWS).map(|row| text::width(&text_of(row)));
+            u16::try_from(widths.max().unwrap_or(0)).unwrap_or(max).min(max)
+        };
+        let name = widest(&|row| row.name(usize::MAX, ""), (width / 10 * 3).min(MAX_NAME_WIDTH)).max(10) + 1;
+        let details = if width >= MIN_WIDTH_FOR_DETAILS { widest(&|row| row.details(), MAX_DETAILS_WIDTH) } else { 0 };
+        let details = if details > 0 { details + GAP } else { 0 };
+        let bar = if width >= MIN_WIDTH_FOR_BAR && !ctx.plain { u16::from(BAR_WIDTH) + GAP } else { 0 };
+        let start = POINTER_WIDTH + name + details + bar;
+        RowLayout { columns: self.on_screen_columns(width.saturating_sub(start)), name, details, bar, start }
     }
 
     /// Draws the grid, or the `empty` message if it has no rows.
@@ -282,31 +418,18 @@ impl<R: GridRow> Grid<R> {
         }
         if self.shown_rows.is_empty() {
             self.cursor.hide();
-            let notice =
-                if self.rows.is_empty() { empty } else { "No student has this in their name, username or id." };
+            let notice = if self.rows.is_empty() { empty } else { "No name, username, id or section matches." };
             return canvas.lines(area, text::wrapped(notice, area.width, canvas.ctx.theme.dim));
         }
-        let bar = if area.width >= MIN_WIDTH_FOR_BAR && !canvas.ctx.plain { BAR_WIDTH + GAP } else { 0 };
-        let min_name_width = (area.width / 3).clamp(10, MAX_NAME_WIDTH).min(area.width);
-        let (columns, cell_width) =
-            self.on_screen_columns(area.width.saturating_sub(min_name_width + POINTER_WIDTH + bar));
-        // The name column gets the space left over by the value columns.
-        let taken = u16::try_from(columns.len()).unwrap_or(u16::MAX).saturating_mul(cell_width + GAP);
-        let name = area
-            .width
-            .saturating_sub(taken.saturating_add(POINTER_WIDTH + bar))
-            .min(MAX_NAME_WIDTH)
-            .max(min_name_width);
-        let layout = RowLayout { columns, name, bar, cell_width };
-        self.view_header(area, &layout, canvas);
         let with_mean = self.shown_rows.len() > 1 && area.height >= 8;
         let body = Rect {
             y: area.y.saturating_add(1),
             height: area.height.saturating_sub(if with_mean { 2 } else { 1 }),
             ..area
         };
-        self.drawn_columns.set((area.x + POINTER_WIDTH + name + bar, cell_width));
         let window = self.cursor.window(body, self.shown_rows.len());
+        let layout = self.layout(area.width, canvas.ctx);
+        self.view_header(area, &layout, canvas);
         canvas.scroll_markers(body, window.start > 0, window.end < self.shown_rows.len());
         let below = u16::try_from(window.len()).unwrap_or(u16::MAX).min(body.height);
         for (row, at) in body.rows().zip(window) {
@@ -320,116 +443,148 @@ impl<R: GridRow> Grid<R> {
     /// Draws the row of column means.
     fn view_mean(&self, area: Rect, layout: &RowLayout, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
-        let mut line = text::pad("  mean", usize::from(layout.name + POINTER_WIDTH + layout.bar), ctx.glyphs.ellipsis);
-        for column in &self.visible_columns[layout.columns.clone()] {
-            let label = self.mean(*column).map(self.columns[*column].format_mean).unwrap_or_default();
-            line += &text::pad_left(&label, layout.cell_width.into(), ctx.glyphs.ellipsis);
+        let mut line = text::pad("  mean", layout.start.into(), ctx.glyphs.ellipsis);
+        for (column, shape) in &layout.columns {
+            line += &shape.align(&self.mean_text(*column), ctx);
             line += "  ";
         }
-        canvas.line(area, Line::styled(line, ctx.theme.title));
+        canvas.line(area, Line::styled(line.trim_end().to_owned(), ctx.theme.title));
     }
 
     fn view_header(&self, area: Rect, layout: &RowLayout, canvas: &mut Canvas<'_>) {
-        let (ctx, RowLayout { columns, name, bar, cell_width }) = (canvas.ctx, layout);
+        let ctx = canvas.ctx;
         let sort_arrow = |column: usize| match self.sorting {
-            Some((sorted, descending)) if sorted == column => {
-                if descending {
-                    ctx.glyphs.descending
-                } else {
-                    ctx.glyphs.ascending
-                }
-            }
+            Some((sorted, true)) if sorted == column => ctx.glyphs.descending,
+            Some((sorted, false)) if sorted == column => ctx.glyphs.ascending,
             _ => "",
         };
-        let mut spans = vec![Span::styled(
-            text::pad(
-                &format!("  student{}", sort_arrow(0)),
-                usize::from(name + bar + POINTER_WIDTH),
-                ctx.glyphs.ellipsis,
-            ),
-            ctx.theme.title,
-        )];
-        for at in &self.visible_columns[columns.clone()] {
-            let title = format!("{}{}", self.columns[*at].title, sort_arrow(at + 1));
-            let style = if *at == self.column { ctx.theme.accent } else { ctx.theme.title };
-            spans.push(Span::styled(text::pad_left(&title, (*cell_width).into(), ctx.glyphs.ellipsis), style));
+        let names = text::pad(&format!("  student{}", sort_arrow(0)), layout.start.into(), ctx.glyphs.ellipsis);
+        let mut spans = vec![Span::styled(names, ctx.theme.title)];
+        let (mut x, mut drawn) = (area.x.saturating_add(layout.start), Vec::new());
+        for (column, shape) in &layout.columns {
+            let title = format!("{}{}", self.columns[*column].title, sort_arrow(column + 1));
+            let style = if *column == self.column { ctx.theme.accent } else { ctx.theme.title };
+            spans.push(Span::styled(text::pad_left(&title, shape.width(), ctx.glyphs.ellipsis), style));
             spans.push(Span::raw("  "));
+            drawn.push((x, *column));
+            x = x.saturating_add(u16::try_from(shape.width()).unwrap_or(0) + GAP);
         }
-        let more = (columns.start > 0, columns.end < self.visible_columns.len());
+        self.drawn_columns.replace(drawn);
         canvas.line(area, Line::from(spans));
-        let width = 1.min(area.width);
-        if more.1 {
-            let edge = Rect { x: area.right() - width, width, ..area };
-            canvas.line(edge, Line::styled(">", ctx.theme.dim));
+        let (first, width) = (self.first_column.get(), 1.min(area.width));
+        if first + layout.columns.len() < self.visible_columns.len() {
+            canvas.line(Rect { x: area.right() - width, width, ..area }, Line::styled(">", ctx.theme.dim));
         }
-        if more.0 {
-            let edge = Rect { x: area.x + name + bar + 1, width, ..area };
-            canvas.line(edge, Line::styled("<", ctx.theme.dim));
+        if first > 0 && layout.start < area.width {
+            canvas.line(Rect { x: area.x + layout.start - 1, width, ..area }, Line::styled("<", ctx.theme.dim));
         }
     }
 
     fn view_row(&self, area: Rect, at: usize, layout: &RowLayout, canvas: &mut Canvas<'_>) {
-        let (ctx, RowLayout { columns, name, bar, cell_width }) = (canvas.ctx, layout);
+        let ctx = canvas.ctx;
         let row = &self.rows[self.shown_rows[at]];
         let selected = at == self.cursor.selected();
-        let pointer = if selected { ctx.glyphs.pointer } else { "" };
-        // Leave a space after the name, because the next cell may fill its whole width.
-        let width = usize::from(*name).saturating_sub(1);
+        let pointer = if selected { ctx.glyphs.pointer } else { " " };
+        let mark = if self.marks.contains(row.key()) { ctx.glyphs.unread } else { " " };
+        let name = row.name(usize::from(layout.name) - 1, ctx.glyphs.ellipsis);
         let mut spans = vec![
-            Span::raw(text::pad(pointer, 2, "")),
-            Span::raw(text::pad(&row.name(width, ctx.glyphs.ellipsis), width, "")),
-            Span::raw(" "),
+            Span::raw(format!("{pointer}{mark}")),
+            Span::styled(
+                text::pad(&name, layout.name.into(), ""),
+                if selected { ctx.theme.accent } else { ctx.theme.text },
+            ),
         ];
-        if *bar > 0 {
-            spans.extend(bar_spans(row.bar_percent(), ctx));
+        if layout.details > 0 {
+            let details = text::pad(&row.details(), usize::from(layout.details - GAP), ctx.glyphs.ellipsis);
+            spans.push(Span::styled(format!(" {details} "), ctx.theme.dim));
         }
-        for column in &self.visible_columns[columns.clone()] {
-            let grid_cell = row.cell(*column);
+        match row.bar_percent().filter(|_| layout.bar > 0) {
+            Some(percent) => {
+                let style = if percent >= HIGH_PERCENT * 100 { ctx.theme.good } else { ctx.theme.focus };
+                spans.push(Span::raw(" "));
+                spans.extend(charts::bar(percent, 10_000, BAR_WIDTH, style, ctx));
+                spans.push(Span::raw(" "));
+            }
+            None => spans.push(Span::raw(" ".repeat(layout.bar.into()))),
+        }
+        for (column, shape) in &layout.columns {
+            let cell = self.cell(row, *column);
             let max_value = self.columns[*column].max_value;
-            let is_high = max_value > 0
-                && row
-                    .value(*column)
-                    .is_some_and(|value| value.saturating_mul(100) >= max_value.saturating_mul(HIGH_PERCENT));
-            let mut style = match grid_cell.kind {
-                CellKind::Plain if is_high => ctx.theme.good,
+            let is_high =
+                |value: i64| max_value > 0 && value.saturating_mul(100) >= max_value.saturating_mul(HIGH_PERCENT);
+            let style = match cell.kind {
+                _ if selected && *column == self.column => ctx.theme.selected,
+                CellKind::Plain if row.value(*column).is_some_and(is_high) => ctx.theme.good,
                 CellKind::Plain => ctx.theme.text,
                 CellKind::Quiet => ctx.theme.dim,
                 CellKind::ToDo => ctx.theme.accent,
                 CellKind::Bad => ctx.theme.bad,
             };
-            if selected && *column == self.column {
-                style = ctx.theme.selected;
-            }
-            spans.push(Span::styled(text::pad_left(&grid_cell.text, (*cell_width).into(), ctx.glyphs.ellipsis), style));
+            spans.push(Span::styled(shape.align(&cell.text, ctx), style));
             spans.push(Span::raw("  "));
         }
         canvas.line(area, Line::from(spans));
-        if selected {
-            canvas.style(area, ctx.theme.selected_unfocused);
+        // A screen reader reads the line that has the terminal's cursor.
+        if selected && ctx.plain && canvas.cursor.is_none() && !area.is_empty() {
+            canvas.cursor = Some(area.as_position());
         }
     }
 }
 
-/// The layout of a row: the range of visible columns on the screen, and the widths of the name, bar and cells.
+/// The layout of a row: the columns on the screen, and the widths of what comes before them.
 struct RowLayout {
-    columns: Range<usize>,
+    columns: Vec<(usize, Shape)>,
     name: u16,
+    details: u16,
     bar: u16,
-    cell_width: u16,
+    /// The total width before the first value column.
+    start: u16,
 }
 
-/// Renders a percentage bar ten cells wide, followed by the column gap.
-fn bar_spans(percent: Option<i64>, ctx: &RenderContext) -> [Span<'static>; 3] {
-    let cells = usize::from(BAR_WIDTH);
-    let filled = percent.map(|percent| usize::try_from((percent + 500) / 1_000).unwrap_or(0).min(cells));
-    let rest = filled.map_or(0, |filled| cells - filled);
-    let style =
-        if percent.is_some_and(|percent| percent >= HIGH_PERCENT * 100) { ctx.theme.good } else { ctx.theme.text };
-    [
-        Span::styled(ctx.glyphs.full.repeat(filled.unwrap_or(0)), style),
-        Span::styled(ctx.glyphs.empty.repeat(rest), ctx.theme.border),
-        Span::raw(" ".repeat(usize::from(GAP) + if filled.is_none() { cells } else { 0 })),
-    ]
+/// The widths of a column's parts. They line up the decimal points, and the text after the numbers.
+#[derive(Clone, Copy, Debug, Default)]
+struct Shape {
+    /// The widths of the text up to the decimal point, of the decimals, and of the rest.
+    parts: [usize; 3],
+    /// The width of the title and of cells without a number.
+    other: usize,
+}
+
+impl Shape {
+    /// Splits a cell at the start and the end of its first number's decimals. Returns `None` if it has no number.
+    fn split(cell: &str) -> Option<[&str; 3]> {
+        let end_of_digits =
+            |from: usize| cell.len() - cell[from..].trim_start_matches(|it: char| it.is_ascii_digit()).len();
+        let point = end_of_digits(cell.find(|it: char| it.is_ascii_digit())?);
+        let end = if cell[point..].starts_with('.') { end_of_digits(point + 1) } else { point };
+        Some([&cell[..point], &cell[point..end], &cell[end..]])
+    }
+
+    /// Widens the shape so that `cell` fits.
+    fn fit(&mut self, cell: &str) {
+        match Self::split(cell) {
+            Some(parts) => self.parts = std::array::from_fn(|at| self.parts[at].max(text::width(parts[at]))),
+            None => self.other = self.other.max(text::width(cell)),
+        }
+    }
+
+    fn width(&self) -> usize {
+        self.parts.iter().sum::<usize>().max(self.other).clamp(CELL_WIDTHS.0, CELL_WIDTHS.1)
+    }
+
+    /// Pads a cell to the column's width. If the parts are too wide to line up, the cell is aligned to the right.
+    fn align(&self, cell: &str, ctx: &RenderContext) -> String {
+        let aligned = match Self::split(cell).filter(|_| self.parts.iter().sum::<usize>() <= self.width()) {
+            Some([whole, decimals, rest]) if rest.starts_with(' ') => {
+                format!("{whole}{}{}", text::pad(decimals, self.parts[1], ""), text::pad(rest, self.parts[2], ""))
+            }
+            Some([whole, decimals, rest]) => {
+                format!("{whole}{}", text::pad(&format!("{decimals}{rest}"), self.parts[1] + self.parts[2], ""))
+            }
+            None => cell.to_owned(),
+        };
+        text::pad_left(&aligned, self.width(), ctx.glyphs.ellipsis)
+    }
 }
 
 impl<R: GridRow> Part for Grid<R> {
@@ -438,11 +593,22 @@ impl<R: GridRow> Part for Grid<R> {
         match *action {
             LEFT => self.move_column(-1),
             RIGHT => self.move_column(1),
+            PAGE_LEFT => self.move_column(-self.page_columns()),
+            PAGE_RIGHT => self.move_column(self.page_columns()),
+            FIRST_COLUMN => self.move_column(isize::MIN),
+            LAST_COLUMN => self.move_column(isize::MAX),
+            NEXT_SECTION_FILTER => self.next_section(),
+            SELECT_ROW => self.toggle_mark(),
             SORT => self.cycle_sort(),
             FILTER => self.filtering = true,
             BACK if self.filtering || !self.filter.text().is_empty() => {
                 self.filtering = false;
                 self.filter.set("");
+                self.rearrange();
+            }
+            BACK if !self.marks.is_empty() => self.marks.clear(),
+            BACK if self.section.is_some() => {
+                self.section = None;
                 self.rearrange();
             }
             _ => return self.cursor.act(action, self.shown_rows.len()),

@@ -43,7 +43,7 @@ fn students(range: Range<usize>) -> Vec<Student> {
 
 fn grid(columns: usize, rows: usize) -> Grid<Student> {
     let mut grid = Grid::default();
-    grid.set_columns((0..columns).map(|at| column(&format!("hw{at}"), false)).collect());
+    grid.set_columns((0..columns).map(|at| column(&format!("hw{at}"), false)).collect(), |at| at);
     grid.replace(0..0, students(0..rows));
     grid
 }
@@ -129,7 +129,7 @@ fn shows_means_of_filtered_rows() {
 #[test]
 fn hides_column_until_it_has_values() {
     let mut grid = Grid::default();
-    grid.set_columns(vec![column("now", false), column("final", true), column("hw1", false)]);
+    grid.set_columns(vec![column("now", false), column("final", true), column("hw1", false)], |at| at);
     grid.replace(0..0, students(7..8));
     assert!(!draw(&grid, 60).contains("final"));
     grid.act(&RIGHT);
@@ -149,6 +149,26 @@ fn rows_are_filtered_by_name() {
     assert_eq!(grid.shown_rows, [1, 10, 11]);
     assert!(grid.act(&BACK));
     assert_eq!(grid.shown_rows.len(), 12);
+}
+
+#[test]
+fn decimal_points_line_up() {
+    let cells = ["78.15 B", "100 A+", "73.9 B-", "missing"];
+    let mut shape = Shape::default();
+    for cell in cells {
+        shape.fit(cell);
+    }
+    let ctx = RenderContext::new(ThemeName::Mono, false);
+    assert_eq!(cells.map(|cell| shape.align(cell, &ctx)), [" 78.15 B ", "100    A+", " 73.9  B-", "  missing"]);
+}
+
+#[test]
+fn one_key_reaches_last_column() {
+    let mut grid = grid(45, 3);
+    grid.act(&LAST_COLUMN);
+    assert!(draw(&grid, 60).contains("hw44"));
+    grid.act(&PAGE_LEFT);
+    assert!(grid.column() < 42, "{}", grid.column());
 }
 
 proptest::proptest! {

@@ -119,7 +119,7 @@ impl Listing for Groups {
         let scheme = if levels.is_empty() && has_table {
             "The result table gives the course grade.".into()
         } else if levels.is_empty() {
-            "No grading scheme. Press p to add one.".into()
+            "No grading scheme. Press S to add one.".into()
         } else {
             format!("Scheme {levels}")
         };

@@ -1,27 +1,31 @@
-//! The home screen, which lists the user's courses and the pending work in each.
+//! The home screen: the user's courses, what needs the user, and charts of the current assignment.
+
+mod overview;
+mod summary;
+mod tasks;
 
 use std::cell::Cell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::program::{Change, concerns};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
-use lectern_tui_kit::shared::calendar::{CALENDAR, CalendarScreen};
+use lectern_tui_kit::shared::calendar::CalendarScreen;
 use lectern_tui_kit::shared::courses::{self, CourseRow};
 use lectern_tui_kit::shared::notifications::{NOTIFICATIONS, NotificationList};
 use lectern_tui_kit::shared::search::{SEARCH, SearchScreen};
 use lectern_tui_kit::shared::{self, account};
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::list::List;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use ratatui::layout::Rect;
-use ratatui::text::{Line, Span};
+use lectern_tui_kit::widgets::{Outcome, Part};
+use ratatui::layout::{Constraint, Layout, Position, Rect};
+use ratatui::text::Line;
 
 use super::accounts::Accounts;
 use super::audit::Audit;
@@ -29,21 +33,37 @@ use super::course::{CourseScreen, Section};
 use super::course_form;
 use super::courses::Courses;
 use super::listing::screen_of;
+use super::queue::QueueScreen;
 use super::regrades::Regrades;
 use super::waiting::WorkToGrade;
 use super::words;
 use crate::actions::{
-    self, ACCOUNTS, ALL_AUDIT, ALL_COURSES, COPY_COURSE, DELETE_COURSE, NEW_COURSE, REGRADES, REQUESTS, SIGN_OUT,
-    THREADS, WAITING,
+    self, ACCOUNTS, ALL_AUDIT, ALL_COURSES, CALENDAR, COPY_COURSE, DELETE_COURSE, NEW_COURSE, NEXT_PANEL, REGRADES,
+    REQUESTS, SIGN_OUT, THREADS, WAITING,
 };
 use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
+use overview::Overview;
 
-/// The maximum number of courses whose assignments are prefetched at a time.
-const MAX_PREFETCHED_COURSES: usize = 10;
+/// Below this size, only the focused panel is shown.
+const MIN_SIZE: (u16, u16) = (60, 16);
+/// The number of rows for the charts in plain mode: the title and three sentences.
+const PLAIN_SUMMARY_ROWS: u16 = 4;
 
-/// The course list, which is the program's first screen.
+/// The panels, in the order of their numbers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Panel {
+    Courses,
+    Tasks,
+    Assignments,
+}
+
+impl Panel {
+    const ALL: [Self; 3] = [Self::Courses, Self::Tasks, Self::Assignments];
+}
+
+/// The program's first screen.
 pub struct HomeScreen {
     list: List<CourseRow, v1::GetHomeResponse>,
     /// Whether past courses are shown. Shared with the closure that builds the rows.
@@ -51,8 +71,10 @@ pub struct HomeScreen {
     invitation_reply: account::InvitationPrompt,
     sign_out_dialog: RequestId,
     sign_out_request: RequestId,
-    /// The course slug of each assignment prefetch that is in flight.
-    prefetches: BTreeMap<RequestId, String>,
+    overview: Overview,
+    focus: Panel,
+    /// The screen area of each panel, for the mouse. Set while drawing.
+    areas: Cell<[Rect; 3]>,
 }
 
 impl Default for HomeScreen {
@@ -72,7 +94,9 @@ impl Default for HomeScreen {
             invitation_reply: account::InvitationPrompt::default(),
             sign_out_dialog: RequestId::default(),
             sign_out_request: RequestId::default(),
-            prefetches: BTreeMap::new(),
+            overview: Overview::default(),
+            focus: Panel::Courses,
+            areas: Cell::default(),
         }
     }
 }
@@ -82,18 +106,50 @@ impl HomeScreen {
         self.list.ask(cx, Effect::Read(Read::Home));
     }
 
-    /// Prefetches each course's assignments unless they are already cached, so that the user can jump to an assignment
-    /// by name.
-    fn prefetch_assignments(&mut self, cx: &mut Cx<'_>) {
-        let home = cx.model.cache.home.iter().flat_map(|home| &home.courses);
-        let needs_fetch = |slug: &&String| {
-            !cx.model.cache.assignments.contains_key(*slug) && !self.prefetches.values().any(|pending| pending == *slug)
-        };
-        let to_fetch: Vec<String> =
-            home.map(|course| &course.slug).filter(needs_fetch).take(MAX_PREFETCHED_COURSES).cloned().collect();
-        for course in to_fetch {
-            let request = cx.request(Effect::Read(Read::Assignments(course.clone())));
-            self.prefetches.insert(request, course);
+    /// Makes the other panels and the charts follow the list of courses.
+    fn update_overview(&mut self, cx: &mut Cx<'_>) {
+        let courses: Vec<&v1::HomeCourse> = self.list.table().rows().iter().filter_map(CourseRow::course).collect();
+        let selected = self.list.selected().and_then(CourseRow::course).map_or("", |course| &*course.slug);
+        self.overview.update(&courses, selected, cx);
+        self.overview.load_charts(self.focus == Panel::Tasks, cx);
+    }
+
+    fn focus_on(&mut self, index: usize, cx: &mut Cx<'_>) {
+        self.focus = Panel::ALL[index % Panel::ALL.len()];
+        self.update_overview(cx);
+    }
+
+    fn act_in_panel(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        if let Some(index) = panel_index(action) {
+            self.focus_on(index, cx);
+            return true;
+        }
+        let was_used = self.part_mut().is_some_and(|part| part.act(action));
+        self.update_overview(cx);
+        was_used
+    }
+
+    fn has_selection(&self) -> bool {
+        match self.focus {
+            Panel::Courses => self.list.selected().is_some(),
+            Panel::Tasks => self.overview.tasks.selected().is_some(),
+            Panel::Assignments => self.overview.assignments.selected().is_some(),
+        }
+    }
+
+    fn open_selected(&mut self, cx: &mut Cx<'_>) {
+        match self.focus {
+            Panel::Courses => self.open(Section::Assignments, cx),
+            Panel::Tasks => {
+                if let Some(task) = self.overview.tasks.selected() {
+                    task.open(cx);
+                }
+            }
+            Panel::Assignments => {
+                if let Some(assignment) = self.overview.assignments.selected() {
+                    cx.push(QueueScreen::new(assignment.clone()));
+                }
+            }
         }
     }
 
@@ -143,28 +199,44 @@ impl HomeScreen {
         cx.push(screen_of(WorkToGrade { courses }));
     }
 
-    /// Returns a summary of the work that needs the user's attention, totalled over all courses.
-    fn summary_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-        let Some(home) = self.list.value() else { return Vec::new() };
-        let theme = ctx.theme;
-        let sum = |count: fn(&v1::HomeCourse) -> u32| home.courses.iter().map(count).sum::<u32>();
-        let facts = [
-            (sum(|course| course.needs_grading), "submission", "to grade", theme.accent),
-            (sum(|course| course.open_threads), "open thread", "", theme.warn),
-            (sum(|course| course.pending_extension_requests), "late-work request", "", theme.warn),
-            (sum(|course| course.my_regrades), "regrade", "", theme.accent),
-        ];
-        let mut lines = ctx.facts(
-            facts.into_iter().filter(|(number, ..)| *number > 0).map(|(number, noun, rest, style)| {
-                let label = format!("{} {rest}", text::count(number, noun));
-                Span::styled(label.trim_end().to_owned(), style)
-            }),
-            width,
-        );
-        if lines.is_empty() {
-            lines.push(Line::styled("Nothing needs your attention.", theme.good));
+    /// Returns the areas of the three panels and of the charts. Those that don't fit are empty.
+    fn layout(&self, area: Rect, plain: bool) -> ([Rect; 3], Rect) {
+        let has_courses = self.list.table().rows().iter().any(|row| row.course().is_some());
+        if !has_courses || area.width < MIN_SIZE.0 || area.height < MIN_SIZE.1 {
+            return (Panel::ALL.map(|panel| if panel == self.focus { area } else { Rect::ZERO }), Rect::ZERO);
         }
-        lines
+        // A panel needs its rows, its header, and its border or title.
+        let height =
+            |rows: usize, max: u16| u16::try_from(rows).unwrap_or(max).saturating_add(3 - u16::from(plain)).min(max);
+        let courses =
+            height(self.list.table().rows().len().max(1) + usize::from(self.list.text_focus()), area.height * 3 / 10);
+        let (tasks, assignments) = (self.overview.tasks.rows().len(), self.overview.assignments.rows().len());
+        if plain {
+            let heights = [courses, height(tasks, area.height / 3), PLAIN_SUMMARY_ROWS].map(Constraint::Length);
+            let [courses, tasks, assignments, charts] =
+                Layout::vertical([heights[0], heights[1], Constraint::Fill(1), heights[2]]).areas(area);
+            return ([courses, tasks, assignments], charts);
+        }
+        let rest = area.height - courses;
+        let lists = height(tasks.max(assignments), rest * 11 / 20).max(rest / 3);
+        let [courses, lists, charts] =
+            Layout::vertical([Constraint::Length(courses), Constraint::Length(lists), Constraint::Fill(1)]).areas(area);
+        let [tasks, assignments] = Layout::horizontal([Constraint::Fill(9), Constraint::Fill(11)]).areas(lists);
+        ([courses, tasks, assignments], charts)
+    }
+
+    fn view_courses(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let Some(content) = self.list.view_status(area, canvas) else { return };
+        let rights = model.rights();
+        let empty_message = match (rights.admin, rights.course_creator) {
+            (true, _) => "You have no courses. Press a to create one, L for all courses, or A for accounts.",
+            (false, true) => "No courses yet. Press a to create one.",
+            (false, false) => "",
+        };
+        if self.list.table().rows().is_empty() && !empty_message.is_empty() {
+            return canvas.lines(content, text::wrapped(empty_message, content.width, canvas.ctx.theme.dim));
+        }
+        self.list.table().view(content, canvas, self.focus == Panel::Courses);
     }
 }
 
@@ -196,7 +268,10 @@ impl Screen<Instructor> for HomeScreen {
                 let comments = text::count(model.grading.pending_comments.unsaved_count() as u64, "comment");
                 Some(format!("{comments} on lines not saved. Try again in a moment, or delete them."))
             }
-            OPEN if self.list.selected().is_none() => Some("No course is selected.".into()),
+            OPEN if !self.has_selection() => Some("Nothing is selected.".into()),
+            _ if panel_index(action).is_some_and(|index| index >= Panel::ALL.len()) => {
+                Some("There is no such panel.".into())
+            }
             THREADS | REQUESTS | REGRADES | COPY_COURSE | DELETE_COURSE if self.selected_course().is_none() => {
                 Some("Select a course that you can open.".into())
             }
@@ -210,6 +285,7 @@ impl Screen<Instructor> for HomeScreen {
             return;
         }
         self.list.set_cached(cx.model.cache.home.clone());
+        self.update_overview(cx);
         cx.run(Effect::Read(Read::Me));
         self.load(cx);
         cx.run(Effect::Follow);
@@ -217,11 +293,14 @@ impl Screen<Instructor> for HomeScreen {
 
     fn resumed(&mut self, cx: &mut Cx<'_>) {
         self.load(cx);
+        self.overview.reload(cx);
+        self.update_overview(cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
-            OPEN => self.open(Section::Assignments, cx),
+            OPEN => self.open_selected(cx),
+            NEXT_PANEL => self.focus_on(self.focus as usize + 1, cx),
             THREADS => self.open(Section::Threads, cx),
             REQUESTS => self.open(Section::Requests, cx),
             REGRADES => {
@@ -265,19 +344,46 @@ impl Screen<Instructor> for HomeScreen {
             REFRESH => {
                 // Reload the account too, since its permissions may have changed.
                 cx.run(Effect::Read(Read::Me));
-                self.load(cx);
+                self.resumed(cx);
             }
-            _ => return self.list.act(action),
+            _ => return self.act_in_panel(action, cx),
         }
         true
     }
 
     fn part(&self) -> Option<&dyn Part> {
-        Some(&self.list)
+        match self.focus {
+            Panel::Courses => Some(&self.list),
+            Panel::Tasks => Some(&self.overview.tasks),
+            Panel::Assignments => Some(&self.overview.assignments),
+        }
     }
 
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        Some(&mut self.list)
+        match self.focus {
+            Panel::Courses => Some(&mut self.list),
+            Panel::Tasks => Some(&mut self.overview.tasks),
+            Panel::Assignments => Some(&mut self.overview.assignments),
+        }
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+        if outcome == Outcome::Chosen {
+            self.try_act(&OPEN, cx);
+        }
+        self.update_overview(cx);
+    }
+
+    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
+        let (at, before) = (Position::new(event.column, event.row), self.focus);
+        if let Some(index) = self.areas.get().iter().position(|area| area.contains(at))
+            && matches!(event.kind, MouseEventKind::Down(_))
+        {
+            self.focus = Panel::ALL[index];
+        }
+        let outcome = self.part_mut().map_or(Outcome::Ignored, |part| part.mouse(event));
+        // The click that focuses a panel opens nothing, because the panel showed no cursor.
+        self.on_outcome(if self.focus == before { outcome } else { Outcome::Changed }, cx);
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
@@ -286,15 +392,9 @@ impl Screen<Instructor> for HomeScreen {
                 if let Some(home) = self.list.finish(request, result) {
                     cx.set_cluster_time(home.now_ms);
                     cx.model.cache.home = Some(home.clone());
-                    self.prefetch_assignments(cx);
                 }
                 if self.list.is_stale() {
                     self.load(cx);
-                }
-            }
-            Message::Assignments(result) => {
-                if let (Some(course), Ok(assignments)) = (self.prefetches.remove(&request), result) {
-                    cx.model.cache.assignments.insert(course, assignments);
                 }
             }
             Message::Shared(shared::Message::Account(account::Message::SignOutFinished(result)))
@@ -313,8 +413,9 @@ impl Screen<Instructor> for HomeScreen {
                     self.load(cx);
                 }
             }
-            _ => {}
+            other => self.overview.received(request, other, cx),
         }
+        self.update_overview(cx);
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
@@ -337,24 +438,33 @@ impl Screen<Instructor> for HomeScreen {
         if concerns(change, None, &kinds) {
             self.load(cx);
         }
+        if concerns(change, None, &[&work[..], &[Enrollment]].concat()) {
+            self.overview.reload_soon(cx);
+        }
+    }
+
+    fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
+        let dues = self.overview.assignments.shown().filter_map(super::assignments::due_at_ms);
+        dues.map(|due| text::relative_time_changes_at(due, now_ms)).min()
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, "Courses", true);
-        let Some(content) = self.list.view_status(inner, canvas) else { return };
-        let below = canvas.header(content, self.summary_lines(content.width, canvas.ctx));
-        let rights = model.rights();
-        let empty_message = match (rights.admin, rights.course_creator) {
-            (true, _) => {
-                "You are enrolled in no course. Press L for all courses, A for accounts, U for the audit trail."
+        let (areas, charts) = self.layout(area, canvas.ctx.plain);
+        self.areas.set(areas);
+        let course = self.selected_course().map(|course| format!(" of {}", course.slug)).unwrap_or_default();
+        let titles = ["Courses".to_owned(), "Needs you".to_owned(), format!("Assignments{course}")];
+        for (index, panel) in Panel::ALL.into_iter().enumerate().filter(|(index, _)| !areas[*index].is_empty()) {
+            let is_focused = panel == self.focus;
+            let inner = canvas.numbered_pane(areas[index], index + 1, &titles[index], is_focused);
+            match panel {
+                Panel::Courses => self.view_courses(model, inner, canvas),
+                Panel::Tasks => self.overview.tasks.view(inner, canvas, is_focused),
+                Panel::Assignments => self.overview.assignments.view(inner, canvas, is_focused),
             }
-            (false, true) => "No courses yet. Press a to create one.",
-            (false, false) => "",
-        };
-        if self.list.table().rows().is_empty() && !empty_message.is_empty() {
-            return canvas.lines(below, text::wrapped(empty_message, below.width, canvas.ctx.theme.dim));
         }
-        self.list.table().view(below, canvas, true);
+        if let Some(assignment) = self.overview.charted(self.focus == Panel::Tasks).filter(|_| !charts.is_empty()) {
+            summary::view(assignment, self.overview.charts(assignment), charts, canvas);
+        }
     }
 }
 
@@ -366,14 +476,14 @@ fn columns() -> Vec<Column<CourseRow>> {
     };
     let needs_grading = |row: &CourseRow| row.course().map_or(0, |course| course.needs_grading);
     vec![
-        Column::new("course", Width::Fixed(10), |row: &CourseRow, _| Line::raw(row.name().to_owned()))
-            .sorted_by(|a, b| a.slug().cmp(b.slug())),
         Column::new("title", Width::Fill(1), |row: &CourseRow, ctx| {
             words::title_with_note(&row.title(), row.note(), ctx)
         })
         .min_width(24)
         .sorted_by(|a, b| a.title().cmp(&b.title())),
-        Column::new("you are", Width::Fixed(10), your_role).drop_order(3),
+        Column::new("course", Width::Fixed(8), |row: &CourseRow, _| Line::raw(row.name().to_owned()))
+            .sorted_by(|a, b| a.slug().cmp(b.slug())),
+        Column::new("role", Width::Fixed(10), your_role).drop_order(3),
         Column::new("to grade", Width::Fixed(8), count(|course| course.needs_grading))
             .right()
             .sorted_by(move |a, b| needs_grading(a).cmp(&needs_grading(b))),

@@ -225,7 +225,7 @@ fn add_form(course: &str, modules: &[v1::Module], preselected: Option<&v1::Modul
     .note("Students see it immediately, or from its release date.")
     .on_success(|made, cx| {
         if let Made::CreateMaterial(v1::CreateMaterialResponse { material: Some(material) }) = made {
-            cx.toast(Tone::Good, format!("{} is there.", material.slug));
+            cx.toast(Tone::Good, format!("Added {}.", material.slug));
         }
     })
 }

@@ -15,6 +15,7 @@ use super::fields::{Choice, choice, chosen, reason, split_commas};
 use super::form::FormScreen;
 use super::join_codes::JoinCodes;
 use super::listing::{Listing, Rows, screen_of};
+use super::student::StudentScreen;
 use super::teams::TeamSets;
 use super::{import, words};
 use crate::actions::{self, CODES, IMPORT, JOIN_CODES, ROLE, TEAM_SETS};
@@ -91,6 +92,12 @@ impl Listing for People {
         Some(who.map_or_else(|| add_form(&self.course), |who| change_form(&self.course, who)))
     }
 
+    fn open(&self, who: &v1::Enrollment, cx: &mut Cx<'_>) -> bool {
+        let Some(student) = who.person.as_ref().filter(|_| has_page(who)) else { return false };
+        cx.push(StudentScreen::new(&self.course, student));
+        true
+    }
+
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         let all_signed_in = || rows.value().is_some_and(|people| people.iter().all(|it| it.activated));
         (*action == CODES && all_signed_in()).then(|| "Everyone has signed in already.".into())
@@ -117,13 +124,19 @@ impl Listing for People {
     }
 }
 
+/// Returns true if the person is a student with a row in the gradebook.
+pub fn has_page(who: &v1::Enrollment) -> bool {
+    who.r#type() == v1::EnrollmentType::Student
+        && !matches!(who.state(), v1::EnrollmentState::Inactive | v1::EnrollmentState::Deleted)
+}
+
 /// Builds the form that asks who should get one-time codes. The default choice doesn't replace codes that are still
 /// valid.
 fn codes_form(course: &str, selected: Option<&v1::Enrollment>) -> FormScreen {
     let person = selected.filter(|it| !it.activated).and_then(|it| it.person.as_ref());
     let options = [
         Some(("missing", "everyone without a working code".to_owned())),
-        person.map(|_| ("selected", format!("{} alone", words::name(person)))),
+        person.map(|_| ("selected", format!("only {}", words::name(person)))),
         Some(("all", "everyone who never signed in".to_owned())),
     ];
     let form = Form::new([Field::choice("whom", "For", options.into_iter().flatten())]);
@@ -144,14 +157,16 @@ fn codes_form(course: &str, selected: Option<&v1::Enrollment>) -> FormScreen {
 
 fn add_form(course: &str) -> FormScreen {
     let form = Form::new([
-        Field::text("user", "Username").required().hint("of an account; import new people"),
+        Field::text("user", "Username")
+            .required()
+            .hint("an existing account; press i in the list to import new people"),
         choice("role", "Role", &ROLES, v1::EnrollmentType::Student),
-        Field::text("section", "Section").hint("the course's own, when left empty"),
+        Field::text("section", "Section").hint("empty: the default section"),
         section_limit_field(""),
         Field::toggle("invite", "Invite").hint("they are enrolled once they accept"),
     ]);
     let course = course.to_owned();
-    FormScreen::new("Add somebody", "this", form, move |form| {
+    FormScreen::new("Add a person", "this", form, move |form| {
         let request = v1::EnrollRequest {
             course: course.clone(),
             user: form.text("user"),
@@ -174,7 +189,7 @@ fn add_form(course: &str) -> FormScreen {
 
 /// Builds the field for the sections that a teaching assistant is limited to.
 fn section_limit_field(value: &str) -> Field {
-    Field::text("only", "Sees only").value(value).hint("assistants: sections, with commas; empty: everyone")
+    Field::text("only", "Limit to sections").value(value).hint("for a TA, separated by commas; empty: all students")
 }
 
 fn section_limit(form: &Form) -> v1::SectionLimit {

@@ -15,16 +15,18 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::assignment_form;
 use super::checker::CheckerScreen;
 use super::graders::Graders;
 use super::grading::{GradingScreen, Preview};
 use super::listing::screen_of;
 use super::overrides::ExtensionLoader;
 use super::rubric::RubricScreen;
+use super::student::StudentScreen;
 use super::words;
+use super::{assignment_form, batch};
 use crate::actions::{
-    self, EDIT_ASSIGNMENT, GRADERS, HIDE, MY_STUDENTS_ONLY, OVERRIDE, POST, POST_ONE, RUBRIC, TESTS, UNGRADED,
+    self, EDIT_ASSIGNMENT, FETCH_WORK, GRADERS, HIDE, MY_STUDENTS_ONLY, OVERRIDE, POST, POST_ONE, RUBRIC, SELECT_ROW,
+    STUDENT_PAGE, TESTS, UNGRADED,
 };
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model, WorkRef, names};
@@ -118,15 +120,23 @@ impl QueueScreen {
         let is_mine = move |row: &v1::SubmissionSummary| words::username(row.graded_by.as_ref()) == me;
         let empty_message = match (ungraded, mine) {
             (false, false) => NO_STUDENTS,
-            (true, true) => "None of your students' work needs a grade. Press w or y to show more.",
+            (true, true) => "None of your students' work needs a grade. Press w or m to show more.",
             (true, false) => "No work needs a grade. Press w to show all students.",
-            (false, true) => "No students are assigned to you. Press y to show all.",
+            (false, true) => "No students are assigned to you. Press m to show all.",
         };
         self.list
             .keep_only(move |row| (!ungraded || words::needs_grading(row)) && (!mine || is_mine(row)), empty_message);
     }
 
+    fn marked_students(&self) -> Vec<v1::PersonRef> {
+        self.list.table().marked().iter().filter_map(|row| row.submitter.clone()).collect()
+    }
+
     fn grade(&self, cx: &mut Cx<'_>) {
+        let marked = self.marked_students();
+        if !marked.is_empty() {
+            return cx.push(GradingScreen::new(self.hw.clone(), self.settings().points_possible, marked, 0));
+        }
         let shown: Vec<v1::PersonRef> = self.list.table().shown().filter_map(|row| row.submitter.clone()).collect();
         if !shown.is_empty() {
             let at = self.list.table().position();
@@ -163,13 +173,21 @@ impl QueueScreen {
         self.confirm_post(confirm, Vec::new(), hide, cx);
     }
 
-    /// Posts or hides the selected student's grade. Asks for confirmation first, because posting can't be undone once
+    /// Posts or hides the selected students' grades. Asks for confirmation first, because posting can't be undone once
     /// the student has seen the grade. The key for posting is also easy to press by mistake, since the same key means
     /// "previous student" on the grading screen.
     fn confirm_post_one(&mut self, cx: &mut Cx<'_>) {
-        let Some(row) = self.list.selected() else { return };
-        let hide = row.grade.as_ref().is_some_and(|grade| grade.posted);
-        let subject = format!("the grade of {} in {}?", words::name(row.submitter.as_ref()), self.hw.assignment);
+        let mut rows = self.list.table().targets();
+        rows.retain(|row| row.grade.is_some());
+        let hide = rows.iter().all(|row| row.grade.as_ref().is_some_and(|grade| grade.posted));
+        let students: Vec<v1::PersonRef> = rows.iter().filter_map(|row| row.submitter.clone()).collect();
+        let grades = match students.len() {
+            // An empty list would post everybody's grades.
+            0 => return,
+            1 => "grade",
+            _ => "grades",
+        };
+        let subject = format!("the {grades} of {} in {}?", batch::describe_students(&students), self.hw.assignment);
         let confirm = if hide {
             Confirm {
                 question: format!("Hide {subject}"),
@@ -183,8 +201,7 @@ impl QueueScreen {
                 yes: "post".into(),
             }
         };
-        let user = words::username(row.submitter.as_ref());
-        self.confirm_post(confirm, vec![user], hide, cx);
+        self.confirm_post(confirm, students.into_iter().map(|student| student.username).collect(), hide, cx);
     }
 
     /// Asks for confirmation, then posts or hides the grades of `users`. An empty list means all students.
@@ -194,9 +211,12 @@ impl QueueScreen {
         self.posting.ask(confirm, Change::PostGrades(v1::PostGradesRequest { course, assignment, users, hide }), cx);
     }
 
-    /// Opens the extension form for the selected student.
+    /// Opens the extension form for the selected students.
     fn open_extension_form(&mut self, cx: &mut Cx<'_>) {
-        if let Some(student) = self.list.selected().and_then(|row| row.submitter.clone()) {
+        let mut students: Vec<_> = self.list.table().targets().iter().filter_map(|row| row.submitter.clone()).collect();
+        if students.len() > 1 {
+            cx.push(batch::more_time(&self.hw.course, vec![self.hw.assignment.clone()], students));
+        } else if let Some(student) = students.pop() {
             self.extension_loader.load(self.hw.clone(), student, cx);
         }
     }
@@ -219,7 +239,7 @@ impl QueueScreen {
             Some(due) => facts.extend([format!("due {}", ctx.relative_time(due)), ctx.time_and_zone(due)]),
             None => facts.push("no due date".into()),
         }
-        facts.push(if settings.published { "published" } else { "NOT published" }.into());
+        facts.push(if settings.published { "published" } else { "not published" }.into());
         if self.names_hidden() {
             facts.push("anonymous until posted".into());
         }
@@ -291,11 +311,15 @@ impl Screen<Instructor> for QueueScreen {
             OVERRIDE if self.names_hidden() => {
                 Some("This is graded anonymously. Press o in the gradebook instead.".into())
             }
-            OVERRIDE if self.list.selected().is_none() => Some("No student is selected.".into()),
+            STUDENT_PAGE if self.names_hidden() => Some("This is graded anonymously.".into()),
+            FETCH_WORK if self.rows().iter().all(|row| row.attempts == 0) => Some("No submissions yet.".into()),
+            OVERRIDE | STUDENT_PAGE | SELECT_ROW if self.list.selected().is_none() => {
+                Some("No student is selected.".into())
+            }
             POST_ONE if self.names_hidden() => {
                 Some("This is graded anonymously. Press P to post all grades together.".into())
             }
-            POST_ONE if self.list.selected().is_none_or(|row| row.grade.is_none()) => {
+            POST_ONE if self.list.table().targets().iter().all(|row| row.grade.is_none()) => {
                 Some("This student has no grade.".into())
             }
             POST | HIDE | POST_ONE if self.posting.is_under_way() => {
@@ -344,6 +368,16 @@ impl Screen<Instructor> for QueueScreen {
                     cx.push(assignment_form::edit(assignment, cx.model));
                 }
             }
+            SELECT_ROW => {
+                self.list.table_mut().toggle_mark();
+                self.preview.select(self.selected_work(), cx);
+            }
+            STUDENT_PAGE => {
+                if let Some(student) = self.list.selected().and_then(|row| row.submitter.as_ref()) {
+                    cx.push(StudentScreen::new(&self.hw.course, student));
+                }
+            }
+            FETCH_WORK => cx.push(batch::fetch_work(&self.hw)),
             TESTS => cx.push(CheckerScreen::new(self.hw.clone())),
             GRADERS => cx.push(screen_of(Graders { hw: self.hw.clone() })),
             MY_STUDENTS_ONLY => {
@@ -430,14 +464,14 @@ impl Screen<Instructor> for QueueScreen {
             }
             _ => area,
         };
-        let title = format!("{}: {}", self.hw.assignment, text::clean(&self.settings().title));
+        let title = text::clean(&self.settings().title);
         let title = match (self.ungraded_only, self.mine_only) {
             (true, true) => format!("{title} (yours to grade)"),
             (true, false) => format!("{title} (to grade)"),
             (false, true) => format!("{title} (yours)"),
             (false, false) => title,
         };
-        let inner = canvas.pane(area, &title, true);
+        let inner = canvas.pane(area, &words::with_selected(&title, self.list.table().marked().len()), true);
         let below = canvas.header(inner, self.header_lines(inner.width, canvas.ctx));
         self.list.view(below, canvas);
     }
@@ -457,7 +491,9 @@ fn columns() -> Vec<Column<v1::SubmissionSummary>> {
         Column::new("when", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.optional_time(row.submitted_at_ms)))
             .drop_order(2)
             .sorted_by(|a, b| a.submitted_at_ms.cmp(&b.submitted_at_ms)),
-        Column::new("tries", Width::Fixed(5), |row: &Row, _| Line::raw(row.attempts.to_string())).right().drop_order(3),
+        Column::new("attempts", Width::Fixed(8), |row: &Row, _| Line::raw(row.attempts.to_string()))
+            .right()
+            .drop_order(3),
         Column::new("score", Width::Fixed(7), |row: &Row, ctx| words::grade(row.grade.as_ref(), ctx))
             .right()
             .sorted_by(|a, b| {
@@ -468,7 +504,7 @@ fn columns() -> Vec<Column<v1::SubmissionSummary>> {
             if words::needs_grading(row) {
                 // Grading has begun if some rubric criteria already have a score.
                 let is_begun = !row.marked.is_empty();
-                Line::styled(if is_begun { "begun" } else { "to grade" }, ctx.theme.accent)
+                Line::styled(if is_begun { "started" } else { "to grade" }, ctx.theme.accent)
             } else {
                 words::posted(row.grade.as_ref(), ctx)
             }

@@ -64,10 +64,10 @@ impl Listing for WorkToGrade {
 
 fn columns() -> Vec<Column<v1::Assignment>> {
     vec![
+        Column::new("title", Width::Fill(2), assignments::title).min_width(19),
         Column::new("course", Width::Fixed(10), |it: &v1::Assignment, _| Line::raw(it.course_slug.clone()))
             .sorted_by(|a, b| a.course_slug.cmp(&b.course_slug)),
-        Column::new("assignment", Width::Fixed(12), |it: &v1::Assignment, _| Line::raw(it.slug.clone())),
-        Column::new("title", Width::Fill(2), assignments::title).min_width(19).drop_order(1),
+        Column::new("name", Width::Fixed(12), |it: &v1::Assignment, _| Line::raw(it.slug.clone())).drop_order(1),
         Column::new("due", Width::Fixed(17), assignments::due)
             .drop_order(2)
             .sorted_by(|a, b| assignments::due_at_ms(a).cmp(&assignments::due_at_ms(b))),

@@ -2,6 +2,7 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::screen::Confirm;
 use lectern_tui_kit::text;
 use ratatui::text::{Line, Span};
 
@@ -93,4 +94,18 @@ pub fn title_with_note(title: &str, note: &str, ctx: &RenderContext) -> Line<'st
 /// Renders a label and its value on one line.
 pub fn labelled_value(label: &str, value: impl Into<String>, ctx: &RenderContext) -> Line<'static> {
     Line::from(vec![Span::styled(text::pad(label, 11, ""), ctx.theme.dim), Span::raw(value.into())])
+}
+
+/// Appends the number of selected rows to a heading, if any are selected.
+pub fn with_selected(heading: &str, selected: usize) -> String {
+    if selected == 0 { heading.to_owned() } else { format!("{heading}: {selected} selected") }
+}
+
+/// Returns the question to ask before saving a score above the maximum. Work without points is all extra credit.
+pub fn extra_credit_question(score: i64, possible: i64) -> Option<Confirm> {
+    (possible > 0 && score > possible).then(|| Confirm {
+        question: format!("{} is above the maximum of {}.", text::points(score), text::points(possible)),
+        consequence: "Save it as extra credit?".into(),
+        yes: "save".into(),
+    })
 }

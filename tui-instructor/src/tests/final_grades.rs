@@ -22,14 +22,14 @@ fn post_all_asks_first() {
 
 #[test]
 fn form_sets_incomplete() {
-    let (_, fake) = start_and_press("enter 6 T f tab I tab tab i l l ctrl-s");
+    let (_, fake) = start_and_press("enter 6 T M tab I tab tab i l l ctrl-s");
     let [Change::SetFinalGrade(request)] = &*fake.changes else { panic!("{:?}", fake.changes) };
     assert_eq!((&*request.label, request.percent, &*request.reason), ("I", None, "ill"));
 }
 
 #[test]
 fn form_takes_only_one_grade() {
-    let (program, fake) = start_and_press("enter 6 T f 9 0 tab I tab tab i l l ctrl-s");
+    let (program, fake) = start_and_press("enter 6 T M 9 0 tab I tab tab i l l ctrl-s");
     program.assert_shows("Fill in only one");
     assert_eq!(fake.changes, []);
 }

@@ -16,6 +16,17 @@ use crate::model::Model;
 use crate::program::Instructor;
 use crate::screens::home::HomeScreen;
 
+/// Presses Tab until the field with this label has the focus.
+fn focus(program: &mut Harness<Instructor>, label: &str) {
+    for _ in 0..40 {
+        if program.screen().contains(&format!("▸ {label}")) {
+            return;
+        }
+        program.keys("tab");
+    }
+    panic!("the form has no field `{label}`");
+}
+
 #[test]
 fn home_screen_loads_data_and_subscribes_concurrently() {
     let program = at_home();
@@ -82,14 +93,11 @@ fn digit_keys_switch_sections_unless_user_is_typing_a_filter() {
 #[test]
 fn new_assignment_uses_course_time_zone() {
     let (mut program, mut fake) = start_and_press("enter a");
-    program.type_text("hw4");
-    program.keys("tab");
-    program.type_text("Homework 4");
-    program.keys("tab");
+    program.type_text("Homework 4\n2026-12-24 23:59\n");
     program.keys("ctrl-u");
     program.type_text("12.5");
-    program.keys("tab tab tab tab tab");
-    program.type_text("2026-12-24 23:59");
+    program.keys("tab tab tab tab");
+    program.type_text("hw4");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::CreateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     let settings = request.settings.clone().unwrap_or_default();
@@ -99,17 +107,15 @@ fn new_assignment_uses_course_time_zone() {
     );
     // The due time is 23:59:59 in the course's time zone, Europe/Berlin.
     assert_eq!(settings.due_at_ms, Some(1_798_153_199_000));
-    program.assert_shows("is there.");
+    program.assert_shows("Created");
 }
 
 #[test]
 fn group_can_be_set_in_assignment_form() {
     let (mut program, mut fake) = start_and_press("enter a");
-    program.type_text("hw4");
-    program.keys("tab");
     program.type_text("Homework 4");
-    program.keys("tab tab");
-    program.assert_shows("without one it does not count");
+    program.keys("tab tab tab");
+    program.assert_shows("work without a group doesn't count");
     keys(&mut program, &mut fake, "right ctrl-s");
     let Some(Change::CreateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!(request.settings.as_ref().map(|settings| settings.group.as_str()), Some("g1"));
@@ -145,20 +151,21 @@ fn unknown_time_zone_falls_back_to_utc() {
 #[test]
 fn adds_and_replaces_assignment_attachments() {
     let (mut program, mut fake) = start_and_press("enter a");
-    program.type_text("hw4");
-    program.keys("tab");
-    program.type_text("Homework 4");
-    keys(&mut program, &mut fake, "shift-tab shift-tab");
+    program.type_text("HW4");
+    keys(&mut program, &mut fake, "shift-tab space");
+    focus(&mut program, "Files");
     program.type_text("start.py 'my data.csv'");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::AddAssignment { files, request, .. }) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!(request.slug, "hw4");
     assert_eq!(*files, [PathBuf::from("start.py"), PathBuf::from("my data.csv")]);
-    keys(&mut program, &mut fake, "e shift-tab shift-tab");
+    keys(&mut program, &mut fake, "e shift-tab space");
+    focus(&mut program, "Files");
     program.type_text("start.py");
     keys(&mut program, &mut fake, "ctrl-s");
     assert!(matches!(fake.changes.last(), Some(Change::ReplaceAttachments { files, .. }) if files.len() == 1));
-    keys(&mut program, &mut fake, "e shift-tab shift-tab shift-tab");
+    keys(&mut program, &mut fake, "e shift-tab space");
+    focus(&mut program, "Starter folder");
     program.type_text("starter");
     keys(&mut program, &mut fake, "ctrl-s");
     assert!(matches!(fake.changes.last(), Some(Change::ReplaceAttachments { starter: Some(_), .. })));
@@ -188,7 +195,8 @@ fn editing_quiz_keeps_submission_type() {
 #[test]
 fn form_rejects_closing_date_before_due_date() {
     let (mut program, mut fake) = start_and_press("enter e");
-    program.keys("tab tab tab tab tab tab tab");
+    program.keys("shift-tab enter");
+    focus(&mut program, "Closes");
     program.type_text("2020-01-01");
     program.keys("ctrl-s");
     program.assert_shows("It cannot close before it is due.");
@@ -363,7 +371,7 @@ fn exports_gradebook_to_csv_file() {
 
 #[test]
 fn exports_scores_as_workbook() {
-    let (mut program, _) = start_and_press("enter 6 l l l X");
+    let (mut program, _) = start_and_press("enter 6 l l X");
     program.keys("backspace backspace backspace");
     program.type_text("xlsx");
     program.keys("ctrl-s");
@@ -421,7 +429,7 @@ fn gradebook_loads_and_refreshes_by_page() {
 
 #[test]
 fn curve_can_subtract_points() {
-    let (mut program, _) = start_and_press("enter 6 l l l c");
+    let (mut program, _) = start_and_press("enter 6 l l %");
     program.type_text("-2");
     program.keys("shift-tab");
     program.type_text("question 3 was published before");
@@ -461,7 +469,7 @@ fn stale_curve_preview_is_reloaded() {
 
 #[test]
 fn gradebook_opens_selected_cell_for_grading() {
-    let (program, fake) = start_and_press("enter 6 l l l j enter 9 ctrl-s");
+    let (program, fake) = start_and_press("enter 6 l l j enter 9 ctrl-s");
     program.assert_shows("cs101 / hw2/grading");
     let (_, request) = fake.grades.last().expect("a grade arrived");
     assert_eq!((request.assignment.as_str(), request.user.as_str(), request.score), ("hw2", "blaise", 9 * POINT));
@@ -596,7 +604,7 @@ fn palette_finds_course_settings_by_the_word_complete() {
 
 #[test]
 fn empty_filtered_list_shows_hint() {
-    let (program, _) = start_and_press("enter enter y");
+    let (program, _) = start_and_press("enter enter m");
     program.assert_shows("No students are assigned to you. Press y to show all.");
 }
 
@@ -624,8 +632,6 @@ fn palette_jumps_to_screen_by_name() {
 #[test]
 fn unsaved_form_is_kept_when_jumping_with_palette() {
     let (mut program, mut fake) = start_and_press("enter a");
-    program.type_text("essay");
-    program.keys("tab");
     program.type_text("Half a title");
     keys(&mut program, &mut fake, "esc :");
     program.type_text("calendar");

@@ -22,7 +22,7 @@ fn form_marks_syntax_error() {
 
 #[test]
 fn cap_template_keeps_policy() {
-    let (_, fake) = start_and_press("enter 6 = c x tab t o t a l tab 9 9 ctrl-s");
+    let (_, fake) = start_and_press("enter 6 = < x tab t o t a l tab 9 9 ctrl-s");
     let policy = saved_policy(&fake);
     assert_eq!((&*policy.columns[0].formula, policy.levels.len()), ("min(total, 99)", 3));
 }
@@ -55,7 +55,7 @@ fn gradebook_shows_calculated_columns() {
 
 #[test]
 fn explanation_switches_to_student_view() {
-    let (mut program, mut fake) = start_and_press("enter 6 e");
+    let (mut program, mut fake) = start_and_press("enter 6 W");
     program.assert_shows("met     percent(exam) is 55 (at least 40 needed)");
     keys(&mut program, &mut fake, "v");
     program.assert_shows("as the student sees it");

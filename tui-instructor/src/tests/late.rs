@@ -24,7 +24,7 @@ fn gives_group_its_own_rule() {
 
 #[test]
 fn adds_allowance() {
-    let (mut program, mut fake) = start_and_press("enter L p tab");
+    let (mut program, mut fake) = start_and_press("enter L S tab");
     program.type_text("retakes=2");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::UpdateGradingPolicy(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };

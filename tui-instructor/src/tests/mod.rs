@@ -3,6 +3,7 @@
 
 mod attempts;
 mod consent;
+mod daily;
 pub mod fake;
 mod final_grades;
 mod flows;

@@ -52,7 +52,7 @@ fn sis_id_is_sent_only_if_edited() {
 
 #[test]
 fn leaving_uncopied_codes_asks_for_confirmation() {
-    let (mut program, mut fake) = start_and_press("enter 2 c");
+    let (mut program, mut fake) = start_and_press("enter 2 K");
     program.assert_shows("everyone without a working code");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("ABCD-EFGH-0000-WXYZ");
@@ -67,7 +67,7 @@ fn leaving_uncopied_codes_asks_for_confirmation() {
 
 #[test]
 fn shows_codes_issued_after_leaving_screen() {
-    let (mut program, mut fake) = start_and_press("enter 2 c");
+    let (mut program, mut fake) = start_and_press("enter 2 K");
     program.keys("ctrl-s");
     let pending = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("codes are made");
     let Work::Program(effect) = &pending.work else { panic!("{pending:?}") };
@@ -87,7 +87,7 @@ fn codes_are_renewed_only_on_request() {
     for (pressed, users, renew) in
         [("ctrl-s", vec![], false), ("right ctrl-s", vec!["dorothy".to_owned()], false), ("left ctrl-s", vec![], true)]
     {
-        keys(&mut program, &mut fake, &format!("c {pressed}"));
+        keys(&mut program, &mut fake, &format!("K {pressed}"));
         let course = "cs101".to_owned();
         let expected = Change::IssueCodes(v1::IssueCodesRequest { users, course, renew });
         assert_eq!(fake.changes.last(), Some(&expected));

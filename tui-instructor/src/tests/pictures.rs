@@ -91,6 +91,14 @@ fn renders_home() {
 }
 
 #[test]
+fn renders_daily_work() {
+    snapshot_states("student", "enter 6 I");
+    snapshot_ready("gradebook_typing", "enter 6 e 7 . 5");
+    snapshot_ready("duplicate_form", "enter d");
+    snapshot_ready("assignments_selected", "enter space space");
+}
+
+#[test]
 fn renders_work_to_grade() {
     snapshot_states("waiting", "w");
 }
@@ -174,7 +182,7 @@ fn renders_teams() {
     snapshot_ready("team_set_deleted", "enter 2 T x");
     snapshot_ready("team_form", "enter 2 T enter e");
     snapshot_ready("team_move_form", "enter 2 T enter m");
-    snapshot_ready("team_draw_form", "enter 2 T enter d");
+    snapshot_ready("team_draw_form", "enter 2 T enter D");
     snapshot_ready("team_import_form", "enter 2 T enter i");
     snapshot_ready("team_import", "enter 2 T enter i t . c s v ctrl-s");
 }
@@ -239,7 +247,7 @@ fn renders_statistics() {
 
 #[test]
 fn renders_calendar() {
-    snapshot_states("calendar", "c");
+    snapshot_states("calendar", "D");
 }
 
 #[test]
@@ -273,7 +281,7 @@ fn renders_grading_screen() {
 fn renders_rubric_and_rubric_grading() {
     snapshot_states_with(with_rubric, "rubric", "enter enter R");
     check_snapshot("rubric_removed", open_screen(with_rubric(), "enter enter R x", Scenario::Busy));
-    check_snapshot("marking", open_screen(with_rubric(), "enter enter enter 2 c 1", Scenario::Busy));
+    check_snapshot("marking", open_screen(with_rubric(), "enter enter enter 2 K 1", Scenario::Busy));
     check_snapshot("marking_comment", open_screen(with_rubric(), "enter enter enter 2 m T r y", Scenario::Busy));
     check_snapshot("marking_across", open_screen(with_rubric(), "enter enter enter c b 1 n", Scenario::Busy));
 }
@@ -358,9 +366,9 @@ fn renders_people_and_account_forms() {
     snapshot_ready("import_form", "enter 2 i");
     snapshot_ready("import", "enter 2 i e . c s v ctrl-s");
     check_snapshot("import_failed", open_screen(busy(), "enter 2 i e . c s v ctrl-s", Scenario::Down));
-    snapshot_ready("codes_question", "enter 2 c");
-    snapshot_ready("codes", "enter 2 c ctrl-s");
-    snapshot_ready("codes_form", "enter 2 c ctrl-s S");
+    snapshot_ready("codes_question", "enter 2 K");
+    snapshot_ready("codes", "enter 2 K ctrl-s");
+    snapshot_ready("codes_form", "enter 2 K ctrl-s S");
     snapshot_ready("account_form", "A e");
     snapshot_ready("new_account_form", "A a");
     snapshot_ready("account_deletion", "A X");
@@ -377,13 +385,13 @@ fn renders_grade_and_request_forms() {
     snapshot_ready("decline", "enter 7 x");
     snapshot_ready("new_group_form", "enter 6 w a");
     snapshot_ready("group_form", "enter 6 w e");
-    snapshot_ready("policy_form", "enter 6 w p");
-    snapshot_ready("override_form", "enter 6 l l o");
-    snapshot_ready("final_grade_form", "enter 6 f");
+    snapshot_ready("policy_form", "enter 6 w S");
+    snapshot_ready("override_form", "enter 6 l o");
+    snapshot_ready("final_grade_form", "enter 6 M");
     snapshot_ready("import_grades_form", "enter 6 i");
-    snapshot_ready("curve_form", "enter 6 l l c");
+    snapshot_ready("curve_form", "enter 6 l %");
     snapshot_ready("undo", "enter 6 u enter");
-    snapshot_ready("statistics_of_one", "enter 6 l l t");
+    snapshot_ready("statistics_of_one", "enter 6 l t");
     snapshot_ready("grant_regrade", "R y");
     snapshot_ready("deny_regrade", "R x");
     snapshot_ready("route_regrade", "R m");
@@ -416,9 +424,11 @@ fn grading_screen_is_ascii_in_plain_mode() {
 #[test]
 fn guide_screenshots_are_up_to_date() {
     for (name, size, path) in [
+        ("instructor-home", (100, 28), ""),
+        ("student-page", (100, 24), "enter 6 I"),
         ("grading", (100, 26), "enter enter enter 1 2"),
         ("submissions", (120, 20), "enter enter"),
-        ("gradebook", (100, 18), "enter 6"),
+        ("gradebook", (100, 18), "enter 6 e 7 . 5"),
     ] {
         check_picture(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")), name, |ctx| {
             let mut fake = with_rubric();
@@ -435,5 +445,5 @@ fn guide_screenshots_are_up_to_date() {
 
 #[test]
 fn renders_copy_course_form() {
-    snapshot_ready("copy_course", "y");
+    snapshot_ready("copy_course", "d");
 }

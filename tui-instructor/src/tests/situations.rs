@@ -48,7 +48,7 @@ fn duplicate_names_are_shown_with_usernames() {
     with_duplicate_names("enter 6").assert_shows("Ada Lovelace (ada1)");
     with_duplicate_names("enter enter / a d a 1 enter enter").assert_shows("Ada Lovelace (ada1) · 1 of 1");
     with_duplicate_names("enter enter / a d a 1 enter o").assert_shows("Extension for Ada Lovelace (ada1) in hw1");
-    with_duplicate_names("enter 6 l l / a d a 1 enter o").assert_shows("Extension for Ada Lovelace (ada1) in hw1");
+    with_duplicate_names("enter 6 l / a d a 1 enter o").assert_shows("Extension for Ada Lovelace (ada1) in hw1");
 }
 
 #[test]
@@ -130,16 +130,20 @@ fn one_key_gives_full_points() {
 }
 
 #[test]
-fn score_above_maximum_is_saved_with_warning() {
-    let (program, fake) = start_and_press("enter enter enter 2 5 n");
-    program.assert_shows("Ada Lovelace: 25 of 10 is above the maximum.");
+fn score_above_maximum_needs_confirming() {
+    let (mut program, mut fake) = start_and_press("enter enter enter 9 9 n");
+    program.assert_shows("99 is above the maximum of 10.");
+    keys(&mut program, &mut fake, "n 2 5 n");
+    assert!(fake.grades.is_empty());
+    keys(&mut program, &mut fake, "y");
+    program.assert_shows("Blaise Pascal · 2 of 20");
     assert_eq!(fake.grades.last().map(|(_, request)| request.score), Some(25 * POINT));
 }
 
 #[test]
 fn jump_to_next_ungraded_student_skips_missing_submissions() {
     // Fatima submitted nothing.
-    for path in ["enter enter j j j j enter N", "enter 6 l l j j j j enter N"] {
+    for path in ["enter enter j j j j enter N", "enter 6 l j j j j enter N"] {
         start_and_press(path).0.assert_shows("Gerda Philipsborn");
     }
 }
@@ -209,7 +213,7 @@ fn gradebook_lists_ungrouped_assignments() {
 
 #[test]
 fn copying_course_shows_preview_of_new_dates() {
-    let (mut program, mut fake) = start_and_press("y");
+    let (mut program, mut fake) = start_and_press("d");
     program.type_text("cs101-s27");
     program.keys("tab");
     program.type_text("2027-04-12");

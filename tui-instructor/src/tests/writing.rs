@@ -176,7 +176,7 @@ fn policy_and_group_forms_merge_concurrent_changes() {
             read.groups.iter_mut().for_each(|group| group.revision = 6);
         }
     };
-    let Change::UpdateGradingPolicy(request) = resave_after_conflict("enter 6 w p tab", "10", changed) else {
+    let Change::UpdateGradingPolicy(request) = resave_after_conflict("enter 6 w S tab", "10", changed) else {
         panic!("the policy is not saved")
     };
     let policy = request.policy.unwrap_or_default();
@@ -229,7 +229,7 @@ fn edits_to_extensions_and_final_grades_are_merged_after_conflict() {
     let attempts = request.settings.map(|settings| settings.extra_attempts);
     assert_eq!((&*request.user, request.base_revision, attempts), ("blaise", 5, Some(2)));
 
-    let change = resave_after_conflict("enter 6 f shift-tab", "an appeal", |message| {
+    let change = resave_after_conflict("enter 6 M shift-tab", "an appeal", |message| {
         let Message::Gradebook(Ok(page)) = message else { return };
         for total in page.rows.iter_mut().filter_map(|row| row.total.as_mut()) {
             total.override_revision = 5;
@@ -241,7 +241,7 @@ fn edits_to_extensions_and_final_grades_are_merged_after_conflict() {
 
 #[test]
 fn final_grade_form_refreshes_calculated_grade() {
-    let (mut program, mut fake) = start_and_press("enter 6 f shift-tab");
+    let (mut program, mut fake) = start_and_press("enter 6 M shift-tab");
     program.type_text("an appeal");
     save_with_conflict(&mut program);
     settle_altered(&mut program, &mut fake, |message| {

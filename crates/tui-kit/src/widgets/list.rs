@@ -103,6 +103,11 @@ impl<T, V> List<T, V> {
         &self.table
     }
 
+    /// Returns the table mutably, to select or mark rows.
+    pub fn table_mut(&mut self) -> &mut Table<T> {
+        &mut self.table
+    }
+
     /// Returns the selected row, if any.
     pub fn selected(&self) -> Option<&T> {
         self.table.selected()

@@ -103,6 +103,9 @@ impl Scene {
         let changes = vec![v1::RuleChange { request: Some(v1::rule_change::Request::RecalculateGrades(recalculate)) }];
         ask!(recalculation::preview_rule_changes, PreviewRuleChangesRequest { course: course(), changes: changes });
         ask!(course_grade::explain_course_grade, ExplainCourseGradeRequest { course: course() });
+        for user in ["ada", "bob"] {
+            ask!(gradebook::get_student, GetStudentRequest { course: course(), user: user.into() });
+        }
         ask!(grading_policy::get_grading_policy, GetGradingPolicyRequest { course: course() });
         ask!(statistics::get_statistics, GetStatisticsRequest { course: course() });
         ask!(course_base::list_course_base, ListCourseBaseRequest { course: course() });
@@ -155,6 +158,7 @@ impl Scene {
             ask!(attendance::list_attendance, ListAttendanceRequest { course: course(), assignment: named() });
             ask!(proctoring::list_examinees, ListExamineesRequest { course: course(), assignment: named() });
             ask!(statistics::get_statistics, GetStatisticsRequest { course: course(), assignment: named() });
+            ask!(crate::requests::activity::get_activity, GetActivityRequest { course: course(), assignment: named() });
             ask!(course_grade::list_admissions, ListAdmissionsRequest { course: course(), assignment: named() });
             ask!(drafts::get_draft, GetDraftRequest { course: course(), assignment: named() });
             ask!(drafts::list_draft_revisions, ListDraftRevisionsRequest { course: course(), assignment: named() });

@@ -403,7 +403,7 @@ pub fn list_enrollments(view: &View<'_>, request: &ListEnrollmentsRequest) -> Re
     Ok(ListEnrollmentsResponse { enrollments, next_page_token })
 }
 
-fn to_proto(store: &dyn Store, enrollment: &EnrollmentRecord, for_staff: bool) -> Result<Enrollment> {
+pub(super) fn to_proto(store: &dyn Store, enrollment: &EnrollmentRecord, for_staff: bool) -> Result<Enrollment> {
     let person = Some(lookup::person(store, &enrollment.user_id)?);
     let public_fields =
         Enrollment { person, r#type: enrollment.r#type, state: enrollment.state, ..Enrollment::default() };

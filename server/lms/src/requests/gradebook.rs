@@ -27,6 +27,7 @@
 //! prefixed with an apostrophe, so that a student's name can't run as a formula in the instructor's spreadsheet.
 
 mod open_work;
+mod student;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -49,6 +50,8 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt, StoreResult};
+
+pub use student::get_student;
 
 /// The maximum number of cells per page. In a course with many assignments, a page holds fewer students.
 const MAX_CELLS: usize = 10_000;

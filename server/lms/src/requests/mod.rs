@@ -2,6 +2,7 @@
 
 pub mod accesses;
 pub mod accounts;
+pub mod activity;
 pub mod allowances;
 pub mod announcements;
 pub mod assignments;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use jiff::Timestamp;
-use lectern_cli::args::{AssignmentRef, SaveDirArg};
+use lectern_cli::args::{AssignmentRef, ForceArg, SaveDirArg};
 use lectern_cli::mirror_dir::{self, Content, MirrorDir, MirrorFile};
 use lectern_cli::{Error, Result, Session, output, safe_filename, text};
 use lectern_client::Destination;
@@ -43,14 +43,33 @@ pub async fn fetch_all(
     if matches!(layout, Layout::Plain) {
         fill_sheet(&into.dir.join(GRADES), &rows, &mut folder)?;
     }
-    for row in &rows {
-        record_fetched_state(row, &mut folder)?;
+    for warning in record_fetched_states(&rows, &mut folder)? {
+        output::note(&warning);
     }
     let value = json!({"students": submissions.len(), "files": mirror_dir::to_json(&into.dir, &files)});
     session.show(value, || {
         let submissions = text::count(submissions.len(), "student has", "students have");
         format!("{submissions} submitted.\n{}", mirror_dir::describe(&into.dir, &files))
     })
+}
+
+/// The outcome of [`fetch_into`].
+pub struct Fetched {
+    /// The number of students who have submitted.
+    pub students: usize,
+    /// The changes since the last fetch that a grader should know about.
+    pub warnings: Vec<String>,
+}
+
+/// Saves the work like [`fetch_all`] without any options, and returns the outcome instead of printing it.
+pub async fn fetch_into(assignment: &AssignmentRef, dir: &Path, session: &Session) -> Result<Fetched> {
+    let rows = summaries(assignment, false, session).await?;
+    let mut folder = super::open(dir, &Layout::Plain, assignment)?;
+    let submissions = fetch_submissions(assignment, &rows, session).await?;
+    let wanted: Vec<MirrorFile> = submissions.iter().flat_map(|work| submission_files(work, &Layout::Plain)).collect();
+    folder.sync(wanted, ForceArg::default(), session).await?;
+    fill_sheet(&dir.join(GRADES), &rows, &mut folder)?;
+    Ok(Fetched { students: submissions.len(), warnings: record_fetched_states(&rows, &mut folder)? })
 }
 
 /// Fetches the attempt that counts for each student who has submitted, in the order of `rows`.
@@ -60,7 +79,8 @@ pub async fn fetch_submissions(
     session: &Session,
 ) -> Result<Vec<v1::Submission>> {
     session.require_token()?;
-    let mut remaining = rows.iter().filter(|row| row.attempts > 0).enumerate();
+    let submitted: Vec<&v1::SubmissionSummary> = rows.iter().filter(|row| row.attempts > 0).collect();
+    let mut remaining = submitted.into_iter().enumerate();
     let (mut in_flight, mut submissions) = (JoinSet::new(), Vec::new());
     loop {
         while in_flight.len() < MAX_CONCURRENT_REQUESTS
@@ -143,16 +163,19 @@ fn fill_sheet(path: &Path, rows: &[v1::SubmissionSummary], folder: &mut MirrorDi
     if sheet == before && destination.exists() { Ok(()) } else { destination.write(&sheet.to_csv(), true) }
 }
 
-/// Records a student's current attempt and grade revision as the base for the next upload. Also prints warnings about
+/// Records each student's current attempt and grade revision as the base for the next upload. Returns warnings about
 /// changes since the last fetch.
-fn record_fetched_state(row: &v1::SubmissionSummary, folder: &mut MirrorDir) -> Result<()> {
-    let username = row.submitter.clone().unwrap_or_default().username;
-    if let Some(before) = FetchedState::load(&username, folder) {
-        for warning in change_warnings(row, before, Baseline::load(&username, folder).as_ref()) {
-            output::note(&format!("{username} {warning}"));
+fn record_fetched_states(rows: &[v1::SubmissionSummary], folder: &mut MirrorDir) -> Result<Vec<String>> {
+    let mut warnings = Vec::new();
+    for row in rows {
+        let username = row.submitter.clone().unwrap_or_default().username;
+        if let Some(before) = FetchedState::load(&username, folder) {
+            let changes = change_warnings(row, before, Baseline::load(&username, folder).as_ref());
+            warnings.extend(changes.iter().map(|change| format!("{username} {change}")));
         }
+        FetchedState::current(row).save(&username, folder)?;
     }
-    FetchedState::current(row).save(&username, folder)
+    Ok(warnings)
 }
 
 /// Returns warnings about changes since the last fetch. One warning reports a new attempt. Another reports a new grade

@@ -16,7 +16,7 @@ mod sheet;
 mod written;
 
 pub use feedback::run as feedback;
-pub use fetch::{fetch_all, fetch_submissions};
+pub use fetch::{fetch_all, fetch_into, fetch_submissions};
 pub use sheet::{escape_cell, unescape_cell};
 
 use std::path::Path;

@@ -59,7 +59,16 @@ impl GridRow for v1::GradebookRow {
     }
 
     fn search_text(&self) -> String {
-        format!("{}\n{}\n{}", words::name(self.student.as_ref()), self.key(), self.sis_user_id)
+        let sections = self.sections().join("\n");
+        format!("{}\n{}\n{}\n{sections}", words::name(self.student.as_ref()), self.key(), self.sis_user_id)
+    }
+
+    fn sections(&self) -> Vec<&str> {
+        [&self.section].into_iter().chain(&self.more_sections).map(String::as_str).collect()
+    }
+
+    fn details(&self) -> String {
+        text::clean(format!("{}  {}", self.sis_user_id, self.section).trim())
     }
 
     fn cell(&self, column: usize) -> GridCell {

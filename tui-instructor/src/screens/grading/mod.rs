@@ -93,6 +93,8 @@ pub struct GradingScreen {
     submissions_query: LiveQuery<()>,
     download_request: Option<RequestId>,
     revert_request: RequestId,
+    /// The question about a score above the maximum, and the action that waits for its answer.
+    extra_credit_question: Option<(RequestId, Action)>,
 }
 
 impl GradingScreen {
@@ -121,6 +123,7 @@ impl GradingScreen {
             submissions_query: LiveQuery::default(),
             download_request: None,
             revert_request: RequestId::default(),
+            extra_credit_question: None,
         }
     }
 
@@ -384,6 +387,9 @@ impl Screen<Instructor> for GradingScreen {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        if self.ask_about_extra_credit(action, cx) {
+            return true;
+        }
         match *action {
             NEXT | NEXT_FROM_TEXT if self.student_index + 1 >= self.students.len() => {
                 // Save even though there is no next student. Show the toast first, so that any save error appears last.
@@ -564,6 +570,9 @@ impl Screen<Instructor> for GradingScreen {
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        if let Some((_, action)) = self.extra_credit_question.take_if(|(asked, _)| *asked == request) {
+            self.save_as_extra_credit(&action, cx);
+        }
         if request == self.revert_request {
             let work_ref = self.work_ref();
             cx.model.grading.discard(&work_ref);

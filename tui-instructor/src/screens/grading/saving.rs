@@ -1,9 +1,11 @@
 //! Saves the entered grade, either on request or when the user moves to another submission.
 
-use lectern_cli::format::points;
-use lectern_tui_kit::screen::Tone;
+use lectern_cli::format::{parse_points, points};
+use lectern_tui_kit::action::{Action, BACK};
+use lectern_tui_kit::screen::{Screen as _, Tone};
 
-use super::GradingScreen;
+use super::{GradingScreen, words};
+use crate::actions::{NEXT, NEXT_FROM_TEXT, NEXT_UNGRADED, PREVIOUS, PREVIOUS_FROM_TEXT, SAVE, STUDENTS};
 use crate::effects::{Effect, Read};
 use crate::model::Model;
 use crate::model::grading_session::GradeState;
@@ -41,11 +43,35 @@ impl GradingScreen {
         }
     }
 
-    /// Returns a warning if the score is above the maximum. Such a score may be extra credit, but it may also be a
+    /// Asks before `action` saves a typed score above the maximum. Returns true if the action has to wait.
+    pub(super) fn ask_about_extra_credit(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        let saves = [NEXT, NEXT_FROM_TEXT, NEXT_UNGRADED, PREVIOUS, PREVIOUS_FROM_TEXT, SAVE, STUDENTS]
+            .contains(action)
+            || (*action == BACK && !self.writing && self.selected_line.is_none());
+        let work_ref = self.work_ref();
+        let typed = cx.model.grading.input(&work_ref).and_then(|input| parse_points(input.score.as_ref()?.trim()).ok());
+        // A refused score was already confirmed, and is only sent again on request.
+        let is_refused = cx.model.grading.grade_state(&work_ref) == GradeState::Failed;
+        let question = typed.and_then(|score| words::extra_credit_question(score, self.points_possible));
+        let Some(question) = question.filter(|_| saves && !is_refused) else { return false };
+        // If the grader declines, the next digit starts a new score.
+        self.marking.end_number();
+        self.extra_credit_question = Some((cx.confirm(question), *action));
+        true
+    }
+
+    /// Saves the confirmed score, and performs the action that was waiting.
+    pub(super) fn save_as_extra_credit(&mut self, action: &Action, cx: &mut Cx<'_>) {
+        self.save_grade(cx);
+        if !cx.model.grading.is_typed(&self.work_ref()) && !self.act(action, cx) {
+            cx.pop();
+        }
+    }
+
+    /// Returns a warning if the rubric's total is above the maximum. Such a score may be extra credit, but it may also be a
     /// typo.
     fn over_maximum_warning(&self, effect: &Effect, model: &Model) -> Option<String> {
         let (score, possible) = match effect {
-            Effect::Grade { request, .. } => (request.score, self.points_possible),
             Effect::Marks { work_ref, .. } => {
                 let rubric = self.rubric(model)?;
                 (model.grading.sheet(work_ref)?.total(rubric).0, rubric.points_possible)

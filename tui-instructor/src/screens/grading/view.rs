@@ -25,6 +25,8 @@ const MIN_SIDE_BY_SIDE_WIDTH: u16 = 70;
 const MIN_SCORE_ROWS: u16 = 4;
 /// The number of rows of test results that are shown above the submission. The tests tab has the full results.
 const TEST_ROWS: usize = 2;
+/// The maximum width of a row in the student list. It keeps the score close to the name.
+const MAX_STUDENT_ROW_WIDTH: u16 = 52;
 /// The height of the feedback pane when the student list fits below it.
 const FEEDBACK_ROWS: u16 = 9;
 
@@ -63,6 +65,9 @@ impl GradingScreen {
         let work = self.viewed_attempt(model).unwrap_or(&not_loaded);
         let Some(content_area) = placeholders::draw_load_state(work, "the submission", inner, canvas) else { return };
         let Some(work) = work.value() else { return };
+        if work.submission.attempt == 0 && self.is_on_paper(model) {
+            return self.view_paper(model, content_area, canvas);
+        }
         if work.submission.attempt == 0 {
             let notice = "Nothing was submitted. You can still give a score.";
             return canvas.lines(content_area, text::wrapped(notice, content_area.width, canvas.ctx.theme.dim));
@@ -106,6 +111,28 @@ impl GradingScreen {
             }
             None => {}
         }
+    }
+
+    /// Returns true if students submit nothing through Lectern, as in an exam on paper.
+    fn is_on_paper(&self, model: &Model) -> bool {
+        let mut assignments = model.cache.assignments.get(&self.hw.course).into_iter().flatten();
+        let settings = assignments.find(|it| it.slug == self.hw.assignment).and_then(|it| it.settings.as_ref());
+        let is_offline =
+            |kind: v1::SubmissionType| matches!(kind, v1::SubmissionType::OnPaper | v1::SubmissionType::None);
+        settings.is_some_and(|settings| settings.submission_types().all(is_offline))
+    }
+
+    /// Draws the students in place of the submission, since work on paper has nothing to show.
+    fn view_paper(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let hint = match (self.rubric(model), self.marking.across_students) {
+            (None, _) => "Type a score and press enter. To grade by question, add a rubric.",
+            (Some(_), false) => {
+                "Type a score, then c for the next question. Press b to grade one question for everybody."
+            }
+            (Some(_), true) => "Type this question's score and press enter. Press b to grade each student in full.",
+        };
+        let below = canvas.header(area, text::wrapped(hint, area.width, canvas.ctx.theme.dim));
+        self.view_student_rows(model, below, canvas);
     }
 
     fn view_file(&self, model: &Model, work: &Work, at: usize, area: Rect, canvas: &mut Canvas<'_>) {
@@ -219,10 +246,10 @@ impl GradingScreen {
         let rows = rubric.unwrap_or(score_rows).saturating_add(2).min(area.height.saturating_sub(4));
         let score = Rect { height: rows, ..area };
         let title = match (rubric, self.is_individual_grade(model)) {
-            (Some(_), _) if self.marking.across_students => "Rubric, one criterion",
+            (Some(_), _) if self.marking.across_students => "Rubric, by question",
             (Some(_), _) => "Rubric",
-            (None, Some(true)) => "Score of this one alone",
-            (None, Some(false)) => "Score of the team",
+            (None, Some(true)) => "Individual score",
+            (None, Some(false)) => "Team score",
             (None, None) if self.work(model).is_some_and(|work| work.submission.late) => "Score before deductions",
             (None, None) => "Score",
         };
@@ -234,7 +261,8 @@ impl GradingScreen {
             self.score_cursor(model, &work_ref, inner, canvas);
         }
         let remaining = area.height - score.height;
-        let feedback_rows = if remaining > FEEDBACK_ROWS + 4 { FEEDBACK_ROWS } else { remaining };
+        let has_list = remaining > FEEDBACK_ROWS + 4 && !self.is_on_paper(model);
+        let feedback_rows = if has_list { FEEDBACK_ROWS } else { remaining };
         let feedback = Rect { y: score.bottom(), height: feedback_rows, ..area };
         self.view_feedback(model, &work_ref, feedback, canvas);
         let list = Rect { y: feedback.bottom(), height: remaining - feedback_rows, ..area };
@@ -287,7 +315,7 @@ impl GradingScreen {
                 style.add_modifier(ratatui::style::Modifier::UNDERLINED),
             ),
             Span::styled(format!(" of {}", points(self.points_possible)), ctx.theme.text),
-            Span::styled(if exceeds_maximum { " more!" } else { "" }, ctx.theme.warn),
+            Span::styled(if exceeds_maximum { " (extra)" } else { "" }, ctx.theme.warn),
         ])
     }
 
@@ -322,6 +350,10 @@ impl GradingScreen {
 
     fn view_students(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, "Students", false);
+        self.view_student_rows(model, inner, canvas);
+    }
+
+    fn view_student_rows(&self, model: &Model, inner: Rect, canvas: &mut Canvas<'_>) {
         let counts = status_counts_line(&model.grading, &self.hw, &self.students, canvas.ctx);
         canvas.line(Rect { height: inner.height.min(1), ..inner }, counts);
         let rows = Rect { y: inner.y.saturating_add(1), height: inner.height.saturating_sub(1), ..inner };
@@ -332,7 +364,7 @@ impl GradingScreen {
             let status = model.grading.grade_state(&work_ref);
             let score = students::score_label(&model.grading, &work_ref);
             // Leave room for the pointer, the status symbol and one column of padding before the border.
-            let width = usize::from(row.width).saturating_sub(6);
+            let width = usize::from(row.width.min(MAX_STUDENT_ROW_WIDTH)).saturating_sub(6);
             let mut spans = vec![Span::raw(if at == self.student_index {
                 text::pad(canvas.ctx.glyphs.pointer, 2, "")
             } else {
@@ -364,7 +396,7 @@ impl GradingScreen {
         let status = model.grading.grade_state(&work_ref);
         line.spans.push(Span::styled(format!("  {}", grade_status(status)), status_style(status, ctx)));
         if self.is_individual_grade(model) == Some(true) {
-            line.spans.push(Span::styled(", alone", ctx.theme.info));
+            line.spans.push(Span::styled(", individual", ctx.theme.info));
         }
         if let Some(lateness) = self.lateness_line(model, &work_ref, ctx) {
             line.spans.push(Span::raw(", "));

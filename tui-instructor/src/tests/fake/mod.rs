@@ -1,6 +1,7 @@
 //! A fake cluster for tests, with one course, its people and their work. Each test chooses a `Scenario`, which
 //! determines how the cluster responds.
 
+mod daily;
 mod data;
 mod dates;
 mod formulas;
@@ -138,7 +139,7 @@ impl Fake {
                 vec![Message::Changed(Ok(Box::new(change_result(change))))]
             }
             Effect::WriteFile { path, .. } => vec![Message::Written(Ok(path.clone()))],
-            Effect::Pause => vec![Message::Paused],
+            Effect::Pause | Effect::Cooldown => vec![Message::Paused],
             Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => Vec::new(),
             Effect::Shared(effect) => vec![Message::Shared(shared_answer(effect, busy))],
         }
@@ -157,6 +158,10 @@ impl Fake {
                 Message::Waiting(Ok(found))
             }
             Read::Assignments(_) => Message::Assignments(Ok(if busy { assignments() } else { Vec::new() })),
+            Read::Agenda(course) => Message::Agenda(course.clone(), Ok(daily::agenda(course, busy))),
+            Read::Charts(hw) => Message::Charts(hw.clone(), Ok(Box::new(daily::charts(hw)))),
+            Read::Directory(course) => Message::Directory(course.clone(), Ok(daily::directory(course, self.students))),
+            Read::Student(..) => Message::Student(Ok(Box::new(daily::student(busy)))),
             Read::Assignment(_) => Message::Assignment(Ok(assignments().remove(0))),
             Read::People(_) => Message::People(Ok(if busy { people(self.students) } else { Vec::new() })),
             Read::Submissions(hw) => {
@@ -340,6 +345,12 @@ const CODE: &str = "def minutes(hours, rest):\n    return 60 * hours + rest\n\np
 #[allow(clippy::too_many_lines, reason = "one arm for each change")]
 fn change_result(change: &Change) -> Made {
     match change {
+        Change::Several(_) => Made::Several(None),
+        Change::Excuse { .. } | Change::Duplicate(_) | Change::FetchWork(..) => Made::Summary("Done.".into()),
+        Change::SetScore(typed) => Made::SetGrade(v1::SetGradeResponse {
+            grade: Some(v1::Grade { score: typed.score, revision: typed.base_revision + 1, ..Default::default() }),
+            ..Default::default()
+        }),
         Change::CopyCourse(wanted) => Made::CopyCourse(wanted.to.clone()),
         Change::CreateCourse(_) => Made::CreateCourse(v1::CreateCourseResponse { course: Some(course()) }),
         Change::UpdateCourse(request) => {
@@ -591,7 +602,7 @@ fn failure_message(effect: &Effect, failure: &Failure) -> Message {
         }
         Effect::Hold(place) => Message::Holds(place.hw.clone(), Err(failure)),
         Effect::WriteFile { .. } => Message::Written(Err(failure)),
-        Effect::Pause => Message::Paused,
+        Effect::Pause | Effect::Cooldown => Message::Paused,
         Effect::Shared(effect) => Message::Shared(shared_failure_message(effect, failure)),
     }
 }

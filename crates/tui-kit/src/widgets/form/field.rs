@@ -97,12 +97,12 @@ impl Field {
     /// Creates a date field, which accepts the same date formats as the command-line subcommands. The parsed date is
     /// shown next to the input.
     pub fn date(name: impl Into<String>, label: impl Into<String>) -> Self {
-        Self::line(name, label, LineKind::Date).hint("2026-10-01 23:59, 2026-10-01 for its end, or +3d")
+        Self::line(name, label, LineKind::Date).hint("such as fri, Jan 19 17:00 or +3d; a day means 23:59")
     }
 
     /// Creates a date field for a start time. A date without a time means the start of that day.
     pub fn start_date(name: impl Into<String>, label: impl Into<String>) -> Self {
-        Self::line(name, label, LineKind::StartDate).hint("2026-10-01 08:00, 2026-10-01 means 00:00, or +3d")
+        Self::line(name, label, LineKind::StartDate).hint("such as mon, Jan 19 8am or +3d; a day means 00:00")
     }
 
     /// Creates a field for a number of points.

@@ -58,6 +58,9 @@ pub struct Invalid {
     pub field: String,
 }
 
+/// The name of the toggle that shows the fields below it.
+const MORE: &str = "more-settings";
+
 /// A vertical list of fields, one of which has the focus.
 pub struct Form {
     fields: Vec<Field>,
@@ -76,6 +79,27 @@ impl Form {
         let names: BTreeSet<&str> = fields.iter().map(|field| &*field.name).collect();
         assert_eq!(names.len(), fields.len(), "two fields of a form have one name: {names:?}");
         Self { fields, focused: 0, busy: false, first_row: Cell::new(0), wakes_at: Cell::new(None) }
+    }
+
+    /// Creates a form that shows only the fields named in `main`, in that order. A toggle below them shows the rest.
+    pub fn with_more(fields: impl IntoIterator<Item = Field>, main: &[&str]) -> Self {
+        let mut fields: Vec<Field> = [Field::toggle(MORE, "More settings")].into_iter().chain(fields).collect();
+        fields.sort_by_key(|field| main.iter().position(|name| *name == field.name).unwrap_or(main.len()));
+        Self::new(fields)
+    }
+
+    /// Returns the fields that are not folded away.
+    fn shown(&self) -> &[Field] {
+        let is_fold = |field: &Field| field.name == MORE && matches!(field.input, Input::Toggle(false));
+        self.fields.iter().position(is_fold).map_or(&self.fields[..], |at| &self.fields[..=at])
+    }
+
+    /// Focuses a field, and unfolds the form if it hides that field.
+    fn focus_at(&mut self, index: usize) {
+        self.focused = index;
+        if index > 0 && index >= self.shown().len() {
+            self.set(MORE, "true");
+        }
     }
 
     /// Returns the index of the named field. Panics if there is no such field, which is a bug in the calling screen.
@@ -148,12 +172,12 @@ impl Form {
 
     /// Moves the focus to the named field.
     pub fn focus(&mut self, name: &str) {
-        self.focused = self.index(name);
+        self.focus_at(self.index(name));
     }
 
     /// Returns true if any field has changed since the form was created or [`Self::mark_saved`] was last called.
     pub fn is_dirty(&self) -> bool {
-        self.fields.iter().any(Field::is_dirty)
+        self.fields.iter().any(|field| field.is_dirty() && field.name != MORE)
     }
 
     /// Marks the current values as saved, and clears the busy state.
@@ -176,7 +200,7 @@ impl Form {
                 conflicts.push(field.label.clone());
             }
         }
-        self.focused = self.fields.iter().position(|field| field.name == old.focused()).unwrap_or(0);
+        self.focus_at(self.fields.iter().position(|field| field.name == old.focused()).unwrap_or(0));
         conflicts
     }
 
@@ -197,7 +221,7 @@ impl Form {
         let invalid: Vec<usize> =
             self.fields.iter_mut().enumerate().filter_map(|(at, field)| (!field.validate(ctx)).then_some(at)).collect();
         let Some(first) = invalid.first() else { return Ok(()) };
-        self.focused = *first;
+        self.focus_at(*first);
         Err(Invalid { field: self.fields[*first].name.clone() })
     }
 
@@ -208,7 +232,7 @@ impl Form {
         self.busy = false;
         let Some(at) = self.fields.iter().position(|field| field.name == name) else { return false };
         self.fields[at].error = Some(crate::text::clean(message));
-        self.focused = at;
+        self.focus_at(at);
         true
     }
 
@@ -228,7 +252,7 @@ impl Form {
 
     /// Moves the focus by the given number of fields, stopping at the first and last field.
     fn move_by(&mut self, fields: isize) -> Outcome {
-        let last = self.fields.len().saturating_sub(1);
+        let last = self.shown().len().saturating_sub(1);
         let before = self.focused;
         self.focused = before.saturating_add_signed(fields).min(last);
         if self.focused == before { Outcome::Ignored } else { Outcome::Changed }
@@ -238,7 +262,7 @@ impl Form {
 impl Part for Form {
     /// Handles an action of the `FORM` group. The screen must handle [`crate::action::SEND`] itself.
     fn act(&mut self, action: &Action) -> bool {
-        let count = self.fields.len().max(1);
+        let count = self.shown().len().max(1);
         match *action {
             NEXT_FIELD => self.focused = (self.focused + 1) % count,
             PREVIOUS_FIELD => self.focused = (self.focused + count - 1) % count,
@@ -261,7 +285,8 @@ impl Part for Form {
         let Some(field) = self.fields.get_mut(self.focused) else { return Outcome::Ignored };
         let one_line = !matches!(field.input, Input::Body(_));
         match (field.key(key), key.code) {
-            (Outcome::Chosen, _) if self.focused + 1 < self.fields.len() => self.move_by(1),
+            (Outcome::Chosen, _) if field.name == MORE && matches!(field.input, Input::Toggle(false)) => field.step(1),
+            (Outcome::Chosen, _) if self.focused + 1 < self.shown().len() => self.move_by(1),
             (Outcome::Ignored, KeyCode::Down) if one_line => self.move_by(1),
             (Outcome::Ignored, KeyCode::Up) if one_line => self.move_by(-1),
             (outcome, _) => outcome,

@@ -82,12 +82,12 @@ fn reads_typed_values_by_field_name() {
 fn validation_moves_focus_to_first_invalid_field() {
     let mut form = form();
     form.set("title", "x");
-    form.set("due", "tomorrow");
+    form.set("due", "soon");
     form.set("points", "0");
     assert_eq!(form.check(&ctx(false)).unwrap_err().field, "due");
     assert_eq!(form.focused(), "due");
     let screen = render_form(&form, 80, 24);
-    assert!(screen.contains("✗ `tomorrow` is not a date") && screen.contains("✗ More than nothing."), "{screen}");
+    assert!(screen.contains("✗ `soon` is not a date") && screen.contains("✗ More than nothing."), "{screen}");
     press(&mut form, "left");
     assert!(render_form(&form, 80, 24).contains("is not a date"), "moving the cursor changes nothing");
     press(&mut form, "x");

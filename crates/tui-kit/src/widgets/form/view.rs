@@ -143,7 +143,7 @@ impl Form {
 
     fn columns(&self, area: Rect, ctx: &RenderContext) -> Columns {
         let side_by_side = area.width >= MIN_SIDE_BY_SIDE_WIDTH;
-        let widest = self.fields.iter().map(|field| text::width(&label_text(field, ctx))).max().unwrap_or(0);
+        let widest = self.shown().iter().map(|field| text::width(&label_text(field, ctx))).max().unwrap_or(0);
         let label_width = u16::try_from(widest.min(MAX_LABEL_WIDTH)).unwrap_or(0);
         let indent = if side_by_side {
             POINTER_WIDTH + label_width + 2
@@ -167,7 +167,7 @@ impl Form {
             .find(|blocks| total(blocks) <= height)
             .unwrap_or_else(|| self.stack_blocks(Spacing::Tight, height, columns, ctx));
         let spare = height.saturating_sub(total(&blocks));
-        let body_index = self.fields.iter().position(|field| matches!(field.input, Input::Body(_)));
+        let body_index = self.shown().iter().position(|field| matches!(field.input, Input::Body(_)));
         if let Some(body_index) = body_index {
             blocks[body_index].input_rows += spare;
             blocks[body_index + 1..].iter_mut().for_each(|block| block.top += spare);
@@ -178,7 +178,7 @@ impl Form {
     fn stack_blocks(&self, spacing: Spacing, height: usize, columns: Columns, ctx: &RenderContext) -> Vec<Block> {
         let mut top = 0;
         let mut blocks = Vec::with_capacity(self.fields.len());
-        for (index, field) in self.fields.iter().enumerate() {
+        for (index, field) in self.shown().iter().enumerate() {
             let with_hint = spacing != Spacing::Tight || index == self.focused;
             let block = block(field, top, height, columns, with_hint, ctx);
             top = block.end() + usize::from(spacing == Spacing::Loose);

@@ -20,6 +20,7 @@ mod tests;
 mod view;
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 
 use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
 use ratatui::style::Style;
@@ -57,6 +58,8 @@ pub struct Table<R> {
     shown: Vec<usize>,
     /// The selection, as a position in `shown`.
     cursor: Cursor,
+    /// The keys of the rows that the user has marked for an action on several rows.
+    marks: BTreeSet<String>,
     sorting: Option<Sorting>,
     filter: LineInput,
     filtering: bool,
@@ -80,6 +83,7 @@ impl<R> Table<R> {
             rows: Vec::new(),
             shown: Vec::new(),
             cursor: Cursor::default(),
+            marks: BTreeSet::new(),
             sorting: None,
             filter: LineInput::default(),
             filtering: false,
@@ -152,6 +156,35 @@ impl<R> Table<R> {
         self.cursor.move_by(rows, self.shown.len());
     }
 
+    /// Marks or unmarks the selected row, and moves down.
+    pub fn toggle_mark(&mut self) {
+        let Some(key) = self.selected().map(|row| (self.key)(row)) else { return };
+        if !self.marks.remove(&key) {
+            self.marks.insert(key);
+        }
+        self.move_by(1);
+    }
+
+    /// Unmarks all rows.
+    pub fn clear_marks(&mut self) {
+        self.marks.clear();
+    }
+
+    /// Returns the marked rows, including those that the filter hides.
+    pub fn marked(&self) -> Vec<&R> {
+        self.rows.iter().filter(|row| self.is_marked(row)).collect()
+    }
+
+    /// Returns the rows that an action applies to: the marked rows, or else the selected row.
+    pub fn targets(&self) -> Vec<&R> {
+        let marked = self.marked();
+        if marked.is_empty() { self.selected().into_iter().collect() } else { marked }
+    }
+
+    fn is_marked(&self, row: &R) -> bool {
+        !self.marks.is_empty() && self.marks.contains(&(self.key)(row))
+    }
+
     fn refilter(&mut self) {
         let key = self.selected().map(|row| (self.key)(row));
         self.filter_and_sort(key);
@@ -211,7 +244,7 @@ impl<R> Table<R> {
 }
 
 impl<R> Part for Table<R> {
-    /// Handles an action of the `LIST` group. Esc clears the filter. The screen must handle [`crate::action::OPEN`]
+    /// Handles an action of the `LIST` group. Esc clears the filter, then the marks. The screen must handle [`crate::action::OPEN`]
     /// itself.
     fn act(&mut self, action: &Action) -> bool {
         match *action {
@@ -226,6 +259,7 @@ impl<R> Part for Table<R> {
                 self.filter.set("");
                 self.refilter();
             }
+            BACK if !self.marked().is_empty() => self.clear_marks(),
             _ => return self.cursor.act(action, self.shown.len()),
         }
         true

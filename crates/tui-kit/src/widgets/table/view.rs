@@ -88,6 +88,9 @@ impl<R> Table<R> {
         let is_selected = focused && at == self.cursor.selected();
         let pointer = if is_selected { ctx.glyphs.pointer } else { "" };
         let mut before = text::pad(pointer, POINTER_WIDTH.into(), "");
+        if self.is_marked(&self.rows[self.shown[at]]) {
+            before = text::pad(pointer, 1, "") + ctx.glyphs.unread;
+        }
         let mut spans = Vec::new();
         for ((column, width), cell) in widths.iter().zip(cells) {
             spans.push(Span::raw(std::mem::replace(&mut before, " ".repeat(GAP.into()))));

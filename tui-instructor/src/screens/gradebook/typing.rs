@@ -1,0 +1,275 @@
+//! Types scores into the gradebook's cells.
+//!
+//! Each score is sent when the user leaves its cell, and the user doesn't wait for the answer. A score is based on the
+//! grade that the cell had when typing began, so it never overwrites another grader's change. A refused score stays in
+//! its cell until the user sends it again or discards it.
+
+use crossterm::event::{KeyCode, KeyEvent};
+use lectern_cli::format::parse_points;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, DOWN, UP};
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Tone, Unsaved};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part as _;
+use lectern_tui_kit::widgets::line::LineInput;
+use ratatui::layout::Rect;
+
+use super::super::grid::{CellKind, GridCell, GridRow as _};
+use super::super::words;
+use super::GradebookSection;
+use super::pages::Reload;
+use crate::actions::{LEFT, RIGHT};
+use crate::effects::{Change, Effect, Made, TypedScore};
+use crate::model::{AssignmentRef, WorkRef};
+use crate::program::Cx;
+
+/// The audit trail's reason for work that is excused by typing `ex`.
+const EXCUSE_REASON: &str = "excused in the gradebook";
+
+/// The state of typing scores.
+#[derive(Default)]
+pub(super) struct Typing {
+    /// The text of the selected cell. `None` if the user isn't typing scores.
+    input: Option<LineInput>,
+    /// The cell in which the text was begun.
+    target: Option<Target>,
+    /// The scores that are being saved or were refused.
+    entries: Vec<Entry>,
+    /// The question about a score above the maximum, and the move that waits for its answer.
+    question: Option<(RequestId, Action)>,
+}
+
+/// A cell, as it was when typing began.
+#[derive(Clone)]
+struct Target {
+    work_ref: WorkRef,
+    student: v1::PersonRef,
+    points_possible: i64,
+    revision: u64,
+    attempts: u32,
+}
+
+/// A score that was sent.
+struct Entry {
+    target: Target,
+    text: String,
+    /// The request in flight, or `None` if the score was refused.
+    request: Option<RequestId>,
+}
+
+impl Typing {
+    pub(super) fn is_active(&self) -> bool {
+        self.input.is_some()
+    }
+
+    fn text(&self) -> &str {
+        self.input.as_ref().map_or("", |input| input.text().trim())
+    }
+
+    fn entry(&self, work_ref: &WorkRef) -> Option<&Entry> {
+        self.entries.iter().find(|entry| entry.target.work_ref == *work_ref)
+    }
+
+    pub(super) fn refused_count(&self) -> usize {
+        self.entries.iter().filter(|entry| entry.request.is_none()).count()
+    }
+
+    pub(super) fn unsaved(&self) -> Option<Unsaved> {
+        let typed = self.refused_count() + usize::from(!self.text().is_empty());
+        match (typed, self.entries.len()) {
+            (0, 0) => None,
+            (0, saving) => Some(Unsaved::InFlight(text::count(saving as u64, "score"))),
+            _ => Some(Unsaved::Typed(text::count(typed as u64, "typed score"))),
+        }
+    }
+}
+
+impl GradebookSection {
+    /// Starts typing in the selected cell, or in the nearest assignment if a total is selected.
+    pub(super) fn start_typing(&mut self) {
+        if self.selected_assignment().is_none() {
+            let first = self.first_assignment_column();
+            self.grid.select_column(|column| column >= first);
+        }
+        self.typing.input = Some(LineInput::default());
+    }
+
+    /// Stops typing, and discards the selected cell's unsaved text.
+    pub(super) fn stop_typing(&mut self) {
+        if let Ok(target) = self.selected_target() {
+            self.typing.entries.retain(|entry| entry.request.is_some() || entry.target.work_ref != target.work_ref);
+        }
+        (self.typing.input, self.typing.target) = (None, None);
+        self.show_typed();
+    }
+
+    /// Returns the selected cell, or the reason why it takes no score now.
+    fn selected_target(&self) -> Result<Target, &'static str> {
+        let (row, column) = self.grid.selected().zip(self.selected_assignment()).ok_or("This column is calculated.")?;
+        let cell = self.assignment_index().and_then(|at| row.cells.get(at)).ok_or("This cell is not loaded yet.")?;
+        let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
+        let work_ref = WorkRef { hw, user: row.key().to_owned() };
+        if cell.hidden {
+            return Err("This is graded anonymously. Open the assignment to grade it.");
+        }
+        if self.typing.entry(&work_ref).is_some_and(|entry| entry.request.is_some()) {
+            return Err("This score is still being saved.");
+        }
+        Ok(Target {
+            work_ref,
+            student: row.student.clone().unwrap_or_default(),
+            points_possible: column.points_possible,
+            revision: cell.grade_revision,
+            attempts: cell.attempts,
+        })
+    }
+
+    /// Handles a key while typing. Enter, Tab and the arrows save the cell and move.
+    pub(super) fn type_key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
+        let step = match key.code {
+            KeyCode::Enter | KeyCode::Down => DOWN,
+            KeyCode::Up => UP,
+            KeyCode::Tab | KeyCode::Right => RIGHT,
+            KeyCode::BackTab | KeyCode::Left => LEFT,
+            _ => return self.edit_text(|input| _ = input.key(key), cx),
+        };
+        if key.code == KeyCode::Enter && self.typing.text().is_empty() {
+            let refused =
+                self.selected_target().ok().and_then(|it| Some(self.typing.entry(&it.work_ref)?.text.clone()));
+            if let Some(text) = refused {
+                self.edit_text(|input| input.set(&text), cx);
+            }
+        }
+        self.save_and_move(step, false, cx);
+    }
+
+    /// Edits the selected cell's text, unless the cell takes no score.
+    pub(super) fn edit_text(&mut self, edit: impl FnOnce(&mut LineInput), cx: &mut Cx<'_>) {
+        if self.typing.text().is_empty() {
+            match self.selected_target() {
+                Ok(target) => self.typing.target = Some(target),
+                Err(reason) => return cx.toast(Tone::Bad, reason),
+            }
+        }
+        if let Some(input) = &mut self.typing.input {
+            edit(input);
+        }
+        self.show_typed();
+    }
+
+    /// Sends the cell's text, if any, and moves. Stays in the cell if the text is no score or needs confirming.
+    fn save_and_move(&mut self, step: Action, is_confirmed: bool, cx: &mut Cx<'_>) {
+        let text = self.typing.text().to_lowercase().replace(',', ".");
+        if let Some(target) = self.typing.target.clone().filter(|_| !text.is_empty()) {
+            let change = match parse_points(&text) {
+                _ if text == "ex" => Change::Excuse {
+                    hw: target.work_ref.hw.clone(),
+                    users: vec![target.student.user_id.clone()],
+                    reason: EXCUSE_REASON.into(),
+                },
+                Ok(score) => {
+                    let question = words::extra_credit_question(score, target.points_possible);
+                    if let Some(question) = question.filter(|_| !is_confirmed) {
+                        self.typing.question = Some((cx.confirm(question), step));
+                        return;
+                    }
+                    let (work_ref, base_revision, attempts) =
+                        (target.work_ref.clone(), target.revision, target.attempts);
+                    Change::SetScore(TypedScore { work_ref, score, base_revision, attempts })
+                }
+                Err(_) => return cx.toast(Tone::Bad, "Type a score such as 7.5, or ex to excuse the student."),
+            };
+            let request = Some(cx.request(Effect::Change { key: lectern_client::new_key(), change }));
+            self.typing.entries.retain(|entry| entry.target.work_ref != target.work_ref);
+            self.typing.entries.push(Entry { target, text, request });
+        }
+        (self.typing.input, self.typing.target) = (Some(LineInput::default()), None);
+        self.grid.act(&step);
+        self.show_typed();
+        self.load_next_page(cx);
+    }
+
+    /// Saves the score above the maximum that the user has confirmed.
+    pub(super) fn confirm_score(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        if let Some((_, step)) = self.typing.question.take_if(|(asked, _)| *asked == request) {
+            self.save_and_move(step, true, cx);
+        }
+    }
+
+    /// Handles the answer to a typed score. Ignores answers to other requests.
+    pub(super) fn finish_score(&mut self, request: RequestId, result: &Result<Box<Made>, Failure>, cx: &mut Cx<'_>) {
+        let Some(at) = self.typing.entries.iter().position(|entry| entry.request == Some(request)) else { return };
+        let Target { work_ref, student, .. } = self.typing.entries[at].target.clone();
+        let name = words::name(Some(&student));
+        match result {
+            Ok(made) => {
+                self.typing.entries.remove(at);
+                self.update_cell(&work_ref, &name, made, cx);
+            }
+            Err(failure) => {
+                self.typing.entries[at].request = None;
+                cx.toast(Tone::Bad, format!("{name}: score NOT saved: {}", failure.sentence()));
+            }
+        }
+        self.show_typed();
+        self.expire(Reload::WhenVisible, cx);
+    }
+
+    /// Shows a saved score without waiting for its page, and says if it counts differently than typed.
+    fn update_cell(&mut self, work_ref: &WorkRef, name: &str, made: &Made, cx: &mut Cx<'_>) {
+        let column = self.columns.iter().position(|column| column.slug == work_ref.hw.assignment);
+        let row = self.grid.rows_mut().iter_mut().find(|row| row.key() == work_ref.user);
+        let Some(cell) = row.zip(column).and_then(|(row, column)| row.cells.get_mut(column)) else { return };
+        let Made::SetGrade(v1::SetGradeResponse { grade: Some(grade), also, .. }) = made else {
+            cell.excused = true;
+            return;
+        };
+        (cell.score, cell.posted, cell.grade_revision) = (Some(grade.score), grade.posted, grade.revision);
+        cell.needs_grading = false;
+        if cell.excused {
+            cx.toast(Tone::Plain, format!("{name} is excused, so this score doesn't count. Press o to change that."));
+        } else if grade.points_deducted > 0 {
+            cx.toast(Tone::Plain, format!("{name} gets {} after the late penalty.", text::points(grade.score)));
+        } else if !also.is_empty() {
+            cx.toast(Tone::Plain, format!("Saved for {name} and {}.", text::count(also.len() as u64, "teammate")));
+        }
+    }
+
+    /// Puts the typed and unsaved scores into the grid.
+    pub(super) fn show_typed(&mut self) {
+        let sent = self.typing.entries.iter().map(|entry| match entry.request {
+            Some(_) => (&entry.target, entry.text.clone(), CellKind::Quiet),
+            None => (&entry.target, format!("{}?", entry.text), CellKind::Bad),
+        });
+        let text = self.typing.text();
+        let typed =
+            self.typing.target.iter().filter(|_| !text.is_empty()).map(|it| (it, text.to_owned(), CellKind::ToDo));
+        let overlays = sent.chain(typed).filter_map(|(target, text, kind)| {
+            let at = self.columns.iter().position(|column| column.slug == target.work_ref.hw.assignment)?;
+            Some(((target.work_ref.user.clone(), self.first_assignment_column() + at), GridCell { text, kind }))
+        });
+        self.grid.overlays = overlays.collect();
+    }
+
+    /// Draws the line in which the user types. Returns false if the user isn't typing.
+    pub(super) fn view_input(&self, area: Rect, canvas: &mut Canvas<'_>) -> bool {
+        let Some(input) = &self.typing.input else { return false };
+        let label = match self.selected_target() {
+            Ok(Target { work_ref, student, points_possible, .. }) => {
+                let (name, possible) = (words::name(Some(&student)), text::points(points_possible));
+                format!("{name}, {} (of {possible}): ", work_ref.hw.assignment)
+            }
+            Err(reason) => format!("{reason} "),
+        };
+        input.view(&label, area, canvas, true);
+        let hint = "enter saves, ex excuses, esc stops";
+        let width = u16::try_from(hint.len()).unwrap_or(u16::MAX);
+        if text::width(&label) + text::width(input.text()) + hint.len() + 2 < usize::from(area.width) {
+            let hint = ratatui::text::Line::styled(hint, canvas.ctx.theme.dim);
+            canvas.line(Rect { x: area.right() - width, width, ..area }, hint);
+        }
+        true
+    }
+}

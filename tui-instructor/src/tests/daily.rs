@@ -1,0 +1,259 @@
+//! Tests of the instructor's daily work: the home screen, a student's page, typing scores and selecting rows.
+
+use std::collections::BTreeSet;
+
+use lectern_proto::{POINT, v1};
+use lectern_tui_kit::keymap::Keymap;
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::testkit::Harness;
+use lectern_tui_kit::theme::ThemeName;
+
+use super::fake::{Fake, NOW, Scenario, event};
+use super::{at_home, keys, settle_altered, settled, signed_in, start_and_press};
+use crate::actions::SCOPES;
+use crate::effects::{Change, Effect, Message, Read};
+use crate::program::Instructor;
+use crate::screens::home::HomeScreen;
+
+const DAY: i64 = 24 * 3_600_000;
+
+/// Returns the student, assignment and score of each typed score that the server received.
+fn typed_scores(fake: &Fake) -> Vec<(&str, &str, i64)> {
+    let mut scores = Vec::new();
+    for change in &fake.changes {
+        if let Change::SetScore(it) = change {
+            scores.push((&*it.work_ref.user, &*it.work_ref.hw.assignment, it.score));
+        }
+    }
+    scores
+}
+
+fn several(fake: &Fake) -> &[Change] {
+    let Some(Change::Several(changes)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    changes
+}
+
+#[test]
+fn home_shows_tasks_and_charts() {
+    for plain in [false, true] {
+        let ctx = RenderContext::new(ThemeName::Mono, plain);
+        let mut program: Harness<Instructor> =
+            Harness::with_render_context(signed_in(), HomeScreen::default(), NOW, ctx);
+        let mut fake = Fake::new(Scenario::Busy);
+        program.settle(|effect| fake.answer(effect));
+        for text in ["1 extension request", "19 of 20 submitted", "median 7/10", "a day"] {
+            program.assert_shows(text);
+        }
+        assert!(!plain || program.screen().is_ascii(), "{}", program.screen());
+    }
+}
+
+#[test]
+fn home_task_opens_its_screen() {
+    start_and_press("2 enter").0.assert_shows("I have the flu.");
+    start_and_press("2 G enter").0.assert_shows("(to grade)");
+    let (program, _) = start_and_press("3 j");
+    program.assert_shows("No scores yet.");
+    assert_eq!(program.screen().matches('▸').count(), 1);
+}
+
+#[test]
+fn home_limits_reloads_during_rush() {
+    let (mut program, mut fake) = start_and_press("");
+    let mut charts = 0;
+    for _ in 0..50 {
+        program.change(event(v1::EventKind::Submission));
+        program.settle(|effect| {
+            charts += usize::from(matches!(effect, Effect::Read(Read::Charts(_))));
+            if *effect == Effect::Cooldown { None } else { fake.answer(effect) }
+        });
+    }
+    assert_eq!(charts, 1);
+    program.settle(|effect| {
+        charts += usize::from(matches!(effect, Effect::Read(Read::Charts(_))));
+        fake.answer(effect)
+    });
+    assert_eq!(charts, 2, "the last change is shown after the cooldown");
+}
+
+#[test]
+fn types_scores_down_a_column() {
+    let (_, fake) = start_and_press("enter 6 e 7 , 5 enter enter 9 tab 2 up");
+    assert_eq!(typed_scores(&fake), [("ada", "hw1", 75_000), ("chen", "hw1", 9 * POINT), ("chen", "hw2", 2 * POINT)]);
+}
+
+#[test]
+fn typed_score_above_maximum_needs_confirming() {
+    let (mut program, mut fake) = start_and_press("enter 6 e 1 5 enter");
+    program.assert_shows("15 is above the maximum of 10.");
+    assert!(fake.changes.is_empty());
+    keys(&mut program, &mut fake, "y");
+    assert_eq!(typed_scores(&fake), [("ada", "hw1", 15 * POINT)]);
+}
+
+#[test]
+fn typing_ex_excuses() {
+    let (program, fake) = start_and_press("enter 6 e q enter");
+    program.assert_shows("Type a score such as 7.5");
+    assert!(fake.changes.is_empty());
+    let (_, fake) = start_and_press("enter 6 e E X enter");
+    assert!(matches!(&fake.changes[..], [Change::Excuse { users, .. }] if *users == ["u00"]), "{:?}", fake.changes);
+}
+
+#[test]
+fn refused_score_stays_in_its_cell() {
+    let (mut program, mut fake) = start_and_press("enter 6 e 8");
+    program.keys("enter");
+    program.settle(|effect| match effect {
+        Effect::Change { .. } => Some(vec![Message::Changed(Err(Failure::local("somebody else changed it")))]),
+        other => fake.answer(other),
+    });
+    program.assert_shows("8?");
+    keys(&mut program, &mut fake, "esc esc");
+    program.assert_shows("1 typed score");
+    keys(&mut program, &mut fake, "n k e enter");
+    assert_eq!(typed_scores(&fake), [("ada", "hw1", 8 * POINT)]);
+    program.assert_hides("8?");
+}
+
+#[test]
+fn gradebook_filters_by_section_and_id() {
+    let (mut program, mut fake) = start_and_press("enter");
+    program.keys("6");
+    settle_altered(&mut program, &mut fake, |message| {
+        if let Message::Gradebook(Ok(page)) = message {
+            for (index, row) in page.rows.iter_mut().enumerate() {
+                (row.section, row.sis_user_id) = (["Lab A", "Lab B"][index % 2].into(), format!("s{index:02}"));
+            }
+        }
+    });
+    program.keys("v v");
+    program.assert_shows("Gradebook of Lab B");
+    program.assert_hides("Ada Lovelace");
+    program.keys("v / s 0 2");
+    program.assert_shows("Chen Ning");
+    program.assert_hides("Blaise Pascal");
+}
+
+#[test]
+fn extends_selected_students() {
+    let (_, fake) = start_and_press("enter 6 l space j space o 2 d tab f l u ctrl-s");
+    let user = |change: &Change| match change {
+        Change::PostponeDates(request) => format!("{} {}", request.user, request.seconds),
+        other => panic!("{other:?}"),
+    };
+    assert_eq!(several(&fake).iter().map(user).collect::<Vec<_>>(), ["u00 172800", "u02 172800"]);
+}
+
+#[test]
+fn moves_dates_of_selected_assignments() {
+    let (_, fake) = start_and_press("enter space space > 7 ctrl-s");
+    let due = |change: &Change| match change {
+        Change::UpdateAssignment(request) => request.settings.as_ref().and_then(|it| it.due_at_ms).unwrap_or(0),
+        other => panic!("{other:?}"),
+    };
+    assert_eq!(several(&fake).iter().map(|it| (due(it) - NOW) / DAY).collect::<Vec<_>>(), [7, 14]);
+}
+
+#[test]
+fn publishes_only_unpublished_selection() {
+    let (_, fake) = start_and_press("enter space j space p y");
+    assert!(matches!(several(&fake), [Change::UpdateAssignment(it)] if it.assignment == "project"));
+}
+
+#[test]
+fn duplicate_suggests_next_unused_number() {
+    let (_, fake) = start_and_press("enter d tab tab ctrl-u 3 ctrl-s");
+    let Some(Change::Duplicate(copies)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    assert_eq!((&*copies.slug, &*copies.title, copies.count), ("hw3", "Homework 3: Minutes and change", 3));
+}
+
+#[test]
+fn new_assignment_needs_only_title() {
+    let (mut program, mut fake) = start_and_press("enter a");
+    program.assert_hides("Prerequisite");
+    program.type_text("Lab 4: Lists\nfri");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Some(Change::CreateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let due = request.settings.as_ref().and_then(|settings| settings.due_at_ms).map(lectern_cli::format::rfc3339);
+    assert_eq!((&*request.slug, due.as_deref()), ("lab-4", Some("2026-11-27T22:59:59Z")));
+}
+
+#[test]
+fn student_page_excuses_late_joiner() {
+    let (mut program, mut fake) = start_and_press("enter 2 j enter");
+    for text in ["id s7001", "late-days 1 of 3 left", "2 late days", "extension"] {
+        program.assert_shows(text);
+    }
+    keys(&mut program, &mut fake, "J ctrl-s");
+    assert!(matches!(several(&fake), [Change::Excuse { hw, .. }] if hw.assignment == "hw2"), "{:?}", fake.changes);
+}
+
+#[test]
+fn student_page_gives_extra_time() {
+    let (_, fake) = start_and_press("enter 6 I + 5 0 ctrl-s");
+    let Some(Change::UpdateEnrollment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    assert_eq!((&*request.user, request.extra_time_percent), ("ada", Some(50)));
+}
+
+#[test]
+fn fetches_work_from_submissions() {
+    let (_, fake) = start_and_press("enter enter E enter");
+    assert!(matches!(fake.changes.last(), Some(Change::FetchWork(_, dir)) if dir.ends_with("cs101-hw1")));
+}
+
+#[test]
+fn finder_reaches_students_and_screens() {
+    for (query, expected) in [("s7001", "2 Questions"), ("late days", "Allowances in cs101")] {
+        let (mut program, mut fake) = start_and_press(":");
+        program.type_text(query);
+        keys(&mut program, &mut fake, "enter");
+        program.assert_shows(expected);
+    }
+}
+
+#[test]
+fn paper_exam_lists_students() {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = settled(&mut fake);
+    for key in ["enter", "enter", "enter"] {
+        program.keys(key);
+        settle_altered(&mut program, &mut fake, |message| match message {
+            Message::Assignments(Ok(all)) => {
+                all[0].settings.get_or_insert_default().submission_types = vec![v1::SubmissionType::OnPaper.into()];
+            }
+            Message::Work(_, Ok(work)) => work.submission.attempt = 0,
+            _ => {}
+        });
+    }
+    program.assert_hides("Nothing was submitted");
+    program.assert_shows("Dorothy Vaughan");
+}
+
+#[test]
+fn assignments_start_at_nearest_due_date() {
+    let mut program = at_home();
+    settle_altered(&mut program, &mut Fake::new(Scenario::Busy), |message| {
+        if let Message::Agenda(_, Ok(agenda)) = message {
+            agenda.assignments.reverse();
+        }
+    });
+    program.assert_shows("19 of 20 submitted");
+}
+
+#[test]
+fn common_keys_have_one_meaning() {
+    let meanings = |key: &str| -> BTreeSet<&'static str> {
+        let actions = SCOPES.iter().flat_map(|scope| scope.actions());
+        actions.filter(|action| action.keys.iter().any(|it| *it == key)).map(|action| action.label).collect()
+    };
+    assert_eq!([meanings("f"), meanings("c")], [BTreeSet::from(["feedback"]), BTreeSet::from(["criterion"])]);
+}
+
+/// The user has bound keys that are now the defaults of other actions.
+#[test]
+fn keys_file_of_last_release_still_loads() {
+    let file = "[gradebook]\nexport = ['e']\ncurve = ['x']\n[assignments]\ndelete = ['d']\n[home]\ncalendar = ['1']";
+    assert!(Keymap::new(SCOPES, file).is_ok());
+}
