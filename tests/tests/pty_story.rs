@@ -69,7 +69,7 @@ fn upload_during_failover(class: &mut Class, student: &mut Terminal, instructor:
     class.cluster.start_node(killed);
     class.cluster.await_caught_up();
     // The instructor's screen updates without a key press.
-    instructor.wait_for("1 submission to grade");
+    instructor.wait_for("1 to grade");
 }
 
 fn grade_during_failover(class: &mut Class, student: &mut Terminal, instructor: &mut Terminal) {
