@@ -109,16 +109,22 @@ pub(crate) fn start_team_of(
     let Some(team) = team_for_assignment(&*tx.store, assignment_id, user_id)? else {
         return Ok((String::new(), Vec::new()));
     };
-    mark_started(tx, assignment_id, &team)?;
+    mark_started(tx, assignment_id, &team, false)?;
     Ok((team.team_id, team.member_user_ids))
 }
 
-/// Marks a team as having started work. After that, students can't join or leave the team on their own.
-pub(crate) fn mark_started(tx: &mut Tx<'_, '_>, assignment_id: &str, team: &TeamRecord) -> StoreResult<()> {
-    if !team.began
+/// Marks a team as having started work. After that, students can't leave the team on their own. They can still join it
+/// while `only_drafts` holds.
+pub(crate) fn mark_started(
+    tx: &mut Tx<'_, '_>,
+    assignment_id: &str,
+    team: &TeamRecord,
+    only_drafts: bool,
+) -> StoreResult<()> {
+    if (!team.began || (team.only_drafts && !only_drafts))
         && let Some(set_id) = set_of(&*tx.store, assignment_id)?
     {
-        tx.put(tables::Teams, key2(&set_id, &team.team_id), &TeamRecord { began: true, ..team.clone() });
+        tx.put(tables::Teams, key2(&set_id, &team.team_id), &TeamRecord { began: true, only_drafts, ..team.clone() });
     }
     Ok(())
 }

@@ -105,6 +105,8 @@ pub const PROVIDER_CLAIMS: u32 = 10;
 /// From this level, coursework counts towards mastery, practice gets no harder after a miss, and the tutor's answers
 /// record its confidence.
 pub const ADAPTIVE_TUTOR: u32 = 10;
+/// From this level, students can join a team that has saved a draft, until the team submits.
+pub const JOIN_AFTER_DRAFT: u32 = 10;
 /// The highest level that this release supports.
 pub const NEWEST: u32 = 10;
 

@@ -218,14 +218,17 @@ pub(crate) fn saturating_u32(count: usize) -> u32 {
 
 /// Adds the calling student to a team, creating the team if it doesn't exist.
 ///
-/// Once a team has started working, only staff can add members, because a new member could read the team's draft.
+/// Once a team has submitted, only staff can add members. A student who joins a team with a draft can read it, and so
+/// can't leave again.
 pub(crate) fn join_team(tx: &mut Tx<'_, '_>, request: &v1::JoinTeamRequest) -> Result<v1::JoinTeamResponse> {
     let (access, set) = open_for_sign_up(tx, &request.course, &request.team_set)?;
     let user_id = tx.actor.user_id().to_owned();
     exams::require_no_running_exam(&*tx.store, &user_id)?;
     let team = get_or_create_team(tx, &set, &request.team)?;
     if !team.member_user_ids.contains(&user_id) {
-        require_not_started(&team)?;
+        if !team.only_drafts {
+            require_not_started(&team)?;
+        }
         let max_size = if set.max_size == 0 { limits::TEAM_SIZE } else { set.max_size };
         if active_member_count(tx.store, &set, &team)? >= max_size as usize {
             return refuse(because::team_full(&team.name, &set.name, &max_size));

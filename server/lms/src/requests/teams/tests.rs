@@ -461,6 +461,26 @@ fn self_sign_up_ends_when_work_starts() {
 }
 
 #[test]
+fn draft_allows_joining_but_not_leaving() {
+    let mut class = class();
+    let (max_size, self_sign_up) = (Some(4), Some(true));
+    let sign_up = v1::UpdateTeamSetRequest { course: course(), team_set: "labs".into(), max_size, self_sign_up };
+    class.world.run::<v1::UpdateTeamSetResponse>("ines", Body::UpdateTeamSet(sign_up)).unwrap();
+    let join = |class: &mut Class| {
+        let request = v1::JoinTeamRequest { course: course(), team_set: "labs".into(), team: "Alpha".into() };
+        class.world.run::<v1::JoinTeamResponse>("carl", Body::JoinTeam(request)).map(|_| ())
+    };
+    save_draft(&mut class, "ada", "We think");
+    join(&mut class).unwrap();
+    let leave = v1::LeaveTeamRequest { course: course(), team_set: "labs".into() };
+    assert_eq!(class.world.run::<v1::LeaveTeamResponse>("carl", Body::LeaveTeam(leave)).unwrap_err(), "WRONG_STATE");
+    set_team(&mut class, "ines", "Alpha", &["ada", "bob"]).unwrap();
+    submit(&mut class, "ada", "our words").unwrap();
+    save_draft(&mut class, "ada", "We still think");
+    assert_eq!(join(&mut class).unwrap_err(), "WRONG_STATE");
+}
+
+#[test]
 fn team_size_limit_ignores_inactive_students() {
     let mut class = class();
     let (max_size, self_sign_up) = (Some(2), Some(true));
