@@ -1,21 +1,20 @@
-//! The actions of every screen. The key bar, help, command palette and guides are all generated from these
+//! The actions of every screen. The key bar, help, finder and guides are all generated from these
 //! declarations.
 
 use lectern_tui_kit::action::{
-    Action, BOTTOM, DOWN, EDITING, FIND, FORM, Group, LIST, NEXT_MATCH, OPEN, PREVIOUS_MATCH, READER, READER_MOVES,
-    ROWS, SEND, Scope, TOP, UP,
+    Action, BOTTOM, DOWN, EDITING, FIND, FORM, Group, LIST, NEXT_MATCH, OPEN, PANEL_KEYS, PREVIOUS_MATCH, READER,
+    READER_MOVES, ROWS, SEND, Scope, TOP, UP,
 };
 use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 use lectern_tui_kit::widgets::file_picker::PICKER;
 
 /// Moves to the next section of the home screen.
-pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "section", "Go to the next section.").in_bar();
+pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next panel", "Go to the next panel.");
 /// Moves to the previous section of the home screen.
 pub const PREVIOUS_SECTION: Action =
-    Action::new("previous-section", &["shift-tab"], "previous section", "Go to the previous section.");
+    Action::new("previous-section", &["shift-tab"], "previous panel", "Go to the previous panel.");
 /// Opens the outbox, which lists the submissions queued on this machine.
-pub const OUTBOX: Action =
-    Action::new("outbox", &["Q"], "outbox", "Show work that is queued on this machine, and not submitted.");
+pub const OUTBOX: Action = Action::new("outbox", &["Q"], "outbox", "Show unsent work that is queued on this machine.");
 /// Sends the selected outbox entry now.
 pub const SEND_NOW: Action = Action::new("send-now", &["ctrl-s"], "retry", "Send the selected work now.").in_bar();
 /// Deletes the selected outbox entry without submitting it.
@@ -23,7 +22,7 @@ pub const WITHDRAW_QUEUED: Action = Action::new(
     "withdraw-queued",
     &["x"],
     "withdraw",
-    "Delete the selected work from the outbox, so that it is not submitted. You are asked first.",
+    "Delete the selected work from the outbox without submitting it.",
 )
 .in_bar();
 const OUTBOX_GROUP: Group = Group { name: "outbox", title: "The outbox", actions: &[SEND_NOW, WITHDRAW_QUEUED] };
@@ -34,8 +33,7 @@ pub const SSH_KEYS: Action = Action::new("ssh-keys", &["K"], "ssh keys", "Add or
 /// Adds an ssh key.
 pub const ADD_KEY: Action = Action::new("add", &["+"], "add", "Add a public key by pasting it.").in_bar();
 /// Removes the selected ssh key.
-pub const REMOVE_KEY: Action =
-    Action::new("remove", &["x"], "remove", "Remove the selected key. You are asked first.").in_bar();
+pub const REMOVE_KEY: Action = Action::new("remove", &["x"], "remove", "Remove the selected key.").in_bar();
 const KEYS_GROUP: Group = Group { name: "ssh-keys", title: "Ssh keys", actions: &[ADD_KEY, REMOVE_KEY] };
 /// The screen that lists the user's ssh keys.
 pub const KEYS_SCOPE: Scope = Scope { name: "ssh-keys", title: "Ssh keys", groups: &[&KEYS_GROUP, &ROWS] };
@@ -50,6 +48,7 @@ pub const HOME: Group = Group {
     name: "home",
     title: "Home",
     actions: &[
+        TESTS,
         NEXT_SECTION,
         PREVIOUS_SECTION,
         notifications::NOTIFICATIONS,
@@ -81,7 +80,7 @@ pub const NEXT_TAB: Action =
     Action::new("next-tab", &["tab", "l", "right"], "next tab", "Go to the next tab.").in_bar();
 /// Switches to the previous course tab.
 pub const PREVIOUS_TAB: Action =
-    Action::new("previous-tab", &["shift-tab", "h", "left"], "previous tab", "Go to the tab before.");
+    Action::new("previous-tab", &["shift-tab", "h", "left"], "previous tab", "Go to the previous tab.");
 
 /// Opens the practice screen, which shows the student's mastery of each topic.
 pub const PRACTISE: Action =
@@ -98,46 +97,94 @@ pub const TABS: Group = Group {
 };
 
 /// Opens the draft editor.
-pub const WRITE: Action =
-    Action::new("write", &["e"], "write", "Write the text of your submission, as a draft.").in_bar();
+pub const WRITE: Action = Action::new("write", &["e"], "write", "Write your answer as a draft.").in_bar();
 /// Opens the file picker to choose files to submit.
 pub const PICK_FILES: Action =
-    Action::new("files", &["f"], "submit files", "Choose files, or a directory, to submit.").in_bar();
+    Action::new("files", &["f"], "submit files", "Choose files or a directory to submit.").in_bar();
 /// Asks a question about the assignment.
-pub const ASK: Action = Action::new("ask", &["a"], "ask", "Ask a question on this assignment.").in_bar();
+pub const ASK: Action = Action::new("ask", &["a"], "ask", "Ask a question about this assignment.").in_bar();
 /// Moves the focus between the assignment's text and its list of attempts and files.
 pub const SWITCH_FOCUS: Action = Action::new(
     "switch",
     &["tab", "shift-tab"],
-    "text or list",
+    "next panel",
     "Switch between the text and the list of attempts and files.",
-)
-.in_bar();
+);
 /// Cancels an unfinished upload.
-pub const WITHDRAW: Action =
-    Action::new("withdraw", &["x"], "withdraw", "Cancel an unfinished upload. Nothing of it was submitted.");
+pub const WITHDRAW: Action = Action::new("withdraw", &["x"], "withdraw", "Cancel an unfinished upload.");
 
 /// Chooses the selected attempt as the one that counts for the grade.
 pub const CHOOSE_ATTEMPT: Action = Action::new(
     "choose",
     &["*"],
     "make it count",
-    "Choose the selected attempt as the one that counts. If you choose none, the latest on time counts.",
+    "Make the selected attempt count instead of your latest on-time attempt.",
 );
 
 /// Opens the teams screen for the assignment.
-pub const TEAM: Action = Action::new("team", &["M"], "team", "Show who is in your team, and sign up where you may.");
+pub const TEAM: Action = Action::new("team", &["M"], "team", "Show your team, or join one.");
 
 /// Opens the form that asks for an extension.
 pub const MORE_TIME: Action = Action::new("more-time", &["m"], "extension …", "Ask for an extension.");
+
+/// Creates the working folder, and opens the workbench.
+pub const START: Action =
+    Action::new("start", &["b"], "start", "Create a folder for this work, with your latest or the starter files.")
+        .in_bar();
+/// Opens the workbench.
+pub const TESTS: Action =
+    Action::new("tests", &["t"], "tests", "Show the test results, and run the public tests on your folder.").in_bar();
+/// Opens the grade and its feedback.
+pub const FEEDBACK: Action =
+    Action::new("feedback", &["v"], "feedback", "View the grade, the rubric and the comments on your work.").in_bar();
+
+/// Moves to the next panel.
+pub const NEXT_PANEL: Action = Action::new("next-panel", &["tab"], "next panel", "Go to the next panel.");
+/// Opens a file of the working folder in the user's editor.
+pub const EDIT_FILE: Action = Action::new(
+    "edit",
+    &["e"],
+    "edit",
+    "Edit the selected file, or the one that the test is about ($VISUAL, $EDITOR).",
+)
+.in_bar();
+/// Asks why the selected test failed.
+pub const WHY: Action = Action::new("why", &["a"], "ask why", "Ask why the selected test failed.").in_bar();
+/// Opens the submission screen with the working folder's files.
+pub const SUBMIT_FOLDER: Action =
+    Action::new("submit", &["ctrl-s"], "submit …", "Review and submit the files in your folder.").in_bar();
+/// Switches between the results of the working folder and of the latest attempt.
+pub const SWITCH_RESULTS: Action = Action::new(
+    "results",
+    &["t"],
+    "other results",
+    "Switch between the results of your folder and your latest attempt.",
+)
+.in_bar();
+const WORKBENCH: Group = Group {
+    name: "workbench",
+    title: "Tests",
+    actions: &[EDIT_FILE, WHY, START, SUBMIT_FOLDER, SWITCH_RESULTS, NEXT_PANEL],
+};
+
+/// Scrolls to the next line comment.
+pub const NEXT_COMMENT: Action =
+    Action::new("next-comment", &["]"], "next comment", "Go to the next comment.").in_bar();
+/// Scrolls to the previous line comment.
+pub const PREVIOUS_COMMENT: Action =
+    Action::new("previous-comment", &["["], "previous comment", "Go to the previous comment.");
+const COMMENTS: Group = Group { name: "comments", title: "Comments", actions: &[NEXT_COMMENT, PREVIOUS_COMMENT] };
 
 /// The actions on the assignment screen.
 pub const ASSIGNMENT: Group = Group {
     name: "assignment",
     title: "An assignment",
     actions: &[
+        FEEDBACK,
         WRITE,
         PICK_FILES,
+        TESTS,
+        START,
         OPEN,
         SWITCH_FOCUS,
         ASK,
@@ -153,7 +200,7 @@ pub const ASSIGNMENT: Group = Group {
 
 /// Opens the submission screen with the draft's text.
 pub const SUBMIT_DRAFT: Action =
-    Action::new("hand-in", &["ctrl-s"], "submit …", "Submit this text. You see it once more first.").in_bar().in_text();
+    Action::new("hand-in", &["ctrl-s"], "submit …", "Review and submit this text.").in_bar().in_text();
 /// Edits the draft in the user's external editor.
 pub const EXTERNAL_EDITOR: Action =
     Action::new("external-editor", &["e", "alt-e", "ctrl-e"], "editor", "Write in your own editor ($VISUAL, $EDITOR).")
@@ -176,26 +223,24 @@ pub const DRAFT: Group =
 
 /// Replaces the editor's text with the version being viewed.
 pub const USE_VERSION: Action =
-    Action::new("take", &["enter"], "take this one", "Put this version into the editor. Undo brings yours back.")
-        .in_bar();
+    Action::new("take", &["enter"], "restore", "Restore this version. You can undo that.").in_bar();
 
 /// The actions available while viewing another version of a draft.
 pub const VERSION: Group = Group { name: "version", title: "Another version", actions: &[USE_VERSION] };
 
 /// Submits the work shown on the submission screen.
-pub const SUBMIT: Action =
-    Action::new("submit", &["ctrl-s"], "submit", "Submit what is shown. You are asked first.").in_bar().in_text();
+pub const SUBMIT: Action = Action::new("submit", &["ctrl-s"], "submit", "Submit this work.").in_bar().in_text();
 /// Adds files to the submission.
-pub const ADD_FILES: Action = Action::new("add-files", &["f"], "files", "Choose the files, or a directory.").in_bar();
+pub const ADD_FILES: Action = Action::new("add-files", &["f"], "files", "Choose files or a directory.").in_bar();
 /// Toggles whether the submission includes the draft's text.
 pub const ADD_DRAFT: Action =
-    Action::new("add-draft", &["d"], "with draft", "Submit the text of the draft, too, or not.").in_bar();
+    Action::new("add-draft", &["d"], "with draft", "Include or leave out the text of your draft.").in_bar();
 /// Adds a note for the grader to the submission.
 pub const NOTE: Action = Action::new("note", &["e"], "note", "Write a note to the grader.").in_bar();
 
 /// Toggles whether the submission includes junk such as `node_modules`.
 pub const TOGGLE_JUNK: Action =
-    Action::new("junk", &["."], "known junk", "Leave out or include `node_modules`, caches and files with passwords.");
+    Action::new("junk", &["."], "junk files", "Leave out or include `node_modules`, caches and files with passwords.");
 
 /// The actions on the submission screen.
 pub const SUBMISSION: Group =
@@ -203,19 +248,19 @@ pub const SUBMISSION: Group =
 
 /// Picks the marked files, or the selected file if none is marked.
 pub const CONFIRM_FILES: Action =
-    Action::new("take", &["ctrl-s"], "take", "Take the marked files; without marks, the selected one.").in_bar();
+    Action::new("take", &["ctrl-s"], "choose", "Choose the marked files, or else the selected one.").in_bar();
 /// Picks a whole directory, except for its ignored files.
 pub const CONFIRM_DIRECTORY: Action = Action::new(
     "take-directory",
     &["D"],
     "directory",
-    "Take the selected directory, or the one you are in, without what its ignore rules name.",
+    "Choose the selected or current directory, without its ignored files.",
 )
 .in_bar();
 
 /// The actions that confirm a choice in the file picker.
 pub const CONFIRM_PICK: Group =
-    Group { name: "taking", title: "Taking files", actions: &[CONFIRM_FILES, CONFIRM_DIRECTORY] };
+    Group { name: "taking", title: "Choosing files", actions: &[CONFIRM_FILES, CONFIRM_DIRECTORY] };
 
 /// Copies an attempt's number, time and digests to the clipboard.
 pub const COPY: Action =
@@ -231,7 +276,7 @@ pub const SAVE_RECEIPT: Action = Action::new(
 .in_bar();
 
 /// Returns from the receipt screen to the assignment.
-pub const DONE: Action = Action::new("done", &["enter"], "done", "Go back to the assignment.").in_bar();
+pub const DONE: Action = Action::new("done", &["enter"], "done", "Close the receipt.").in_bar();
 
 /// The actions on the receipt screen, which is shown after submitting.
 pub const RECEIPT: Group = Group { name: "receipt", title: "Receipt", actions: &[DONE, COPY] };
@@ -243,8 +288,7 @@ pub const ATTEMPT: Group = Group { name: "attempt", title: "An attempt", actions
 pub const TO_ASSIGNMENT: Action = Action::new("assignment", &["enter"], "assignment", "Open the assignment.").in_bar();
 
 /// Starts a quiz attempt, or continues the current one.
-pub const START_ATTEMPT: Action =
-    Action::new("begin", &["b"], "start", "Start an attempt, or continue the one that is under way.").in_bar();
+pub const START_ATTEMPT: Action = Action::new("begin", &["b"], "start", "Start or continue an attempt.").in_bar();
 
 /// The actions on a quiz's overview screen.
 pub const QUIZ: Group = Group { name: "quiz", title: "A quiz", actions: &[START_ATTEMPT, MORE_TIME] };
@@ -254,22 +298,21 @@ pub const NEXT_QUESTION: Action =
     Action::new("next-question", &["n", "right", "tab"], "next", "Go to the next question.").in_bar().in_text();
 /// Moves to the previous quiz question.
 pub const PREVIOUS_QUESTION: Action =
-    Action::new("previous-question", &["p", "left", "shift-tab"], "previous", "Go to the question before.").in_text();
+    Action::new("previous-question", &["p", "left", "shift-tab"], "previous", "Go to the previous question.").in_text();
 /// Selects the quiz option under the cursor, or starts typing an answer.
 pub const PICK: Action = Action::new(
     "pick",
     &["enter", "space"],
     "pick or type",
-    "Select the option under the cursor, again to go on; or type the answer.",
+    "Select an option or type the answer. Press again to continue.",
 )
 .in_bar();
 /// Clears the answer to the current quiz question.
 pub const CLEAR_ANSWER: Action = Action::new("clear", &["x"], "no answer", "Remove the answer.");
 /// Submits the quiz attempt.
-pub const FINISH: Action =
-    Action::new("finish", &["ctrl-s"], "submit …", "Submit the attempt. You are asked first.").in_bar().in_text();
+pub const FINISH: Action = Action::new("finish", &["ctrl-s"], "submit …", "Submit the attempt.").in_bar().in_text();
 /// The help text for all numbered options. Because the options share this text, the help screen shows them on one line.
-const OPTION_HELP: &str = "Select the option with this number, or remove it from several.";
+const OPTION_HELP: &str = "Select or deselect the option with this number.";
 /// Selects an answer option with the keys 1 to 9.
 pub const OPTIONS: [Action; 9] = [
     Action::new("option-1", &["1"], "option 1", OPTION_HELP),
@@ -334,38 +377,43 @@ pub const WHAT_IF: Action = Action::new(
 )
 .in_bar();
 /// Clears all hypothetical scores.
-pub const CLEAR_WHAT_IF: Action = Action::new("what-is", &["x"], "what is", "Remove the scores you tried.");
+pub const CLEAR_WHAT_IF: Action = Action::new("what-is", &["x"], "clear", "Clear the scores that you tried.");
 
 /// Explains the course grade.
-pub const EXPLAIN_GRADE: Action =
-    Action::new("explain", &["E"], "explain", "See how your course grade came about, and what the next one needs.")
-        .in_bar();
+pub const EXPLAIN_GRADE: Action = Action::new(
+    "explain",
+    &["E"],
+    "explain",
+    "See how your course grade is calculated, and what the next grade needs.",
+)
+.in_bar();
 
 /// The actions on the grades tab.
 pub const GRADES: Group = Group { name: "grades", title: "Grades", actions: &[WHAT_IF, CLEAR_WHAT_IF, EXPLAIN_GRADE] };
 
 /// Requests a regrade, or shows the reply to the request.
 pub const REGRADE: Action =
-    Action::new("regrade", &["r"], "regrade …", "Ask for a regrade, or read the answer.").in_bar();
+    Action::new("regrade", &["r"], "regrade …", "Ask for a regrade of the selected criterion, or read the answer.")
+        .in_bar();
 
 /// Selects the next feedback file of a grade.
 pub const NEXT_FILE: Action =
-    Action::new("next-file", &["f"], "next file", "Select the next file that came with the grade.");
+    Action::new("next-file", &["f"], "next file", "Show the next file of your work or of the grader.").in_bar();
 
 /// The actions on the grade screen.
-pub const GRADE: Group = Group { name: "grade", title: "A grade", actions: &[TO_ASSIGNMENT, REGRADE, NEXT_FILE] };
+pub const GRADE: Group =
+    Group { name: "grade", title: "A grade", actions: &[REGRADE, NEXT_FILE, TO_ASSIGNMENT, NEXT_PANEL] };
 
 /// Creates a new team.
 pub const CREATE_TEAM: Action = Action::new("begin-team", &["+"], "new team", "Start a team of your own.").in_bar();
 /// Leaves the student's current team.
-pub const LEAVE_TEAM: Action =
-    Action::new("leave-team", &["x"], "leave", "Leave your team. You are asked first.").in_bar();
+pub const LEAVE_TEAM: Action = Action::new("leave-team", &["x"], "leave", "Leave your team.").in_bar();
 const TEAM_GROUP: Group = Group { name: "team", title: "Teams", actions: &[CREATE_TEAM, LEAVE_TEAM] };
 /// The teams screen.
 pub const TEAM_SCOPE: Scope = Scope { name: "team", title: "Teams", groups: &[&TEAM_GROUP, &LIST] };
 
 /// The home screen.
-pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&HOME, &LIST] };
+pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&HOME, &PANEL_KEYS, &LIST] };
 /// A course's assignments tab.
 pub const ASSIGNMENTS_SCOPE: Scope =
     Scope { name: "assignments", title: "Course: assignments", groups: &[&TABS, &LIST] };
@@ -385,8 +433,11 @@ pub const COURSE_GRADE_SCOPE: Scope = Scope { name: "course-grade", title: "Cour
 /// The syllabus screen.
 pub const SYLLABUS_SCOPE: Scope = Scope { name: "syllabus", title: "Syllabus", groups: &[&READER] };
 /// The screen that shows one assignment.
-pub const ASSIGNMENT_SCOPE: Scope =
-    Scope { name: "assignment", title: "Assignment", groups: &[&ASSIGNMENT, &material::FILES, &READER_MOVES] };
+pub const ASSIGNMENT_SCOPE: Scope = Scope {
+    name: "assignment",
+    title: "Assignment",
+    groups: &[&ASSIGNMENT, &material::FILES, &PANEL_KEYS, &READER_MOVES],
+};
 /// The form that asks for an extension.
 pub const MORE_TIME_SCOPE: Scope =
     Scope { name: "more-time", title: "Asking for an extension", groups: &[&FORM, &EDITING] };
@@ -397,9 +448,9 @@ pub const HISTORY_SCOPE: Scope = Scope { name: "history", title: "Versions of a 
 /// The screen that shows one version of a draft. It is used for any version except the current one.
 pub const VERSION_SCOPE: Scope =
     Scope { name: "version", title: "Another version", groups: &[&VERSION, &READER_MOVES] };
-/// The screen that shows the submitted text of an attempt.
+/// The screen that shows the text or a file of an attempt.
 pub const ATTEMPT_TEXT_SCOPE: Scope =
-    Scope { name: "attempt-text", title: "Text of an attempt", groups: &[&READER_MOVES] };
+    Scope { name: "attempt-text", title: "A submitted text or file", groups: &[&COMMENTS, &READER_MOVES] };
 /// The screen for reviewing work before submitting it.
 pub const SUBMISSION_SCOPE: Scope = Scope { name: "hand-in", title: "Submitting", groups: &[&SUBMISSION] };
 /// The receipt screen, which is shown after submitting.
@@ -410,7 +461,8 @@ pub const FILES_SCOPE: Scope = Scope { name: "pick", title: "Choosing files", gr
 pub const ATTEMPT_SCOPE: Scope =
     Scope { name: "attempt", title: "Attempt", groups: &[&ATTEMPT, &material::FILES, &LIST] };
 /// The screen that shows the results of the automatic tests.
-pub const CHECK_SCOPE: Scope = Scope { name: "check", title: "Automatic tests", groups: &[&READER_MOVES] };
+pub const WORKBENCH_SCOPE: Scope =
+    Scope { name: "check", title: "Automatic tests", groups: &[&WORKBENCH, &PANEL_KEYS, &READER_MOVES] };
 /// A quiz's overview screen.
 pub const QUIZ_SCOPE: Scope = Scope { name: "quiz", title: "Quiz", groups: &[&QUIZ, &LIST] };
 /// The screen for taking a quiz.
@@ -422,8 +474,11 @@ pub const MASTERY_SCOPE: Scope = Scope { name: "mastery", title: "Practice", gro
 pub const PRACTICE_SCOPE: Scope =
     Scope { name: "practice", title: "Practising", groups: &[&PRACTISING, &OPTIONS_BY_NUMBER] };
 /// The screen that shows a grade and its feedback.
-pub const GRADE_SCOPE: Scope =
-    Scope { name: "grade", title: "Grade and feedback", groups: &[&GRADE, &material::FILES, &READER] };
+pub const GRADE_SCOPE: Scope = Scope {
+    name: "grade",
+    title: "Grade and feedback",
+    groups: &[&GRADE, &COMMENTS, &material::FILES, &PANEL_KEYS, &READER],
+};
 
 const NO_FILES_OVER_SSH: &str =
     "Files can't be chosen over ssh. Add a key (K at home), then: ssh me@HOST submit ASSIGNMENT < FILE";
@@ -432,6 +487,7 @@ const NO_FILES_OVER_SSH: &str =
 pub const NOT_FOR_GUESTS: &[(Action, &str)] = &[
     (PICK_FILES, NO_FILES_OVER_SSH),
     (ADD_FILES, NO_FILES_OVER_SSH),
+    (START, "Folders can't be created over ssh. Get the files with: git clone me@HOST:COURSE/ASSIGNMENT"),
     (OUTBOX, "There is no outbox over ssh. Work is submitted at once, or not at all."),
     (SAVE_RECEIPT, "Files can't be saved over ssh. To print the receipt: ssh me@HOST receipt show ASSIGNMENT"),
 ];
@@ -469,7 +525,7 @@ pub const SCOPES: &[Scope] = &[
     RECEIPT_SCOPE,
     FILES_SCOPE,
     ATTEMPT_SCOPE,
-    CHECK_SCOPE,
+    WORKBENCH_SCOPE,
     GRADE_SCOPE,
     QUIZ_SCOPE,
     TAKE_QUIZ_SCOPE,

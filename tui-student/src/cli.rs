@@ -197,7 +197,7 @@ pub enum TeamCommand {
     },
     /// Leave your team.
     ///
-    /// You can leave only until the team starts working.
+    /// You can't leave a team that has saved a draft or submitted.
     Leave {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -463,6 +463,9 @@ pub enum CheckCommand {
         /// Allow the tests' setup.sh to run. It runs once, in a sandbox with network access.
         #[arg(long)]
         allow_setup: bool,
+        /// Exit with 1 if a test fails. Without this option, the exit code only says whether the tests ran.
+        #[arg(long)]
+        exit_code: bool,
     },
 }
 

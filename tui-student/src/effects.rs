@@ -19,6 +19,7 @@ use crate::last_home;
 use crate::model::AssignmentRef;
 use crate::program::Student;
 
+mod folder;
 mod keys;
 mod practice;
 mod queued;
@@ -26,6 +27,7 @@ mod quizzes;
 mod reads;
 mod submit;
 
+pub use folder::WorkFile;
 pub use keys::KeyChange;
 pub use queued::{Queued, QueuedState};
 pub use reads::{Message, Read};
@@ -112,6 +114,8 @@ pub enum Effect {
         /// Whether the server has switched to a different draft, such as a team's draft, since the last save.
         start_over: bool,
     },
+    /// Creates the working folder for an assignment in the current directory.
+    StartFolder(AssignmentRef),
     /// Lists the files that would be submitted from these paths.
     ScanFiles(Vec<PathBuf>),
     /// Submits work to an assignment.
@@ -298,6 +302,7 @@ pub fn is_change(effect: &Effect) -> bool {
         Effect::ForgetHome { .. }
         | Effect::SaveLocalDraft(..)
         | Effect::SaveDraft { .. }
+        | Effect::StartFolder(_)
         | Effect::Submit(_)
         | Effect::SendFromOutbox { .. }
         | Effect::DiscardQueued { .. }
@@ -370,6 +375,9 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
             Message::QueuedWithdrawn(withdrawn)
         }
         Effect::ChangeSshKeys { key, change } => keys::change(session, &key, change, reply).await,
+        Effect::StartFolder(assignment_ref) => {
+            Message::FolderStarted(check_auth(folder::start(&assignment_ref, session).await, reply).await)
+        }
         Effect::ScanFiles(paths) => Message::LookedAt(submit::scan_files(paths).await),
         Effect::Submit(work) => {
             let assignment_ref = work.assignment_ref.clone();

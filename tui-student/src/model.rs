@@ -10,6 +10,7 @@ use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::shared::account;
 
 use crate::effects::Effect;
+use crate::places::FinderCache;
 
 /// The student's attempts, unfinished uploads and late-work requests for one assignment.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -73,6 +74,8 @@ pub struct Model {
     pub assignments: BTreeMap<String, Vec<v1::Assignment>>,
     /// The newest known version of each assignment that the user has opened.
     pub opened: BTreeMap<AssignmentRef, v1::Assignment>,
+    /// The materials and previews that the finder has loaded.
+    pub finder: FinderCache,
     /// Grades by course.
     pub grades: BTreeMap<String, Grades>,
     /// Attempts by assignment.

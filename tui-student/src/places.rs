@@ -1,72 +1,228 @@
-//! Destinations that a student can jump to by name, such as `hw2`, `cs101` or `grades`. Only courses and assignments
-//! that are already loaded are offered.
+//! The destinations that the finder offers: assignments, materials, courses and screens.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use lectern_cli::home::deadline;
+use lectern_cli::text;
+use lectern_proto::v1;
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::place::Place;
+use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::shared::calendar::CalendarScreen;
+use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
+use lectern_tui_kit::shared::material::{self, ReaderScreen};
 use lectern_tui_kit::shared::notifications::NotificationList;
 use lectern_tui_kit::shared::search::SearchScreen;
+use lectern_tui_kit::shared::{self, account};
 
+use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::course::{Course, TITLES};
+use crate::screens::grade::GradeScreen;
+use crate::screens::keys::Keys;
 use crate::screens::outbox::OutboxListing;
+use crate::screens::practice::Mastery;
+use crate::screens::syllabus::SyllabusScreen;
+use crate::screens::workbench::Workbench;
 
 const ASSIGNMENT: &str = "assignment";
+const FEEDBACK: &str = "feedback";
+const TESTS: &str = "tests";
+const PAGE: &str = "page";
 const COURSE: &str = "course";
 const TAB: &str = "tab";
 const SCREEN: &str = "screen";
-/// The names and descriptions of screens that don't belong to a course.
-const SCREENS: [(&str, &str); 4] = [
-    ("notifications", "What happened lately"),
-    ("calendar", "Dates of all courses"),
+/// The name, title and keywords of each course screen that isn't a tab.
+const COURSE_SCREENS: [(&str, &str, &str); 3] =
+    [("tutor", "Ask the tutor", "question help"), ("practice", "Practice", "practise"), ("syllabus", "Syllabus", "")];
+/// The name and title of each screen that doesn't belong to a course.
+const SCREENS: [(&str, &str); 9] = [
+    ("notifications", "Notifications"),
+    ("calendar", "Calendar"),
     ("search", "Search all courses"),
-    ("outbox", "Work that is queued on this machine"),
+    ("outbox", "Outbox of queued work"),
+    ("join", "Join a course"),
+    ("password", "Change your password"),
+    ("time-zone", "Time zone"),
+    ("tokens", "Signed-in devices"),
+    ("ssh-keys", "Ssh keys"),
 ];
 
-/// Lists all destinations in order: due assignments, courses, other assignments, course tabs, then global screens.
+/// The data that only the finder loads.
+#[derive(Debug, Default)]
+pub struct FinderCache {
+    /// The materials by course.
+    materials: BTreeMap<String, Vec<v1::Material>>,
+    /// The first page of each material, by the name of its place. It is empty while it loads.
+    first_pages: BTreeMap<String, String>,
+    /// The course or place that each pending request is for.
+    pending: BTreeMap<RequestId, String>,
+}
+
+fn material_effect(effect: material::Effect) -> Effect {
+    Effect::Shared(shared::Effect::Material(effect))
+}
+
+/// Reloads the assignments and materials of the student's current courses.
+pub fn load(cx: &mut Cx<'_, Student>) {
+    let courses = cx.model.home.iter().flat_map(|home| &home.courses);
+    let current = courses.filter(|course| !course.done && course.state() != v1::CourseState::Completed);
+    for course in current.map(|course| course.slug.clone()).collect::<Vec<_>>() {
+        for effect in [
+            Effect::Read(Read::Assignments(course.clone())),
+            material_effect(material::Effect::List { course: course.clone() }),
+        ] {
+            let request = cx.run(effect);
+            cx.model.finder.pending.insert(request, course.clone());
+        }
+    }
+    cx.model.finder.first_pages.clear();
+}
+
+/// Loads the first page of a material, unless it is already loaded.
+pub fn load_preview(place: &Place, cx: &mut Cx<'_, Student>) {
+    if place.kind != PAGE || cx.model.finder.first_pages.contains_key(&place.name) {
+        return;
+    }
+    let (course, slug) = split(place);
+    let request = cx.run(material_effect(material::Effect::Pages {
+        course: course.into(),
+        material: slug.into(),
+        first: 1,
+        count: 1,
+    }));
+    cx.model.finder.pending.insert(request, place.name.clone());
+    cx.model.finder.first_pages.insert(place.name.clone(), String::new());
+}
+
+/// Stores the response to one of the finder's requests, or returns the message if it is another. After a failure, the
+/// finder shows what it had.
+pub fn received(request: RequestId, message: Message, model: &mut Model) -> Option<Message> {
+    let Some(name) = model.finder.pending.remove(&request) else { return Some(message) };
+    match message {
+        Message::Assignments(Ok(assignments)) => drop(model.assignments.insert(name, assignments)),
+        Message::Shared(shared::Message::Material(material::Message::Listed(Ok(library)))) => {
+            model.finder.materials.insert(name, library.materials);
+        }
+        Message::Shared(shared::Message::Material(material::Message::Pages(Ok(pages)))) => {
+            model.finder.first_pages.insert(name, pages.pages.into_iter().map(|page| page.text).collect());
+        }
+        _ => {}
+    }
+    None
+}
+
+/// Splits a place's name into its course and the rest.
+fn split(place: &Place) -> (&str, &str) {
+    place.name.split_once('/').unwrap_or((&place.name, ""))
+}
+
+fn material_of<'a>(place: &Place, model: &'a Model) -> Option<&'a v1::Material> {
+    let (course, slug) = split(place);
+    model.finder.materials.get(course)?.iter().find(|material| material.slug == slug)
+}
+
+/// Returns the Markdown for a place's preview.
+pub fn preview(place: &Place, model: &Model) -> Option<String> {
+    let (course, slug) = split(place);
+    match place.kind {
+        ASSIGNMENT => Some(model.assignment(&AssignmentRef::new(course, slug))?.settings.as_ref()?.description.clone()),
+        PAGE => {
+            let page = model.finder.first_pages.get(&place.name).filter(|page| !page.is_empty())?;
+            // The text of other files isn't Markdown, and must stay as it is.
+            let is_markdown = material_of(place, model)?.kind() == v1::MaterialKind::Markdown;
+            Some(if is_markdown { page.clone() } else { format!("~~~~~~~~\n{page}") })
+        }
+        _ => None,
+    }
+}
+
+/// Lists all destinations: assignments, materials, courses, their screens, and last the other screens.
 pub fn all(model: &Model) -> Vec<Place> {
-    let home = model.home.clone().unwrap_or_default();
-    let name = |course: &str, assignment: &str| format!("{course}/{assignment}");
-    let due = home.due.iter().map(|it| (name(&it.course_slug, &it.assignment_slug), it.title.clone()));
-    let mut places: Vec<Place> = due.map(|(name, title)| Place::new(name, title, ASSIGNMENT)).collect();
-    places.extend(home.courses.iter().map(|course| Place::new(&*course.slug, &*course.title, COURSE)));
-    let graded = home.grades.iter().map(|it| (name(&it.course_slug, &it.assignment_slug), it.title.clone()));
-    let listed = model.assignments.iter().flat_map(|(course, list)| {
-        let title = |settings: &lectern_proto::v1::AssignmentSettings| settings.title.clone();
-        list.iter().map(move |it| (name(course, &it.slug), it.settings.as_ref().map(title).unwrap_or_default()))
-    });
-    let mut others: BTreeMap<String, String> = graded.chain(listed).collect();
-    others.retain(|name, _| !places.iter().any(|place| place.name == *name));
-    places.extend(others.into_iter().map(|(name, title)| Place::new(name, title, ASSIGNMENT)));
+    let empty = v1::GetHomeResponse::default();
+    let home = model.home.as_ref().unwrap_or(&empty);
+    let mut places = assignments(home, model);
+    for (course, materials) in &model.finder.materials {
+        places.extend(materials.iter().map(|it| {
+            Place::new(format!("{course}/{}", it.slug), &*it.title, PAGE).with_facts(vec![material::kind(it).into()])
+        }));
+    }
     for course in &home.courses {
-        let tabs = TITLES.iter().map(|title| {
-            Place::new(name(&course.slug, &title.to_lowercase()), format!("{title} of {}", course.title), TAB)
-        });
-        places.extend(tabs);
+        let place = |name: &str, title: &str, kind| {
+            Place::new(format!("{}/{name}", course.slug), title, kind).with_facts(vec![course.title.clone()])
+        };
+        places.push(Place::new(&*course.slug, &*course.title, COURSE));
+        places.extend(TITLES.iter().map(|title| place(&title.to_lowercase(), title, TAB)));
+        places.extend(COURSE_SCREENS.map(|(name, title, words)| place(name, title, SCREEN).with_keywords(words)));
     }
     let screens = SCREENS.into_iter().filter(|(name, _)| *name != "outbox" || !lectern_cli::guest::is_on());
     places.extend(screens.map(|(name, title)| Place::new(name, title, SCREEN)));
     places
 }
 
+/// Lists the assignments, the due ones first, and then their tests and feedback.
+fn assignments(home: &v1::GetHomeResponse, model: &Model) -> Vec<Place> {
+    let place = |course: &str, slug: &str, title: &str, points: i64, due: Option<i64>| {
+        let facts = [text::with_points(points)].into_iter().chain(due.map(|at| format!("due {}", text::time(at))));
+        Place::new(format!("{course}/{slug}"), title, ASSIGNMENT).with_facts(facts.collect())
+    };
+    let due = home.due.iter();
+    let mut places: Vec<Place> = due
+        .map(|it| place(&it.course_slug, &it.assignment_slug, &it.title, it.points_possible, deadline(it)))
+        .collect();
+    let mut details = Vec::new();
+    for (course, it) in model.assignments.iter().flat_map(|(course, list)| list.iter().map(move |it| (course, it))) {
+        let (Some(settings), mine) = (&it.settings, it.mine.unwrap_or_default()) else { continue };
+        places.push(place(course, &it.slug, &settings.title, settings.points_possible, mine.due_at_ms));
+        let detail = |label: &str, kind: &'static str| {
+            Place::new(format!("{course}/{}/{kind}", it.slug), format!("{label} {}", settings.title), kind)
+        };
+        details.extend(it.has_checker.then(|| detail("Tests of", TESTS)));
+        details.extend(mine.score.map(|score| {
+            let facts = vec![crate::words::format_score(score, settings.points_possible)];
+            detail("Feedback on", FEEDBACK).with_facts(facts).with_keywords("grade rubric regrade")
+        }));
+    }
+    let graded = home.grades.iter();
+    places.extend(graded.map(|it| place(&it.course_slug, &it.assignment_slug, &it.title, it.points_possible, None)));
+    let mut seen = BTreeSet::new();
+    places.retain(|place| seen.insert(place.name.clone()));
+    places.extend(details);
+    places
+}
+
 /// Opens the screen for a destination.
 pub fn visit(place: &Place, cx: &mut Cx<'_, Student>) {
-    let (course, rest) = place.name.split_once('/').unwrap_or((&place.name, ""));
-    match (place.kind, &*place.name) {
-        (ASSIGNMENT, _) => cx.push(AssignmentScreen::new(AssignmentRef::new(course, rest))),
+    let (course, rest) = split(place);
+    let assignment_ref = AssignmentRef::new(course, rest.split('/').next().unwrap_or(rest));
+    match (place.kind, if rest.is_empty() { course } else { rest }) {
+        (ASSIGNMENT, _) => cx.push(AssignmentScreen::new(assignment_ref)),
+        (TESTS, _) => cx.push(Workbench::new(assignment_ref)),
+        (FEEDBACK, _) => cx.push(GradeScreen::new(assignment_ref)),
+        (PAGE, _) => {
+            if let Some(material) = material_of(place, cx.model).cloned() {
+                cx.push(ReaderScreen::new(course, material));
+            }
+        }
         (COURSE, _) => cx.push(Course::new(course)),
         (TAB, _) => {
             let tab = TITLES.iter().position(|title| title.to_lowercase() == rest);
             cx.push(Course::on_tab(course, tab.unwrap_or(0)));
         }
+        (_, "tutor") => cx.push(WriteScreen::question(course, "", Role::Student).for_tutor()),
+        (_, "practice") => cx.push(ListingScreen::new(Mastery::new(course))),
+        (_, "syllabus") => cx.push(SyllabusScreen::new(course)),
         (_, "notifications") => cx.push(ListingScreen::new(NotificationList::default())),
         (_, "calendar") => cx.push(CalendarScreen::default()),
         (_, "outbox") => cx.push(ListingScreen::new(OutboxListing::new(&cx.model.account.username))),
+        (_, "join") => cx.push(account::Join::default()),
+        (_, "password") => cx.push(account::NewPassword::default()),
+        (_, "time-zone") => cx.push(account::Zone::new(cx.model.home.as_ref())),
+        (_, "tokens") => cx.push(ListingScreen::new(account::Tokens::default())),
+        (_, "ssh-keys") => cx.push(ListingScreen::new(Keys::default())),
         _ => cx.push(SearchScreen::new("")),
     }
 }

@@ -43,6 +43,7 @@ impl Program for Student {
     }
 
     fn received(request: RequestId, message: Message, cx: &mut Cx<'_, Self>) {
+        let Some(message) = places::received(request, message, cx.model) else { return };
         match message {
             Message::Shared(message) => shared::received(&message, cx),
             // Report a submission whose screen has since been closed.
@@ -94,6 +95,8 @@ impl Program for Student {
                 let state = if guest::is_on() { "NOT saved" } else { "saved on this machine, but not on the server" };
                 cx.toast(Tone::Bad, format!("The draft is {state}: {why}"));
             }
+            Message::FolderStarted(Ok(folder)) => cx.toast(Tone::Good, words::folder_created(&folder)),
+            Message::FolderStarted(Err(failure)) => cx.toast(Tone::Bad, words::folder_not_created(&failure)),
             Message::Chosen(Err(failure)) => {
                 cx.toast(Tone::Bad, format!("No attempt was chosen: {}", placeholders::failure_message(&failure)));
             }
@@ -138,6 +141,18 @@ impl Program for Student {
 
     fn places(model: &Model) -> Vec<Place> {
         places::all(model)
+    }
+
+    fn finder_opened(cx: &mut Cx<'_, Self>) {
+        places::load(cx);
+    }
+
+    fn place_selected(place: &Place, cx: &mut Cx<'_, Self>) {
+        places::load_preview(place, cx);
+    }
+
+    fn preview(model: &Model, place: &Place) -> Option<String> {
+        places::preview(place, model)
     }
 
     fn visit(place: &Place, cx: &mut Cx<'_, Self>) {

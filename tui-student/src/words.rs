@@ -1,10 +1,13 @@
 //! Text and styles for the status and dates of a student's work.
 
+use std::path::Path;
+
 pub use lectern_cli::assignment::{accepted, accepts, accepts_file};
-use lectern_cli::lateness;
+use lectern_cli::{check, lateness};
 use lectern_proto::v1;
+use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::text;
+use lectern_tui_kit::{placeholders, text};
 use ratatui::style::Style;
 use ratatui::text::Span;
 
@@ -27,9 +30,87 @@ pub const DESCRIPTION_HIDDEN: &str = "The description is shown when the assignme
 /// Work due within this many milliseconds counts as due soon.
 pub const SOON_MS: i64 = 24 * 3_600_000;
 
-/// Formats a due date relative to now, such as `in 2 days 3 hours`.
-pub fn relative_due(due_at_ms: Option<i64>, ctx: &RenderContext) -> String {
-    due_at_ms.map_or_else(|| "no due date".into(), |due| ctx.relative_time(due))
+/// Returns the dates that apply to the student: opening, due and closing.
+pub fn dates(assignment: &v1::Assignment, ctx: &RenderContext) -> Vec<Span<'static>> {
+    let theme = ctx.theme;
+    let mine = assignment.mine.unwrap_or_default();
+    let done = is_done(&mine);
+    let due = effective_due_date(assignment);
+    let mut facts = Vec::new();
+    if let Some(opens) = mine.unlock_at_ms.filter(|at| *at > ctx.now_ms) {
+        facts.push(Span::styled(format!("opens {}", ctx.relative_time(opens)), theme.warn));
+    }
+    match due {
+        Some(at) => {
+            let label = if at < ctx.now_ms { "was due " } else { "due " };
+            let style = due_style(due, done, ctx);
+            facts.push(Span::styled(format!("{label}{}", ctx.relative_time(at)), style));
+            facts.push(Span::styled(ctx.time_and_zone(at), theme.dim));
+        }
+        None => facts.push(Span::styled("no due date", theme.dim)),
+    }
+    if let Some(lock) = mine.lock_at_ms {
+        let label = if lock < ctx.now_ms { "closed" } else { "closes" };
+        facts.push(Span::styled(format!("{label} {}", ctx.time(lock)), theme.dim));
+    }
+    facts
+}
+
+/// Formats a due date in a few columns, such as `19 h`, `2 d 5 h` or `3 d ago`.
+pub fn short_due(due_at_ms: Option<i64>, ctx: &RenderContext) -> String {
+    let Some(due) = due_at_ms else { return ctx.glyphs.dash.into() };
+    let (minutes, is_past) = (due.abs_diff(ctx.now_ms) / 60_000, due < ctx.now_ms);
+    let (hours, days) = (minutes / 60, minutes / 1_440);
+    let length = match (days, hours % 24) {
+        (0, 0) => format!("{minutes} min"),
+        (0, _) => format!("{hours} h"),
+        (1..=2, hours @ 1..) if !is_past => format!("{days} d {hours} h"),
+        _ => format!("{days} d"),
+    };
+    if is_past { format!("{length} ago") } else { length }
+}
+
+/// Returns the status label of submitted work that is being tested, or that has a test result.
+fn tests_status(tests: Option<v1::TestSummary>, ctx: &RenderContext) -> Option<Span<'static>> {
+    let tests = tests?;
+    if tests.pending {
+        return Some(Span::styled("being tested", ctx.theme.info));
+    }
+    let (part, whole) = check::fraction(&tests);
+    let style = if check::is_failing(&tests) { ctx.theme.warn } else { ctx.theme.good };
+    let [full, empty] = ctx.meter(part, whole, 5, style);
+    Some(Span::styled(format!("tests {}{} {}", full.content, empty.content, check::fraction_text(&tests)?), style))
+}
+
+/// Returns the style of a score. It is green only if the work doesn't fail its tests and has half of the points.
+pub fn score_style(score: i64, possible: i64, tests: Option<v1::TestSummary>, ctx: &RenderContext) -> Style {
+    let is_poor = score.saturating_mul(2) < possible || tests.as_ref().is_some_and(check::is_failing);
+    if is_poor { ctx.theme.warn } else { ctx.theme.good }
+}
+
+/// Returns the reason why an assignment can't have a working folder, if there is one.
+pub fn no_folder_message(assignment: &v1::Assignment) -> Option<String> {
+    let settings = assignment.settings.as_ref()?;
+    if assignment.content_hidden {
+        return Some("The assignment is not open yet.".into());
+    }
+    let takes_files = accepts(settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
+    (!takes_files).then(|| format!("This assignment accepts {}, not files.", accepted(settings)))
+}
+
+/// Names who saved a version of a draft: the teammate, or the device if the draft is the student's own.
+pub fn saved_by(draft: &v1::DraftRevision) -> String {
+    text::clean(draft.writer.as_ref().map_or(&draft.device_label, |writer| &writer.name))
+}
+
+/// Reports a new working folder.
+pub fn folder_created(folder: &Path) -> String {
+    format!("Your folder is {}.", folder.display())
+}
+
+/// Reports that a working folder couldn't be created.
+pub fn folder_not_created(failure: &Failure) -> String {
+    format!("Could not create the folder: {}", placeholders::failure_message(failure))
 }
 
 /// Returns the style for a due date. Overdue work and work due soon are highlighted, unless `done` is true.
@@ -47,9 +128,12 @@ pub fn due_item_status(item: &v1::DueItem, ctx: &RenderContext) -> Span<'static>
     match item {
         v1::DueItem { under_way: true, .. } => Span::styled(UNDER_WAY, theme.warn),
         v1::DueItem { score: Some(score), .. } => {
-            Span::styled(format!("graded {}", format_score(*score, item.points_possible)), theme.good)
+            let style = score_style(*score, item.points_possible, item.tests, ctx);
+            Span::styled(format!("graded {}", format_score(*score, item.points_possible)), style)
         }
-        v1::DueItem { submitted: true, .. } => Span::styled("submitted", theme.good),
+        v1::DueItem { submitted: true, .. } => {
+            tests_status(item.tests, ctx).unwrap_or_else(|| Span::styled("submitted", theme.good))
+        }
         v1::DueItem { late_work_waits: true, .. } => Span::styled(LATE_WORK_PENDING, theme.info),
         v1::DueItem { missing: true, .. } => Span::styled("missing", theme.bad),
         v1::DueItem { uploading: true, .. } => Span::styled("uploading", theme.info),
@@ -73,7 +157,10 @@ pub fn assignment_status(assignment: &v1::Assignment, ctx: &RenderContext) -> Sp
     let opens_later = mine.unlock_at_ms.is_some_and(|at| at > ctx.now_ms);
     if let Some(score) = mine.score {
         let possible = assignment.settings.as_ref().map_or(0, |settings| settings.points_possible);
-        return Span::styled(format_score(score, possible), theme.good);
+        return Span::styled(format_score(score, possible), score_style(score, possible, mine.tests, ctx));
+    }
+    if let Some(status) = tests_status(mine.tests, ctx).filter(|_| !mine.late) {
+        return status;
     }
     match mine {
         v1::MySubmissionState { submitted_at_ms: Some(_), late: true, .. } => {
@@ -119,7 +206,7 @@ pub fn grade_status(row: &v1::MyGrade, ctx: &RenderContext) -> Span<'static> {
         (Some(grade), ..) if !grade.grade_matches_current_submission => {
             Span::styled("graded (an earlier attempt)", theme.warn)
         }
-        (Some(_), ..) => Span::styled("graded", theme.good),
+        (Some(grade), ..) => Span::styled("graded", score_style(grade.score, row.points_possible, None, ctx)),
         (None, ..) if row.late_work_waits => Span::styled(LATE_WORK_PENDING, theme.info),
         (None, true, ..) => Span::styled("missing", theme.bad),
         (None, _, true, _) => Span::styled("submitted late", theme.warn),
@@ -185,6 +272,14 @@ mod tests {
     use lectern_tui_kit::theme::ThemeName;
 
     use super::*;
+
+    #[test]
+    fn formats_short_due_date() {
+        let ctx = RenderContext::new(ThemeName::Mono, false);
+        for (minutes, label) in [(5, "5 min"), (190, "3 h"), (1_440, "1 d"), (1_560, "1 d 2 h"), (-1_560, "1 d ago")] {
+            assert_eq!(short_due(Some(minutes * 60_000), &ctx), label);
+        }
+    }
 
     #[test]
     fn graded_item_shows_score_instead_of_submitted() {

@@ -1,11 +1,12 @@
 //! The `assignment list` and `assignment show` subcommands, and helpers that describe assignments.
 
 use clap::Subcommand;
+use lectern_client::outbox::is_cluster_unavailable;
 use lectern_proto::v1;
 
 use crate::args::{AssignmentRef, CourseArg};
 use crate::table::{cut, keep, spare};
-use crate::{Result, Session, json, late_rule, pages, rubric, team, text, tutor};
+use crate::{Result, Session, check, json, late_rule, offline, output, pages, rubric, team, text, tutor};
 
 /// Commands for viewing assignments.
 #[derive(Subcommand, Debug)]
@@ -38,7 +39,11 @@ pub async fn get(assignment: &AssignmentRef, session: &Session) -> Result<v1::As
 async fn fetch(assignment: &AssignmentRef, session: &Session) -> Result<v1::GetAssignmentResponse> {
     let request =
         v1::GetAssignmentRequest { course: assignment.course.clone(), assignment: assignment.assignment.clone() };
-    session.call(request).await
+    let response = session.call(request).await?;
+    if let Some(found) = &response.assignment {
+        offline::save_assignment(session, found).await;
+    }
+    Ok(response)
 }
 
 async fn list(course: &CourseArg, session: &Session) -> Result<()> {
@@ -82,8 +87,8 @@ fn status_text(assignment: &v1::Assignment) -> String {
         _ if mine.excused => "excused".into(),
         _ if mine.under_way => "under way".into(),
         (Some(score), ..) => format!("graded: {}", text::points(score)),
-        (None, Some(_), _) if mine.late => "submitted late".into(),
-        (None, Some(_), _) => "submitted".into(),
+        (None, Some(_), _) if mine.late => check::with_summary("submitted late", mine.tests),
+        (None, Some(_), _) => check::with_summary("submitted", mine.tests),
         (None, None, _) if mine.joined_later => "your team submitted before you joined it; ask for its grade".into(),
         (None, None, _) if mine.late_work_waits => "late work sent, not decided".into(),
         (None, None, true) => "missing".into(),
@@ -94,7 +99,15 @@ fn status_text(assignment: &v1::Assignment) -> String {
 }
 
 async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
-    let response = fetch(assignment, session).await?;
+    let response = match fetch(assignment, session).await {
+        // Scripts expect current data, so they still get the error.
+        Err(error) if is_cluster_unavailable(&error) && !session.is_json() => {
+            let saved = offline::assignment(session, assignment).await.ok_or(error)?;
+            output::note("The server does not answer. This copy was saved earlier and may be out of date.");
+            return session.show(json::assignment(&saved), || describe(&saved, "", text::now_ms()));
+        }
+        response => response?,
+    };
     let now_ms = response.now_ms;
     let assignment = response.assignment.unwrap_or_default();
     let group = group_slug(&assignment, session).await;
@@ -130,7 +143,7 @@ fn describe(assignment: &v1::Assignment, group: &str, now_ms: i64) -> String {
         lines.extend([String::new(), text::clean_body(description)]);
     }
     if let Some(grading_rubric) = &assignment.rubric {
-        lines.extend([String::new(), "How it is judged:".into(), rubric::describe(grading_rubric)]);
+        lines.extend([String::new(), "Rubric:".into(), rubric::describe(grading_rubric)]);
     }
     lines.join("\n")
 }

@@ -24,7 +24,7 @@ pub enum CalendarCommand {
     /// Export all dates, including past ones, to an iCalendar (`.ics`) file. Importing a newer export updates your
     /// calendar.
     Export {
-        /// The file to write, or `-` for standard output. If the file holds an earlier export, it is replaced.
+        /// The file to write, or `-` for standard output. An earlier export is replaced, unless you have changed it.
         file: PathBuf,
         /// The dates to write.
         #[command(flatten)]
@@ -98,13 +98,13 @@ async fn fetch_dates(
     }
 }
 
-/// Writes a calendar file. An earlier export at `path` is always replaced. Any other existing file is replaced only if
+/// Writes a calendar file. An unchanged earlier export at `path` is replaced. Any other existing file is replaced only if
 /// `replace` is true.
 pub fn write(path: &Path, calendar: &str, replace: bool) -> Result<()> {
     let destination = Destination::at(path)?;
     let is_earlier_export = || {
         let existing = read_regular(path, MAX_REQUEST_BYTES as u64).unwrap_or_default();
-        String::from_utf8_lossy(&existing).lines().any(|line| line == ics::PRODUCT)
+        ics::is_unchanged_export(&String::from_utf8_lossy(&existing))
     };
     destination.write(calendar.as_bytes(), replace || (destination.exists() && is_earlier_export()))
 }
@@ -124,7 +124,7 @@ async fn list(filter: &DateFilterArgs, session: &Session) -> Result<()> {
             ]
         });
         let columns = [keep("when"), spare("at"), keep("what"), keep("assignment"), cut("title"), keep("")];
-        text::table(&columns, rows, "No coming dates.")
+        text::table(&columns, rows, "No upcoming dates.")
     })
 }
 

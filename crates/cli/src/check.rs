@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lectern_proto::POINT;
 use lectern_proto::v1::{self, CheckState, TestVisibility};
 use serde_json::{Value, json};
 
@@ -169,6 +170,77 @@ pub fn to_json(check: &v1::Check) -> Value {
     value
 }
 
+/// Reads the parts of a finished check that a student sees from the output of [`to_json`].
+pub fn from_json(value: &Value) -> v1::Check {
+    let string = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let points = |value: &Value| lectern_grading::points::parse(&string(value)).unwrap_or(0);
+    let test = |test: &Value| v1::TestResult {
+        name: string(&test["name"]),
+        score: points(&test["score"]),
+        max_score: points(&test["max_score"]),
+        passed: test["status"] == "passed",
+        output: string(&test["output"]),
+        ..Default::default()
+    };
+    let report = value["tests"].as_array().map(|tests| v1::CheckReport {
+        score: points(&value["score"]),
+        max_score: points(&value["max_score"]),
+        tests: tests.iter().map(test).collect(),
+        output: string(&value["output"]),
+        log: string(&value["log"]),
+        limit: string(&value["limit"]),
+        ..Default::default()
+    });
+    let state = if report.is_some() { CheckState::Checked } else { CheckState::Failed };
+    let hidden_tests = value["hidden_tests"].as_u64().and_then(|count| u32::try_from(count).ok()).unwrap_or(0);
+    v1::Check { state: state.into(), report, hidden_tests, failure: string(&value["failure"]), ..Default::default() }
+}
+
+/// Summarises the visible tests of a report.
+pub fn summarise(report: &v1::CheckReport) -> v1::TestSummary {
+    let count = |passed: bool| report.tests.iter().filter(|test| test.passed == passed).count();
+    let [passed, failed] = [true, false].map(|passed| u32::try_from(count(passed)).unwrap_or(u32::MAX));
+    v1::TestSummary { pending: false, passed, failed, score: report.score, max_score: report.max_score }
+}
+
+/// Returns true if a test failed. If the checker reports no single tests, a score below the maximum counts as failing.
+pub fn is_failing(tests: &v1::TestSummary) -> bool {
+    tests.failed > 0 || (tests.passed == 0 && tests.score < tests.max_score)
+}
+
+/// Returns the result as a fraction: of the points, or of the tests if they have no points.
+pub fn fraction(tests: &v1::TestSummary) -> (i64, i64) {
+    if tests.max_score > 0 {
+        return (tests.score, tests.max_score);
+    }
+    (i64::from(tests.passed) * POINT, (i64::from(tests.passed) + i64::from(tests.failed)) * POINT)
+}
+
+/// Formats the result as `1/10`. Returns `None` if there is no result yet.
+pub fn fraction_text(tests: &v1::TestSummary) -> Option<String> {
+    let (part, whole) = fraction(tests);
+    (whole > 0).then(|| format!("{}/{}", text::points(part), text::points(whole)))
+}
+
+/// Appends the test result to a status, as in `submitted, tests 1/10`.
+pub fn with_summary(status: &str, tests: Option<v1::TestSummary>) -> String {
+    match tests.map(|tests| (tests.pending, fraction_text(&tests))) {
+        Some((true, _)) => format!("{status}, being tested"),
+        Some((false, Some(fraction))) => format!("{status}, tests {fraction}"),
+        _ => status.to_owned(),
+    }
+}
+
+/// Converts a test summary to JSON, or `None` to `null`.
+pub fn summary_json(tests: Option<v1::TestSummary>) -> Value {
+    tests.map_or(Value::Null, |tests| {
+        json!({
+            "pending": tests.pending, "passed": tests.passed, "failed": tests.failed,
+            "score": text::points(tests.score), "max_score": text::points(tests.max_score),
+        })
+    })
+}
+
 fn test(test: &v1::TestResult) -> Value {
     json!({
         "name": test.name, "number": test.number, "tags": test.tags,
@@ -180,8 +252,6 @@ fn test(test: &v1::TestResult) -> Value {
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::POINT;
-
     use super::*;
 
     fn test(name: &str, passed: bool, output: &str) -> v1::TestResult {
@@ -219,6 +289,20 @@ mod tests {
         check.report.as_mut().unwrap().limit = "Stopped after 60 s.".into();
         check.hidden_tests = 2;
         assert_eq!(describe(&check, false), "Stopped after 60 s.\n✗ Tests  0 of 1\n2 more tests are not shown now.");
+    }
+
+    #[test]
+    fn result_survives_json() {
+        let check = v1::Check { attempt: 0, ..checked(vec![test("a", true, ""), test("b", false, "wrong")]) };
+        assert_eq!(from_json(&to_json(&check)), check);
+    }
+
+    #[test]
+    fn summary_counts_points_or_tests() {
+        let tests = v1::TestSummary { passed: 1, failed: 4, score: POINT, max_score: 10 * POINT, pending: false };
+        assert_eq!(with_summary("submitted", Some(tests)), "submitted, tests 1/10");
+        assert_eq!(fraction_text(&v1::TestSummary { score: 0, max_score: 0, ..tests }).unwrap(), "1/5");
+        assert!(is_failing(&tests) && !is_failing(&v1::TestSummary { failed: 0, ..tests }));
     }
 
     #[test]

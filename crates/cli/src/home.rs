@@ -3,7 +3,7 @@
 use lectern_proto::v1;
 
 use crate::table::{cut, keep, spare};
-use crate::{Result, Session, json, text};
+use crate::{Result, Session, check, json, text};
 
 /// Fetches the home view. The response includes the account's time zone, which is then used to show times.
 pub async fn get(session: &Session) -> Result<v1::GetHomeResponse> {
@@ -62,7 +62,7 @@ fn item_status(item: &v1::DueItem, now_ms: i64) -> String {
         v1::DueItem { score: Some(score), .. } => {
             format!("graded {} / {}", text::points(*score), text::points(item.points_possible))
         }
-        v1::DueItem { submitted: true, .. } => "submitted".into(),
+        v1::DueItem { submitted: true, .. } => check::with_summary("submitted", item.tests),
         v1::DueItem { late_work_waits: true, .. } => "late work sent, not decided".into(),
         v1::DueItem { missing: true, .. } => "missing".into(),
         v1::DueItem { uploading: true, .. } => "uploading".into(),

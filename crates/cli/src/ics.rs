@@ -13,9 +13,10 @@ use lectern_proto::v1::{CalendarDate, DateKind};
 
 use crate::text;
 
-/// The line that identifies Lectern's calendar files. A new export is allowed to overwrite a file that contains this
-/// line.
-pub const PRODUCT: &str = "PRODID:-//Lectern//Calendar//EN";
+/// The start of the line that holds a digest of the rest of the file.
+const DIGEST: &str = "X-LECTERN-DIGEST:";
+/// The line that identifies Lectern's calendar files.
+const PRODUCT: &str = "PRODID:-//Lectern//Calendar//EN";
 /// The maximum line length in octets, excluding the CRLF.
 const MAX_LINE_OCTETS: usize = 75;
 /// 2020-01-01T00:00:00Z in Unix seconds. `SEQUENCE` counts seconds since this time, so that its value fits in 31 bits
@@ -29,11 +30,27 @@ pub fn calendar(dates: &[CalendarDate], now_ms: i64) -> String {
     file.raw("VERSION:2.0");
     file.raw(PRODUCT);
     file.raw("CALSCALE:GREGORIAN");
+    let header_len = file.0.len();
     for date in dates {
         write_event(&mut file, date, now_ms);
     }
     file.raw("END:VCALENDAR");
+    let digest = digest_line(&file.0);
+    file.0.insert_str(header_len, &digest);
     file.0
+}
+
+fn digest_line(rest: &str) -> String {
+    format!("{DIGEST}{}\r\n", &blake3::hash(rest.as_bytes()).to_hex().as_str()[..32])
+}
+
+/// Returns true if `file` is an export that nobody has changed. Exports of release 0.2 have no digest, and count as
+/// unchanged.
+pub fn is_unchanged_export(file: &str) -> bool {
+    match file.split_inclusive('\n').find(|line| line.starts_with(DIGEST)) {
+        Some(line) => line == digest_line(&file.replacen(line, "", 1)),
+        None => file.lines().any(|line| line == PRODUCT),
+    }
 }
 
 fn write_event(file: &mut IcsWriter, date: &CalendarDate, now_ms: i64) {

@@ -216,6 +216,7 @@ fn my_state(mine: &v1::MySubmissionState) -> Value {
         "uploading": mine.uploading, "excused": mine.excused, "allowed_attempts": mine.allowed_attempts,
         "late_policy": mine.late_policy.map(late_policy), "late_days_left": mine.late_days_left,
         "under_way": mine.under_way, "late_work_waits": mine.late_work_waits,
+        "tests": crate::check::summary_json(mine.tests),
     })
 }
 
@@ -528,6 +529,7 @@ pub fn due(item: &v1::DueItem) -> Value {
         "due_at": time(item.due_at_ms), "lock_at": time(item.lock_at_ms), "submitted": item.submitted,
         "missing": item.missing, "has_draft": item.has_draft, "uploading": item.uploading, "score": score(item.score),
         "under_way": item.under_way, "late_work_waits": item.late_work_waits,
+        "tests": crate::check::summary_json(item.tests),
     })
 }
 

@@ -64,7 +64,11 @@ pub async fn read(command: ReadCommand, session: &Session) -> Result<()> {
 /// Fetches a material.
 pub async fn get(material: &AssignmentRef, session: &Session) -> Result<v1::Material> {
     let request = v1::GetMaterialRequest { course: material.course.clone(), material: material.assignment.clone() };
-    Ok(session.call(request).await?.material.unwrap_or_default())
+    Ok(session.call(request).await.map_err(|error| with_list_advice(error, material))?.material.unwrap_or_default())
+}
+
+fn with_list_advice(error: Error, material: &AssignmentRef) -> Error {
+    error.if_not_found(format!("run `material list {}`", material.course))
 }
 
 async fn list(course: &CourseArg, session: &Session) -> Result<()> {
@@ -108,7 +112,7 @@ async fn read_pages(material: &AssignmentRef, pages: PagesArg, session: &Session
         first_page: pages.page,
         page_count: pages.pages,
     };
-    let response = session.call(request).await?;
+    let response = session.call(request).await.map_err(|error| with_list_advice(error, material))?;
     mark_opened(material, session).await?;
     show_pages(&response, session)
 }

@@ -34,7 +34,8 @@ pub async fn read(command: &ReadCommand, session: &Session) -> Result<()> {
             let shown = found.quiz.clone().unwrap_or_default();
             let attempts = found.attempts.iter().map(quiz_json::attempt).collect::<serde_json::Value>();
             let value = json!({ "quiz": quiz_json::quiz(&shown), "attempts": attempts });
-            session.show(value, || describe(&shown, &found.attempts, found.now_ms))
+            let due = if session.is_json() { None } else { due_at_ms(&crate::assignment::get(quiz, session).await?) };
+            session.show(value, || describe(&shown, due, &found.attempts, found.now_ms))
         }
     }
 }
@@ -82,9 +83,10 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
                 (true, allowed) => format!("{} of {allowed}", mine.attempts_used),
                 (false, _) => quiz.counts.unwrap_or_default().submitted.to_string(),
             };
-            vec![quiz.slug.clone(), settings.title, points, text::optional_time(closes), attempts]
+            let due = text::optional_time(due_at_ms(quiz));
+            vec![quiz.slug.clone(), settings.title, points, due, text::optional_time(closes), attempts]
         });
-        let columns = [keep("quiz"), cut("title"), spare("points"), keep("closes"), keep("taken")];
+        let columns = [keep("quiz"), cut("title"), spare("points"), keep("due"), spare("closes"), keep("taken")];
         text::table(&columns, rows, "This course has no quizzes.")
     })
 }
@@ -95,11 +97,12 @@ pub fn is_quiz(assignment: &v1::Assignment) -> bool {
     settings.is_some_and(|settings| settings.submission_types().any(|kind| kind == v1::SubmissionType::Quiz))
 }
 
-/// Formats a quiz as text: its title, its rules and one line for each attempt.
-pub fn describe(quiz: &v1::Quiz, attempts: &[v1::QuizAttempt], now_ms: i64) -> String {
+/// Formats a quiz as text: its title, due date and rules, and one line for each attempt.
+pub fn describe(quiz: &v1::Quiz, due_at_ms: Option<i64>, attempts: &[v1::QuizAttempt], now_ms: i64) -> String {
     let title = text::clean(&quiz.title);
     let mut lines =
         vec![format!("{}/{} – {title} ({} points)", quiz.course_slug, quiz.slug, text::points(quiz.points_possible))];
+    lines.extend(due_at_ms.map(|at| format!("due {} ({})", text::time(at), text::relative_time(at, now_ms))));
     lines.extend(describe_rules(quiz));
     for attempt in attempts {
         lines.push(attempt_status(attempt, now_ms));
@@ -123,11 +126,13 @@ pub fn describe_rules(quiz: &v1::Quiz) -> Vec<String> {
         1 => "1 attempt".into(),
         allowed => format!("{allowed} attempts: {score_rule}"),
     });
-    lines.push(format!(
-        "scores are shown {}, right answers {}",
-        describe_when(quiz.scores()),
-        describe_when(quiz.answers())
-    ));
+    lines.push(match (describe_when(quiz.scores()), describe_when(quiz.answers())) {
+        (None, None) => "scores and answers are hidden".into(),
+        (Some(scores), None) => format!("scores are shown {scores}; answers are hidden"),
+        (None, Some(answers)) => format!("scores are hidden; answers are shown {answers}"),
+        (Some(scores), Some(answers)) if scores == answers => format!("scores and answers are shown {scores}"),
+        (Some(scores), Some(answers)) => format!("scores are shown {scores}, and answers {answers}"),
+    });
     if quiz.exam {
         lines.push("an exam: until you finish, you cannot post, practise or ask the tutor".into());
     }
@@ -137,12 +142,17 @@ pub fn describe_rules(quiz: &v1::Quiz) -> Vec<String> {
     lines
 }
 
-fn describe_when(when: v1::ResultsWhen) -> &'static str {
+fn describe_when(when: v1::ResultsWhen) -> Option<&'static str> {
     match when_name(when) {
-        "after_attempt" => "after each attempt",
-        "after_close" => "when the quiz is closed",
-        _ => "never",
+        "after_attempt" => Some("after each attempt"),
+        "after_close" => Some("when the quiz closes"),
+        _ => None,
     }
+}
+
+/// Returns the caller's due date for a quiz.
+fn due_at_ms(quiz: &v1::Assignment) -> Option<i64> {
+    quiz.mine.map_or_else(|| quiz.settings.as_ref()?.due_at_ms, |mine| mine.due_at_ms)
 }
 
 /// Describes an attempt's progress or result in one line.

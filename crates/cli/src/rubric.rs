@@ -120,15 +120,9 @@ pub fn line_comments(submission: &v1::Submission) -> Vec<String> {
     submission.line_comments.iter().map(comment).collect()
 }
 
-/// Formats a submission's line comments as a Markdown list.
-pub fn line_comments_markdown(submission: &v1::Submission) -> String {
-    let comments = line_comments(submission).into_iter().map(|comment| format!("- {}", escape_markdown(&comment)));
-    comments.collect::<Vec<_>>().join("\n")
-}
-
 /// Formats a rubric as Markdown, for students to read before they start.
 pub fn to_markdown(rubric: &v1::Rubric) -> String {
-    let mut lines = vec!["## How it is judged".to_owned()];
+    let mut lines = vec!["## Rubric".to_owned()];
     for criterion in &rubric.criteria {
         lines.push(format!("\n**{}** ({})\n", escape_markdown(&criterion.title), describe_points(criterion)));
         if !criterion.description.is_empty() {

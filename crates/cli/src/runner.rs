@@ -1,8 +1,8 @@
 //! Starts a local `lectern-runner`, for subcommands that run an assignment's tests without the server.
 
-use std::io::ErrorKind;
+use std::io::{self, ErrorKind};
 use std::path::PathBuf;
-use std::process::Command;
+use std::process::{Command, Output, Stdio};
 
 use lectern_proto::v1;
 
@@ -22,13 +22,22 @@ pub fn command(subcommand: &str, limits: Option<v1::CheckLimits>) -> Command {
 /// Runs the command to completion and returns whether it succeeded. On failure, the runner has already printed the
 /// reason.
 pub async fn run(command: Command) -> Result<bool> {
-    match tokio::process::Command::from(command).status().await {
-        Ok(status) => Ok(status.success()),
-        Err(error) if error.kind() == ErrorKind::NotFound => Err(Error::local_file(format!(
-            "{PROGRAM} runs the tests, and it is not installed. Install the package {PROGRAM}, which needs Linux"
-        ))),
-        Err(error) => Err(Error::io(PROGRAM, error)),
+    Ok(tokio::process::Command::from(command).status().await.map_err(start_error)?.success())
+}
+
+/// Runs the command to completion and returns what it printed. Dropping the future kills the runner.
+pub async fn capture(command: Command) -> Result<Output> {
+    let mut command = tokio::process::Command::from(command);
+    command.stdin(Stdio::null()).kill_on_drop(true).output().await.map_err(start_error)
+}
+
+fn start_error(error: io::Error) -> Error {
+    if error.kind() != ErrorKind::NotFound {
+        return Error::io(PROGRAM, error);
     }
+    Error::local_file(format!(
+        "{PROGRAM} runs the tests, and it is not installed. Install the package {PROGRAM}, which needs Linux"
+    ))
 }
 
 /// Converts the non-zero limits to command-line options.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lectern_client::{LocalFile, STARTER_FILE, Saved};
+use lectern_client::{LocalFile, STARTER_FILE, Saved, walk_directory};
 use lectern_proto::v1::{self, SubmissionType};
 use serde::{Deserialize, Serialize};
 
@@ -13,7 +13,7 @@ use crate::assignment::{accepts, accepts_file};
 use crate::folder::{self, FolderArgs};
 use crate::transfer::{self, Download};
 use crate::zip_file::{self, Unpacked};
-use crate::{Error, Result, Session, output, text};
+use crate::{Error, Result, Session, offline, output, text};
 
 /// The contents of `.lectern.toml`: everything needed to prepare a submission while the cluster is unreachable.
 #[derive(Serialize, Deserialize)]
@@ -72,6 +72,9 @@ pub async fn begin(
         }
     }
     write_starter_file(folder, assignment, details, &unpacked)?;
+    if let Some(path) = folder.canonicalize().ok().and_then(|path| path.into_os_string().into_string().ok()) {
+        offline::save(session, &format!("folder {assignment}"), path.into_bytes()).await;
+    }
     Ok(StarterDownloads { downloads, saved, unpacked })
 }
 
@@ -117,6 +120,22 @@ pub fn find(from: &Path) -> Result<Option<WorkFolder>> {
     Ok(None)
 }
 
+/// Returns the working folder at exactly `path`, if there is one and it belongs to `assignment`.
+pub fn at(path: &Path, assignment: &AssignmentRef) -> Result<Option<WorkFolder>> {
+    let found = if path.join(STARTER_FILE).is_file() { find(path)? } else { None };
+    Ok(found.filter(|found| found.assignment == *assignment))
+}
+
+/// Looks for an assignment's working folder: around the current directory, then where `begin` last created it.
+pub async fn locate(assignment: &AssignmentRef, session: &Session) -> Option<PathBuf> {
+    let here = std::env::current_dir().ok()?;
+    let last = offline::read(session, &format!("folder {assignment}")).await;
+    let last = last.and_then(|path| String::from_utf8(path).ok()).map(PathBuf::from);
+    let below = here.join(transfer::local_name(&assignment.assignment));
+    let mut candidates = here.ancestors().map(Path::to_owned).chain([below]).chain(last);
+    candidates.find(|path| matches!(at(path, assignment), Ok(Some(_))))
+}
+
 fn parse_starter_file(path: &Path, text: &str) -> Result<(AssignmentRef, StarterFile)> {
     let to_error = |error: String| Error::local_file(format!("{}: {error}", path.display()));
     let starter: StarterFile = toml::from_str(text).map_err(|error| to_error(error.message().to_owned()))?;
@@ -145,6 +164,16 @@ impl StarterFile {
 }
 
 impl WorkFolder {
+    /// Like [`WorkFolder::files_to_submit`], but always leaves out junk, and never asks. The list may be empty.
+    pub fn work_files(&self) -> Result<(Vec<LocalFile>, bool)> {
+        let mut files = walk_directory(&self.folder)?.files;
+        let junk = folder::find_junk(files.iter().map(|file| &*file.name));
+        files.retain(|file| !self.starter.not_taken.contains(&file.name) && !folder::is_junk(&junk, &file.name));
+        // An open editor keeps swap and backup files beside the work.
+        files.retain(|file| !is_editor_file(&file.name));
+        Ok((self.starter.without_starter_files(&self.assignment, files)?, !self.starter.files_alone))
+    }
+
     /// Returns the files to submit, and whether to submit them as a directory.
     pub fn files_to_submit(&self, args: &FolderArgs, session: &Session) -> Result<(Vec<LocalFile>, bool)> {
         let files = folder::collect_directory(&self.folder, &self.starter.not_taken, args, session)?;
@@ -209,6 +238,14 @@ impl StarterFile {
         // submitted.
         is_omittable && given.get(&file.name).is_some_and(|given| hex_digest(&file.path).as_ref() == Some(given))
     }
+}
+
+/// Returns true for a swap, lock or backup file of vim, emacs or nano.
+pub fn is_editor_file(name: &str) -> bool {
+    let name = name.rsplit('/').next().unwrap_or(name);
+    let is_swap =
+        name.starts_with('.') && name.rsplit('.').next().is_some_and(|end| matches!(end, "swp" | "swo" | "swx"));
+    is_swap || name.ends_with('~') || name.starts_with(".#") || (name.starts_with('#') && name.ends_with('#'))
 }
 
 /// Returns a file's digest in hexadecimal, or `None` if the file can't be read.

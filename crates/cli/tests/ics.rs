@@ -2,7 +2,7 @@
 
 use icalendar::{Calendar, CalendarComponent, Component as _};
 
-use lectern_cli::ics::calendar;
+use lectern_cli::ics::{calendar, is_unchanged_export};
 use lectern_cli::text;
 use lectern_proto::v1::{CalendarDate, DateKind};
 
@@ -87,4 +87,11 @@ fn later_export_supersedes_earlier_events() {
 fn unknown_time_zone_falls_back_to_utc() {
     let file = calendar(&[CalendarDate { time_zone: "Nowhere/Land".into(), ..date("x") }], NOW_MS);
     assert!(parse_events(&file)[0][4].ends_with("Due 2026-10-01 21:59 UTC (UTC)"), "{file}");
+}
+
+#[test]
+fn detects_edited_export() {
+    let file = calendar(&[date("Sorting")], NOW_MS);
+    assert!(is_unchanged_export(&file));
+    assert!(!is_unchanged_export(&file.replace("Sorting", "Sorting, with Ada")));
 }

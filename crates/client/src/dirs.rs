@@ -17,6 +17,11 @@ pub struct Dirs {
 }
 
 impl Dirs {
+    /// Returns the folder for copies of course data that are used while the cluster is unreachable.
+    pub fn offline(&self) -> PathBuf {
+        self.state.join("offline")
+    }
+
     /// Finds the directories from environment variables, falling back to the XDG defaults.
     pub fn from_env() -> Result<Self, ClientError> {
         let env_path = |variable: &str| env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);

@@ -158,6 +158,15 @@ impl ClientError {
         self
     }
 
+    /// Sets the advice on a `NOT_FOUND` refusal that has none. Other errors are returned unchanged.
+    #[must_use]
+    pub fn if_not_found(mut self, advice: impl Into<String>) -> Self {
+        if let Self::Refused { code: Code::NotFound, metadata, .. } = &mut self {
+            metadata.entry(ADVICE_KEY.into()).or_insert_with(|| advice.into());
+        }
+        self
+    }
+
     /// Creates an error for failed I/O on the local file at `path`.
     pub fn io(path: impl AsRef<Path>, source: io::Error) -> Self {
         Self::Io { path: path.as_ref().into(), source }
@@ -236,7 +245,7 @@ impl ClientError {
             }
             Self::OutcomeUnknown { key: None, .. } => "repeat it: only the new answer counts".into(),
             Self::Queued { .. } => {
-                "`outbox list` shows what waits, `outbox send` submits it, `outbox discard` deletes it".into()
+                "`outbox list` shows the queued work, `outbox send` submits it, `outbox discard` deletes it".into()
             }
             Self::PastLockDate { .. } => "`late-work list COURSE` shows your instructor's decision".into(),
             Self::Usage { .. } => "see --help".into(),
@@ -260,9 +269,9 @@ fn refusal_advice(reason: &str) -> &'static str {
     match reason {
         "ACCOUNT_INACTIVE" => "ask an administrator to reactivate the account",
         "WRONG_ROLE" => "ask the course's instructor or an administrator for access",
-        "NOT_FOUND" => "check the name: the lists show everything that you can see",
+        "NOT_FOUND" => "check the name",
         "DUPLICATE_NAME" => "choose another name",
-        "STALE_REVISION" => "somebody else changed it: look at it again, then repeat your change",
+        "STALE_REVISION" => "somebody else changed it: reload it, then repeat your change",
         "KEY_REUSED" => "use a new idempotency key for each change",
         "BAD_ROWS" => "correct the rows and import again",
         "CHUNKS_MISSING" => "repeat the command: the upload continues where it stopped",
@@ -271,7 +280,7 @@ fn refusal_advice(reason: &str) -> &'static str {
             "`receipt keys` gets the keys from the server; --key takes one that somebody you trust gave you"
         }
         "RECEIPT_CHANGED" => "`receipt save` gets a new one while the server still has the submission",
-        "QUOTA_EXCEEDED" => "ask the instructor for more room, or submit less",
+        "QUOTA_EXCEEDED" => "submit less, or ask your instructor for more space",
         "INTERNAL" => "try again; if it happens again, tell the operator",
         "NOT_AN_OPERATOR" => {
             "identify yourself: with TLS by --cert FILE --key FILE, without TLS by --operator-key DIR, a node's data directory"
@@ -398,6 +407,6 @@ mod tests {
     fn default_advice_is_used_when_server_gives_none() {
         let plain = refusal("no module `labs`; sorry", &[]);
         assert_eq!(plain.to_string(), "no module `labs`; sorry");
-        assert_eq!(plain.advice(), "check the name: the lists show everything that you can see");
+        assert_eq!(plain.advice(), "check the name");
     }
 }

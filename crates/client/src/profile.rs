@@ -399,8 +399,10 @@ impl Profiles {
         })
     }
 
-    /// Deletes the token of a profile.
+    /// Deletes the token of a profile, and the course data that was saved for offline use.
     pub fn forget_token(&self, name: &str) -> Result<(), ClientError> {
+        // The folder doesn't exist if nothing was saved.
+        let _ = std::fs::remove_dir_all(self.dirs().offline());
         if self.token(name)?.is_none() {
             return Ok(());
         }

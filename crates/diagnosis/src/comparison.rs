@@ -10,11 +10,14 @@ const PATTERN_SIGNS: [&str; 8] = ["\\s", "\\d", "\\w", "\\b", "\\n", "\\.", ".*"
 
 /// A test's comparison of two outputs.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Comparison<'a> {
+pub struct Comparison<'a> {
     /// The text before the comparison, such as the program's error output.
     pub preamble: &'a str,
+    /// The program's input, or an empty string.
     pub input: &'a str,
+    /// The expected output, or a pattern for it.
     pub expected: &'a str,
+    /// The program's output.
     pub actual: &'a str,
 }
 

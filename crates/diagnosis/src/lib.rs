@@ -21,6 +21,7 @@ mod wrong_output;
 
 use std::fmt;
 
+pub use comparison::Comparison;
 pub use errors::{ErrorHelp, Location, explain_error};
 pub use question::TestQuestion;
 

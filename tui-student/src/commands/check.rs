@@ -1,16 +1,16 @@
 //! The `check show` and `check run` subcommands, and the test result that is printed after `submit`.
 
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::folder::{self, FolderArgs};
 use lectern_cli::progress::Spinner;
-use lectern_cli::scratch::Scratch;
-use lectern_cli::{Error, Result, Session, check, output, runner, starter, transfer};
-use lectern_client::LocalFile;
-use lectern_proto::{PUBLIC_TESTS, v1};
+use lectern_cli::public_tests::Run;
+use lectern_cli::{Error, Result, Session, check, output, starter};
+use lectern_client::{Code, LocalFile};
+use lectern_proto::v1;
+use serde_json::json;
 
 use crate::cli::CheckCommand;
 
@@ -25,9 +25,10 @@ pub async fn run(command: CheckCommand, session: &Session) -> Result<()> {
             let found = check::get(&assignment, "", attempt, session).await?;
             check::show(&assignment, found.as_ref(), false, session)
         }
-        CheckCommand::Run { assignment, paths, folder, allow_setup } => {
+        CheckCommand::Run { assignment, paths, folder, allow_setup, exit_code } => {
             let (assignment_ref, files) = find_work(assignment, &paths, &folder, session)?;
-            run_public_tests(&assignment_ref, &files, allow_setup, session).await
+            let run = Run::prepare(&assignment_ref, files, allow_setup, session).await?;
+            run_public_tests(run, exit_code, session).await
         }
     }
 }
@@ -40,7 +41,11 @@ fn find_work(
     session: &Session,
 ) -> Result<(AssignmentRef, Vec<LocalFile>)> {
     let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
-    let started = if paths.is_empty() { starter::find(&here)? } else { None };
+    let started = match (&named, paths) {
+        (_, []) => starter::find(&here)?,
+        (Some(named), [path]) => starter::at(path, named)?,
+        _ => None,
+    };
     match (named, started) {
         (named, Some(started)) if named.as_ref().is_none_or(|named| *named == started.assignment) => {
             Ok((started.assignment.clone(), started.files_to_submit(args, session)?.0))
@@ -53,48 +58,24 @@ fn find_work(
     }
 }
 
-/// Downloads the public tests, and runs them on copies of the files with the local runner.
-async fn run_public_tests(
-    assignment_ref: &AssignmentRef,
-    files: &[LocalFile],
-    allow_setup: bool,
-    session: &Session,
-) -> Result<()> {
-    let AssignmentRef { course, assignment } = assignment_ref.clone();
-    let checker = session.call(v1::GetCheckerRequest { course, assignment }).await?.checker;
-    let checker = checker.ok_or_else(|| Error::usage(format!("{assignment_ref} has no automatic tests")))?;
-    let Some(public) = checker.files.iter().find(|file| file.name == PUBLIC_TESTS) else {
-        return Err(Error::usage(format!(
-            "{assignment_ref} has no public tests now. Submit your work to have it tested"
-        )));
-    };
-    let scratch = Scratch::new()?;
-    let (tests, work) = (scratch.path().join("tests.zip"), scratch.path().join("work"));
-    write(&tests, &transfer::download_bytes(public, session).await?)?;
-    for file in files {
-        write(&work.join(&file.name), &fs::read(&file.path).map_err(|error| Error::io(&file.path, error))?)?;
-    }
-    let mut command = runner::command("try", checker.settings.and_then(|settings| settings.limits));
-    command.arg("--as-student").args(allow_setup.then_some("--allow-setup"));
-    command.args(session.is_json().then_some("--json")).arg(tests).arg(work);
-    if !runner::run(command).await? {
-        return Err(Error::local_file("the public tests could not be run. This says nothing about your work"));
+/// Runs the tests and prints their result. With `exit_code`, failing tests are an error.
+async fn run_public_tests(run: Run, exit_code: bool, session: &Session) -> Result<()> {
+    let not_run = || Error::local_file("the public tests could not be run. This says nothing about your work");
+    if exit_code {
+        let found = run.result().await?;
+        session.show(json!({ "check": check::to_json(&found) }), || {
+            format!("Automatic tests: {}\n{}", check::status_text(&found), check::describe(&found, false))
+        })?;
+        if check::is_failing(&check::summarise(found.report.as_ref().ok_or_else(not_run)?)) {
+            return Err(Error::refused(Code::FailedPrecondition, "TESTS_FAILED", "some tests failed"));
+        }
+    } else if !run.print(session.is_json()).await? {
+        return Err(not_run());
     }
     if !session.is_json() {
         output::note("Nothing was submitted.");
     }
     Ok(())
-}
-
-/// Writes a file in the same way as a test runner does. The cluster doesn't store permissions, so a file is made
-/// executable if its content starts with `#!`.
-fn write(path: &Path, content: &[u8]) -> Result<()> {
-    let mut options = fs::File::options();
-    options.write(true).create_new(true);
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, if content.starts_with(b"#!") { 0o755 } else { 0o644 });
-    let opened = path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| options.open(path));
-    opened.and_then(|mut file| std::io::Write::write_all(&mut file, content)).map_err(|error| Error::io(path, error))
 }
 
 /// Waits a few seconds for the test result of a new submission and prints it. Does nothing unless a user is watching

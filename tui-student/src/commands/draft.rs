@@ -63,7 +63,7 @@ async fn save(assignment: &AssignmentRef, text: String, base_revision: u64, sess
     session.show(value, || match response.conflicting_revision {
         None => format!("Draft saved on the server as revision {}.", saved.revision),
         Some(other) => format!(
-            "Draft saved as revision {}. Another device saved revision {other} before that. Both are kept.\nTo compare \
+            "Draft saved as revision {}. A teammate or another device saved revision {other} before that. Both are kept.\nTo compare \
              them: draft show {assignment} --revision {other}",
             saved.revision
         ),
@@ -85,9 +85,9 @@ async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
                 draft.revision.to_string(),
                 text::time(draft.saved_at_ms),
                 text::size(draft.text_bytes),
-                draft.device_label.clone(),
+                crate::words::saved_by(draft),
             ]
         });
-        text::table(&["revision", "saved", "size", "device"], rows, "No draft yet.")
+        text::table(&["revision", "saved", "size", "by"], rows, "No draft yet.")
     })
 }

@@ -2,7 +2,9 @@
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::course_grade::{self, current_grade, final_grade};
-use lectern_cli::{Error, Result, Session, explanation, format, json, lateness, rubric, text, transfer, what_if};
+use lectern_cli::{
+    Error, Result, Session, explanation, format, json, lateness, rubric, source, text, transfer, what_if,
+};
 use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::json;
@@ -121,10 +123,8 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     value["line_comments"] = json::submission(&comments)["line_comments"].clone();
     let explanation = if row.grade.is_some() { explanation::try_fetch(assignment, "", session).await } else { None };
     value["explanation"] = explanation.as_ref().map(explanation::to_json).into();
-    session.show(value, || {
-        let comments = rubric::line_comments(&comments);
-        [vec![describe(&row, explanation.as_ref(), assignment)], comments].concat().join("\n")
-    })
+    let comments = if session.is_json() { Vec::new() } else { source::quoted_comments(&comments, session).await };
+    session.show(value, || [vec![describe(&row, explanation.as_ref(), assignment)], comments].concat().join("\n"))
 }
 
 /// Fetches the graded attempt, which includes the grader's line comments.

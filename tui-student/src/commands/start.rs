@@ -22,14 +22,21 @@ pub async fn run(args: StartArgs, session: &Session) -> Result<()> {
     session.show(value, || {
         let saved = saved.iter().filter(|saved| **saved == Saved::Written).count();
         let new = saved + unpacked.iter().filter(|file| !file.kept_existing).count();
-        format!(
-            "{} is your folder for {}. {} saved. {}",
-            folder.display(),
-            args.assignment,
-            text::count(new, "starter file was", "starter files were"),
-            submit_hint(&found.settings.unwrap_or_default())
-        )
+        let (files, next) = (starter_files_text(&found, new), submit_hint(&found.settings.clone().unwrap_or_default()));
+        let next = if found.content_hidden { "Run `start` again then to get its files." } else { next };
+        format!("{} is your folder for {}. {files} {next}", folder.display(), args.assignment)
     })
+}
+
+/// Says how many starter files were saved, or why there are none.
+fn starter_files_text(found: &v1::Assignment, saved: usize) -> String {
+    match (found.mine.and_then(|mine| mine.unlock_at_ms), saved) {
+        (Some(at_ms), _) if found.content_hidden => format!("The assignment opens {}.", text::time(at_ms)),
+        _ if found.content_hidden => "The assignment is not open yet.".into(),
+        _ if found.attachments.is_empty() => "There are no starter files.".into(),
+        (_, 0) => "It already has the starter files.".into(),
+        _ => format!("{} saved.", text::count(saved, "starter file was", "starter files were")),
+    }
 }
 
 fn submit_hint(settings: &v1::AssignmentSettings) -> &'static str {
@@ -48,6 +55,14 @@ fn submit_hint(settings: &v1::AssignmentSettings) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn unopened_work_names_opening_time() {
+        let mine = Some(v1::MySubmissionState { unlock_at_ms: Some(0), ..Default::default() });
+        let unopened = v1::Assignment { content_hidden: true, mine, ..Default::default() };
+        assert_eq!(starter_files_text(&unopened, 0), format!("The assignment opens {}.", text::time(0)));
+        assert_eq!(starter_files_text(&v1::Assignment::default(), 0), "There are no starter files.");
+    }
 
     #[test]
     fn hint_matches_accepted_submission_types() {

@@ -309,7 +309,8 @@ fn resolve_assignment(args: &SubmitArgs) -> Result<(AssignmentRef, Option<WorkFo
                 "name the files or the directory to submit, or give a text with --text FILE or --draft",
             ));
         }
-        return Ok((assignment.clone(), None));
+        let started = if let [path] = &*args.paths { starter::at(path, assignment)? } else { None };
+        return Ok((assignment.clone(), started));
     }
     let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
     let started = starter::find(&here)?.ok_or_else(|| {

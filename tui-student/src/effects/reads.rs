@@ -4,13 +4,14 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use lectern_cli::practice::sort_weakest_first;
-use lectern_cli::{Error, Session, pages};
+use lectern_cli::source::Source;
+use lectern_cli::{Error, Session, offline, pages, starter};
 use lectern_proto::v1;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
-use super::{OtherVersion, PickedFiles, Progress, Queued, SubmitResult, Teams, queued};
+use super::{OtherVersion, PickedFiles, Progress, Queued, SubmitResult, Teams, WorkFile, folder, queued};
 use crate::answers::PendingAnswer;
 use crate::drafts::LocalDraft;
 use crate::model::{AssignmentRef, Attempts, Grades};
@@ -42,6 +43,10 @@ macro_rules! reads {
             Home(Result<v1::GetHomeResponse, Failure>),
             /// The home screen's data from this machine's cache, if any.
             LastHome(Option<Box<v1::GetHomeResponse>>),
+            /// The copy of an assignment that was saved on this machine. It precedes the server's response.
+            SavedAssignment(Box<v1::Assignment>),
+            /// The result of creating a working folder.
+            FolderStarted(Result<PathBuf, Failure>),
             /// The draft stored on this machine, if any.
             KeptDraft(Result<Option<LocalDraft>, Failure>),
             /// The result of saving a draft on this machine.
@@ -114,13 +119,40 @@ reads! {
     Assignments(course: String) => Vec<v1::Assignment> {
         let request =
             |page_token| v1::ListAssignmentsRequest { course: course.clone(), page_token, ..Default::default() };
-        list_all(session, request, reply).await?
+        let assignments = list_all(session, request, reply).await?;
+        offline::save_assignments(session, &course, &assignments).await;
+        assignments
     }
     /// An assignment, and the cluster time.
     Assignment(place: AssignmentRef) => (v1::Assignment, i64) {
+        if let Some(saved) = offline::assignment(session, &place).await {
+            reply.send(Message::SavedAssignment(Box::new(saved))).await;
+        }
         let request = v1::GetAssignmentRequest { course: place.course, assignment: place.assignment };
         let response = call(session, request, reply).await?;
-        (response.assignment.unwrap_or_default(), response.now_ms)
+        let assignment = response.assignment.unwrap_or_default();
+        offline::save_assignment(session, &assignment).await;
+        (assignment, response.now_ms)
+    }
+    /// A file, with the given comments placed in it.
+    Source(file: v1::FileRef, comments: Vec<v1::LineComment>) => Source {
+        check_auth(Source::fetch(&file, comments, session).await, reply).await?
+    }
+    /// The assignment's working folder on this machine, if there is one.
+    Folder(place: AssignmentRef) => Option<PathBuf> {
+        starter::locate(&place, session).await
+    }
+    /// The files of a working folder, as soon as they differ from the known ones.
+    FolderChange(path: PathBuf, known: Option<Vec<WorkFile>>) => Vec<WorkFile> {
+        folder::watch(&path, known).await?
+    }
+    /// The paths to submit for a working folder.
+    FolderPaths(place: AssignmentRef, path: PathBuf) => Vec<PathBuf> {
+        folder::paths_to_submit(path, &place).await?
+    }
+    /// The result of the public tests on a working folder.
+    LocalTests(place: AssignmentRef, path: PathBuf, allow_setup: bool) => v1::Check {
+        check_auth(folder::test(&path, &place, allow_setup, session).await, reply).await?
     }
     /// The student's attempts, uploads and late-work requests.
     Attempts(place: AssignmentRef) => Attempts {

@@ -3,7 +3,7 @@
 use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_cli::rubric;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, TOP};
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, TOP, panel_index};
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::mutation::Mutation;
@@ -22,32 +22,37 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::actions::{
-    ASK, ASSIGNMENT_SCOPE, CHOOSE_ATTEMPT, MORE_TIME, PICK_FILES, SWITCH_FOCUS, TEAM, WITHDRAW, WRITE,
+    ASK, ASSIGNMENT_SCOPE, CHOOSE_ATTEMPT, FEEDBACK, MORE_TIME, PICK_FILES, START, SWITCH_FOCUS, TEAM, TESTS, WITHDRAW,
+    WRITE,
 };
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Attempts, Model};
 use crate::program::Student;
 use crate::screens::assignments::EVENTS;
 use crate::screens::attempt::Attempt;
-use crate::screens::check::CheckScreen;
-use crate::screens::check_poller::CheckPoller;
+use crate::screens::check_poller::{CheckPoller, LATEST};
 use crate::screens::draft::Draft;
 use crate::screens::files::{AfterPick, FilesScreen};
+use crate::screens::grade::GradeScreen;
 use crate::screens::header;
+use crate::screens::layout::split_at;
 use crate::screens::mark_read::mark_read;
 use crate::screens::more_time::{self, MoreTimeScreen};
 use crate::screens::quiz::QuizScreen;
 use crate::screens::team::TeamSignUp;
+use crate::screens::workbench::Workbench;
 use crate::words;
 
-/// The maximum number of test result lines shown above the description. The check screen shows them all.
+/// The maximum number of test result lines shown above the description. The workbench shows them all.
 const MAX_TEST_LINES: usize = 3;
-/// A special attempt number that means the latest attempt. This screen shows the test results of the latest attempt.
-const LATEST: u32 = 0;
+/// The minimum width for showing the list beside the description.
+const MIN_SPLIT_WIDTH: u16 = 150;
 
 /// A row in the list of attempts and files.
 #[derive(Clone, Debug)]
 enum Item {
+    /// The posted score and the possible points.
+    Grade(i64, i64),
     Attempt {
         submission: Box<v1::Submission>,
         /// Whether this is the attempt that counts. False if there is only one attempt.
@@ -113,6 +118,10 @@ impl AssignmentScreen {
         self.assignment.value()?.settings.as_ref()
     }
 
+    fn score(&self) -> Option<i64> {
+        self.assignment.value()?.mine?.score
+    }
+
     /// Rebuilds the description and the list from the loaded data.
     fn rebuild(&mut self) {
         if let Some(settings) = self.settings().cloned() {
@@ -134,7 +143,9 @@ impl AssignmentScreen {
         }
         let known = self.attempts.value().cloned().unwrap_or_default();
         let attachments = self.assignment.value().map(|it| it.attachments.clone()).unwrap_or_default();
-        let mut items: Vec<Item> = known.pledges.into_iter().map(Item::Pledge).collect();
+        let possible = self.settings().map_or(0, |settings| settings.points_possible);
+        let grade = self.score().map(|score| Item::Grade(score, possible));
+        let mut items: Vec<Item> = grade.into_iter().chain(known.pledges.into_iter().map(Item::Pledge)).collect();
         // List the latest attempt first, since students usually want that one.
         let several = known.attempts.len() > 1;
         let mut attempts = known.attempts.into_iter().rev().map(|attempt| {
@@ -169,7 +180,8 @@ impl AssignmentScreen {
             Some(Item::Attempt { submission, .. }) => {
                 cx.push(Attempt::new(self.assignment_ref.clone(), (**submission).clone()));
             }
-            Some(Item::Check(check)) => cx.push(CheckScreen::new(self.assignment_ref.clone(), (**check).clone())),
+            Some(Item::Check(check)) => cx.push(Workbench::for_check(self.assignment_ref.clone(), (**check).clone())),
+            Some(Item::Grade(..)) => cx.push(GradeScreen::new(self.assignment_ref.clone())),
             Some(Item::Attachment(file)) => self.saver.ask(file, cx),
             Some(Item::Pledge(_)) => {
                 cx.toast(Tone::Plain, "This upload is unfinished. Submit the same files again to continue it.");
@@ -224,7 +236,7 @@ impl AssignmentScreen {
         let points = Span::styled(lectern_cli::text::with_points(settings.points_possible), theme.dim);
         let mut lines: Vec<Line<'static>> =
             lay_out(vec![Span::styled(text::clean(&settings.title), theme.title), points]).collect();
-        lines.extend(lay_out(Self::dates(assignment, ctx)));
+        lines.extend(lay_out(words::dates(assignment, ctx)));
         if let Some(cost) = words::late_penalty(assignment) {
             lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).take(max_lines));
         }
@@ -250,7 +262,7 @@ impl AssignmentScreen {
         if !assignment.team_set.is_empty() {
             let team_line = match &assignment.team {
                 Some(team) => format!("{}: {}", team.name, lectern_cli::team::members(team)),
-                None => format!("for the teams of {}. You aren't in one: press M.", assignment.team_set),
+                None => format!("This is team work ({}). Press M to join a team.", assignment.team_set),
             };
             lines.push(Line::styled(text::clean(&team_line), theme.info));
         }
@@ -272,7 +284,11 @@ impl AssignmentScreen {
         } else if model.sending.contains(&self.assignment_ref) {
             Span::styled("being submitted", theme.info)
         } else {
-            words::assignment_status(assignment, ctx)
+            // The tests have their own line.
+            let is_failing = mine.tests.as_ref().is_some_and(lectern_cli::check::is_failing);
+            let mine = Some(v1::MySubmissionState { tests: None, ..mine });
+            let status = words::assignment_status(&v1::Assignment { mine, ..assignment.clone() }, ctx);
+            if is_failing { status.style(theme.warn) } else { status }
         };
         let used = match mine.allowed_attempts {
             0 => text::count(mine.attempts_used, "attempt"),
@@ -282,40 +298,15 @@ impl AssignmentScreen {
         vec![state, Span::styled(used, theme.dim), Span::styled(takes, theme.dim)]
     }
 
-    fn dates(assignment: &v1::Assignment, ctx: &RenderContext) -> Vec<Span<'static>> {
-        let theme = ctx.theme;
-        let mine = assignment.mine.unwrap_or_default();
-        let done = words::is_done(&mine);
-        let due = words::effective_due_date(assignment);
-        let mut facts = Vec::new();
-        if let Some(opens) = mine.unlock_at_ms.filter(|at| *at > ctx.now_ms) {
-            facts.push(Span::styled(format!("opens {}", ctx.relative_time(opens)), theme.warn));
-        }
-        match due {
-            Some(at) => {
-                let label = if at < ctx.now_ms { "was due " } else { "due " };
-                let style = words::due_style(due, done, ctx);
-                facts.push(Span::styled(format!("{label}{}", ctx.relative_time(at)), style));
-                facts.push(Span::styled(ctx.time_and_zone(at), theme.dim));
-            }
-            None => facts.push(Span::styled("no due date", theme.dim)),
-        }
-        if let Some(lock) = mine.lock_at_ms {
-            let label = if lock < ctx.now_ms { "closed" } else { "closes" };
-            facts.push(Span::styled(format!("{label} {}", ctx.time(lock)), theme.dim));
-        }
-        facts
-    }
-
     fn view_list(&self, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
-        let inner = if framed { canvas.pane(area, "Attempts and files", self.list_focused) } else { area };
+        let inner = if framed { canvas.numbered_pane(area, 2, "Attempts and files", self.list_focused) } else { area };
         if let Some(inner) = placeholders::draw_load_state(self.attempts.remote(), "your attempts", inner, canvas) {
             self.items.view(inner, canvas, self.list_focused);
         }
     }
 
     fn view_text(&self, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
-        let inner = if framed { canvas.pane(area, "What to do", !self.list_focused) } else { area };
+        let inner = if framed { canvas.numbered_pane(area, 1, "What to do", !self.list_focused) } else { area };
         if self.description.is_empty() {
             let hidden = self.assignment.value().is_some_and(|it| it.content_hidden);
             let message = if hidden { words::DESCRIPTION_HIDDEN } else { "There is no description." };
@@ -333,6 +324,11 @@ impl AssignmentScreen {
             } else {
                 self.view_text(area, false, canvas);
             };
+        }
+        if area.width >= MIN_SPLIT_WIDTH && !canvas.ctx.plain {
+            let (text, list) = split_at(area, area.width / 2 + 4);
+            self.view_text(text, true, canvas);
+            return self.view_list(list, true, canvas);
         }
         let rows = u16::try_from(self.items.rows().len()).unwrap_or(u16::MAX).saturating_add(3);
         let list = rows.clamp(4, area.height / 2);
@@ -370,6 +366,14 @@ impl Screen<Student> for AssignmentScreen {
             },
             OPEN if self.items.selected().is_none() => Some("There is nothing to open.".into()),
             MORE_TIME => MoreTimeScreen::unavailable(self.assignment.value()),
+            FEEDBACK if self.score().is_none() => Some("There is no grade yet.".into()),
+            TESTS if !self.assignment.value().is_some_and(|it| it.has_checker) => {
+                Some("This assignment has no automatic tests.".into())
+            }
+            START => {
+                self.assignment.value().map_or(Some("The assignment is not loaded.".into()), words::no_folder_message)
+            }
+            _ if panel_index(action).is_some_and(|index| index > 1) => Some("There is no such panel.".into()),
             TEAM if self.team_set().is_empty() => Some("This assignment has no teams.".into()),
             _ => self.submit_disabled_reason(action, model).or_else(|| self.saver.disabled(action, self.file())),
         }
@@ -417,6 +421,10 @@ impl Screen<Student> for AssignmentScreen {
                     MoreTimeScreen::open(assignment, cx);
                 }
             }
+            FEEDBACK => cx.push(GradeScreen::new(self.assignment_ref.clone())),
+            TESTS => cx.push(Workbench::new(self.assignment_ref.clone())),
+            START => cx.push(Workbench::starting(self.assignment_ref.clone())),
+            _ if panel_index(action).is_some() => self.list_focused = panel_index(action) == Some(1),
             SWITCH_FOCUS => self.list_focused = !self.list_focused,
             OPEN => self.open(cx),
             REFRESH => self.load(cx),
@@ -480,6 +488,12 @@ impl Screen<Student> for AssignmentScreen {
                         self.load_check(cx);
                     }
                 }
+            }
+            Message::SavedAssignment(saved)
+                if self.assignment.value().is_none() && !lectern_cli::quiz::is_quiz(&saved) =>
+            {
+                cx.model.update_assignment(&self.assignment_ref, &saved);
+                self.assignment.put(*saved);
             }
             Message::Attempts(attempts) => {
                 if self.attempts.finish(request, attempts)
@@ -593,6 +607,7 @@ fn late_work_message(request: &v1::ExtensionRequest) -> String {
 fn name(item: &Item) -> String {
     match item {
         Item::Attempt { submission, .. } => format!("Attempt {}", submission.attempt),
+        Item::Grade(..) => "Grade and feedback".into(),
         Item::Check(_) => "Automatic tests".into(),
         Item::Pledge(_) => "Unfinished upload".into(),
         Item::Request(_) => "Late work".into(),
@@ -606,6 +621,9 @@ fn state(item: &Item, ctx: &RenderContext) -> Span<'static> {
         Item::Attempt { submission, counts } => {
             let (label, style) = if submission.late { ("late", theme.warn) } else { ("on time", theme.good) };
             Span::styled(if *counts { format!("{label}, counts") } else { label.into() }, style)
+        }
+        Item::Grade(score, possible) => {
+            Span::styled(words::format_score(*score, *possible), words::score_style(*score, *possible, None, ctx))
         }
         Item::Check(check) => match &check.report {
             Some(report) => Span::raw(lectern_cli::check::score(report)),
@@ -628,7 +646,7 @@ fn timestamp_ms(item: &Item) -> Option<i64> {
         Item::Check(check) => Some(check.ended_at_ms.unwrap_or(check.queued_at_ms)),
         Item::Pledge(pledge) => Some(pledge.pledged_at_ms),
         Item::Request(request) => Some(request.offered_at_ms),
-        Item::Attachment(_) => None,
+        Item::Grade(..) | Item::Attachment(_) => None,
     }
 }
 
@@ -643,7 +661,7 @@ fn digest(item: &Item) -> String {
             submission.files.first().map(|file| words::short_digest(&file.digest)).unwrap_or_default()
         }
         Item::Attachment(file) => words::short_digest(&file.digest),
-        Item::Check(_) | Item::Pledge(_) | Item::Request(_) => String::new(),
+        Item::Grade(..) | Item::Check(_) | Item::Pledge(_) | Item::Request(_) => String::new(),
     }
 }
 

@@ -51,7 +51,7 @@ impl Listing<Student> for Assignments {
 
     const EVENTS: &'static [v1::EventKind] = EVENTS;
     const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
-    const MIN_LIST_WIDTH: u16 = 74;
+    const MIN_LIST_WIDTH: u16 = 78;
 
     fn scope(&self) -> &'static Scope {
         &ASSIGNMENTS_SCOPE
@@ -131,24 +131,24 @@ fn table() -> Table<v1::Assignment> {
     let due = |assignment: &v1::Assignment, ctx: &RenderContext| {
         let done = assignment.mine.as_ref().is_some_and(words::is_done);
         let due = words::due_or_closing_date(assignment);
-        Line::styled(words::relative_due(due, ctx), words::due_style(due, done, ctx))
+        Line::styled(words::short_due(due, ctx), words::due_style(due, done, ctx))
     };
     let title = |assignment: &v1::Assignment, _: &RenderContext| {
         Line::raw(assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default())
     };
     let columns = vec![
-        Column::new("name", Width::Fixed(10), |assignment: &v1::Assignment, _| Line::raw(assignment.slug.clone()))
+        Column::new("title", Width::Fill(1), title).min_width(30),
+        Column::new("name", Width::Fixed(8), |it: &v1::Assignment, ctx| Line::styled(it.slug.clone(), ctx.theme.dim))
             .drop_order(3)
             .sorted_by(|a, b| a.slug.cmp(&b.slug)),
-        Column::new("title", Width::Fill(1), title).min_width(14),
-        Column::new("due", Width::Fixed(24), due).drop_order(2).sorted_by(|a, b| {
+        Column::new("due", Width::Fixed(8), due).right().drop_order(2).sorted_by(|a, b| {
             words::due_or_closing_date(a).unwrap_or(i64::MAX).cmp(&words::due_or_closing_date(b).unwrap_or(i64::MAX))
         }),
         Column::new("at", Width::Fixed(17), |assignment: &v1::Assignment, ctx| {
             Line::styled(ctx.optional_time(words::due_or_closing_date(assignment)), ctx.theme.dim)
         })
         .drop_order(5),
-        Column::new("state", Width::Fixed(14), |assignment: &v1::Assignment, ctx| {
+        Column::new("state", Width::Fixed(16), |assignment: &v1::Assignment, ctx| {
             Line::from(words::assignment_status(assignment, ctx))
         }),
     ];

@@ -1,7 +1,7 @@
-//! The attempt screen, which shows an attempt's submission time, contents and digests. Its files can be saved or
-//! opened.
+//! The attempt screen, which shows an attempt's submission time, contents and digests. Its files can be read,
+//! saved or opened.
 
-use lectern_cli::rubric::line_comments;
+use lectern_cli::source::Source;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::program::KitAnswer;
@@ -20,7 +20,7 @@ use crate::actions::{ATTEMPT_SCOPE, COPY, SAVE_RECEIPT};
 use crate::effects::{Effect, Message};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
-use crate::screens::version::Version;
+use crate::screens::source::{Document, SourceScreen};
 use crate::words;
 
 /// A row in the attempt's contents: its text or one of its files.
@@ -56,12 +56,12 @@ impl Attempt {
         }
     }
 
-    fn open(&mut self, cx: &mut Cx<'_, Student>) {
+    fn open(&self, cx: &mut Cx<'_, Student>) {
         match self.contents.selected() {
             Some(Item::Text { .. }) => {
-                cx.push(Version::attempt(self.assignment_ref.clone(), &self.submission));
+                cx.push(SourceScreen::new(Document::Text(Source::of_text(&self.submission))));
             }
-            Some(Item::File(file)) => self.saver.ask(file, cx),
+            Some(Item::File(file)) => cx.push(SourceScreen::new(Document::of_file(file, &self.submission))),
             None => {}
         }
     }
@@ -80,11 +80,10 @@ impl Attempt {
             let note = format!("note to the grader: {}", text::clean(&submission.comment));
             lines.extend(text::wrapped(&note, width, theme.text));
         }
-        let file_comments = self.submission.line_comments.iter().filter(|it| !it.file_id.is_empty()).cloned().collect();
-        let file_comments =
-            v1::Submission { line_comments: file_comments, files: submission.files.clone(), ..Default::default() };
-        lines
-            .extend(line_comments(&file_comments).iter().map(|comment| Line::styled(text::clean(comment), theme.info)));
+        for document in Document::all(submission).iter().filter(|document| document.comment_count() > 0) {
+            let count = lectern_cli::text::count(document.comment_count(), "comment", "comments");
+            lines.push(Line::styled(format!("{} has {count}.", document.name()), theme.info));
+        }
         lines.push(Line::default());
         lines
     }
@@ -191,7 +190,7 @@ fn table() -> Table<Item> {
         Item::File(file) => file.name.clone(),
     };
     let columns = vec![
-        Column::new("part", Width::Fill(1), move |part: &Item, _| Line::raw(name(part))),
+        Column::new("file", Width::Fill(1), move |part: &Item, _| Line::raw(name(part))),
         Column::new("size", Width::Fixed(9), |part: &Item, ctx| {
             let bytes = match part {
                 Item::Text { bytes, .. } => *bytes,
@@ -208,5 +207,5 @@ fn table() -> Table<Item> {
             Line::raw(lectern_cli::text::hex(digest))
         }),
     ];
-    Table::new(columns, name, "This attempt has no parts.")
+    Table::new(columns, name, "This attempt is empty.")
 }

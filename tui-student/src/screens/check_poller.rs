@@ -10,6 +10,8 @@ use crate::effects::{Effect, Message, Read};
 use crate::model::AssignmentRef;
 use crate::program::Student;
 
+/// The attempt number that stands for the latest attempt.
+pub const LATEST: u32 = 0;
 /// The delay between polls of an unfinished check, in milliseconds.
 const POLL_INTERVAL_MS: u64 = 1_500;
 

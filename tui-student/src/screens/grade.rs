@@ -1,9 +1,12 @@
-//! The screen that shows one grade and its feedback.
+//! The screen that shows one grade as a code review: the work with its line comments, the rubric, and the feedback.
 
+use std::cell::RefCell;
+
+use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_cli::format::regrade_state;
 use lectern_cli::{explanation, rubric};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, FIND, NEXT_MATCH, PREVIOUS_MATCH, REFRESH, Scope, panel_index};
 use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::program::{self, Change, KitAnswer};
 use lectern_tui_kit::remote::RequestId;
@@ -13,21 +16,32 @@ use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::shared::material::Saver;
 use lectern_tui_kit::widgets::markdown::MarkdownView;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, text};
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{GRADE_SCOPE, NEXT_FILE, REGRADE, TO_ASSIGNMENT};
+use crate::actions::{GRADE_SCOPE, NEXT_COMMENT, NEXT_FILE, NEXT_PANEL, PREVIOUS_COMMENT, REGRADE, TO_ASSIGNMENT};
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Attempts, Grades, Model};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::grades;
 use crate::screens::header;
+use crate::screens::layout::{has_two_columns, split_at, stack, table_height};
 use crate::screens::mark_read::mark_read;
+use crate::screens::source::{Document, SourceView};
 use crate::words;
+
+/// A panel of the screen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Panel {
+    Work,
+    Rubric,
+    Feedback,
+}
 
 /// Shows the student's grade for one assignment, with its feedback and regrade requests.
 pub struct GradeScreen {
@@ -39,8 +53,17 @@ pub struct GradeScreen {
     attempts: LiveQuery<Attempts>,
     explanation: LiveQuery<Option<v1::ScoreExplanation>>,
     feedback: MarkdownView,
-    /// The index of the selected feedback file.
+    /// The rubric scores. The first row is the whole grade, which has no criterion key.
+    marks: Table<v1::CriterionMark>,
+    /// The commented parts of the graded attempt, then the grader's files, then the rest of the attempt.
+    documents: Vec<Document>,
+    /// The index of the document that is shown.
     selected: usize,
+    source: SourceView,
+    /// The panel that the user chose, if any.
+    focus: Option<Panel>,
+    /// The area in which each panel was last drawn.
+    areas: RefCell<Vec<(Panel, Rect)>>,
     saver: Saver,
 }
 
@@ -54,7 +77,12 @@ impl GradeScreen {
             attempts: LiveQuery::default(),
             explanation: LiveQuery::default(),
             feedback: MarkdownView::new(""),
+            marks: marks_table(),
+            documents: Vec::new(),
             selected: 0,
+            source: SourceView::default(),
+            focus: None,
+            areas: RefCell::default(),
             saver: Saver::default(),
         }
     }
@@ -86,49 +114,151 @@ impl GradeScreen {
         self.grades.value()?.rows.iter().find(|row| row.assignment_slug == self.assignment_ref.assignment)
     }
 
-    /// Returns this assignment's regrade request, if there is one that is still open or has unread messages.
-    fn active_regrade_request(&self) -> Option<&v1::Thread> {
-        let is_for_assignment = |thread: &&v1::Thread| thread.assignment_slug == self.assignment_ref.assignment;
-        let mut threads = self.regrade_requests.value()?.iter().filter(is_for_assignment);
-        let is_active = |thread: &v1::Thread| {
-            thread.regrade.as_ref().is_some_and(|regrade| regrade.state() == v1::RegradeState::Active)
-        };
-        threads.find(|thread| thread.unread_count > 0 || is_active(thread))
+    fn panels(&self) -> Vec<Panel> {
+        let work = (!self.documents.is_empty()).then_some(Panel::Work);
+        let rubric = (!self.marks.rows().is_empty()).then_some(Panel::Rubric);
+        work.into_iter().chain(rubric).chain([Panel::Feedback]).collect()
     }
 
-    fn files(&self) -> &[v1::FileRef] {
-        self.row().and_then(|row| row.grade.as_ref()).map(|grade| &grade.feedback_files[..]).unwrap_or_default()
+    /// Returns the focused panel. By default, that is the first one that has something from the grader.
+    fn focus(&self) -> Panel {
+        let panels = self.panels();
+        let is_useful = |panel: &Panel| *panel != Panel::Work || self.comment_count() > 0;
+        let chosen = self.focus.filter(|focus| panels.contains(focus));
+        chosen.or_else(|| panels.iter().copied().find(is_useful)).unwrap_or(Panel::Feedback)
+    }
+
+    fn comment_count(&self) -> usize {
+        self.documents.iter().map(Document::comment_count).sum()
+    }
+
+    /// Returns the key of the selected criterion, or an empty string for the whole grade.
+    fn criterion(&self) -> &str {
+        self.marks.selected().filter(|_| self.focus() == Panel::Rubric).map_or("", |mark| &mark.criterion)
+    }
+
+    /// Opens the regrade request that is still open or has unread messages, or else starts one.
+    fn regrade(&self, cx: &mut Cx<'_, Student>) {
+        let (AssignmentRef { course, assignment }, criterion) = (&self.assignment_ref, self.criterion());
+        let is_active = |thread: &&v1::Thread| {
+            thread.regrade.as_ref().is_some_and(|regrade| {
+                thread.assignment_slug == *assignment
+                    && (criterion.is_empty() || regrade.criterion.is_empty() || regrade.criterion == criterion)
+                    && (thread.unread_count > 0 || regrade.state() == v1::RegradeState::Active)
+            })
+        };
+        match self.regrade_requests.value().and_then(|threads| threads.iter().find(is_active)) {
+            Some(thread) => cx.push(ThreadScreen::new(thread.clone(), None, Role::Student)),
+            None => cx.push(WriteScreen::regrade_criterion(course, assignment, criterion)),
+        }
     }
 
     fn selected_file(&self) -> Option<&v1::FileRef> {
-        let files = self.files();
-        files.get(self.selected % files.len().max(1))
+        self.documents.get(self.selected)?.file()
     }
 
-    fn file_lines(&self, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
-        let selected = self.selected_file().map(|file| file.file_id.as_str());
-        let line = |file: &v1::FileRef| {
-            let is_selected = selected == Some(&*file.file_id);
-            let mark = if is_selected { canvas.ctx.glyphs.pointer } else { " " };
-            let name = format!("{mark} {}  {}", text::clean(&file.name), text::size(file.size));
-            if is_selected { Line::raw(name) } else { Line::styled(name, canvas.ctx.theme.dim) }
-        };
-        self.files().iter().map(line).collect()
+    fn show_document(&mut self, index: usize, cx: &mut Cx<'_, Student>) {
+        self.selected = index % self.documents.len().max(1);
+        if let Some(document) = self.documents.get(self.selected) {
+            self.source.show(document, cx);
+        }
     }
 
-    /// Returns the grade's feedback as Markdown, followed by the line comments on the graded attempt.
-    fn feedback_markdown(&self) -> Option<String> {
-        let grade = self.row()?.grade.as_ref()?;
+    /// Goes to the next or previous line comment, in another file if this one has no more.
+    fn jump_to_comment(&mut self, action: &Action, cx: &mut Cx<'_, Student>) {
+        self.focus = Some(Panel::Work);
+        if self.source.act(action) {
+            return;
+        }
+        let commented = self.documents.iter().filter(|document| document.comment_count() > 0).count().max(1);
+        let is_forward = *action == NEXT_COMMENT;
+        let current = self.selected.min(commented - 1);
+        self.show_document((if is_forward { current + 1 } else { current + commented - 1 }) % commented, cx);
+        self.source.go_to_comment(if is_forward { 0 } else { usize::MAX });
+    }
+
+    /// Fills the panels from the loaded grade and attempts.
+    fn update_panels(&mut self, cx: &mut Cx<'_, Student>) {
+        let (grade, possible) = self.row().map(|row| (row.grade.clone(), row.points_possible)).unwrap_or_default();
+        let grade = grade.unwrap_or_default();
+        self.feedback.set(&rubric::feedback_markdown(&grade));
+        let mut marks: Vec<v1::CriterionMark> = grade.marks.iter().filter(|mark| !mark.cleared).cloned().collect();
+        if !marks.is_empty() {
+            let (title, points) = ("Total".into(), grade.score);
+            marks.insert(0, v1::CriterionMark { title, points, points_possible: possible, ..Default::default() });
+        }
+        self.marks.set_rows(marks);
         let attempts = self.attempts.value().map(|known| &known.attempts[..]).unwrap_or_default();
         let graded = attempts.iter().find(|attempt| attempt.attempt == grade.attempt);
-        let line_comments = graded.map(rubric::line_comments_markdown).unwrap_or_default();
-        let parts = [rubric::feedback_markdown(grade), line_comments];
-        Some(parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("\n\n"))
+        let work = graded.map(Document::all).unwrap_or_default();
+        let (mut documents, rest): (Vec<_>, Vec<_>) = work.into_iter().partition(|it| it.comment_count() > 0);
+        documents.extend(grade.feedback_files.into_iter().map(|file| Document::File(file, Vec::new())));
+        documents.extend(rest);
+        let selected = if documents == self.documents { self.selected } else { 0 };
+        self.documents = documents;
+        self.show_document(selected, cx);
     }
 
-    fn update_feedback(&mut self) {
-        let markdown = self.feedback_markdown().unwrap_or_default();
-        self.feedback.set(&markdown);
+    /// Returns the names of the documents, starting near the selected one.
+    fn document_tabs(&self, ctx: &RenderContext) -> Line<'static> {
+        let mut spans = Vec::new();
+        for (at, document) in self.documents.iter().enumerate().skip(self.selected.saturating_sub(1)) {
+            spans.push(if at == self.selected {
+                Span::styled(format!("[{}]", document.name()), ctx.theme.accent)
+            } else {
+                Span::styled(document.name(), ctx.theme.dim)
+            });
+            let count = document.comment_count();
+            spans.extend((count > 0).then(|| Span::styled(format!(" {}{count}", ctx.glyphs.unread), ctx.theme.info)));
+            spans.push(Span::raw("  "));
+        }
+        Line::from(spans)
+    }
+
+    fn panel_areas(&self, area: Rect, ctx: &RenderContext) -> Vec<(Panel, Rect)> {
+        let panels = self.panels();
+        let height = |panel: &Panel| match panel {
+            Panel::Rubric => table_height(self.marks.rows().len()),
+            Panel::Work | Panel::Feedback => area.height,
+        };
+        let needed: Vec<u16> = panels.iter().map(height).collect();
+        let areas = if panels[0] == Panel::Work && has_two_columns(area, ctx) {
+            let (work, side) = split_at(area, area.width - (area.width * 2 / 5).min(80));
+            std::iter::once(work).chain(stack(side, &needed[1..], needed.len() - 2)).collect()
+        } else {
+            // The rubric is short, so the feedback gets the space while the rubric has the focus.
+            let main = panels.iter().position(|panel| *panel == self.focus() && *panel != Panel::Rubric);
+            stack(area, &needed, main.unwrap_or(panels.len() - 1))
+        };
+        panels.into_iter().zip(areas).collect()
+    }
+
+    fn view_panel(&self, panel: Panel, number: usize, area: Rect, canvas: &mut Canvas<'_>) {
+        let focused = self.focus() == panel;
+        match panel {
+            Panel::Work => {
+                let inner = canvas.numbered_pane(area, number, "Files", focused);
+                canvas.line(inner, self.document_tabs(canvas.ctx));
+                let below = Rect { y: inner.y.saturating_add(1), height: inner.height.saturating_sub(1), ..inner };
+                self.source.view(below, canvas);
+            }
+            Panel::Rubric => {
+                let inner = canvas.numbered_pane(area, number, "Rubric", focused);
+                self.marks.view(inner, canvas, focused);
+            }
+            Panel::Feedback => {
+                let inner = canvas.numbered_pane(area, number, "Feedback", focused);
+                if !self.feedback.is_empty() {
+                    return self.feedback.view(inner, canvas, focused);
+                }
+                let message = match self.row().and_then(|row| row.grade.as_ref()) {
+                    None => "Feedback comes with the grade.",
+                    Some(_) if self.comment_count() > 0 => "See the comments in your files.",
+                    Some(_) => "There is no written feedback.",
+                };
+                canvas.lines(inner, text::wrapped(message, inner.width, canvas.ctx.theme.dim));
+            }
+        }
     }
 
     fn header_lines(&self, row: &v1::MyGrade, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
@@ -140,7 +270,7 @@ impl GradeScreen {
         };
         let possible = row.points_possible;
         lines.push(Line::from(vec![
-            Span::styled(words::format_score(grade.score, possible), theme.accent),
+            Span::styled(words::format_score(grade.score, possible), theme.title),
             Span::raw("  "),
             words::grade_status(row, ctx),
         ]));
@@ -171,7 +301,14 @@ impl Screen<Student> for GradeScreen {
         let is_graded = self.row().is_some_and(|row| row.grade.is_some());
         match *action {
             REGRADE if !is_graded => Some("There is no posted grade to ask about.".into()),
-            NEXT_FILE if self.files().len() < 2 => Some("No other file came with this grade.".into()),
+            NEXT_FILE if self.documents.len() < 2 => Some("There is no other file.".into()),
+            NEXT_COMMENT | PREVIOUS_COMMENT if self.comment_count() == 0 => Some("There are no line comments.".into()),
+            FIND | NEXT_MATCH | PREVIOUS_MATCH if self.focus() != Panel::Feedback => {
+                Some("Only the feedback can be searched.".into())
+            }
+            _ if panel_index(action).is_some_and(|at| at >= self.panels().len()) => {
+                Some("There is no such panel.".into())
+            }
             _ => self.saver.disabled(action, self.selected_file()),
         }
     }
@@ -179,7 +316,7 @@ impl Screen<Student> for GradeScreen {
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
         self.grades = LiveQuery::with_value(cx.model.grades.get(&self.assignment_ref.course).cloned());
         self.attempts = LiveQuery::with_value(cx.model.attempts.get(&self.assignment_ref).cloned());
-        self.update_feedback();
+        self.update_panels(cx);
         self.load(cx);
         mark_read(&self.assignment_ref, &[v1::NotificationKind::Grade], cx);
     }
@@ -190,16 +327,29 @@ impl Screen<Student> for GradeScreen {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
         match *action {
-            REGRADE => match self.active_regrade_request().cloned() {
-                Some(thread) => cx.push(ThreadScreen::new(thread, None, Role::Student)),
-                None => cx.push(WriteScreen::regrade(&self.assignment_ref.course, &self.assignment_ref.assignment)),
-            },
+            REGRADE => self.regrade(cx),
             TO_ASSIGNMENT => cx.push(AssignmentScreen::new(self.assignment_ref.clone())),
             REFRESH => self.load(cx),
-            NEXT_FILE => self.selected = (self.selected + 1) % self.files().len().max(1),
+            NEXT_FILE => {
+                self.focus = Some(Panel::Work);
+                self.show_document(self.selected + 1, cx);
+            }
+            NEXT_COMMENT | PREVIOUS_COMMENT => self.jump_to_comment(action, cx),
+            NEXT_PANEL => {
+                self.focus =
+                    self.panels().into_iter().skip_while(|it| *it != self.focus()).nth(1).or(Some(self.panels()[0]))
+            }
+            _ if panel_index(action).is_some() => {
+                self.focus = panel_index(action).and_then(|at| self.panels().get(at).copied());
+            }
             _ => {
                 let file = self.selected_file().cloned();
-                return self.saver.act_on_file(action, file.as_ref(), cx) || self.feedback.act(action);
+                return self.saver.act_on_file(action, file.as_ref(), cx)
+                    || match self.focus() {
+                        Panel::Work => self.source.act(action),
+                        Panel::Rubric => self.marks.act(action),
+                        Panel::Feedback => self.feedback.act(action),
+                    };
             }
         }
         true
@@ -215,6 +365,19 @@ impl Screen<Student> for GradeScreen {
 
     fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
         self.saver.on_outcome(outcome, cx);
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
+        let at = Position::new(event.column, event.row);
+        let Some((panel, _)) = self.areas.borrow().iter().copied().find(|(_, area)| area.contains(at)) else { return };
+        if matches!(event.kind, MouseEventKind::Down(_)) {
+            self.focus = Some(panel);
+        }
+        match panel {
+            Panel::Work => self.source.mouse(event),
+            Panel::Rubric => drop(self.marks.mouse(event)),
+            Panel::Feedback => drop(self.feedback.mouse(event)),
+        }
     }
 
     fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
@@ -247,10 +410,10 @@ impl Screen<Student> for GradeScreen {
                 if self.attempts.is_stale() {
                     self.load_attempts(cx);
                 }
-                return self.update_feedback();
+                return self.update_panels(cx);
             }
             Message::Shared(shared::Message::Material(message)) => return self.saver.received(request, message, cx),
-            _ => return,
+            other => return self.source.received(request, other),
         };
         if !self.grades.finish(request, grades) {
             return;
@@ -258,7 +421,7 @@ impl Screen<Student> for GradeScreen {
         if let Some(grades) = self.grades.value() {
             cx.model.grades.insert(self.assignment_ref.course.clone(), grades.clone());
         }
-        self.update_feedback();
+        self.update_panels(cx);
         if self.grades.is_stale() {
             self.load_grades(cx);
         }
@@ -285,18 +448,33 @@ impl Screen<Student> for GradeScreen {
         let requests = self.regrade_requests.value().map(Vec::as_slice).unwrap_or_default();
         let threads = requests.iter().filter(|thread| thread.assignment_slug == self.assignment_ref.assignment);
         lines.extend(threads.filter_map(|thread| Some((thread, thread.regrade.as_ref()?))).map(|(thread, regrade)| {
-            let new = if thread.unread_count > 0 { ", new answer (r)" } else { "" };
+            let new = if thread.unread_count > 0 { ". Press r to read the new answer." } else { "" };
             Line::styled(format!("Regrade request: {}{new}", regrade_state(regrade)), canvas.ctx.theme.info)
         }));
-        lines.extend(self.file_lines(canvas));
         let below = header::draw(lines, area, canvas);
-        let inner = if below.height > 5 { canvas.pane(below, "Feedback", true) } else { below };
-        if self.feedback.is_empty() {
-            let message =
-                if row.grade.is_some() { "There is no written feedback." } else { "Feedback comes with the grade." };
-            canvas.line(inner, Line::styled(message, canvas.ctx.theme.dim));
-        } else {
-            self.feedback.view(inner, canvas, true);
+        let areas = self.panel_areas(below, canvas.ctx);
+        for (at, (panel, area)) in areas.iter().enumerate() {
+            self.view_panel(*panel, at + 1, *area, canvas);
         }
+        self.areas.replace(areas);
     }
+}
+
+fn marks_table() -> Table<v1::CriterionMark> {
+    let title = |mark: &v1::CriterionMark, ctx: &RenderContext| {
+        Line::styled(mark.title.clone(), if mark.criterion.is_empty() { ctx.theme.title } else { ctx.theme.text })
+    };
+    let bar = |mark: &v1::CriterionMark, ctx: &RenderContext| {
+        let style = if mark.points < mark.points_possible { ctx.theme.warn } else { ctx.theme.good };
+        Line::from(ctx.meter(mark.points, mark.points_possible, 6, style).to_vec())
+    };
+    let score = |mark: &v1::CriterionMark, _: &RenderContext| {
+        Line::raw(format!("{}/{}", text::points(mark.points), text::points(mark.points_possible)))
+    };
+    let columns = vec![
+        Column::new("criterion", Width::Fill(1), title),
+        Column::new("", Width::Fixed(6), bar).drop_order(1),
+        Column::new("score", Width::Fixed(5), score).right(),
+    ];
+    Table::new(columns, |mark| mark.criterion.clone(), "")
 }

@@ -56,7 +56,7 @@ impl TeamSignUp {
         };
         let confirm = Confirm {
             question,
-            consequence: "Once a team has started to work, only the staff can change it.".into(),
+            consequence: "You can't leave a team that has saved a draft or submitted.".into(),
             yes: if team.is_some() { "join" } else { "leave" }.into(),
         };
         let change = MembershipChange { course: self.course.clone(), set: self.set.clone(), team };
@@ -113,7 +113,7 @@ impl Listing<Student> for TeamSignUp {
             Message::Teams(teams) => return Some(teams),
             Message::SignedUp(result) => {
                 if self.change.finish(request, result, cx).is_some() {
-                    cx.toast(Tone::Good, "Your team is changed.");
+                    cx.toast(Tone::Good, "Team changed.");
                     rows.ask(cx, self.read());
                 }
             }
@@ -156,7 +156,7 @@ impl Listing<Student> for TeamSignUp {
         let status = match set.mine {
             Some(team) => format!("You are in {}: {}.", team.name, members(&team)),
             None if set.self_sign_up => {
-                "You aren't in a team. Press enter to join the selected one, or a to start one.".into()
+                "You aren't in a team. Press enter to join the selected one, or + to start one.".into()
             }
             None => "You aren't in a team. What you submit is yours alone.".into(),
         };

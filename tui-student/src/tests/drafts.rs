@@ -120,7 +120,7 @@ fn deleted_revision_does_not_replace_draft() {
     harness.keys("ctrl-t");
     let asked = harness.take(|effect| matches!(effect, Effect::OtherDraft(..))).expect("it is asked for");
     harness.finish(&asked, vec![Message::ServerDraft(Ok(None))]);
-    harness.assert_shows("it is kept no longer");
+    harness.assert_shows("this version was deleted");
     harness.keys("enter esc");
     harness.assert_shows("because equal elements keep their order.");
 }

@@ -136,6 +136,7 @@ pub fn home() -> v1::GetHomeResponse {
         due_at_ms,
         ..Default::default()
     };
+    let tests = v1::TestSummary { passed: 2, failed: 3, score: 4 * POINT, max_score: 10 * POINT, pending: false };
     v1::GetHomeResponse {
         now_ms: NOW_MS,
         courses: vec![
@@ -152,7 +153,11 @@ pub fn home() -> v1::GetHomeResponse {
         due: vec![
             v1::DueItem { missing: true, ..due("hw1", "Hello, world", Some(NOW_MS - 2 * HOUR_MS)) },
             v1::DueItem { has_draft: true, ..due("hw2", "Sorting a list", Some(NOW_MS + 3 * HOUR_MS + 90_000)) },
-            v1::DueItem { submitted: true, ..due("hw3", "Linked lists", Some(NOW_MS + 2 * DAY_MS + 5 * HOUR_MS)) },
+            v1::DueItem {
+                submitted: true,
+                tests: Some(tests),
+                ..due("hw3", "Linked lists", Some(NOW_MS + 2 * DAY_MS + 5 * HOUR_MS))
+            },
             due("project", "The project: a distributed key-value store", None),
         ],
         grades: vec![v1::HomeGrade {

@@ -102,7 +102,7 @@ fn grade_screen_shows_line_comments() {
         other => respond(ServerMode::Ready, other),
     });
     harness.assert_shows("Test the empty list, too.");
-    harness.assert_shows("line 3 (): Why *60*?");
+    harness.assert_shows("line 3: Why *60*?");
 }
 
 #[test]
@@ -314,7 +314,7 @@ fn material_opens_in_viewer_after_download() {
 #[test]
 fn grades_tab_opens_explanation() {
     let mut harness = open(Course::new("cs101"));
-    for key in ["5", "e"] {
+    for key in ["5", "E"] {
         settle(&mut harness);
         harness.keys(key);
     }

@@ -1,14 +1,17 @@
 //! Tests for the home screen: the to-do list, its local cache, and offline use.
 
+use lectern_client::Link;
 use lectern_proto::v1;
 use lectern_tui_kit::testkit::Harness;
 
-use super::fixtures::home;
+use super::fixtures::{assignments, home};
 use super::flows::settle;
 use super::server::{ServerMode, respond, unreachable};
 use super::{HOUR_MS, NOW_MS, open, quizzes, sample_assignment};
 use crate::effects::{Effect, Message, Read};
 use crate::program::Student;
+use crate::screens::assignment::AssignmentScreen;
+use crate::screens::course::Course;
 use crate::screens::home::Home;
 
 /// Opens the home screen, with `response` as the server's reply.
@@ -21,8 +24,65 @@ fn open_home(response: &v1::GetHomeResponse) -> Harness<Student> {
     harness
 }
 
+/// Returns the row of the to-do list that contains `text`.
 fn line_containing<'a>(screen: &'a str, text: &str) -> &'a str {
-    screen.lines().find(|line| line.contains(text)).unwrap_or_else(|| panic!("`{text}` is not on:\n{screen}"))
+    let mut rows = screen.lines().skip_while(|line| !line.contains("To do"));
+    rows.find(|line| line.contains(text)).unwrap_or_else(|| panic!("`{text}` is not on:\n{screen}"))
+}
+
+#[test]
+fn failing_work_is_not_done() {
+    let mut harness = open_home(&home());
+    let screen = harness.screen();
+    let row = line_containing(&screen, "Linked lists");
+    assert!(row.contains("FIX") && row.contains("tests ██░░░ 4/10"), "{screen}");
+    harness.assert_hides("t tests");
+    harness.keys("j j t");
+    harness.assert_shows("home / tests");
+}
+
+#[test]
+fn digits_focus_panels() {
+    let mut harness = open_home(&home());
+    harness.keys("4");
+    assert!(line_containing(&harness.screen(), "A first").contains('▸'), "{}", harness.screen());
+    assert_eq!(harness.screen().matches('▸').count(), 1);
+}
+
+#[test]
+fn finder_previews_and_opens_material() {
+    let mut harness = open_home(&home());
+    harness.keys(":");
+    harness.type_text("how this");
+    settle(&mut harness);
+    harness.assert_shows("when equal elements keep their order");
+    harness.keys("enter");
+    harness.assert_hides("Search pages");
+    assert!(harness.screen().starts_with("home / "), "{}", harness.screen());
+}
+
+#[test]
+fn saved_assignment_is_shown_offline() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    let saved = || Message::SavedAssignment(Box::new(assignments().remove(2)));
+    harness.settle(|effect| match effect {
+        Effect::Read(Read::Assignment(_)) => Some(vec![saved(), Message::Assignment(Err(unreachable()))]),
+        other => respond(ServerMode::Failing, other),
+    });
+    harness.assert_shows("Write a function that");
+    harness.assert_shows("This may be old");
+}
+
+#[test]
+fn failed_tab_reloads_after_outage() {
+    let mut harness = open(Course::materials("cs101"));
+    harness.link(Link::Down { reason: "gone".into() });
+    harness.settle(|effect| respond(ServerMode::Failing, effect));
+    harness.assert_shows("Could not load");
+    harness.advance_time(5_000);
+    harness.link(Link::Up { node: "a".into(), leader: None });
+    settle(&mut harness);
+    harness.assert_shows("How this course works");
 }
 
 #[test]
@@ -36,11 +96,11 @@ fn queued_work_is_shown_as_urgent_and_not_submitted() {
         Effect::Home => Some(vec![Message::Home(Ok(submitted.clone()))]),
         other => respond(ServerMode::Ready, other),
     });
-    assert!(line_containing(&harness.screen(), "cs101/hw2").contains("DONE"), "{}", harness.screen());
+    assert!(line_containing(&harness.screen(), "Sorting a list  ").contains("DONE"), "{}", harness.screen());
     // The home screen updates without another request to the server.
     harness.finish(&sending, vec![Message::Queued(Ok([sample_assignment()].into()))]);
     let screen = harness.screen();
-    let queued = line_containing(&screen, "cs101/hw2");
+    let queued = line_containing(&screen, "Sorting a list  ");
     assert!(queued.contains("NOW") && queued.contains("NOT submitted"), "{screen}");
 }
 
@@ -51,7 +111,7 @@ fn running_quiz_shows_time_left() {
     response.due.push(quiz);
     let harness = open_home(&response);
     let screen = harness.screen();
-    assert!(line_containing(&screen, "quiz1").contains("20 min left"), "{screen}");
+    assert!(line_containing(&screen, "The project").contains("20 min left"), "{screen}");
     harness.assert_shows("1 of 4 answered. Press enter to continue.");
     assert!(harness.app().wakes_at().is_some(), "the time that is left is counted");
 }
@@ -108,9 +168,9 @@ fn new_first_item_is_selected_when_fresh_data_arrives() {
     let known = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("it is on this machine");
     harness.finish(&known, vec![Message::LastHome(Some(Box::new(cached)))]);
     let selected = |harness: &Harness<Student>, name: &str| line_containing(&harness.screen(), name).contains('▸');
-    assert!(selected(&harness, "cs101/hw2"), "{}", harness.screen());
+    assert!(selected(&harness, "Sorting a list  "), "{}", harness.screen());
     settle(&mut harness);
-    assert!(selected(&harness, "cs101/hw1"), "{}", harness.screen());
+    assert!(selected(&harness, "Hello, world  "), "{}", harness.screen());
 }
 
 #[test]

@@ -4,6 +4,7 @@ mod accounts;
 mod allowances;
 mod courses;
 mod drafts;
+mod feedback;
 mod fixtures;
 mod flows;
 mod home;
@@ -16,6 +17,7 @@ mod random;
 mod server;
 mod submissions;
 mod tutor;
+mod workbench;
 
 use std::path::Path;
 
@@ -50,6 +52,21 @@ fn open(first: impl Screen<Student> + 'static) -> Harness<Student> {
 #[test]
 fn key_bindings_do_not_conflict() {
     check_scopes(SCOPES);
+}
+
+/// Screens that take an answer, a message or a path have keys of their own.
+#[test]
+fn letter_has_one_meaning() {
+    const OWN_KEYS: [&str; 4] = ["take", "practice", "pick", "write"];
+    let meanings: [(&str, &[&str]); 3] =
+        [("a", &["ask", "why"]), ("c", &["calendar"]), ("f", &["files", "add-files", "next-file"])];
+    let actions =
+        SCOPES.iter().filter(|scope| !OWN_KEYS.contains(&scope.name)).flat_map(lectern_tui_kit::action::Scope::actions);
+    for action in actions {
+        for (key, names) in meanings {
+            assert!(!action.keys.contains(&key) || names.contains(&action.name), "{key}: {}", action.name);
+        }
+    }
 }
 
 #[test]

@@ -34,6 +34,7 @@ use crate::screens::home::Home;
 use crate::screens::practice::{Mastery, PracticeScreen};
 use crate::screens::quiz::QuizScreen;
 use crate::screens::quiz::take::QuizAttemptScreen;
+use crate::screens::source::{Document, SourceScreen};
 use crate::screens::submit::SubmitScreen;
 use crate::screens::syllabus::SyllabusScreen;
 use crate::screens::version::Version;
@@ -254,7 +255,7 @@ fn material_renders_in_each_state() {
 #[test]
 fn attempt_text_renders() {
     snapshot("attempt_text", |ctx| {
-        Harness::with_render_context(model(), Version::attempt(sample_assignment(), &submission()), NOW_MS, ctx)
+        Harness::with_render_context(model(), SourceScreen::new(Document::all(&submission()).remove(0)), NOW_MS, ctx)
     });
 }
 
@@ -344,7 +345,7 @@ fn file_picker_renders() {
 fn screenshots_in_the_guide_match_the_program() {
     check_picture(docs(), "home", |ctx| {
         let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
-        harness.size = (120, 26);
+        harness.size = (120, 30);
         harness.screen();
         harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness.keys("j");
@@ -353,9 +354,10 @@ fn screenshots_in_the_guide_match_the_program() {
     });
     check_picture(docs(), "palette", |ctx| {
         let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
-        harness.size = (80, 20);
+        harness.size = (120, 16);
         harness.settle(|effect| respond(ServerMode::Ready, effect));
-        harness.keys(": h w");
+        harness.keys(": s o r t");
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness
     });
     check_picture(docs(), "offline", |ctx| {

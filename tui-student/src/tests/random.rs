@@ -14,7 +14,10 @@ use super::server::{SERVER_MODES, respond};
 use crate::program::Student;
 use crate::screens::home::Home;
 
-const KEYS: [&str; 45] = [
+const KEYS: [&str; 48] = [
+    "b",
+    "v",
+    "]",
     "enter",
     "enter",
     "enter",

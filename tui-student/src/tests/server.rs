@@ -11,7 +11,7 @@ use super::fixtures::{
     home, library, pages, picked_files, regrades, revisions, sample_notifications, search_results, submission, teams,
     threads, tokens, user,
 };
-use super::{NOW_MS, practice, quizzes};
+use super::{NOW_MS, practice, quizzes, workbench};
 use crate::effects::{AcceptedAttempt, Effect, Message, Queued, QueuedState, Read, SubmitResult};
 use crate::model::AssignmentRef;
 
@@ -50,7 +50,7 @@ pub fn respond(mode: ServerMode, effect: &Effect) -> Option<Vec<Message>> {
         Effect::WaitingAnswers { .. } => return Some(vec![Message::WaitingAnswers(Vec::new())]),
         Effect::LastHome { .. } => return Some(vec![Message::LastHome(None)]),
         Effect::SaveLocalAnswer { .. } | Effect::ForgetHome { .. } | Effect::Follow => return Some(Vec::new()),
-        Effect::Pause { .. } => return None,
+        Effect::Pause { .. } | Effect::Read(Read::FolderChange(_, Some(_))) => return None,
         Effect::ScanFiles(_) => return Some(vec![Message::LookedAt(Ok(picked_files()))]),
         _ => {}
     }
@@ -89,6 +89,14 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
         Effect::Read(Read::Attempts(_)) => Message::Attempts(result_for(mode, attempts)),
         Effect::Read(Read::Explanation(_)) => Message::Explanation(result_for(mode, || None)),
         Effect::Read(Read::Check(..)) => Message::Check(result_for(mode, || None)),
+        Effect::Read(Read::Source(file, comments)) => {
+            Message::Source(result_for(mode, || workbench::source(file, comments)))
+        }
+        Effect::Read(Read::Folder(_)) => Message::Folder(Ok(None)),
+        Effect::StartFolder(_) => Message::FolderStarted(result_for(mode, workbench::folder)),
+        Effect::Read(Read::FolderChange(..)) => Message::FolderChange(Ok(workbench::files(0))),
+        Effect::Read(Read::FolderPaths(_, folder)) => Message::FolderPaths(Ok(vec![folder.join("sort.py")])),
+        Effect::Read(Read::LocalTests(..)) => Message::LocalTests(result_for(mode, workbench::local_check)),
         Effect::Read(Read::Grades(_)) => Message::Grades(result_for(mode, grades)),
         Effect::Read(Read::CourseGrade(_)) => Message::CourseGrade(result_for(mode, course_grade)),
         Effect::Read(Read::Regrades(_)) => Message::Regrades(result_for(mode, regrades)),

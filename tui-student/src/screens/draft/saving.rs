@@ -5,7 +5,6 @@ use lectern_client::new_key;
 use lectern_proto::v1;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::{Cx, Screen as _, Tone};
-use lectern_tui_kit::text;
 
 use super::{BufferedInput, Draft};
 use crate::drafts::{LOST_REVISION, LocalDraft};
@@ -239,9 +238,9 @@ impl Draft {
                 self.remote.other = Some(OtherVersion::Revision(before));
             }
             if !first || had_text {
-                let device = text::clean(&draft.device_label);
+                let who = crate::words::saved_by(draft);
                 let message =
-                    format!("{device} saved a newer version: it is shown now. Press ctrl-t for earlier ones.");
+                    format!("{who} saved a newer version, which is shown now. Press ctrl-t for earlier ones.");
                 cx.toast(Tone::Plain, message);
             }
         }

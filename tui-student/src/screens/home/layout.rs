@@ -40,9 +40,9 @@ pub fn divide(area: Rect, needed: [u16; SECTIONS], focused: usize, ctx: &RenderC
     if area.height < MIN_FRAMED_HEIGHT {
         return Layout { sections: collapsed(area, needed, focused), preview: None, framed: false };
     }
-    let (left, preview) = beside(area, TODO_TABLE_WIDTH, ctx);
+    let (left, preview) = beside(area, TODO_TABLE_WIDTH.max(area.width / 5 * 3), ctx);
     if is_wide(area, ctx) {
-        return Layout { sections: stacked(left, needed), preview, framed: true };
+        return Layout { sections: filled(stacked(left, needed), left), preview, framed: true };
     }
     if area.width < MIN_TWO_COLUMN_WIDTH || ctx.plain {
         // Use a single column, which also suits screen readers.
@@ -88,6 +88,14 @@ fn stacked(area: Rect, needed: [u16; SECTIONS]) -> [Rect; SECTIONS] {
     split_vertically(area, heights)
 }
 
+/// Gives the rows that the stacked sections leave unused to the last one, so that both columns end on the same row.
+fn filled(mut sections: [Rect; SECTIONS], area: Rect) -> [Rect; SECTIONS] {
+    if let Some(last) = sections.iter_mut().rfind(|section| section.height > 0) {
+        last.height = area.bottom() - last.y;
+    }
+    sections
+}
+
 /// Expands the focused section and collapses the other sections to their headings.
 fn collapsed(area: Rect, needed: [u16; SECTIONS], focused: usize) -> [Rect; SECTIONS] {
     let shown = needed.iter().filter(|rows| **rows > 0).count();
@@ -118,7 +126,7 @@ mod tests {
         let ctx = RenderContext::new(ThemeName::Mono, false);
         let needed = [7, 5, 0, 4];
         let wide = divide(Rect::new(0, 1, 120, 37), needed, 0, &ctx);
-        assert_eq!(wide.sections.map(|area| area.height), needed);
+        assert_eq!(wide.sections.map(|area| area.height), [7, 5, 0, 25]);
         assert_eq!(wide.preview.map(|area| area.height), Some(37));
         let usual = divide(Rect::new(0, 1, 80, 21), needed, 0, &ctx);
         assert_eq!(usual.preview, Some(Rect::new(0, 13, 80, 9)));

@@ -1,10 +1,11 @@
-//! The home screen. It shows the to-do list, courses, unread items and latest grades, with a preview of the selected
+//! The home screen. It shows the week, the to-do list, courses, unread items and latest grades, with a preview of the selected
 //! row.
 
 mod layout;
 mod preview;
 mod tables;
 pub mod task;
+mod week;
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -13,7 +14,7 @@ use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_cli::home::deadline;
 use lectern_client::WatchItem;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BOTTOM, DOWN, OPEN, REFRESH, Scope, TOP, UP};
+use lectern_tui_kit::action::{Action, BOTTOM, DOWN, OPEN, REFRESH, Scope, TOP, UP, panel_index};
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::program::Change;
@@ -33,7 +34,7 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
-use crate::actions::{HOME_SCOPE, NEXT_SECTION, OUTBOX, PREVIOUS_SECTION, SIGN_OUT, SSH_KEYS};
+use crate::actions::{HOME_SCOPE, NEXT_SECTION, OUTBOX, PREVIOUS_SECTION, SIGN_OUT, SSH_KEYS, TESTS};
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
@@ -44,6 +45,7 @@ use crate::screens::keys::Keys;
 use crate::screens::outbox::OutboxListing;
 use crate::screens::quiz::sheet;
 use crate::screens::quiz::view::timer_changes_at;
+use crate::screens::workbench::Workbench;
 use tables::{courses_table, grades_table, unread_table};
 use task::Task;
 
@@ -159,6 +161,16 @@ impl Home {
     /// Returns true if `section` is visible. The unread section is hidden while it is empty.
     fn is_shown(&self, section: Section) -> bool {
         section != Section::Unread || !self.unread.rows().is_empty()
+    }
+
+    /// Returns the visible sections, in the order of their numbers.
+    fn shown_sections(&self) -> impl Iterator<Item = Section> {
+        Section::ALL.into_iter().filter(|section| self.is_shown(*section))
+    }
+
+    /// Returns the selected task if it has test results.
+    fn tested_task(&self) -> Option<&Task> {
+        self.due.selected().filter(|task| self.focus == Section::Due && task.item.tests.is_some())
     }
 
     fn count(&self, section: Section) -> usize {
@@ -323,13 +335,14 @@ impl Home {
 
     fn view_section(&self, section: Section, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
         let focused = self.focus == section;
+        let number = self.shown_sections().take_while(|shown| *shown != section).count() + 1;
         let inner = if framed {
-            canvas.pane(area, section.title(), focused)
+            canvas.numbered_pane(area, number, section.title(), focused)
         } else {
             let theme = canvas.ctx.theme;
             let style = if focused { theme.accent } else { theme.title };
             let count = Span::styled(format!("  {}", self.count(section)), theme.dim);
-            canvas.line(area, Line::from(vec![Span::styled(section.title(), style), count]));
+            canvas.line(area, Line::from(vec![Span::styled(format!("{number} {}", section.title()), style), count]));
             Rect { y: area.y.saturating_add(1), height: area.height.saturating_sub(1), ..area }
         };
         match section {
@@ -392,6 +405,7 @@ impl Home {
 
     fn view_all(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let focused = Section::ALL.iter().position(|section| *section == self.focus).unwrap_or(0);
+        let area = week::view(self.due.rows(), area, canvas);
         let layout =
             layout::divide(area, Section::ALL.map(|section| self.section_height(section)), focused, canvas.ctx);
         for (section, area) in Section::ALL.into_iter().zip(layout.sections) {
@@ -416,8 +430,13 @@ impl Screen<Student> for Home {
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        (*action == account::DECLINE && self.selected_invitation().is_none())
-            .then(|| "No invitation is selected.".into())
+        let reason = match *action {
+            account::DECLINE if self.selected_invitation().is_none() => "No invitation is selected.",
+            TESTS if self.tested_task().is_none() => "Select work that has test results.",
+            _ if panel_index(action).is_some_and(|at| at >= self.shown_sections().count()) => "There is no such panel.",
+            _ => return None,
+        };
+        Some(reason.into())
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
@@ -469,7 +488,15 @@ impl Screen<Student> for Home {
             account::CHANGE_PASSWORD => cx.push(account::NewPassword::default()),
             account::TIME_ZONE => cx.push(account::Zone::new(cx.model.home.as_ref())),
             SIGN_OUT => self.ask_to_sign_out(cx),
-            _ => return self.focused_table().act(action),
+            TESTS => {
+                if let Some(task) = self.tested_task() {
+                    cx.push(Workbench::new(task.assignment_ref()));
+                }
+            }
+            _ => match panel_index(action).and_then(|at| self.shown_sections().nth(at)) {
+                Some(section) => self.focus = section,
+                None => return self.focused_table().act(action),
+            },
         }
         true
     }
@@ -561,7 +588,7 @@ impl Screen<Student> for Home {
         let dates = tasks.clone().filter_map(|task| deadline(&task.item));
         let ends = tasks.filter_map(|task| task.attempt.as_ref()?.ends_at_ms);
         let dates = dates.map(|due| text::relative_time_changes_at(due, now_ms));
-        dates.chain(ends.map(|end| timer_changes_at(end, now_ms))).min()
+        dates.chain(ends.map(|end| timer_changes_at(end, now_ms))).min().map(|at| at.min(week::changes_at(now_ms)))
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

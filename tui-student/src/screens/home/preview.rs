@@ -16,7 +16,7 @@ use crate::model::Model;
 use crate::words;
 
 /// The width of a progress bar, in columns.
-const BAR_WIDTH: i64 = 12;
+const BAR_WIDTH: u8 = 12;
 
 /// Builds the preview of a task: its due date, points, status and, if loaded, its description.
 pub fn for_task(task: &Task, model: &Model, width: u16, ctx: &RenderContext) -> Preview {
@@ -25,7 +25,8 @@ pub fn for_task(task: &Task, model: &Model, width: u16, ctx: &RenderContext) -> 
     let points = lectern_cli::text::with_points(item.points_possible);
     let opens = item.unlock_at_ms.filter(|at| *at > ctx.now_ms).map(|at| format!("opens {}", ctx.time_and_zone(at)));
     let status = opens.map_or_else(|| task.status(ctx), Span::raw);
-    let mut lines = ctx.facts([Span::raw(due), Span::raw(points), status], width);
+    let name = Span::styled(text::clean(&task.assignment_ref().to_string()), ctx.theme.dim);
+    let mut lines = ctx.facts([name, Span::raw(due), Span::raw(points), status], width);
     lines.extend(time_bar(item, ctx));
     if let Some(explanation) = task.explanation() {
         lines.extend(text::wrapped(&explanation, width, ctx.theme.text));
@@ -43,15 +44,9 @@ pub fn for_task(task: &Task, model: &Model, width: u16, ctx: &RenderContext) -> 
 fn time_bar(item: &v1::DueItem, ctx: &RenderContext) -> Option<Line<'static>> {
     let (opened, due) = (item.unlock_at_ms?, deadline(item)?);
     let is_running = opened < ctx.now_ms && ctx.now_ms < due && !item.submitted;
-    let bar = bar((ctx.now_ms - opened) * BAR_WIDTH / (due - opened).max(1), ctx);
-    let style = words::due_style(Some(due), false, ctx);
-    is_running.then(|| Line::from(vec![Span::styled(bar, style), Span::raw(format!(" {}", ctx.relative_time(due)))]))
-}
-
-fn bar(filled: i64, ctx: &RenderContext) -> String {
-    let filled = usize::try_from(filled.clamp(0, BAR_WIDTH)).unwrap_or(0);
-    let all = usize::try_from(BAR_WIDTH).unwrap_or(0);
-    ctx.glyphs.full.repeat(filled) + &ctx.glyphs.empty.repeat(all - filled)
+    let [full, empty] =
+        ctx.meter(ctx.now_ms - opened, due - opened, BAR_WIDTH, words::due_style(Some(due), false, ctx));
+    is_running.then(|| Line::from(vec![full, empty, Span::raw(format!(" {}", ctx.relative_time(due)))]))
 }
 
 /// Builds the preview of a course: its current grade, unread counts and tasks.
@@ -92,7 +87,8 @@ pub fn for_unread(item: &v1::UnreadItem, width: u16, ctx: &RenderContext) -> Pre
 pub fn for_grade(grade: &v1::HomeGrade, width: u16, ctx: &RenderContext) -> Preview {
     let score = words::format_score(grade.score, grade.points_possible);
     let share = Percent::of(grade.score, grade.points_possible).map(|percent| percent.0);
-    let bar = share.map(|share| Line::styled(bar(share * BAR_WIDTH / 10_000, ctx), ctx.theme.good));
+    let style = words::score_style(grade.score, grade.points_possible, None, ctx);
+    let bar = share.map(|_| Line::from(ctx.meter(grade.score, grade.points_possible, BAR_WIDTH, style).to_vec()));
     let assignment_ref = format!("{}/{}", text::clean(&grade.course_slug), text::clean(&grade.assignment_slug));
     let facts = [assignment_ref, score, percent(share), format!("posted {}", ctx.time(grade.posted_at_ms))];
     let mut lines = ctx.facts(facts.map(Line::from), width);

@@ -12,10 +12,12 @@ use crate::words;
 /// Creates the table of courses, with an unread count for each course.
 pub fn courses_table() -> Table<CourseRow> {
     let columns = vec![
-        Column::new("course", Width::Fixed(8), |row: &CourseRow, _| Line::raw(row.name().to_owned())),
         Column::new("title", Width::Fill(1), |row: &CourseRow, ctx| {
             let style = if row.course().is_some() { ctx.theme.text } else { ctx.theme.dim };
             Line::styled(row.title(), style)
+        }),
+        Column::new("course", Width::Fixed(8), |row: &CourseRow, ctx| {
+            Line::styled(row.name().to_owned(), ctx.theme.dim)
         }),
         Column::new("new", Width::Fixed(12), unread_cell),
     ];
@@ -40,7 +42,7 @@ pub fn unread_table() -> Table<v1::UnreadItem> {
     let kind_cell = |item: &v1::UnreadItem, ctx: &RenderContext| {
         let label = match item.kind() {
             v1::NotificationKind::Grade => "graded".into(),
-            v1::NotificationKind::Dates => "other dates".into(),
+            v1::NotificationKind::Dates => "new dates".into(),
             v1::NotificationKind::Extension | v1::NotificationKind::TimeDeclined => "decided".into(),
             v1::NotificationKind::Assignment => "assignment".into(),
             v1::NotificationKind::Starter => "new files".into(),
@@ -51,7 +53,7 @@ pub fn unread_table() -> Table<v1::UnreadItem> {
         Line::styled(label, ctx.theme.info)
     };
     let columns = vec![
-        Column::new("title", Width::Fill(1), |item: &v1::UnreadItem, _| Line::raw(item.title.clone())).min_width(20),
+        Column::new("title", Width::Fill(1), |item: &v1::UnreadItem, _| Line::raw(item.title.clone())).min_width(24),
         Column::new("course", Width::Fixed(8), |item: &v1::UnreadItem, _| Line::raw(item.course_slug.clone()))
             .drop_order(1),
         Column::new("new", Width::Fixed(11), kind_cell),
@@ -65,7 +67,13 @@ pub fn unread_table() -> Table<v1::UnreadItem> {
 /// Creates the table of the latest grades.
 pub fn grades_table() -> Table<v1::HomeGrade> {
     let columns = vec![
-        Column::new("assignment", Width::Fill(1), |grade: &v1::HomeGrade, _| Line::raw(grade.title.clone())),
+        Column::new("assignment", Width::Fill(1), |grade: &v1::HomeGrade, _| Line::raw(grade.title.clone()))
+            .min_width(20),
+        Column::new("", Width::Fixed(10), |grade: &v1::HomeGrade, ctx| {
+            let style = words::score_style(grade.score, grade.points_possible, None, ctx);
+            Line::from(ctx.meter(grade.score, grade.points_possible, 10, style).to_vec())
+        })
+        .drop_order(1),
         Column::new("score", Width::Fixed(11), |grade: &v1::HomeGrade, _| {
             Line::raw(words::format_score(grade.score, grade.points_possible))
         })

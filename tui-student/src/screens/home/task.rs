@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use lectern_cli::check;
 use lectern_cli::home::deadline;
 use lectern_proto::v1::{self, NotificationKind};
 use lectern_tui_kit::render_context::RenderContext;
@@ -21,6 +22,8 @@ pub type RunningAttempts = BTreeMap<AssignmentRef, v1::QuizAttempt>;
 pub enum Urgency {
     /// The task is a quiz in progress, is due within a day, is overdue, or has work that hasn't reached the server yet.
     Now,
+    /// The submitted work fails its tests.
+    Fix,
     /// The task isn't due soon, or hasn't opened yet.
     Next,
     /// The task is submitted, graded or closed.
@@ -48,6 +51,11 @@ impl Task {
         AssignmentRef::new(&self.item.course_slug, &self.item.assignment_slug)
     }
 
+    /// Returns true if the latest attempt fails tests that the student can see.
+    pub fn is_failing(&self) -> bool {
+        self.item.tests.as_ref().is_some_and(check::is_failing)
+    }
+
     /// Returns how urgent the task is at `now_ms`.
     pub fn urgency(&self, now_ms: i64) -> Urgency {
         let item = &self.item;
@@ -56,6 +64,7 @@ impl Task {
         let opens_later = item.unlock_at_ms.is_some_and(|at| at > now_ms);
         match item {
             _ if self.queued || self.sending || item.under_way => Urgency::Now,
+            _ if self.is_failing() && !is_past(item.lock_at_ms) => Urgency::Fix,
             _ if item.submitted || item.score.is_some() || item.late_work_waits => Urgency::Done,
             _ if is_past(item.lock_at_ms) => Urgency::Done,
             _ if is_soon && !opens_later => Urgency::Now,
@@ -73,21 +82,24 @@ impl Task {
                 Span::styled(time_left(*end, ctx.now_ms), theme.warn)
             }
             _ if self.new_grade && self.item.score.is_some() => {
-                let score = words::format_score(self.item.score.unwrap_or_default(), self.item.points_possible);
-                Span::styled(format!("{score} {}", ctx.glyphs.unread), theme.good)
+                let (score, possible) = (self.item.score.unwrap_or_default(), self.item.points_possible);
+                let label = format!("{} {}", words::format_score(score, possible), ctx.glyphs.unread);
+                Span::styled(label, words::score_style(score, possible, self.item.tests, ctx))
             }
             _ => words::due_item_status(&self.item, ctx),
         }
     }
 
-    /// Returns a longer explanation of the task's status. Only queued work, an undecided late-work request and a quiz
-    /// in progress have such an explanation.
+    /// Returns a longer explanation of the task's status, if it needs one.
     pub fn explanation(&self) -> Option<String> {
         if self.queued {
             return Some("Queued on this machine, NOT submitted. It is sent as soon as the server answers.".into());
         }
         if self.item.late_work_waits {
             return Some("Your work came after closing. Your instructor decides whether to accept it.".into());
+        }
+        if self.is_failing() {
+            return Some("Your latest attempt is submitted, but fails tests. Press t to see them.".into());
         }
         let attempt = self.attempt.as_ref()?;
         let (answered, all) = (attempt.questions_answered, attempt.questions_total);
@@ -123,27 +135,32 @@ pub fn tasks(home: &v1::GetHomeResponse, model: &Model, running: &RunningAttempt
 pub fn table() -> Table<Task> {
     let urgency = |task: &Task, ctx: &RenderContext| match task.urgency(ctx.now_ms) {
         Urgency::Now => Line::styled("NOW", ctx.theme.accent),
+        Urgency::Fix => Line::styled("FIX", ctx.theme.warn),
         Urgency::Next => Line::styled("NEXT", ctx.theme.text),
         Urgency::Done => Line::styled("DONE", ctx.theme.dim),
     };
     let due = |task: &Task, ctx: &RenderContext| {
         let style = words::due_style(deadline(&task.item), task.urgency(ctx.now_ms) == Urgency::Done, ctx);
-        Line::styled(words::relative_due(deadline(&task.item), ctx), style)
+        Line::styled(words::short_due(deadline(&task.item), ctx), style)
     };
     let columns = vec![
-        Column::new("", Width::Fixed(4), urgency).drop_order(2),
-        Column::new("assignment", Width::Fixed(13), |task: &Task, _| Line::raw(task.assignment_ref().to_string()))
-            .drop_order(4),
-        Column::new("title", Width::Fill(1), |task: &Task, _| Line::raw(task.item.title.clone())).min_width(10),
-        Column::new("due", Width::Fixed(22), due)
+        Column::new("", Width::Fixed(4), urgency).drop_order(3),
+        Column::new("title", Width::Fill(1), |task: &Task, _| Line::raw(task.item.title.clone())).min_width(30),
+        Column::new("course", Width::Fixed(6), |task: &Task, ctx| {
+            Line::styled(task.item.course_slug.clone(), ctx.theme.dim)
+        })
+        .drop_order(4),
+        Column::new("due", Width::Fixed(8), due)
+            .right()
             .sorted_by(|a, b| deadline(&a.item).unwrap_or(i64::MAX).cmp(&deadline(&b.item).unwrap_or(i64::MAX))),
         Column::new("at", Width::Fixed(17), |task: &Task, ctx| {
             Line::styled(ctx.optional_time(deadline(&task.item)), ctx.theme.dim)
         })
         .drop_order(5),
-        Column::new("state", Width::Fixed(16), |task: &Task, ctx| Line::from(task.status(ctx))).drop_order(3),
+        Column::new("state", Width::Fixed(16), |task: &Task, ctx| Line::from(task.status(ctx))).drop_order(2),
     ];
     Table::new(columns, |task: &Task| task.assignment_ref().to_string(), "Nothing is due.")
+        .extra_filter_text(|task| task.assignment_ref().to_string())
 }
 
 #[cfg(test)]

@@ -132,6 +132,7 @@ impl QuizScreen {
         let points = lectern_cli::text::with_points(quiz.points_possible);
         let title = [Span::styled(text::clean(&quiz.title), theme.title), Span::styled(points, theme.dim)];
         let mut lines = ctx.facts(title, width);
+        lines.extend(self.assignment.value().into_iter().flat_map(|it| ctx.facts(words::dates(it, ctx), width)));
         if let Some(attempt) = self.running_attempt() {
             let left = attempt.ends_at_ms.map_or_else(|| "under way".into(), |end| view::time_left(end, ctx.now_ms));
             let message = format!("Attempt {}: {left}. Press b to continue.", attempt.attempt);

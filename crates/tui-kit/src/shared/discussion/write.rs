@@ -114,11 +114,28 @@ impl<P: SharedScreens> WriteScreen<P> {
         Self::new(course, Kind::Question { assignment, private: false, anonymous: false, tutor: false, role })
     }
 
+    /// Addresses a question to the tutor.
+    #[must_use]
+    pub fn for_tutor(mut self) -> Self {
+        if let Kind::Question { tutor, .. } = &mut self.kind {
+            *tutor = true;
+        }
+        self
+    }
+
     /// Creates a screen for a regrade request. The title field holds the criterion, which is optional. The body is
     /// required, so it gets the focus first.
     pub fn regrade(course: &str, assignment: &str) -> Self {
         let kind = Kind::Regrade { assignment: assignment.to_owned() };
         Self { focus: Focus::Body, ..Self::new(course, kind) }
+    }
+
+    /// Creates a screen for a regrade request about the rubric criterion with this key.
+    pub fn regrade_criterion(course: &str, assignment: &str, criterion: &str) -> Self {
+        let mut screen = Self::regrade(course, assignment);
+        screen.title.set(criterion);
+        screen.initial = screen.title_and_body();
+        screen
     }
 
     /// Creates a screen for publishing `answer`. The title is copied from the thread only if the thread is public.

@@ -31,7 +31,7 @@ phrases! {
     work_files(): "files";
     work_directory(): "a directory";
     work_on_paper(): "work on paper";
-    work_quiz(): "answers to its questions, given there";
+    work_quiz(): "only quiz answers. Run `quiz start`";
     work_nothing(): "nothing";
     unlock_date(): "unlock date";
     due_date(): "due date";

@@ -30,7 +30,7 @@ refusals! {
         "choose another short name";
     material_is_one_file(files) InvalidArgument: "the upload has {files} files, and a material is exactly one";
     too_many_materials(course, limit) TooMany: "{course} has {limit} of these, which is the limit", "delete some first";
-    no_material(name) NotFound: "this course has no material `{name}` that you can see";
+    no_material(name) NotFound: "this course has no material `{name}`";
     material_changed(name) StaleRevision: "somebody else has changed `{name}`", "read it again and repeat your change";
     bad_base_entry(name) InvalidArgument: "the base entry `{name}` has no name, or its fields are too large";
     too_many_base_entries(limit) TooMany: "the limit is {limit} base entries";

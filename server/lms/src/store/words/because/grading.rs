@@ -30,7 +30,7 @@ refusals! {
     names_stay_hidden(slug) WrongState:
         "students have submitted work for `{slug}`, so its names stay hidden until the grades are posted";
     no_assignment(name, course) NotFound: "{course} has no assignment `{name}`",
-        "check the name in the list of assignments";
+        "run `assignment list {course}`";
     grading_unpublished(course, assignment) WrongState: "{course}/{assignment} is not published",
         "publish it before grading";
     score_too_high(score, possible, assignment, most) InvalidArgument:

@@ -7,7 +7,7 @@ refusals! {
     not_signed_in() NotSignedIn: "you are not signed in", "sign in first";
     not_a_tutor() WrongRole: "only a tutor's account can do this";
     not_an_administrator() WrongRole: "only administrators can do this", "`whoami` shows who is signed in";
-    no_course_of_yours(course) NotFound: "you have no course `{course}`", "check the name in the list of your courses";
+    no_course_of_yours(course) NotFound: "you have no course `{course}`", "run `course list`";
     not_an_instructor(course) WrongRole: "only instructors of {course} can do this";
     not_staff(course) WrongRole: "only the staff of {course} can do this";
     not_a_student(course) WrongRole: "only students of {course} can do this";

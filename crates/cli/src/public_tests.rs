@@ -1,0 +1,153 @@
+//! Runs an assignment's public tests on this machine, with the local runner. Tests that were fetched before also run
+//! while the cluster is unreachable.
+
+use std::fs;
+use std::path::Path;
+use std::process::{Command, Output};
+use std::time::Duration;
+
+use lectern_client::outbox::is_cluster_unavailable;
+use lectern_client::{Link, LocalFile};
+use lectern_proto::{PUBLIC_TESTS, v1};
+use prost::Message as _;
+use serde_json::Value;
+
+use crate::args::AssignmentRef;
+use crate::scratch::Scratch;
+use crate::{Error, Result, Session, check, offline, output, runner, transfer};
+
+/// How long to wait for the cluster before using the saved tests.
+const FETCH_TIMEOUT: Duration = Duration::from_secs(3);
+/// The runner's option that approves the tests' setup.sh.
+pub const ALLOW_SETUP: &str = "--allow-setup";
+
+/// A run that is ready to start.
+pub struct Run {
+    command: Command,
+    /// Holds the tests and the copies of the student's files.
+    scratch: Scratch,
+}
+
+impl Run {
+    /// Fetches the tests, and copies the files that they run on.
+    pub async fn prepare(
+        assignment: &AssignmentRef,
+        files: Vec<LocalFile>,
+        allow_setup: bool,
+        session: &Session,
+    ) -> Result<Self> {
+        let checker = checker(assignment, session).await?;
+        let checker = checker.ok_or_else(|| Error::usage(format!("{assignment} has no automatic tests")))?;
+        let Some(public) = checker.files.iter().find(|file| file.name == PUBLIC_TESTS) else {
+            let message = format!("{assignment} has no public tests now. Submit your work to have it tested");
+            return Err(Error::usage(message));
+        };
+        let archive = archive(assignment, public, session).await?;
+        let scratch = Scratch::new()?;
+        let (tests, work) = (scratch.path().join("tests.zip"), scratch.path().join("work"));
+        let mut command = runner::command("try", checker.settings.and_then(|settings| settings.limits));
+        command.arg("--as-student").args(allow_setup.then_some(ALLOW_SETUP)).arg(&tests).arg(&work);
+        let copy = move || {
+            write(&tests, &archive)?;
+            files.iter().try_for_each(|file| {
+                write(&work.join(&file.name), &fs::read(&file.path).map_err(|error| Error::io(&file.path, error))?)
+            })
+        };
+        tokio::task::spawn_blocking(copy).await.map_err(|error| Error::local_file(error.to_string()))??;
+        Ok(Self { command, scratch })
+    }
+
+    /// Runs the tests, and lets the runner print the result and ask its questions. Returns false if they couldn't run.
+    pub async fn print(self, as_json: bool) -> Result<bool> {
+        let Self { mut command, scratch: _scratch } = self;
+        command.args(as_json.then_some("--json"));
+        runner::run(command).await
+    }
+
+    /// Runs the tests and returns their result. Dropping the future stops them.
+    pub async fn result(self) -> Result<v1::Check> {
+        let Self { mut command, scratch: _scratch } = self;
+        command.arg("--json");
+        parse_output(&runner::capture(command).await?)
+    }
+}
+
+/// Returns the assignment's checker, or its saved copy if the cluster doesn't answer.
+async fn checker(assignment: &AssignmentRef, session: &Session) -> Result<Option<v1::Checker>> {
+    let name = format!("checker {assignment}");
+    let saved = offline::read(session, &name).await.and_then(|bytes| v1::GetCheckerResponse::decode(&*bytes).ok());
+    let AssignmentRef { course, assignment } = assignment.clone();
+    let fetch = session.call(v1::GetCheckerRequest { course, assignment });
+    let fetched = match saved {
+        None => fetch.await?,
+        Some(saved) => {
+            let link = session.client().link();
+            let is_down = matches!(*link.borrow(), Link::Retrying { .. } | Link::Down { .. });
+            match tokio::time::timeout(if is_down { Duration::ZERO } else { FETCH_TIMEOUT }, fetch).await {
+                Ok(Ok(fetched)) => fetched,
+                Ok(Err(error)) if !is_cluster_unavailable(&error) => return Err(error),
+                Ok(Err(_)) | Err(_) => {
+                    output::note("The server does not answer. Using the tests that were fetched earlier.");
+                    return Ok(saved.checker);
+                }
+            }
+        }
+    };
+    offline::save(session, &name, fetched.encode_to_vec()).await;
+    Ok(fetched.checker)
+}
+
+/// Returns the archive of the tests. It is downloaded only if the saved copy differs.
+async fn archive(assignment: &AssignmentRef, file: &v1::FileRef, session: &Session) -> Result<Vec<u8>> {
+    let name = format!("tests {assignment}");
+    let saved = offline::read(session, &name).await;
+    if let Some(saved) = saved.filter(|saved| blake3::hash(saved).as_bytes()[..] == file.digest[..]) {
+        return Ok(saved);
+    }
+    let bytes = transfer::download_bytes(file, session).await?;
+    offline::save(session, &name, bytes.clone()).await;
+    Ok(bytes)
+}
+
+/// Writes a file in the same way as a test runner does. The cluster doesn't store permissions, so a file is made
+/// executable if its content starts with `#!`.
+fn write(path: &Path, content: &[u8]) -> Result<()> {
+    let mut options = fs::File::options();
+    options.write(true).create_new(true);
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, if content.starts_with(b"#!") { 0o755 } else { 0o644 });
+    let opened = path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| options.open(path));
+    opened.and_then(|mut file| std::io::Write::write_all(&mut file, content)).map_err(|error| Error::io(path, error))
+}
+
+/// Reads the result, or else the error, that `lectern-runner try --as-student --json` printed.
+fn parse_output(output: &Output) -> Result<v1::Check> {
+    let field = |printed: &[u8], name: &str| {
+        let text = String::from_utf8_lossy(printed);
+        text.lines().find_map(|line| serde_json::from_str::<Value>(line).ok()?.get(name).cloned())
+    };
+    if let Some(found) = field(&output.stdout, "check") {
+        return Ok(check::from_json(&found));
+    }
+    let message = field(&output.stderr, "error").and_then(|error| error["message"].as_str().map(str::to_owned));
+    Err(Error::local_file(
+        message.unwrap_or_else(|| format!("the runner stopped without a result ({})", output.status)),
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::process::ExitStatus;
+
+    use super::*;
+
+    #[test]
+    fn reports_runner_error() {
+        let parse = |stderr: &str| {
+            let output = Output { status: ExitStatus::default(), stdout: Vec::new(), stderr: stderr.into() };
+            parse_output(&output).unwrap_err().to_string()
+        };
+        assert_eq!(parse("a warning\n{\"error\":{\"message\":\"no sandbox\"}}\n"), "no sandbox");
+        assert!(parse("killed").contains("without a result"));
+    }
+}

@@ -1,0 +1,131 @@
+//! Effects on an assignment's working folder: creating it, watching it, and running the public tests on it.
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant, SystemTime};
+
+use lectern_cli::args::ForceArg;
+use lectern_cli::public_tests::Run;
+use lectern_cli::transfer::{self, Download};
+use lectern_cli::{Error, Result, Session, assignment, folder, starter, submission};
+use lectern_client::{LocalFile, walk_directory};
+use lectern_proto::v1;
+
+use crate::model::AssignmentRef;
+
+/// The shortest pause between two looks at a folder.
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// The pause is at least this many times as long as a look takes, so that a large folder costs little processor time.
+const POLL_BACKOFF: u32 = 20;
+/// How long a folder must stay unchanged after a change. Editors save a file in several steps.
+const SETTLE_TIME: Duration = Duration::from_millis(50);
+
+/// A file in a working folder.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WorkFile {
+    /// The path inside the folder.
+    pub name: String,
+    /// The size in bytes.
+    pub size: u64,
+    /// When the file was last saved.
+    pub modified: SystemTime,
+}
+
+/// Creates a working folder in the current directory. It gets the files of the latest attempt, and the starter files
+/// that the attempt lacks. No existing file is replaced.
+pub(super) async fn start(assignment_ref: &AssignmentRef, session: &Session) -> Result<PathBuf> {
+    let mut details = assignment::get(assignment_ref, session).await?;
+    let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
+    let path = here.join(transfer::local_name(&details.slug));
+    let submitted = submission::latest(assignment_ref, session).await?.map(|latest| latest.files).unwrap_or_default();
+    let is_new = |file: &v1::FileRef| !path.join(transfer::local_name(&file.name)).exists();
+    let submitted: Vec<v1::FileRef> = submitted.into_iter().filter(is_new).collect();
+    details.attachments.retain(|file| is_new(file) && submitted.iter().all(|own| own.name != file.name));
+    let begun = starter::begin(&path, assignment_ref, &details, ForceArg::default(), session).await?;
+    // Only files that were just unpacked from a starter archive can be in the way.
+    let force = ForceArg { force: !begun.unpacked.is_empty() };
+    transfer::save_all(&Download::in_dir(&path, &submitted), force, session).await?;
+    Ok(path)
+}
+
+/// Returns the folder's files once they differ from `known`, or at once if `known` is `None`.
+pub(super) async fn watch(path: &Path, known: Option<Vec<WorkFile>>) -> Result<Vec<WorkFile>> {
+    let mut last = known.clone();
+    loop {
+        let (began, path) = (Instant::now(), path.to_owned());
+        let files = Some(in_background(move || list(&path)).await?);
+        if known.is_none() || (files != known && files == last) {
+            return Ok(files.unwrap_or_default());
+        }
+        let pause = if files == known { POLL_INTERVAL.max(began.elapsed() * POLL_BACKOFF) } else { SETTLE_TIME };
+        last = files;
+        tokio::time::sleep(pause).await;
+    }
+}
+
+/// Lists the student's files by name, without junk and editors' temporary files.
+fn list(path: &Path) -> Result<Vec<WorkFile>> {
+    let found = walk_directory(path)?.files;
+    let junk = folder::find_junk(found.iter().map(|file| &*file.name));
+    let own = found.iter().filter(|file| !folder::is_junk(&junk, &file.name) && !starter::is_editor_file(&file.name));
+    let stat = |file: &LocalFile| {
+        let metadata = std::fs::metadata(&file.path).ok()?;
+        Some(WorkFile { name: file.name.clone(), size: metadata.len(), modified: metadata.modified().ok()? })
+    };
+    let mut files: Vec<WorkFile> = own.filter_map(stat).collect();
+    files.sort_by(|a, b| a.name.cmp(&b.name));
+    Ok(files)
+}
+
+/// Returns the files that would be submitted from a working folder, and whether they go as a directory.
+async fn work_files(path: &Path, assignment_ref: &AssignmentRef) -> Result<(Vec<LocalFile>, bool)> {
+    let (path, assignment_ref) = (path.to_owned(), assignment_ref.clone());
+    in_background(move || {
+        let gone = || Error::local_file(format!("{} is no longer the folder for {assignment_ref}", path.display()));
+        let (files, is_directory) = starter::at(&path, &assignment_ref)?.ok_or_else(gone)?.work_files()?;
+        if files.is_empty() {
+            return Err(Error::local_file(format!("{} has no files yet", path.display())));
+        }
+        Ok((files, is_directory))
+    })
+    .await
+}
+
+/// Returns the paths to submit for a working folder.
+pub(super) async fn paths_to_submit(path: PathBuf, assignment_ref: &AssignmentRef) -> Result<Vec<PathBuf>> {
+    let (files, is_directory) = work_files(&path, assignment_ref).await?;
+    Ok(if is_directory { vec![path] } else { files.into_iter().map(|file| file.path).collect() })
+}
+
+/// Runs the public tests on a working folder.
+pub(super) async fn test(
+    path: &Path,
+    assignment_ref: &AssignmentRef,
+    allow_setup: bool,
+    session: &Session,
+) -> Result<v1::Check> {
+    let (files, _) = work_files(path, assignment_ref).await?;
+    Run::prepare(assignment_ref, files, allow_setup, session).await?.result().await
+}
+
+async fn in_background<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
+    tokio::task::spawn_blocking(work).await.map_err(|error| Error::local_file(error.to_string()))?
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn watch_reports_saved_work_only() {
+        let dir = tempfile::tempdir().unwrap();
+        let write = |name: &str, text: &str| std::fs::write(dir.path().join(name), text).unwrap();
+        write("main.py", "1");
+        let before = watch(dir.path(), None).await.unwrap();
+        write(".main.py.swp", "typing");
+        write("main.py~", "1");
+        assert_eq!(list(dir.path()).unwrap(), before);
+        write("main.py", "1 + 1");
+        let after = watch(dir.path(), Some(before)).await.unwrap();
+        assert_eq!(after.iter().map(|file| (&*file.name, file.size)).collect::<Vec<_>>(), [("main.py", 5)]);
+    }
+}

@@ -1,0 +1,87 @@
+//! Layout helpers for screens with several panels of code or output.
+
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::text;
+use ratatui::layout::Rect;
+use ratatui::text::Span;
+
+/// The minimum width for two columns of panels.
+const MIN_TWO_COLUMN_WIDTH: u16 = 76;
+
+/// Returns true if panels can be drawn side by side. Screen readers need a single column.
+pub fn has_two_columns(area: Rect, ctx: &RenderContext) -> bool {
+    area.width >= MIN_TWO_COLUMN_WIDTH && !ctx.plain
+}
+
+/// Splits `area` into a left part of `width` columns and the rest.
+pub fn split_at(area: Rect, width: u16) -> (Rect, Rect) {
+    let left = Rect { width: width.min(area.width), ..area };
+    (left, Rect { x: left.right(), width: area.width - left.width, ..area })
+}
+
+/// Stacks panels that need the given heights. The panel at index `main` gets all remaining rows, and at least half.
+pub fn stack(area: Rect, needed: &[u16], main: usize) -> Vec<Rect> {
+    let others = u16::try_from(needed.len().saturating_sub(1)).unwrap_or(u16::MAX).max(1);
+    let spare = area.height.saturating_sub(needed.get(main).copied().unwrap_or(0)).max(area.height / 2);
+    let mut heights: Vec<u16> = needed.iter().map(|rows| (*rows).min(spare / others)).collect();
+    let used: u16 = heights.iter().sum();
+    if let Some(height) = heights.get_mut(main) {
+        *height = area.height.saturating_sub(used - *height);
+    }
+    let mut y = area.y;
+    let place = |height: u16| {
+        y += height;
+        Rect { y: y - height, height, ..area }
+    };
+    heights.into_iter().map(place).collect()
+}
+
+/// Returns the height of a framed table with `rows` rows.
+pub fn table_height(rows: usize) -> u16 {
+    u16::try_from(rows.max(1)).unwrap_or(u16::MAX).saturating_add(3)
+}
+
+/// Breaks a line of code or output into rows of `width` columns. Unlike word wrapping, this keeps every space.
+pub fn hard_wrap(spans: &[Span<'_>], width: usize) -> Vec<Vec<Span<'static>>> {
+    let (mut rows, mut row, mut used) = (Vec::new(), Vec::new(), 0);
+    for span in spans {
+        let mut piece = String::new();
+        for letter in span.content.replace('\t', "    ").chars() {
+            let cells = text::width(letter.encode_utf8(&mut [0; 4]));
+            if used > 0 && used + cells > width {
+                row.push(Span::styled(std::mem::take(&mut piece), span.style));
+                rows.push(std::mem::take(&mut row));
+                used = 0;
+            }
+            piece.push(letter);
+            used += cells;
+        }
+        row.push(Span::styled(piece, span.style));
+    }
+    rows.push(row);
+    rows
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use ratatui::text::Line;
+
+    use super::*;
+
+    #[test]
+    fn hard_wrap_keeps_spaces_and_wide_letters() {
+        let rows = hard_wrap(&[Span::raw("a  "), Span::raw("漢字 ")], 4);
+        let rows: Vec<String> = rows.into_iter().map(|row| Line::from(row).to_string()).collect();
+        assert_eq!(rows, ["a  ", "漢字", " "]);
+    }
+
+    proptest! {
+        #[test]
+        fn stack_fills_area(height in 0_u16..80, needed in prop::collection::vec(0_u16..200, 1..4), main in 0_usize..3) {
+            let area = Rect::new(0, 1, 80, height);
+            let panels = stack(area, &needed, main % needed.len());
+            prop_assert_eq!(panels.last().map(|last| last.bottom()), Some(area.bottom()));
+        }
+    }
+}

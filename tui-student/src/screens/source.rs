@@ -1,0 +1,257 @@
+//! Shows a submitted file or text with line numbers and colours, and each comment below its line.
+
+use std::cell::{Cell, RefCell};
+
+use crossterm::event::MouseEvent;
+use lectern_cli::source::{Source, comments_on};
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, REFRESH, Scope};
+use lectern_tui_kit::remote::{Remote, RequestId};
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::theme::Theme;
+use lectern_tui_kit::widgets::scroll::Scroll;
+use lectern_tui_kit::{code, placeholders, text};
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+
+use super::layout::hard_wrap;
+use crate::actions::{ATTEMPT_TEXT_SCOPE, NEXT_COMMENT, PREVIOUS_COMMENT};
+use crate::effects::{Effect, Message, Read};
+use crate::model::Model;
+use crate::program::Student;
+
+/// A file of an attempt or a grade, or an attempt's text.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Document {
+    /// The text of an attempt.
+    Text(Source),
+    /// A file and the comments on it.
+    File(v1::FileRef, Vec<v1::LineComment>),
+}
+
+impl Document {
+    /// Returns the text and the files of an attempt.
+    pub fn all(submission: &v1::Submission) -> Vec<Self> {
+        let text = Source::of_text(submission);
+        let text = (!submission.text.is_empty() || !text.comments.is_empty()).then_some(Self::Text(text));
+        text.into_iter().chain(submission.files.iter().map(|file| Self::of_file(file, submission))).collect()
+    }
+
+    /// Returns one file of an attempt.
+    pub fn of_file(file: &v1::FileRef, submission: &v1::Submission) -> Self {
+        Self::File(file.clone(), comments_on(submission, &file.file_id))
+    }
+
+    /// Returns the file's name, or `text`.
+    pub fn name(&self) -> String {
+        self.file().map_or_else(|| "text".into(), |file| text::clean(&file.name))
+    }
+
+    /// Returns the file, unless this is a text.
+    pub fn file(&self) -> Option<&v1::FileRef> {
+        if let Self::File(file, _) = self { Some(file) } else { None }
+    }
+
+    /// Returns the number of line comments.
+    pub fn comment_count(&self) -> usize {
+        match self {
+            Self::Text(source) => source.comments.len(),
+            Self::File(_, comments) => comments.len(),
+        }
+    }
+}
+
+/// The rows of a document at one width.
+struct Rows {
+    key: (u16, Theme),
+    lines: Vec<Line<'static>>,
+    /// The first row of each comment.
+    comments: Vec<usize>,
+}
+
+/// A scrollable view of one document.
+#[derive(Default)]
+pub struct SourceView {
+    document: Option<Document>,
+    source: Remote<Source>,
+    rows: RefCell<Option<Rows>>,
+    scroll: Scroll,
+    /// The index of the comment that the user last went to.
+    comment: usize,
+    /// Whether the next frame must scroll to that comment.
+    reveals_comment: Cell<bool>,
+}
+
+impl SourceView {
+    /// Shows a document from its first comment. Does nothing if the document is already shown.
+    pub fn show(&mut self, document: &Document, cx: &mut Cx<'_, Student>) {
+        if self.document.as_ref() == Some(document) && self.source.failure().is_none() {
+            return;
+        }
+        *self = Self { document: Some(document.clone()), reveals_comment: Cell::new(true), ..Self::default() };
+        match document {
+            Document::Text(source) => self.source.put(source.clone()),
+            Document::File(file, comments) => {
+                self.source.start(cx.request(Effect::Read(Read::Source(file.clone(), comments.clone()))));
+            }
+        }
+    }
+
+    /// Handles the response to `Read::Source`, and ignores other messages.
+    pub fn received(&mut self, request: RequestId, message: Message) {
+        if let Message::Source(source) = message {
+            self.source.finish(request, source);
+        }
+    }
+
+    /// Scrolls, or goes to another comment. Returns false for other actions, and if there is no such comment.
+    pub fn act(&mut self, action: &Action) -> bool {
+        let count = self.document.as_ref().map_or(0, Document::comment_count);
+        match *action {
+            NEXT_COMMENT if self.comment + 1 < count => self.comment += 1,
+            PREVIOUS_COMMENT if self.comment > 0 => self.comment -= 1,
+            _ => return self.scroll.act(action),
+        }
+        self.reveals_comment.set(true);
+        true
+    }
+
+    /// Makes the comment at this index the current one, or the last comment if there are fewer.
+    pub fn go_to_comment(&mut self, index: usize) {
+        self.comment = index.min(self.document.as_ref().map_or(0, Document::comment_count).saturating_sub(1));
+        self.reveals_comment.set(true);
+    }
+
+    /// Scrolls with the mouse wheel.
+    pub fn mouse(&mut self, event: MouseEvent) {
+        self.scroll.mouse(event);
+    }
+
+    /// Draws the document.
+    pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let Some(area) = placeholders::draw_load_state(&self.source, "the file", area, canvas) else { return };
+        let (Some(source), Some(document)) = (self.source.value(), &self.document) else { return };
+        let mut cached = self.rows.borrow_mut();
+        cached.take_if(|rows| rows.key != (area.width, canvas.ctx.theme));
+        let rows = cached.get_or_insert_with(|| lay_out(source, &document.name(), area.width, canvas.ctx));
+        if self.reveals_comment.take()
+            && let Some(row) = rows.comments.get(self.comment)
+        {
+            self.scroll.scroll_to(row.saturating_sub(usize::from(area.height) / 2));
+        }
+        self.scroll.view(rows.lines.len(), |at| rows.lines[at].clone(), area, canvas);
+    }
+}
+
+fn lay_out(source: &Source, name: &str, width: u16, ctx: &RenderContext) -> Rows {
+    let theme = ctx.theme;
+    let mut rows = Rows { key: (width, theme), lines: Vec::new(), comments: Vec::new() };
+    let content = source.text.as_deref().unwrap_or_default();
+    if source.text.is_none() {
+        rows.lines.extend(text::wrapped(
+            "This file can't be shown here. Save it or open it externally.",
+            width,
+            theme.dim,
+        ));
+    }
+    let digits = if source.is_notebook { 0 } else { content.lines().count().to_string().len().max(2) };
+    let body_width = usize::from(width).saturating_sub(digits + 1).max(1);
+    let tokens = code::language(name).map(|language| code::tokenize(language, content));
+    let mut comments = source.comments.iter().peekable();
+    for (index, line) in content.lines().enumerate() {
+        let wrapped = match tokens.as_ref().and_then(|tokens| tokens.get(index)) {
+            Some(tokens) => hard_wrap(&coloured(line, tokens, &theme), body_width),
+            None => text::wrap(line, body_width).into_iter().map(|row| vec![Span::raw(row)]).collect(),
+        };
+        let is_commented = comments.peek().is_some_and(|(line, _)| *line <= index + 1);
+        let mut number = if source.is_notebook { String::new() } else { (index + 1).to_string() };
+        for mut spans in wrapped {
+            let gutter = format!("{:>digits$} ", std::mem::take(&mut number));
+            spans.insert(0, Span::styled(gutter, if is_commented { theme.info } else { theme.dim }));
+            rows.lines.push(Line::from(spans));
+        }
+        while let Some((_, comment)) = comments.next_if(|(line, _)| *line <= index + 1) {
+            add_comment(&mut rows, comment, "", digits + 1, ctx);
+        }
+    }
+    // These comments are on lines that aren't shown.
+    for (_, comment) in comments {
+        add_comment(&mut rows, comment, &format!("line {}: ", comment.line), 0, ctx);
+    }
+    rows
+}
+
+fn coloured<'t>(line: &'t str, tokens: &[code::Token], theme: &Theme) -> Vec<Span<'t>> {
+    let (mut spans, mut done) = (Vec::new(), 0);
+    for (range, kind) in tokens {
+        spans.push(Span::raw(&line[done..range.start]));
+        spans.push(Span::styled(&line[range.clone()], kind.style(theme)));
+        done = range.end;
+    }
+    spans.push(Span::raw(&line[done..]));
+    spans
+}
+
+fn add_comment(rows: &mut Rows, comment: &v1::LineComment, prefix: &str, indent: usize, ctx: &RenderContext) {
+    let author = comment.author.as_ref().map(|author| format!(" ({})", author.name)).unwrap_or_default();
+    let body = text::clean_body(&format!("{prefix}{}{author}", comment.text.trim_end()));
+    let mut mark = if ctx.plain { "^" } else { "╰" };
+    rows.comments.push(rows.lines.len());
+    for row in text::wrap(&body, usize::from(rows.key.0).saturating_sub(indent + 2).max(1)) {
+        let line = format!("{:indent$}{} {row}", "", std::mem::replace(&mut mark, " "));
+        rows.lines.push(Line::styled(line, ctx.theme.info));
+    }
+}
+
+/// The screen that shows one document of an attempt.
+pub struct SourceScreen {
+    document: Document,
+    view: SourceView,
+}
+
+impl SourceScreen {
+    /// Creates the screen. A file is loaded when the screen opens.
+    pub fn new(document: Document) -> Self {
+        Self { document, view: SourceView::default() }
+    }
+}
+
+impl Screen<Student> for SourceScreen {
+    fn scope(&self) -> &'static Scope {
+        &ATTEMPT_TEXT_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        self.document.name()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        let is_jump = matches!(*action, NEXT_COMMENT | PREVIOUS_COMMENT);
+        (is_jump && self.document.comment_count() < 2).then(|| "There are no other comments.".into())
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
+        self.view.show(&self.document, cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        if *action == REFRESH {
+            self.view.show(&self.document, cx);
+        }
+        self.view.act(action)
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
+        self.view.mouse(event);
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, _cx: &mut Cx<'_, Student>) {
+        self.view.received(request, message);
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, &self.document.name(), true);
+        self.view.view(inner, canvas);
+    }
+}

@@ -1,0 +1,242 @@
+//! Lays out a test's message: its input, and the expected and actual output with their differences marked.
+
+use lectern_diagnosis::{Comparison, HINT_PREFIX, split_hint};
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::text;
+use ratatui::style::{Modifier, Style};
+use ratatui::text::{Line, Span};
+use similar::{Algorithm, DiffTag, TextDiff, capture_diff_slices};
+
+use crate::screens::layout::hard_wrap;
+
+/// The width of the labels, including the gap after them.
+const LABEL_WIDTH: usize = 10;
+/// Only this many lines are compared, because a diff can take quadratic time.
+const MAX_LINES: usize = 500;
+/// Longer lines are compared by their common start, for the same reason.
+const MAX_WORD_DIFF_BYTES: usize = 1_000;
+/// The number of equal lines to show on each side of a difference.
+const CONTEXT_LINES: usize = 2;
+/// The maximum number of lines of input to show above the comparison. A longer input goes below it.
+const MAX_LEADING_INPUT: usize = 6;
+
+/// A piece of a line, and whether it differs from the other line.
+type Piece<'a> = (&'a str, bool);
+
+/// Lays out a test's message in rows of `width` columns.
+pub fn lines(output: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let output = text::clean_body(output);
+    let (hint, output) = split_hint(&output);
+    let mut page = Page { lines: Vec::new(), width: usize::from(width).saturating_sub(LABEL_WIDTH).max(1), ctx };
+    let comparison = Comparison::parse(output).or_else(|| output.lines().find_map(|line| assertion(line, output)));
+    if let Some(comparison) = &comparison {
+        let is_short = comparison.input.lines().count() <= MAX_LEADING_INPUT;
+        page.block("input", if is_short { comparison.input } else { "" }, ctx.theme.text);
+        // Marks would be wrong for a regular expression. The test for one is a guess, so the label stays the same.
+        if comparison.is_pattern() {
+            page.block("expected", comparison.expected, ctx.theme.good);
+            page.block("got", comparison.actual, ctx.theme.bad);
+        } else {
+            page.comparison(comparison.expected, comparison.actual);
+        }
+        page.block("input", if is_short { "" } else { comparison.input }, ctx.theme.text);
+    }
+    let rest = comparison.map_or(output, |comparison| comparison.preamble).trim_end().to_owned();
+    let hint = hint.map(|hint| (format!("{HINT_PREFIX}{hint}"), ctx.theme.info));
+    for (paragraph, style) in [(rest, ctx.theme.text)].into_iter().chain(hint).filter(|(text, _)| !text.is_empty()) {
+        page.lines.extend((!page.lines.is_empty()).then(Line::default));
+        page.lines.extend(text::wrapped(&paragraph, width, style));
+    }
+    page.lines
+}
+
+/// Reads a line of `output` that says which value is the expected one, as in `expected: <3> but was: <4>`.
+fn assertion<'a>(line: &'a str, output: &'a str) -> Option<Comparison<'a>> {
+    const FORMS: [[&str; 3]; 5] = [
+        ["expected: <", "> but was: <", ">"],
+        ["expected:<", "> but was:<", ">"],
+        ["expected ", ", but got ", ""],
+        ["expected ", " but got ", ""],
+        ["expected ", ", got ", ""],
+    ];
+    let lower = line.to_ascii_lowercase();
+    FORMS.into_iter().find_map(|[start, middle, end]| {
+        let from = lower.find(start)? + start.len();
+        let to = from + lower[from..].find(middle)?;
+        let actual = line[to + middle.len()..].trim_end().strip_suffix(end)?;
+        Some(Comparison { preamble: output, input: "", expected: &line[from..to], actual })
+    })
+}
+
+struct Page<'a> {
+    lines: Vec<Line<'static>>,
+    /// The width beside the labels.
+    width: usize,
+    ctx: &'a RenderContext,
+}
+
+impl Page<'_> {
+    fn push(&mut self, label: &str, mut spans: Vec<Span<'static>>) {
+        spans.insert(0, Span::styled(format!("{label:LABEL_WIDTH$}"), self.ctx.theme.dim));
+        self.lines.push(Line::from(spans));
+    }
+
+    /// Adds unmarked lines with a label on the first.
+    fn block(&mut self, mut label: &str, content: &str, style: Style) {
+        for line in content.lines() {
+            for row in hard_wrap(&[Span::styled(line, style)], self.width) {
+                self.push(std::mem::take(&mut label), row);
+            }
+        }
+    }
+
+    /// Adds a line, with carets below the pieces that differ.
+    fn marked(&mut self, mut label: &str, pieces: &[Piece<'_>], style: Style) {
+        let style = style.add_modifier(Modifier::BOLD);
+        let span = |(piece, differs): &Piece<'_>| {
+            Span::styled((*piece).to_owned(), if *differs { style } else { Style::new() })
+        };
+        for row in hard_wrap(&pieces.iter().map(span).collect::<Vec<_>>(), self.width) {
+            let caret = |span: &Span<'_>| (if span.style == style { "^" } else { " " }).repeat(span.width());
+            let carets: String = row.iter().map(caret).collect();
+            self.push(std::mem::take(&mut label), row);
+            if carets.contains('^') {
+                self.push("", vec![Span::styled(carets.trim_end().to_owned(), style)]);
+            }
+        }
+    }
+
+    fn comparison(&mut self, expected: &str, actual: &str) {
+        let theme = self.ctx.theme;
+        if actual.trim().is_empty() {
+            self.block("expected", expected, theme.good);
+            return self.block("got", "no output", theme.bad);
+        }
+        let [old, new] = [expected, actual].map(|output| output.lines().take(MAX_LINES).collect::<Vec<_>>());
+        let ops = capture_diff_slices(Algorithm::Myers, &old, &new);
+        for op in &ops {
+            let (tag, old_range, new_range) = op.as_tag_tuple();
+            if tag == DiffTag::Equal {
+                self.equal_lines(&old[old_range]);
+            } else {
+                self.changed_lines(&old[old_range], &new[new_range]);
+            }
+        }
+        if [expected, actual].iter().any(|output| output.lines().nth(MAX_LINES).is_some()) {
+            self.block("", &format!("Only the first {MAX_LINES} lines are compared."), theme.warn);
+        }
+    }
+
+    fn equal_lines(&mut self, lines: &[&str]) {
+        let dim = self.ctx.theme.dim;
+        let hidden = lines.len().saturating_sub(2 * CONTEXT_LINES);
+        for (at, line) in lines.iter().enumerate() {
+            if hidden < 2 || !(CONTEXT_LINES..CONTEXT_LINES + hidden).contains(&at) {
+                self.block("same", if line.is_empty() { " " } else { line }, dim);
+            } else if at == CONTEXT_LINES {
+                self.block("", &format!("({hidden} more equal lines)"), dim);
+            }
+        }
+    }
+
+    /// Pairs up lines that differ. Surplus lines are shown as missing or extra.
+    fn changed_lines(&mut self, old: &[&str], new: &[&str]) {
+        let theme = self.ctx.theme;
+        // A program may print prompts before its answer, so skip to the line that is most like the expected one.
+        let likeness = |at: &usize| match (old.first(), new.get(*at)) {
+            (Some(old), Some(new)) => old.split_whitespace().filter(|word| new.contains(word)).count(),
+            _ => 0,
+        };
+        let skipped = (0..=new.len().saturating_sub(old.len())).rev().max_by_key(likeness).unwrap_or(0);
+        let (extra, new) = new.split_at(skipped);
+        self.surplus("extra", extra, theme.bad);
+        for (old, new) in old.iter().zip(new) {
+            let (old, new) = compare_words(old, new);
+            self.marked("expected", &old, theme.good);
+            self.marked("got", &new, theme.bad);
+        }
+        let paired = old.len().min(new.len());
+        self.surplus("missing", &old[paired..], theme.good);
+        self.surplus("extra", &new[paired..], theme.bad);
+    }
+
+    fn surplus(&mut self, label: &str, lines: &[&str], style: Style) {
+        for line in lines {
+            self.block(label, if line.is_empty() { "(empty line)" } else { line }, style);
+        }
+    }
+}
+
+/// Splits two lines into pieces, and marks those that differ.
+fn compare_words<'a>(old: &'a str, new: &'a str) -> (Vec<Piece<'a>>, Vec<Piece<'a>>) {
+    if old.len().max(new.len()) > MAX_WORD_DIFF_BYTES {
+        let same: usize = old.chars().zip(new.chars()).take_while(|(a, b)| a == b).map(|(a, _)| a.len_utf8()).sum();
+        let split = |line: &'a str| vec![(&line[..same], false), (&line[same..], true)];
+        return (split(old), split(new));
+    }
+    let diff = TextDiff::from_unicode_words(old, new);
+    let ops = diff.ops();
+    let changes = ops.iter().filter(|op| op.tag() != DiffTag::Equal).count();
+    let (mut old_pieces, mut new_pieces) = (Vec::new(), Vec::new());
+    for (at, op) in ops.iter().enumerate() {
+        // Many tests allow a prompt before the answer. It is marked only if nothing else differs.
+        let is_prompt = at == 0 && op.tag() == DiffTag::Insert && changes > 1;
+        let differs = op.tag() != DiffTag::Equal && !is_prompt;
+        old_pieces.extend(diff.old_slices()[op.old_range()].iter().map(|word| (*word, differs)));
+        new_pieces.extend(diff.new_slices()[op.new_range()].iter().map(|word| (*word, differs)));
+    }
+    (old_pieces, new_pieces)
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_tui_kit::theme::ThemeName;
+    use proptest::prelude::*;
+
+    use super::*;
+
+    fn shown(expected: &str, actual: &str) -> Vec<String> {
+        let output = format!("Expected:\n{expected}\nActual:\n{actual}");
+        let ctx = RenderContext::new(ThemeName::Mono, false);
+        lines(&output, 40, &ctx).iter().map(|line| line.to_string().trim_end().to_owned()).collect()
+    }
+
+    #[test]
+    fn marks_wrong_word_but_not_prompt() {
+        assert_eq!(
+            shown("1 d 0 h", "Minutes: 1 d 24 h"),
+            ["expected  1 d 0 h", "              ^", "got       Minutes: 1 d 24 h", "                       ^^"]
+        );
+    }
+
+    #[test]
+    fn marks_trailing_space() {
+        assert_eq!(shown("a\nb", "a \nb"), ["expected  a", "got       a", "           ^", "same      b"]);
+    }
+
+    #[test]
+    fn reads_assertions() {
+        for line in ["AssertionFailedError: expected: <3> but was: <4>", "Expected 3, got 4"] {
+            assert_eq!(assertion(line, line).map(|it| (it.expected, it.actual)), Some(("3", "4")));
+        }
+    }
+
+    #[test]
+    fn folds_equal_lines() {
+        let shown = shown("1\n2\n3\n4\n5\n6\n7\n8", "1\n2\n3\n4\n5\n6\n7");
+        assert_eq!(shown[2].trim(), "(3 more equal lines)");
+        assert_eq!(shown[5], "missing   8");
+    }
+
+    #[test]
+    fn pairs_answer_after_prompts() {
+        assert_eq!(shown("sum is 3", "a?\nsum is 4\nbye")[..2], ["extra     a?", "expected  sum is 3"]);
+    }
+
+    proptest! {
+        #[test]
+        fn rows_fit_width(expected in "[ab漢é \t\n]{0,80}", actual in "[ab漢é \t\n]{0,80}") {
+            prop_assert!(shown(&expected, &actual).iter().all(|row| text::width(row) <= 40));
+        }
+    }
+}

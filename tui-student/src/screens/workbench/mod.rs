@@ -1,0 +1,380 @@
+//! The test workbench. It shows the results of the latest attempt, or runs the public tests on the student's working
+//! folder each time a file in it is saved.
+
+mod difference;
+mod results;
+mod view;
+
+use std::cell::{Cell, RefCell};
+use std::path::PathBuf;
+
+use crossterm::event::{MouseEvent, MouseEventKind};
+use lectern_cli::guest;
+use lectern_cli::public_tests::ALLOW_SETUP;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, DOWN, READER_PAGE_DOWN, READER_PAGE_UP, REFRESH, Scope, UP, panel_index};
+use lectern_tui_kit::live_query::LiveQuery;
+use lectern_tui_kit::placeholders::failure_message;
+use lectern_tui_kit::program::{Change, KitAnswer, concerns};
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone};
+use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
+use lectern_tui_kit::widgets::Part as _;
+use lectern_tui_kit::widgets::scroll::Scroll;
+use lectern_tui_kit::widgets::table::Table;
+use ratatui::layout::{Position, Rect};
+
+use crate::actions::{EDIT_FILE, NEXT_PANEL, START, SUBMIT_FOLDER, SWITCH_RESULTS, WHY, WORKBENCH_SCOPE};
+use crate::effects::{Effect, Message, Read, WorkFile};
+use crate::model::{AssignmentRef, Model};
+use crate::program::Student;
+use crate::screens::assignments::EVENTS;
+use crate::screens::check_poller::{CheckPoller, LATEST};
+use crate::screens::submit::SubmitScreen;
+use crate::words;
+use results::Row;
+
+/// A failed test that the student asks about.
+#[derive(Clone, Debug)]
+#[allow(dead_code, reason = "the question to the staff needs only the assignment")]
+pub struct FailedTest {
+    /// The assignment that the test belongs to.
+    pub assignment_ref: AssignmentRef,
+    /// The tested attempt, or 0 for a run on this machine.
+    pub attempt: u32,
+    /// The tested folder, for a run on this machine.
+    pub folder: Option<PathBuf>,
+    /// The test that failed.
+    pub test: v1::TestResult,
+    /// All visible results of the run.
+    pub report: v1::CheckReport,
+}
+
+/// A panel of the workbench.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Panel {
+    Tests,
+    Result,
+    Files,
+}
+
+const PANELS: [Panel; 3] = [Panel::Tests, Panel::Result, Panel::Files];
+
+/// Shows each test with its input and the difference between expected and actual output.
+pub struct Workbench {
+    assignment_ref: AssignmentRef,
+    /// The result of the latest attempt.
+    submitted: CheckPoller,
+    /// The result of the latest run on this machine.
+    local: LiveQuery<v1::Check>,
+    /// Whether the user wants the folder's results rather than the attempt's.
+    prefers_folder: bool,
+    folder: Option<PathBuf>,
+    /// Whether to create the folder if there is none.
+    starts_folder: bool,
+    /// The request that waits for a change in the folder.
+    watch: Option<RequestId>,
+    allow_setup: bool,
+    setup_prompt: Option<RequestId>,
+    tests: Table<Row>,
+    files: Table<WorkFile>,
+    focus: Panel,
+    scroll: Scroll,
+    detail: RefCell<Option<view::Detail>>,
+    /// The area in which each panel was last drawn.
+    areas: Cell<[Rect; 3]>,
+}
+
+impl Workbench {
+    /// Creates a workbench that tests the working folder if there is one, and otherwise shows the latest attempt.
+    pub fn new(assignment_ref: AssignmentRef) -> Self {
+        Self {
+            assignment_ref,
+            submitted: CheckPoller::default(),
+            local: LiveQuery::default(),
+            prefers_folder: true,
+            folder: None,
+            starts_folder: false,
+            watch: None,
+            allow_setup: false,
+            setup_prompt: None,
+            tests: results::tests_table(),
+            files: results::files_table(),
+            focus: Panel::Tests,
+            scroll: Scroll::default(),
+            detail: RefCell::default(),
+            areas: Cell::default(),
+        }
+    }
+
+    /// Creates a workbench that shows an attempt's check first.
+    pub fn for_check(assignment_ref: AssignmentRef, check: v1::Check) -> Self {
+        Self { submitted: CheckPoller::known(check), prefers_folder: false, ..Self::new(assignment_ref) }
+    }
+
+    /// Creates a workbench that creates the working folder if there is none.
+    pub fn starting(assignment_ref: AssignmentRef) -> Self {
+        Self { starts_folder: true, ..Self::new(assignment_ref) }
+    }
+
+    fn can_test_folder(&self) -> bool {
+        self.folder.is_some() && self.local.remote().failure().is_none()
+    }
+
+    /// Returns true if the folder's results are shown. After a failed run they are out of date, so they aren't.
+    fn shows_folder(&self) -> bool {
+        self.can_test_folder() && (self.prefers_folder || self.submitted.value().is_none())
+    }
+
+    fn check(&self) -> Option<&v1::Check> {
+        if self.shows_folder() { self.local.value() } else { self.submitted.value() }
+    }
+
+    fn panels(&self) -> &'static [Panel] {
+        if self.folder.is_some() { &PANELS } else { &PANELS[..2] }
+    }
+
+    fn start_disabled_reason(&self, model: &Model) -> Option<String> {
+        match &self.folder {
+            Some(folder) => Some(format!("Your folder is {}.", folder.display())),
+            None if guest::is_on() => Some("Folders can't be created over ssh.".into()),
+            None => model.assignment(&self.assignment_ref).and_then(words::no_folder_message),
+        }
+    }
+
+    /// Shows the current results. The selection stays on a test that still fails, and otherwise moves to the first one.
+    fn update_tests(&mut self) {
+        let rows = self.check().map(results::rows).unwrap_or_default();
+        self.tests.set_empty_message(if self.shows_folder() || self.check().is_some() {
+            ""
+        } else {
+            "No results yet."
+        });
+        if rows == self.tests.rows() {
+            return;
+        }
+        let selected = self.tests.selected().map(|row| row.key.clone());
+        let failed = || rows.iter().filter(|row| row.has_failed());
+        let next = failed().find(|row| Some(&row.key) == selected.as_ref()).or_else(|| failed().next());
+        // A test without details usually failed for the reason in the run's messages, which are the first row.
+        let next = next.filter(|row| !row.test.output.trim().is_empty() || !rows[0].is_message).or(rows.first());
+        let key = next.map(|row| row.key.clone()).unwrap_or_default();
+        self.tests.set_rows(rows);
+        self.tests.select_key(&key);
+        self.detail.take();
+        self.scroll.to_start();
+    }
+
+    fn use_folder(&mut self, folder: PathBuf, cx: &mut Cx<'_, Student>) {
+        self.watch = Some(cx.request(Effect::Read(Read::FolderChange(folder.clone(), None))));
+        self.folder = Some(folder);
+    }
+
+    fn run_tests(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(folder) = self.folder.clone() {
+            self.local.load(cx, Effect::Read(Read::LocalTests(self.assignment_ref.clone(), folder, self.allow_setup)));
+        }
+    }
+
+    fn folder_changed(&mut self, files: Result<Vec<WorkFile>, Failure>, cx: &mut Cx<'_, Student>) {
+        match (files, self.folder.clone()) {
+            (Ok(files), Some(folder)) => {
+                // After a save, the student wants to see its effect.
+                self.prefers_folder |= !self.files.rows().is_empty();
+                self.files.set_rows(files.clone());
+                self.watch = Some(cx.request(Effect::Read(Read::FolderChange(folder, Some(files)))));
+                self.run_tests(cx);
+            }
+            (Ok(_), None) => {}
+            (Err(failure), _) => {
+                cx.toast(Tone::Bad, format!("Could not read your folder: {}", failure_message(&failure)));
+                (self.folder, self.focus) = (None, Panel::Tests);
+            }
+        }
+    }
+
+    fn tests_ran(&mut self, request: RequestId, result: Result<v1::Check, Failure>, cx: &mut Cx<'_, Student>) {
+        let needs_setup = result.as_ref().is_err_and(|failure| failure.message.contains(ALLOW_SETUP));
+        let result =
+            if needs_setup { Err(Failure::local("they need a setup. Press ctrl-r to allow it")) } else { result };
+        self.local.finish(request, result);
+        if needs_setup && self.setup_prompt.is_none() {
+            self.setup_prompt = Some(cx.confirm(Confirm {
+                question: "Run the tests' setup.sh?".into(),
+                consequence: "Your instructor's script runs once, in a sandbox with network access.".into(),
+                yes: "run it".into(),
+            }));
+        }
+        if self.local.is_stale() {
+            self.run_tests(cx);
+        }
+    }
+
+    fn edit(&self, cx: &mut Cx<'_, Student>) {
+        let target = match self.focus {
+            Panel::Files => self.files.selected().map(|file| (file, None)),
+            _ => results::culprit(self.tests.selected().map(|row| &row.test), self.files.rows()),
+        };
+        if let (Some((file, line)), Some(folder)) = (target, &self.folder) {
+            cx.kit(KitWork::EditFile(folder.join(&file.name), line));
+        }
+    }
+
+    fn failed_test(&self) -> Option<FailedTest> {
+        let (row, check) = (self.tests.selected().filter(|row| row.has_failed())?, self.check()?);
+        Some(FailedTest {
+            assignment_ref: self.assignment_ref.clone(),
+            attempt: check.attempt,
+            folder: self.folder.clone().filter(|_| self.shows_folder()),
+            test: row.test.clone(),
+            report: check.report.clone()?,
+        })
+    }
+
+    fn ask_why(failed: FailedTest, cx: &mut Cx<'_, Student>) {
+        let AssignmentRef { course, assignment } = failed.assignment_ref;
+        cx.push(WriteScreen::question(&course, &assignment, Role::Student));
+    }
+
+    /// Handles a movement. The page keys always scroll the result, so that it needs no focus.
+    fn navigate(&mut self, action: &Action) -> bool {
+        match (self.focus, *action) {
+            (Panel::Result, _) | (Panel::Tests, READER_PAGE_DOWN | READER_PAGE_UP) => self.scroll.act(action),
+            (Panel::Files, _) => self.files.act(action),
+            (Panel::Tests, _) => {
+                self.scroll.to_start();
+                self.tests.act(action)
+            }
+        }
+    }
+}
+
+impl Screen<Student> for Workbench {
+    fn scope(&self) -> &'static Scope {
+        &WORKBENCH_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "tests".into()
+    }
+
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
+        let reason = match *action {
+            START => return self.start_disabled_reason(model),
+            WHY if !self.tests.selected().is_some_and(Row::has_failed) => "Select a failed test.",
+            EDIT_FILE | SUBMIT_FOLDER | SWITCH_RESULTS if self.folder.is_none() => "There is no folder for this work.",
+            EDIT_FILE | SUBMIT_FOLDER if self.files.rows().is_empty() => "Your folder has no files yet.",
+            SWITCH_RESULTS if self.submitted.value().is_none() => "No attempt has been tested yet.",
+            SWITCH_RESULTS if !self.can_test_folder() => "The tests did not run on this machine.",
+            _ if panel_index(action).is_some_and(|index| index >= self.panels().len()) => "There is no such panel.",
+            _ => return None,
+        };
+        Some(reason.into())
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
+        self.submitted.load(&self.assignment_ref, LATEST, cx);
+        if !guest::is_on() {
+            cx.request(Effect::Read(Read::Folder(self.assignment_ref.clone())));
+        }
+        self.update_tests();
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
+        if cx.model.take_screen_result(&self.assignment_ref).is_some() {
+            self.prefers_folder = false;
+        }
+        self.submitted.load(&self.assignment_ref, LATEST, cx);
+        self.update_tests();
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        match *action {
+            START => drop(cx.request(Effect::StartFolder(self.assignment_ref.clone()))),
+            EDIT_FILE => self.edit(cx),
+            WHY => self.failed_test().into_iter().for_each(|failed| Self::ask_why(failed, cx)),
+            SUBMIT_FOLDER => {
+                if let Some(folder) = self.folder.clone() {
+                    cx.request(Effect::Read(Read::FolderPaths(self.assignment_ref.clone(), folder)));
+                }
+            }
+            SWITCH_RESULTS => {
+                self.prefers_folder = !self.shows_folder();
+                self.update_tests();
+            }
+            NEXT_PANEL => self.focus = self.panels()[(self.focus as usize + 1) % self.panels().len()],
+            REFRESH => {
+                self.setup_prompt = None;
+                self.submitted.load(&self.assignment_ref, LATEST, cx);
+                self.run_tests(cx);
+            }
+            _ => match panel_index(action).and_then(|index| self.panels().get(index)) {
+                Some(panel) => self.focus = *panel,
+                None => return self.navigate(action),
+            },
+        }
+        true
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
+        let at = Position::new(event.column, event.row);
+        let Some(index) = self.areas.get().iter().position(|area| area.contains(at)) else { return };
+        if matches!(event.kind, MouseEventKind::Down(_)) {
+            self.focus = PANELS[index];
+        }
+        match (PANELS[index], event.kind) {
+            (Panel::Result, _) => drop(self.scroll.mouse(event)),
+            (Panel::Files, _) => drop(self.files.mouse(event)),
+            (Panel::Tests, MouseEventKind::ScrollDown) => drop(self.tests.act(&DOWN)),
+            (Panel::Tests, MouseEventKind::ScrollUp) => drop(self.tests.act(&UP)),
+            (Panel::Tests, _) => drop(self.tests.mouse(event)),
+        }
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        match message {
+            Message::Folder(Ok(Some(folder))) => self.use_folder(folder, cx),
+            Message::Folder(_) if self.starts_folder => self.try_act(&START, cx),
+            Message::FolderStarted(Ok(folder)) => {
+                cx.toast(Tone::Good, words::folder_created(&folder));
+                self.prefers_folder = true;
+                self.use_folder(folder, cx);
+            }
+            Message::FolderStarted(Err(failure)) => cx.toast(Tone::Bad, words::folder_not_created(&failure)),
+            Message::FolderChange(files) if self.watch == Some(request) => self.folder_changed(files, cx),
+            Message::LocalTests(result) => self.tests_ran(request, result, cx),
+            Message::FolderPaths(Ok(paths)) => {
+                cx.push(SubmitScreen::new(self.assignment_ref.clone(), String::new(), paths));
+            }
+            Message::FolderPaths(Err(failure)) => {
+                cx.toast(Tone::Bad, format!("Nothing was submitted: {}", failure_message(&failure)));
+            }
+            other => drop(self.submitted.received(request, other, &self.assignment_ref, LATEST, cx)),
+        }
+        self.update_tests();
+    }
+
+    fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
+        if let KitAnswer::Edited(Err(failure)) = answer {
+            cx.toast(Tone::Bad, failure.sentence());
+        }
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
+        if self.setup_prompt == Some(request) {
+            self.allow_setup = true;
+            self.run_tests(cx);
+        }
+    }
+
+    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+        if concerns(change, None, EVENTS) {
+            self.submitted.load(&self.assignment_ref, LATEST, cx);
+        }
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        self.draw(model, area, canvas);
+    }
+}

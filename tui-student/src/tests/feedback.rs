@@ -1,0 +1,90 @@
+//! Tests for the grade screen's code review.
+
+use lectern_proto::v1;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::shared::{self, discussion};
+use lectern_tui_kit::testkit::{Harness, check_picture};
+use lectern_tui_kit::theme::ThemeName;
+
+use super::fixtures::{file, grades, rubric_scores};
+use super::pictures::{model, snapshot};
+use super::server::{ServerMode, respond};
+use super::{NOW_MS, docs};
+use crate::effects::{Effect, Message, Read};
+use crate::model::{AssignmentRef, Attempts};
+use crate::program::Student;
+use crate::screens::assignment::AssignmentScreen;
+
+fn answer(effect: &Effect) -> Option<Vec<Message>> {
+    let comment = |name: &str, line, text: &str| v1::LineComment {
+        file_id: format!("file-{name}"),
+        line,
+        text: text.into(),
+        author: Some(v1::PersonRef { name: "Marguerite".into(), ..Default::default() }),
+        ..Default::default()
+    };
+    let message = match effect {
+        Effect::Read(Read::Grades(_)) => {
+            let mut grades = grades();
+            grades.rows[0].grade.as_mut().expect("it is graded").marks = rubric_scores();
+            Message::Grades(Ok(grades))
+        }
+        Effect::Read(Read::Attempts(_)) => {
+            let files = ["main.py", "sort.py", "swap.py"].map(|name| file(name, 212)).into();
+            let line_comments =
+                vec![comment("sort.py", 6, "This swaps equal elements."), comment("swap.py", 1, "A clear name.")];
+            let graded = v1::Submission { attempt: 1, files, line_comments, ..Default::default() };
+            Message::Attempts(Ok(Attempts { attempts: vec![graded], ..Default::default() }))
+        }
+        Effect::Read(Read::Regrades(_)) => Message::Regrades(Ok(Vec::new())),
+        other => return respond(ServerMode::Ready, other),
+    };
+    Some(vec![message])
+}
+
+/// Opens the feedback from a graded assignment's screen.
+fn open_feedback(ctx: RenderContext) -> Harness<Student> {
+    let screen = AssignmentScreen::new(AssignmentRef::new("cs101", "hw0"));
+    let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
+    harness.settle(answer);
+    harness.keys("v");
+    harness.settle(answer);
+    harness
+}
+
+#[test]
+fn review_renders() {
+    snapshot("feedback", open_feedback);
+    check_picture(docs(), "feedback", |ctx| {
+        let mut harness = open_feedback(ctx);
+        harness.size = (100, 23);
+        harness
+    });
+}
+
+#[test]
+fn comment_follows_its_line() {
+    let mut harness = open_feedback(RenderContext::new(ThemeName::Dark, false));
+    harness.size = (120, 40);
+    let screen = harness.screen();
+    let mut rows = screen.lines().skip_while(|row| !row.contains("if numbers[i] >="));
+    assert!(rows.nth(1).is_some_and(|row| row.contains("╰ This swaps equal elements.")), "{screen}");
+    harness.keys("]");
+    harness.settle(answer);
+    harness.assert_shows("A clear name.");
+}
+
+#[test]
+fn regrade_names_selected_criterion() {
+    let mut harness = open_feedback(RenderContext::new(ThemeName::Dark, false));
+    harness.keys("2 G r");
+    harness.type_text("See line 6.");
+    harness.keys("ctrl-s");
+    let sent = harness.effects().find_map(|effect| match effect {
+        Effect::Shared(shared::Effect::Discussion(change @ discussion::Effect::Change { .. })) => {
+            Some(format!("{change:?}"))
+        }
+        _ => None,
+    });
+    assert!(sent.expect("the request is sent").contains("criterion: \"why\""));
+}

@@ -1,0 +1,165 @@
+//! Tests for the workbench, and its sample data.
+
+use std::path::PathBuf;
+use std::time::{Duration, SystemTime};
+
+use lectern_cli::source::Source;
+use lectern_proto::{POINT, v1};
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::screen::KitWork;
+use lectern_tui_kit::testkit::{Harness, check_picture};
+use lectern_tui_kit::theme::ThemeName;
+
+use super::fixtures::check;
+use super::pictures::{model, snapshot};
+use super::server::{ServerMode, respond};
+use super::{NOW_MS, docs, sample_assignment};
+use crate::effects::{Effect, Message, Read, WorkFile};
+use crate::program::Student;
+use crate::screens::assignment::AssignmentScreen;
+
+const SORT_PY: &str = "def sort(numbers):\n    # Swap neighbours until nothing changes.\n    n = len(numbers)\n    \
+    for _ in range(n):\n        for i in range(n - 1):\n            if numbers[i] >= numbers[i + 1]:\n                \
+    swap(numbers, i, i + 1)\n    return numbers\n";
+
+/// Returns the content of a sample file.
+pub fn source(file: &v1::FileRef, comments: &[v1::LineComment]) -> Source {
+    let content = if file.name == "remarks.pdf" { "%PDF-1.7" } else { SORT_PY };
+    Source::decode(&file.name, content.as_bytes(), comments.to_vec())
+}
+
+pub fn folder() -> PathBuf {
+    "/home/zoe/hw2".into()
+}
+
+/// Returns the folder's files after this many saves.
+pub fn files(saves: u64) -> Vec<WorkFile> {
+    vec![WorkFile { name: "sort.py".into(), size: 212, modified: SystemTime::UNIX_EPOCH + Duration::from_secs(saves) }]
+}
+
+/// Returns the result of the public tests on the folder.
+pub fn local_check() -> v1::Check {
+    let test = |name: &str, output: &str| v1::TestResult {
+        name: name.into(),
+        score: if output.is_empty() { POINT } else { 0 },
+        max_score: POINT,
+        passed: output.is_empty(),
+        output: output.into(),
+        ..Default::default()
+    };
+    let tests = vec![
+        test("three numbers", ""),
+        test("already sorted", ""),
+        test("equal keys", "Input:\n2a 2b 1c\nExpected:\n1c 2a 2b\nActual:\n1c 2b 2b"),
+        test("empty list", "File \"/work/sort.py\", line 6, in sort\nIndexError: list index out of range"),
+    ];
+    let report = v1::CheckReport { score: 2 * POINT, max_score: 4 * POINT, tests, ..Default::default() };
+    v1::Check { state: v1::CheckState::Checked.into(), report: Some(report), ..Default::default() }
+}
+
+fn answer(effect: &Effect) -> Option<Vec<Message>> {
+    match effect {
+        Effect::Read(Read::Check(..)) => Some(vec![Message::Check(Ok(Some(check())))]),
+        other => respond(ServerMode::Ready, other),
+    }
+}
+
+fn open_assignment(ctx: RenderContext) -> Harness<Student> {
+    let mut harness = Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);
+    harness.settle(answer);
+    harness
+}
+
+/// Starts the work from the assignment screen, and lets the tests run once.
+fn start(ctx: RenderContext) -> Harness<Student> {
+    let mut harness = open_assignment(ctx);
+    harness.keys("b");
+    harness.settle(answer);
+    harness.advance_time(10_000);
+    harness
+}
+
+fn dark() -> RenderContext {
+    RenderContext::new(ThemeName::Dark, false)
+}
+
+fn is_run(effect: &Effect) -> bool {
+    matches!(effect, Effect::Read(Read::LocalTests(..)))
+}
+
+fn save_file(harness: &mut Harness<Student>, saves: u64) {
+    let watch = harness.take(|effect| matches!(effect, Effect::Read(Read::FolderChange(..)))).expect("it is watched");
+    harness.finish(&watch, vec![Message::FolderChange(Ok(files(saves)))]);
+}
+
+#[test]
+fn workbench_renders() {
+    snapshot("workbench", start);
+    check_picture(docs(), "workbench", |ctx| {
+        let mut harness = start(ctx);
+        harness.size = (90, 18);
+        harness
+    });
+}
+
+#[test]
+fn saves_during_run_cause_one_more_run() {
+    let mut harness = start(dark());
+    for saves in 1..=3 {
+        save_file(&mut harness, saves);
+    }
+    let run = harness.take(is_run).expect("the first save starts a run");
+    assert!(!harness.effects().any(is_run));
+    harness.finish(&run, vec![Message::LocalTests(Ok(local_check()))]);
+    assert_eq!(harness.effects().filter(|effect| is_run(effect)).count(), 1);
+}
+
+#[test]
+fn selection_moves_to_next_failure() {
+    let mut harness = start(dark());
+    harness.assert_shows("2 equal keys");
+    save_file(&mut harness, 1);
+    let mut fixed = local_check();
+    fixed.report.as_mut().unwrap().tests[2].passed = true;
+    let run = harness.take(is_run).unwrap();
+    harness.finish(&run, vec![Message::LocalTests(Ok(fixed))]);
+    harness.assert_shows("IndexError");
+}
+
+#[test]
+fn editor_opens_at_failing_line() {
+    let mut harness = start(dark());
+    harness.keys("j e");
+    assert_eq!(harness.kit_work().next(), Some(&KitWork::EditFile(folder().join("sort.py"), Some(6))));
+}
+
+#[test]
+fn shows_attempt_without_sandbox() {
+    let mut harness = start(dark());
+    save_file(&mut harness, 1);
+    let run = harness.take(is_run).unwrap();
+    harness.finish(&run, vec![Message::LocalTests(Err(Failure::local("there is no sandbox")))]);
+    harness.assert_shows("did not run on this machine: there is no sandbox");
+    harness.assert_shows("attempt 1");
+    harness.assert_hides("equal keys");
+}
+
+#[test]
+fn setup_needs_consent() {
+    let mut harness = start(dark());
+    save_file(&mut harness, 1);
+    let run = harness.take(is_run).unwrap();
+    harness.finish(&run, vec![Message::LocalTests(Err(Failure::local("approve it with --allow-setup")))]);
+    assert!(!harness.effects().any(is_run));
+    harness.keys("y");
+    assert!(harness.effects().any(|effect| matches!(effect, Effect::Read(Read::LocalTests(_, _, true)))));
+}
+
+#[test]
+fn submits_folder() {
+    let mut harness = start(dark());
+    harness.keys("ctrl-s");
+    harness.settle(answer);
+    harness.assert_shows("Your submission to cs101/hw2");
+}
