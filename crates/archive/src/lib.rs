@@ -23,6 +23,7 @@
 //!
 //! The caller provides the readers and writers. This crate doesn't use the clock or the network.
 
+pub mod canvas;
 mod check;
 mod contract;
 mod course;

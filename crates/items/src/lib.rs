@@ -1,5 +1,6 @@
 //! Reads and writes questions, quizzes and rubrics in Lectern's TOML formats, and imports questions from other systems
-//! (GIFT, Moodle XML and QTI 1.2). The API calls a question an *item*.
+//! (GIFT, Moodle XML and QTI 1.2). The API calls a question an *item*. The readers of XML and HTML are public, because
+//! the Canvas converter in `lectern-archive` uses them too.
 //!
 //! Start with `read_questions` for imports, and with `read_items`, `read_quiz` and `read_rubric` for TOML. The parsers
 //! are pure: they turn text or bytes into values such as [`ItemContent`](lectern_proto::v1::ItemContent), or return a
@@ -26,12 +27,16 @@ mod xml;
 
 use std::io::{Cursor, Read, Seek, SeekFrom};
 
+pub use html::page::{Head, Page, Resolver, escape as escape_markdown};
 pub use imported::{Imported, Location, Note, Question};
 pub use item_file::{read as read_items, write as write_items};
 pub use names::{keep_name, kind_name, scoring_name, when_name};
+pub use numbers::points as parse_rounded_points;
+pub use qti::assessments::{Assessment, AssessmentEntry, Assessments, read as read_assessments};
 pub use quiz_file::{read as read_quiz, write as write_quiz};
 pub use rubric_file::{example as example_rubric, read as read_rubric, write as write_rubric};
 pub use span::{format as format_span, parse as parse_span};
+pub use xml::Element;
 
 /// The placeholder for a blank in a question's text.
 const BLANK: &str = "_____";
@@ -96,6 +101,16 @@ pub fn read_questions(mut source: impl Read + Seek, format: Option<Format>) -> R
 /// Imports questions like `read_questions`, but from a byte slice.
 pub fn read_question_bytes(bytes: &[u8], format: Option<Format>) -> Result<Imported, Problem> {
     read_questions(Cursor::new(bytes), format)
+}
+
+/// Decodes a text file in any common encoding.
+pub fn read_text(bytes: &[u8]) -> String {
+    encoding::decode(bytes).text.into_owned()
+}
+
+/// Parses an untrusted XML file and returns its root element.
+pub fn read_xml(bytes: &[u8]) -> Result<Element, Problem> {
+    xml::parse(&encoding::decode(bytes).text)
 }
 
 /// Detects a file's format. Almost any text is valid GIFT, so GIFT is the fallback, but unsupported XML is rejected.

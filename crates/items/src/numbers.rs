@@ -38,7 +38,7 @@ pub(crate) fn parse_moodle_answer(text: &str) -> Option<NumericAnswer> {
 }
 
 /// Parses a point value, rounded to ten-thousandths of a point.
-pub(crate) fn points(text: &str) -> Option<i64> {
+pub fn points(text: &str) -> Option<i64> {
     let number = parse_rounded(text)?.to_string();
     let (whole, fraction) = number.split_once('.').unwrap_or((&number, ""));
     let digits = format!("{fraction:0<width$}", width = POINT_DECIMALS + 1);

@@ -15,13 +15,17 @@ const MAX_ATTRIBUTES: usize = 100;
 const TEXT_ELEMENTS: [&str; 2] = ["mattext", "text"];
 
 /// An XML element. Its name has no namespace prefix.
-#[derive(Debug, Default)]
-pub(crate) struct Element {
+#[derive(Clone, Debug, Default)]
+pub struct Element {
+    /// The element's local name.
     pub name: String,
+    /// The attributes' names and values.
     pub attributes: Vec<(String, String)>,
     /// The element's own text, excluding the text of its children.
     pub text: String,
+    /// The child elements.
     pub children: Vec<Element>,
+    /// The line of the start tag.
     pub line: usize,
     /// The raw inner XML. Only set if this element is one of the `TEXT_ELEMENTS` and has child elements.
     pub markup: String,
@@ -29,17 +33,22 @@ pub(crate) struct Element {
 
 impl Element {
     /// Returns an attribute's value, or an empty string if the attribute is missing.
-    pub(crate) fn attribute(&self, name: &str) -> &str {
+    pub fn attribute(&self, name: &str) -> &str {
         self.attributes.iter().find(|(key, _)| key == name).map_or("", |(_, value)| value)
     }
 
     /// Returns the first direct child with the given name.
-    pub(crate) fn child(&self, name: &str) -> Option<&Self> {
+    pub fn child(&self, name: &str) -> Option<&Self> {
         self.children.iter().find(|child| child.name == name)
     }
 
+    /// Returns the trimmed text of the first direct child with the given name, or an empty string.
+    pub fn value(&self, name: &str) -> &str {
+        self.child(name).map_or("", |child| child.text.trim())
+    }
+
     /// Returns all descendants with the given name, in document order.
-    pub(crate) fn descendants<'a>(&'a self, name: &str) -> Vec<&'a Self> {
+    pub fn descendants<'a>(&'a self, name: &str) -> Vec<&'a Self> {
         let mut found = Vec::new();
         self.visit(&mut |element| {
             if element.name == name {
@@ -50,7 +59,7 @@ impl Element {
     }
 
     /// Returns the number of elements in this subtree, including this element.
-    pub(crate) fn count(&self) -> usize {
+    pub fn count(&self) -> usize {
         1 + self.children.iter().map(Self::count).sum::<usize>()
     }
 

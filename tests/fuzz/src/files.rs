@@ -188,6 +188,26 @@ pub(crate) fn course(bytes: &[u8]) {
     }
 }
 
+/// Converts a Canvas export. The result must be a valid course, and all its files must be readable.
+///
+/// If the input isn't a zip file, an export is built from the input, as for [`course`].
+pub(crate) fn canvas(bytes: &[u8]) {
+    let export = if bytes.starts_with(b"PK") {
+        bytes.to_vec()
+    } else {
+        let text = String::from_utf8_lossy(bytes);
+        let named = text.split("\n\n").filter_map(|file| file.split_once('\n'));
+        let files: Vec<(&str, &[u8])> = named.map(|(name, text)| (name, text.as_bytes())).collect();
+        let Some(export) = zipped(&files) else { return };
+        export
+    };
+    let Ok(mut converted) = lectern_archive::canvas::convert(Cursor::new(export)) else { return };
+    for file in converted.course.files() {
+        let content = converted.contents.read(file).expect("it was read before");
+        assert_eq!(blake3::hash(&content).to_hex().as_str(), file.digest);
+    }
+}
+
 fn open(archive: &[u8]) -> lectern_archive::Result<Archive<Cursor<&[u8]>>> {
     Archive::open(Cursor::new(archive), |_, _| {})
 }

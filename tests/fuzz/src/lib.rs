@@ -16,9 +16,10 @@ mod texts;
 pub type Target = fn(&[u8]);
 
 /// All fuzz targets, sorted by name.
-pub const TARGETS: [(&str, Target); 29] = [
+pub const TARGETS: [(&str, Target); 30] = [
     ("answer", texts::answer),
     ("apply", domain::apply),
+    ("canvas", files::canvas),
     ("code", texts::code),
     ("course", files::course),
     ("dates", texts::dates),

@@ -2,10 +2,11 @@
 //! superscripts and subscripts.
 //!
 //! Questions can't contain pictures. Each picture is replaced with a placeholder and reported, so that the instructor
-//! can share the picture some other way.
+//! can share the picture some other way. `page` converts the pages of a whole course, whose pictures are available.
 
 mod math;
 mod names;
+pub(crate) mod page;
 mod scripts;
 mod table;
 mod tree;
@@ -46,7 +47,7 @@ pub(crate) fn to_markdown(text: &str, format: Format, missing: &mut Vec<Missing>
     if is_plain {
         return text.trim().to_owned();
     }
-    let mut writer = Writer { keeps_lines: format == Format::Auto, missing: Vec::new() };
+    let mut writer = Writer { keeps_lines: format == Format::Auto, ..Writer::default() };
     let written = writer.render(&tree::parse(&preprocess(text))).replace('\u{a0}', " ");
     if written.trim().is_empty() && format == Format::Auto && names::tag_offsets(text).len() == 1 {
         // A lone tag such as `<br>` is probably the answer to a question about HTML, so keep it as text.
@@ -74,15 +75,19 @@ fn is_html(text: &str) -> bool {
 
 /// Prepares text for parsing: escapes each `<` that doesn't start a tag, and strips inline base64 image data.
 fn preprocess(text: &str) -> String {
+    without_base64(&escape_non_tags(text, &names::tag_offsets(text)))
+}
+
+/// Escapes each `<` whose offset is not in `tags`.
+fn escape_non_tags(text: &str, tags: &[usize]) -> String {
     let (mut out, mut from) = (String::with_capacity(text.len()), 0);
-    let tags = names::tag_offsets(text);
     for (at, _) in text.match_indices('<').filter(|(at, _)| tags.binary_search(at).is_err()) {
         out += &text[from..at];
         out += "&lt;";
         from = at + 1;
     }
     out += &text[from..];
-    without_base64(&out)
+    out
 }
 
 /// Removes the base64 data of embedded pictures from a text.
@@ -93,8 +98,12 @@ pub(crate) fn without_base64(text: &str) -> String {
     std::iter::once(first).chain(pieces.map(|piece| piece.trim_start_matches(is_data))).collect()
 }
 
-struct Writer {
+#[derive(Default)]
+struct Writer<'a, 'r> {
     keeps_lines: bool,
+    is_page: bool,
+    /// Set if links and pictures are kept.
+    resolve: Option<&'a mut page::Resolver<'r>>,
     missing: Vec<Missing>,
 }
 
@@ -104,7 +113,7 @@ struct Block {
     is_list: bool,
 }
 
-impl Writer {
+impl Writer<'_, '_> {
     fn render(&mut self, nodes: &[Node]) -> String {
         let blocks = self.blocks(nodes);
         blocks.into_iter().map(|block| block.text).collect::<Vec<_>>().join("\n\n")
@@ -117,22 +126,29 @@ impl Writer {
                 blocks.push(Block { text: text.to_owned(), is_list });
             }
         };
+        let is_page = self.is_page;
+        let paragraph = if is_page { page::paragraph } else { tidy_whitespace };
+        // A link or a frame stays whole, even if it contains blocks.
+        let stays_inline = |element: &Element| {
+            matches!(&*element.name, "a" | "iframe" | "video" | "audio" | "object" | "svg" | "head")
+                || page::is_invisible(element)
+        };
         for node in nodes {
             match node {
-                Node::Element(element) if element.is_block => {
-                    push(&tidy_whitespace(&std::mem::take(&mut line)), false);
+                Node::Element(element) if element.is_block && !(is_page && stays_inline(element)) => {
+                    push(&paragraph(&std::mem::take(&mut line)), false);
                     push(&self.block(element), matches!(&*element.name, "ul" | "ol"));
                 }
                 node => self.inline(node, &mut line),
             }
         }
-        push(&tidy_whitespace(&line), false);
+        push(&paragraph(&line), false);
         blocks
     }
 
     fn block(&mut self, element: &Element) -> String {
         match &*element.name {
-            "pre" => fenced(&self.verbatim(&element.children)),
+            "pre" => fenced(&self.verbatim(&element.children).replace('\u{a0}', " ")),
             "ul" | "ol" => self.list(element),
             "table" => self.table(element),
             "blockquote" => {
@@ -140,6 +156,11 @@ impl Writer {
                 quoted.split('\n').map(|line| format!("> {line}").trim_end().to_owned()).collect::<Vec<_>>().join("\n")
             }
             "hr" => "---".into(),
+            name @ ("h1" | "h2" | "h3" | "h4" | "h5" | "h6") if self.is_page => {
+                let heading = page::single_line(&self.inline_content(element));
+                let marks = "#".repeat(name[1..].parse().unwrap_or(1));
+                if heading.is_empty() { heading } else { format!("{marks} {heading}") }
+            }
             "h1" | "h2" | "h3" | "h4" | "h5" | "h6" => {
                 let heading = self.render(&element.children);
                 if heading.contains(['*', '\n']) { heading } else { wrap_in("**", &heading) }
@@ -150,9 +171,15 @@ impl Writer {
 
     fn list(&mut self, list: &Element) -> String {
         let first: u32 = list.attribute("start").parse().unwrap_or(1);
-        let mut items = Vec::new();
-        for (item, at) in list.elements().zip(0..) {
-            let number = first.saturating_add(at);
+        // Markdown has no lists with letters.
+        let kind = if self.is_page { "" } else { list.attribute("type") };
+        let (mut items, mut number, mut indent) = (Vec::new(), first, String::new());
+        for item in list.elements() {
+            if self.is_page && matches!(&*item.name, "ul" | "ol") {
+                // Editors put a sublist beside its item, although it belongs inside.
+                items.push(format!("{indent}{}", self.list(item).replace('\n', &format!("\n{indent}"))));
+                continue;
+            }
             let mut text = String::new();
             for block in self.blocks(&item.children) {
                 let gap = if text.is_empty() {
@@ -164,9 +191,9 @@ impl Writer {
                 };
                 text = text + gap + &block.text;
             }
-            let mark =
-                if list.name == "ul" { "- ".into() } else { ordered_list_marker(list.attribute("type"), number) };
-            items.push(mark.clone() + &text.replace('\n', &format!("\n{}", " ".repeat(mark.len()))));
+            let mark = if list.name == "ul" { "- ".into() } else { ordered_list_marker(kind, number) };
+            (number, indent) = (number.saturating_add(1), " ".repeat(mark.len()));
+            items.push(mark + &text.replace('\n', &format!("\n{indent}")));
         }
         items.join("\n")
     }
@@ -176,6 +203,9 @@ impl Writer {
             Node::Text(text) => return self.text(text, line),
             Node::Element(element) => element,
         };
+        if self.is_page && self.page_element(element, line) {
+            return;
+        }
         match &*element.name {
             "br" => {
                 line.truncate(line.trim_end_matches(' ').len());
@@ -188,6 +218,7 @@ impl Writer {
             "sup" => scripts::push(line, Script::Super, &self.inline_content(element)),
             "sub" => scripts::push(line, Script::Sub, &self.inline_content(element)),
             "q" => line.extend(["“", &*self.inline_content(element), "”"]),
+            "a" if self.resolve.is_some() => self.resolved_link(element, line),
             "a" => self.link(element, line),
             "video" | "audio" | "iframe" | "object" | "embed" => self.embedded_media(element, line),
             "input" if matches!(element.attribute("type"), "" | "text" | "number") => *line += crate::BLANK,
@@ -195,7 +226,15 @@ impl Writer {
                 let content = self.inline_content(element);
                 let content =
                     if line.ends_with(char::is_whitespace) { content.trim_start_matches(' ') } else { &content };
-                *line += &emphasis(element).iter().fold(content.to_owned(), |content, mark| wrap_in(mark, &content));
+                // Markdown has no underlining, and shows `_` inside a word as typed.
+                let marks = emphasis(element).into_iter().filter(|mark| !(self.is_page && *mark == "_"));
+                let marked = marks.fold(content.to_owned(), |content, mark| wrap_in(mark, &content));
+                if self.is_page {
+                    page::append(line, &marked);
+                    line.extend(element.is_block.then_some(' '));
+                } else {
+                    *line += &marked;
+                }
             }
         }
     }
@@ -231,7 +270,12 @@ impl Writer {
         if text.starts_with(is_space) {
             space(line);
         }
-        *line += &text.split_ascii_whitespace().collect::<Vec<_>>().join(" ");
+        let words = text.split_ascii_whitespace().collect::<Vec<_>>().join(" ");
+        if self.is_page {
+            page::append(line, &page::escape(&words));
+        } else {
+            *line += &words;
+        }
         if text.ends_with(is_space) {
             space(line);
         }
@@ -277,6 +321,9 @@ impl Writer {
 
     /// Writes a placeholder for a picture or other media, and records it as missing. Web resources become links.
     fn write_placeholder(&mut self, kind: &'static str, source: &str, title: &str, line: &mut String) {
+        if self.resolve.is_some() {
+            return self.resolved_media(kind, source, title, line);
+        }
         let path = display_path(source);
         let name = path.rsplit('/').next().unwrap_or_default();
         let label = [title.trim(), name].into_iter().find(|label| !label.is_empty());

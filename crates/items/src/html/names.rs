@@ -183,6 +183,15 @@ struct TagCandidate {
 
 /// Returns the byte offset of every `<` that starts a tag, comment or declaration.
 pub(super) fn tag_offsets(text: &str) -> Vec<usize> {
+    find_tags(text, false)
+}
+
+/// Like `tag_offsets`, for text that is known to be HTML. Unknown and unmatched tags count too.
+pub(super) fn page_tag_offsets(text: &str) -> Vec<usize> {
+    find_tags(text, true)
+}
+
+fn find_tags(text: &str, is_page: bool) -> Vec<usize> {
     // Find the last `>` and the last `-->` first. Otherwise, every unclosed tag or comment would cause a search to the
     // end of the text.
     let text = &text[..text.rfind('>').map_or(0, |at| at + 1)];
@@ -190,7 +199,7 @@ pub(super) fn tag_offsets(text: &str) -> Vec<usize> {
     let (mut found, mut from) = (Vec::<TagCandidate>::new(), 0);
     while let Some(at) = text[from..].find('<').map(|at| at + from) {
         let is_unclosed = at >= comments_end && text[at..].starts_with("<!--");
-        let tag = if is_unclosed { None } else { parse_comment(text, at).or_else(|| parse_tag(text, at)) };
+        let tag = if is_unclosed { None } else { parse_comment(text, at).or_else(|| parse_tag(text, at, is_page)) };
         from = tag.as_ref().map_or(at + 1, |(_, range)| range.end);
         found.extend(tag.map(|(found, _)| found));
     }
@@ -221,22 +230,23 @@ fn parse_comment(text: &str, at: usize) -> Option<(TagCandidate, Range<usize>)> 
     Some((TagCandidate { name: String::new(), at, is_end: false, is_certain: true }, at..at + end))
 }
 
-fn parse_tag(text: &str, at: usize) -> Option<(TagCandidate, Range<usize>)> {
+fn parse_tag(text: &str, at: usize, is_page: bool) -> Option<(TagCandidate, Range<usize>)> {
     let rest = &text[at + 1..];
     let (is_end, rest) = rest.strip_prefix('/').map_or((false, rest), |rest| (true, rest));
     let length = rest.find(|c: char| !(c.is_ascii_alphanumeric() || "-:".contains(c))).unwrap_or(rest.len());
     let name = rest[..length].to_ascii_lowercase();
     // Accept namespaced tags such as `<o:p>`, which Microsoft's editors produce.
     let is_known = is_void(&name) || is_block(&name) || INLINE.contains(&&*name) || name.contains(':');
-    let (after, is_closed) = skip_attributes(&rest[length..])?;
-    let is_certain = is_void(&name) || is_closed || name.contains(':');
+    let is_known = is_known || (is_page && name.starts_with(|c: char| c.is_ascii_alphabetic()));
+    let (after, is_closed) = skip_attributes(&rest[length..], is_page)?;
+    let is_certain = is_page || is_void(&name) || is_closed || name.contains(':');
     let end = text.len() - after.len();
     is_known.then_some((TagCandidate { name, at, is_end, is_certain }, at..end))
 }
 
 /// Skips a tag's attributes. Returns the text after the tag and whether the tag ends with `/>`, or `None` if the
 /// attributes are malformed.
-fn skip_attributes(mut rest: &str) -> Option<(&str, bool)> {
+fn skip_attributes(mut rest: &str, is_page: bool) -> Option<(&str, bool)> {
     for _ in 0..=MAX_ATTRIBUTES {
         let trimmed = rest.trim_start();
         if let Some(after) = trimmed.strip_prefix("/>") {
@@ -252,7 +262,7 @@ fn skip_attributes(mut rest: &str) -> Option<(&str, bool)> {
         }
         let (name, after) = trimmed.split_at(length);
         let Some(value) = after.trim_start().strip_prefix('=') else {
-            if !BOOLEAN_ATTRIBUTES.contains(&&*name.to_ascii_lowercase()) {
+            if !is_page && !BOOLEAN_ATTRIBUTES.contains(&&*name.to_ascii_lowercase()) {
                 return None;
             }
             rest = after;

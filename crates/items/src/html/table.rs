@@ -10,7 +10,7 @@ const MAX_COLSPAN: usize = 20;
 /// The maximum size of a padded table. If padding would exceed this size, the table is written without padding.
 const MAX_PADDED_BYTES: usize = 16 * 1024;
 
-impl Writer {
+impl Writer<'_, '_> {
     pub(super) fn table(&mut self, table: &Element) -> String {
         let mut found = Vec::new();
         collect_rows(table, &mut found);

@@ -5,6 +5,7 @@
 //! fill-in-the-blank and essay questions, with points and feedback. The parser follows Canvas's exporter (`lib/cc/qti`)
 //! and the New Quizzes importer (`instructure/qti`).
 
+pub(crate) mod assessments;
 mod item;
 mod package;
 mod parts;
@@ -86,6 +87,9 @@ fn description_note(file: String, meta: &Element) -> Option<Note> {
     })
 }
 
+/// The indexes and points of the questions that each item became, by the item's file, line and identifier.
+type Placed = HashMap<(String, usize, String), Vec<(usize, i64)>>;
+
 /// The state of a QTI import in progress.
 struct Importer<F> {
     imported: Imported,
@@ -96,6 +100,7 @@ struct Importer<F> {
     /// The questions imported so far, keyed by their identifier in the bank and their part number. Used to detect
     /// duplicates, since an exported quiz contains copies of the questions that it takes from a bank.
     known: HashMap<(String, usize), KnownQuestion>,
+    placed: Placed,
     duplicates: usize,
     budget: Budget,
     /// The reading passages that questions refer to explicitly, keyed by identifier.
@@ -138,6 +143,7 @@ impl<F: Fn(&str) -> Option<String>> Importer<F> {
             find,
             banks: banks.map(|bank| bank.attribute("ident").to_owned()).collect(),
             known: HashMap::new(),
+            placed: Placed::new(),
             duplicates: 0,
             budget: Budget::default(),
             stimuli: BTreeMap::new(),
@@ -260,9 +266,12 @@ impl<F: Fn(&str) -> Option<String>> Importer<F> {
         let origin = item::metadata(element, "assessment_question_identifierref").unwrap_or(ident);
         match item::read(element, scope.points) {
             Ok(drafts) => {
+                let mut parts = Vec::new();
                 for (draft, part) in drafts.into_iter().zip(0..) {
-                    self.add_question(element, draft, (origin, part), scope);
+                    let points = draft.item.points;
+                    parts.push((self.add_question(element, draft, (origin, part), scope), points));
                 }
+                self.placed.insert((scope.file.to_owned(), element.line, ident.to_owned()), parts);
             }
             Err(message) => {
                 self.budget.add_skipped();
@@ -273,8 +282,14 @@ impl<F: Fn(&str) -> Option<String>> Importer<F> {
     }
 
     /// Adds a question, or merges it into an earlier copy. `origin` holds the source item's identifier and the
-    /// question's part number.
-    fn add_question(&mut self, element: &Element, mut draft: item::Draft, origin: (&str, usize), scope: Scope<'_>) {
+    /// question's part number. Returns the question's index.
+    fn add_question(
+        &mut self,
+        element: &Element,
+        mut draft: item::Draft,
+        origin: (&str, usize),
+        scope: Scope<'_>,
+    ) -> usize {
         if !scope.topic.is_empty() && scope.topic.to_lowercase() != UNFILED_BANK {
             draft.item.topics.push(scope.topic.to_lowercase());
         }
@@ -294,7 +309,7 @@ impl<F: Fn(&str) -> Option<String>> Importer<F> {
             }
             self.budget.add(existing);
             self.duplicates += 1;
-            return;
+            return known.index;
         }
         self.known.insert(origin, KnownQuestion { index: self.imported.questions.len(), item: draft.item.clone() });
         if let Some(passage) = passage {
@@ -307,6 +322,7 @@ impl<F: Fn(&str) -> Option<String>> Importer<F> {
         let location = Location { file: scope.file.to_owned(), line: element.line };
         self.budget.add(&draft.item);
         self.imported.questions.push(Question { content: draft.item, location });
+        self.imported.questions.len() - 1
     }
 
     fn finish(mut self) -> Imported {
