@@ -37,7 +37,8 @@ pub fn time_to_the_second(ms: i64) -> String {
     in_zone(ms, "%Y-%m-%d %H:%M:%S %Z", zone::current())
 }
 
-pub(crate) fn in_zone(ms: i64, format: &str, zone: TimeZone) -> String {
+/// Formats a time in a zone. `format` is as for `strftime`.
+pub fn in_zone(ms: i64, format: &str, zone: TimeZone) -> String {
     match Timestamp::from_millisecond(ms) {
         Ok(time) => time.to_zoned_datetime(zone).strftime(format).to_string(),
         Err(_) => "–".into(),

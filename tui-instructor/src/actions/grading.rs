@@ -2,7 +2,7 @@
 
 use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, ROWS, Scope};
 
-use super::{ADD, DELETE, EDIT, FETCH_WORK, OVERRIDE, SELECT_ROW, STUDENT_PAGE};
+use super::{ADD, DELETE, EDIT, FETCH_WORK, OVERRIDE, RERUN, RESULTS, SELECT_ROW, SIMILAR, STUDENT_PAGE};
 
 /// Toggles between showing only ungraded work and showing all students.
 pub const UNGRADED: Action =
@@ -31,7 +31,8 @@ pub const TESTS: Action =
 /// Stops or restarts the automatic tests.
 pub const STOP_TESTS: Action =
     Action::new("stop", &["s"], "stop", "Stop the tests and hide their results, or start them again.").in_bar();
-const CHECKER: Group = Group { name: "checker", title: "Automatic tests", actions: &[EDIT, STOP_TESTS, DELETE] };
+const CHECKER: Group =
+    Group { name: "checker", title: "Automatic tests", actions: &[RESULTS, RERUN, EDIT, STOP_TESTS, DELETE] };
 /// Key bindings for an assignment's automatic tests.
 pub const CHECKER_SCOPE: Scope =
     Scope { name: "checker", title: "Automatic tests", groups: &[&CHECKER, &READER_MOVES] };
@@ -56,6 +57,7 @@ const QUEUE: Group = Group {
         EDIT_ASSIGNMENT,
         RUBRIC,
         TESTS,
+        SIMILAR,
         GRADERS,
         SELECT_ROW,
         STUDENT_PAGE,

@@ -3,6 +3,7 @@
 //! Each action is declared once. This file holds the actions that several screens share. It also holds `SCOPES`, which
 //! lists the key bindings of every screen.
 
+mod checks;
 mod course;
 mod daily;
 mod gradebook;
@@ -17,6 +18,7 @@ use lectern_tui_kit::action::{Action, EDITING, FORM, Group, READER_MOVES, ROWS, 
 use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 use lectern_tui_kit::widgets::file_picker::PICKER;
 
+pub use checks::*;
 pub use course::*;
 pub use daily::*;
 pub use gradebook::*;
@@ -104,6 +106,10 @@ pub const SCOPES: &[Scope] = &[
     QUEUE_SCOPE,
     RUBRIC_SCOPE,
     CHECKER_SCOPE,
+    TEST_RESULTS_SCOPE,
+    RERUN_SCOPE,
+    SIMILAR_SCOPE,
+    PASSAGES_SCOPE,
     GRADERS_SCOPE,
     COMMENTS_SCOPE,
     GRADING_SCOPE,

@@ -132,7 +132,7 @@ pub struct CreateCourseArgs {
     /// The term, such as "Autumn 2026". If the server has terms, it must be one of them.
     #[arg(long, default_value = "")]
     pub term: String,
-    /// The time zone of the course's dates, such as Europe/Berlin.
+    /// The time zone of the course's dates, such as Europe/Berlin; by default your account's, or else this computer's.
     #[arg(long, default_value = "")]
     pub time_zone: String,
     /// A file with the syllabus (Markdown).
@@ -163,6 +163,10 @@ pub struct UpdateCourseArgs {
     /// The time zone of the course's dates.
     #[arg(long)]
     pub time_zone: Option<String>,
+    /// Move all dates so that they keep their times of day in the new time zone. With `false`, they stay at the same
+    /// moments. Without this option, a terminal asks.
+    #[arg(long, requires = "time_zone", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    pub keep_times: Option<bool>,
     /// A file with the syllabus (Markdown).
     #[arg(long)]
     pub syllabus: Option<PathBuf>,

@@ -18,7 +18,7 @@ use crate::cli::{CheckerArgs, CheckerCommand, PreviewArgs, ScoresArg, TestsArgs}
 use crate::rule_change::{self, Impact};
 
 /// How often to poll the progress of a rerun.
-const POLL_INTERVAL: Duration = Duration::from_secs(1);
+pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
     match command {
@@ -344,14 +344,19 @@ fn to_json(target: &AssignmentRef, found: &v1::GetCheckerResponse) -> Value {
     })
 }
 
-async fn results(target: &AssignmentRef, session: &Session) -> Result<()> {
-    let checks = pages::all(session, |page_token| v1::ListChecksRequest {
+/// Returns the results of all attempts, without their tests.
+pub async fn all_results(target: &AssignmentRef, session: &Session) -> Result<Vec<v1::Check>> {
+    pages::all(session, |page_token| v1::ListChecksRequest {
         course: target.course.clone(),
         assignment: target.assignment.clone(),
         page_token,
         ..Default::default()
     })
-    .await?;
+    .await
+}
+
+async fn results(target: &AssignmentRef, session: &Session) -> Result<()> {
+    let checks = all_results(target, session).await?;
     session.show(json::list("checks", checks.iter().map(check::to_json).collect()), || {
         let rows = checks.iter().map(|it| {
             let student = it.student.clone().unwrap_or_default();
@@ -415,14 +420,7 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
         }
     };
     let done = wait_for_rerun(target, started, session).await?;
-    // Results and grades differ: a typed score overrides the tests, and late work loses points.
-    let apply = [v1::rule_change::Request::RerunChecks(rerun_request(
-        target,
-        RerunAction::Apply,
-        &done.rerun_id,
-        reason.clone(),
-    ))];
-    let impact = rule_change::preview(&apply, true, session).await?;
+    let impact = preview_rerun(target, &done.rerun_id, session).await?;
     let changes = done.up + done.down + impact.as_ref().map_or(0, |impact| impact.up + impact.down);
     let preview = match &impact {
         Some(impact) => format!("Test results: {}.\nGrades: {}.", format_rerun(&done), impact.summary()),
@@ -451,6 +449,70 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
     })
 }
 
+/// Returns what applying a rerun does to grades. Results and grades differ: a typed score overrides the tests, and late
+/// work loses points.
+async fn preview_rerun(target: &AssignmentRef, rerun_id: &str, session: &Session) -> Result<Option<Impact>> {
+    let apply =
+        [v1::rule_change::Request::RerunChecks(rerun_request(target, RerunAction::Apply, rerun_id, String::new()))];
+    rule_change::preview(&apply, true, session).await
+}
+
+/// An assignment's last rerun.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct RerunStatus {
+    /// The current version of the tests.
+    pub version: u32,
+    /// The number of runners that are working.
+    pub runners: u32,
+    /// The rerun, if there is one.
+    pub rerun: Option<v1::Rerun>,
+    /// What applying it does to grades. Only set if it is ready.
+    pub impact: Option<Impact>,
+}
+
+/// How far a rerun has got.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RerunPhase {
+    /// There is no rerun.
+    None,
+    /// The tests changed before it was applied.
+    Outdated,
+    Checking,
+    /// It can be applied.
+    Ready,
+    /// The server is applying or undoing it.
+    Updating,
+    Applied,
+    Undone,
+}
+
+impl RerunStatus {
+    /// Returns how far the rerun has got.
+    pub fn phase(&self) -> RerunPhase {
+        match &self.rerun {
+            None => RerunPhase::None,
+            Some(rerun) if rerun.busy && (rerun.applied || rerun.undone) => RerunPhase::Updating,
+            Some(rerun) if rerun.undone => RerunPhase::Undone,
+            Some(rerun) if rerun.applied => RerunPhase::Applied,
+            Some(rerun) if rerun.version != self.version => RerunPhase::Outdated,
+            Some(rerun) if rerun.busy || rerun.done < rerun.total => RerunPhase::Checking,
+            Some(_) => RerunPhase::Ready,
+        }
+    }
+}
+
+/// Reads the last rerun, and previews it if it is ready.
+pub async fn rerun_status(target: &AssignmentRef, session: &Session) -> Result<RerunStatus> {
+    let found = get(target, session).await?;
+    let version = found.checker.map_or(0, |checker| checker.version);
+    let mut status = RerunStatus { version, runners: found.runners, rerun: found.rerun, impact: None };
+    if status.phase() == RerunPhase::Ready {
+        let rerun_id = status.rerun.clone().unwrap_or_default().rerun_id;
+        status.impact = preview_rerun(target, &rerun_id, session).await?;
+    }
+    Ok(status)
+}
+
 /// Polls a rerun until all work is checked and the server has finished updating results. Shows the progress meanwhile.
 async fn wait_for_rerun(target: &AssignmentRef, mut rerun: v1::Rerun, session: &Session) -> Result<v1::Rerun> {
     let progress = Spinner::new(session.is_json());
@@ -474,7 +536,8 @@ async fn send_rerun_action(
     Ok(session.call(rerun_request(target, action, rerun_id, reason)).await?.rerun.unwrap_or_default())
 }
 
-fn rerun_request(
+/// Builds the request for one step of a rerun.
+pub fn rerun_request(
     target: &AssignmentRef,
     action: RerunAction,
     rerun_id: &str,

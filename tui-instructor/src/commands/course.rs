@@ -1,11 +1,11 @@
 //! Runs the `course` subcommands.
 
 use lectern_cli::args::CourseArg;
-use lectern_cli::{Result, Session, course, input, json, text};
+use lectern_cli::{Result, Session, course, input, json, output, text};
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::{final_grades, retention, rule_change, whole_course};
+use super::{final_grades, retention, rule_change, time_zone, whole_course};
 use crate::cli::{CourseCommand, CreateCourseArgs, UpdateCourseArgs};
 
 pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
@@ -35,24 +35,40 @@ pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
 }
 
 async fn create(args: CreateCourseArgs, session: &Session) -> Result<()> {
+    let time_zone =
+        if args.time_zone.is_empty() { time_zone::current_default_zone(session).await? } else { args.time_zone };
     let request = v1::CreateCourseRequest {
         code: if args.code.is_empty() { args.slug.clone() } else { args.code },
         slug: args.slug,
         title: args.title,
         term: args.term,
-        time_zone: args.time_zone,
+        time_zone,
         syllabus: args.syllabus.as_deref().map(input::read_text).transpose()?.unwrap_or_default(),
         instructor: args.instructor,
     };
     let created = session.call(request).await?.course.unwrap_or_default();
     session.show(json::course(&created), || {
-        format!("Created {}. To show it to students: course publish {}", created.slug, created.slug)
+        let (slug, zone) = (&created.slug, text::clean(&created.time_zone));
+        format!("Created {slug}. Its dates are in {zone}.\nTo show it to students: course publish {slug}")
     })
 }
 
 async fn update(args: UpdateCourseArgs, session: &Session) -> Result<()> {
+    let example = match (&args.time_zone, args.keep_times) {
+        (Some(zone), None) if !session.is_json() => time_zone::Example::find(&args.course, zone, session).await?,
+        _ => None,
+    };
+    let may_ask = input::is_interactive(session) && !args.consent.yes && !args.consent.dry_run;
+    let keep_times = match &example {
+        Some(example) if may_ask => example.ask()?,
+        _ => args.keep_times.unwrap_or(false),
+    };
+    if keep_times {
+        crate::rule_change::require_new_server("keeping the times of day", session).await?;
+    }
     let request = v1::UpdateCourseRequest {
         course: args.course.to_string(),
+        keep_times,
         code: args.code,
         title: args.title,
         term: args.term,
@@ -70,7 +86,17 @@ async fn update(args: UpdateCourseArgs, session: &Session) -> Result<()> {
     };
     let Some(response) = rule_change::apply(request, args.consent, session).await? else { return Ok(()) };
     let changed = response.course.unwrap_or_default();
-    session.show(json::course(&changed), || course::describe(&changed))
+    let mut value = json::course(&changed);
+    if keep_times {
+        value["moved_dates"] = response.moved_dates.into();
+    }
+    session.show(value, || course::describe(&changed))?;
+    if keep_times && !session.is_json() {
+        output::note(&time_zone::moved_message(response.moved_dates));
+    } else if let Some(example) = example.filter(|_| !may_ask) {
+        output::note(&example.advice(&args.course, &changed.time_zone));
+    }
+    Ok(())
 }
 
 /// Changes a course's state and prints the new state.

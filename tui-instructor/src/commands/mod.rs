@@ -43,7 +43,7 @@ mod roster;
 mod rubric;
 mod rule_change;
 mod section;
-mod similar;
+pub mod similar;
 pub mod student;
 pub mod submission;
 pub mod table_file;
@@ -51,6 +51,7 @@ mod team;
 mod team_work;
 mod term;
 mod thread;
+pub mod time_zone;
 pub mod whole_course;
 
 pub use account::format_rights;

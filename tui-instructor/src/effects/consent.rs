@@ -52,6 +52,7 @@ pub(super) async fn make(env: &Env, key: &str, mut change: Change, reply: &Reply
 /// Names the part of a change that a server before version 0.3 would ignore, if any.
 fn new_feature(change: &Change) -> Option<&'static str> {
     let settings = match change {
+        Change::UpdateCourse(request) => return request.keep_times.then_some("keeping the times of day"),
         Change::RecalculateGrades(_) => return Some("recalculating"),
         Change::SetFinalGrade(request) if !request.label.is_empty() || !request.levels.is_empty() => {
             return Some("a final grade other than a percentage");

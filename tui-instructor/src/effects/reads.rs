@@ -14,11 +14,13 @@ use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
 use super::daily::{self, Agenda, Charts, Directory};
 use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, QuizResults, Work, work};
+use crate::commands::checker::{self, RerunStatus};
 use crate::commands::criteria::{self, CriteriaImport};
 use crate::commands::fill::{self, FilledExport};
 use crate::commands::grade_file;
 use crate::commands::item::{self, first_line};
 use crate::commands::registrar::{self, RosterImportOptions, RosterImportPlan};
+use crate::commands::similar::{self, CompareOptions, Comparison, PairDetails};
 use crate::commands::student::{self, StudentReport};
 use crate::commands::whole_course;
 use crate::diff::{self, Base, Diff};
@@ -226,6 +228,30 @@ reads! {
     Checker(hw: AssignmentRef) => Box<v1::GetCheckerResponse> {
         let AssignmentRef { course, assignment } = hw;
         Box::new(call(session, v1::GetCheckerRequest { course, assignment }, reply).await?)
+    }
+    /// The test results of all attempts at an assignment, without their tests.
+    Checks(hw: AssignmentRef) => Vec<v1::Check> {
+        check_auth(checker::all_results(&hw, session).await, reply).await?
+    }
+    /// The test result of one attempt.
+    Check(work_ref: WorkRef, attempt: u32) => Option<Box<v1::Check>> {
+        let found = lectern_cli::check::get(&work_ref.hw, &work_ref.user, attempt, session).await;
+        check_auth(found, reply).await?.map(Box::new)
+    }
+    /// An assignment's last rerun and its effect on grades. With `wait`, it is read after a pause.
+    Rerun(hw: AssignmentRef, wait: bool) => Box<RerunStatus> {
+        if wait {
+            tokio::time::sleep(checker::POLL_INTERVAL).await;
+        }
+        Box::new(check_auth(Box::pin(checker::rerun_status(&hw, session)).await, reply).await?)
+    }
+    /// The pairs of similar submissions. This may export the work and run JPlag first.
+    Comparison(options: CompareOptions) => Comparison {
+        check_auth(Box::pin(similar::compare(&options, session)).await, reply).await?
+    }
+    /// The passages of a pair in a JPlag result.
+    Passages(result: PathBuf, hw: AssignmentRef, number: u32) => PairDetails {
+        check_auth(Box::pin(similar::read_pair(&result, &hw, number, session)).await, reply).await?
     }
     /// An assignment's grading holds, which show who is grading which student.
     Holds(hw: AssignmentRef) of hw: AssignmentRef => Vec<v1::GradingHold> {

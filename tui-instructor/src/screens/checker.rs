@@ -20,7 +20,10 @@ use ratatui::text::Line;
 use super::fields::{Choice, check_number, choice, chosen, number, reason, toggle};
 use super::form::{FieldError, FormScreen};
 use super::import::one_path;
-use crate::actions::{self, DELETE, EDIT, STOP_TESTS};
+use super::listing::screen_of;
+use super::rerun::RerunScreen;
+use super::test_results::TestResults;
+use crate::actions::{self, DELETE, EDIT, RERUN, RESULTS, STOP_TESTS};
 use crate::cli::{CriterionArg, parse_total};
 use crate::commands::checker;
 use crate::effects::{Change, Effect, Made, Message, Read};
@@ -95,11 +98,13 @@ impl Screen<Instructor> for CheckerScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            EDIT | STOP_TESTS | DELETE if self.checker.value().is_none() => {
+            EDIT | STOP_TESTS | DELETE | RESULTS | RERUN if self.checker.value().is_none() => {
                 Some("The tests are not loaded yet.".into())
             }
             STOP_TESTS | DELETE if self.change.is_under_way() => Some("The last change is still being saved.".into()),
-            STOP_TESTS | DELETE if self.loaded_checker().is_none() => Some("No tests yet. Press e to set them.".into()),
+            STOP_TESTS | DELETE | RESULTS | RERUN if self.loaded_checker().is_none() => {
+                Some("No tests yet. Press e to set them.".into())
+            }
             _ => None,
         }
     }
@@ -118,6 +123,8 @@ impl Screen<Instructor> for CheckerScreen {
                 let current = self.loaded_checker().cloned();
                 cx.push(form(&self.hw, current, cx.model));
             }
+            RESULTS => cx.push(screen_of(TestResults::new(self.hw.clone()))),
+            RERUN => cx.push(RerunScreen::new(self.hw.clone())),
             STOP_TESTS => self.toggle_stopped(cx),
             DELETE => self.ask_remove(cx),
             REFRESH => self.load(cx),

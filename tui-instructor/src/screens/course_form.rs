@@ -12,6 +12,7 @@ use super::course::{CourseScreen, Section};
 use super::fields::{Choice, changed, choice, chosen, name_confirmation};
 use super::final_grades::FinalGradesScreen;
 use super::form::{FieldError, FormAction, FormScreen};
+use crate::commands::time_zone;
 use crate::commands::whole_course::CopyOptions;
 use crate::effects::{Change, ImportFiles, Made, Message, Read};
 use crate::model::Model;
@@ -31,6 +32,10 @@ const STATES: [Choice<v1::CourseState>; 3] = [
     ("completed", "completed: read only", v1::CourseState::Completed),
 ];
 
+/// The options for the dates when the time zone changes.
+const ZONE_CHANGES: [Choice<bool>; 2] =
+    [("times", "dates keep their times of day", true), ("moments", "dates stay at the same moments", false)];
+
 /// Builds the form for a new course. The current user is its instructor by default.
 pub fn create() -> FormScreen {
     let form = Form::new([
@@ -41,7 +46,7 @@ pub fn create() -> FormScreen {
         Field::text("title", "Title").required(),
         Field::text("code", "Code").hint("as printed, such as CS 101"),
         Field::text("term", "Term").hint("such as Autumn 2026"),
-        zone_field(""),
+        zone_field("").hint("of its dates, such as Europe/Berlin; empty: your own"),
         Field::text("instructor", "Instructor").hint("a username; you, when left empty"),
         Field::body("syllabus", "Syllabus").hint("Markdown"),
     ]);
@@ -51,7 +56,7 @@ pub fn create() -> FormScreen {
             code: Some(form.text("code")).filter(|code| !code.is_empty()).unwrap_or_else(|| form.text("slug")),
             title: form.text("title"),
             term: form.text("term"),
-            time_zone: form.text("zone"),
+            time_zone: Some(form.text("zone")).filter(|zone| !zone.is_empty()).unwrap_or_else(time_zone::default_zone),
             syllabus: form.text("syllabus"),
             instructor: form.text("instructor"),
         };
@@ -60,7 +65,7 @@ pub fn create() -> FormScreen {
     .note("Students do not see it until it is published in its settings.")
     .on_success(|made, cx| {
         if let Made::CreateCourse(v1::CreateCourseResponse { course: Some(course) }) = made {
-            cx.toast(Tone::Good, format!("{} is there.", course.slug));
+            cx.toast(Tone::Good, format!("Created {}. Its dates are in {}.", course.slug, course.time_zone));
             cx.push(CourseScreen::new(&course.slug, Section::Assignments));
         }
     })
@@ -113,6 +118,7 @@ pub fn edit(course: &v1::Course) -> FormScreen {
         Field::text("code", "Code").value(&course.code),
         Field::text("term", "Term").value(&course.term),
         zone_field(&course.time_zone),
+        choice("keep", "In a new zone", &ZONE_CHANGES, true),
         Field::text("grace", "Grace (s)")
             .value(&course.grace_seconds.to_string())
             .hint("seconds after a due date that are not late yet")
@@ -133,6 +139,7 @@ pub fn edit(course: &v1::Course) -> FormScreen {
             title: changed(form, "title", &before.title),
             term: changed(form, "term", &before.term),
             time_zone: changed(form, "zone", &before.time_zone),
+            keep_times: form.text("zone") != before.time_zone && chosen(form, "keep", &ZONE_CHANGES),
             syllabus: changed(form, "syllabus", &before.syllabus),
             state: Some(chosen(form, "state", &STATES)).filter(|selected| *selected != state).map(Into::into),
             grace_seconds: Some(grace).filter(|grace| *grace != before.grace_seconds),
@@ -147,9 +154,10 @@ pub fn edit(course: &v1::Course) -> FormScreen {
         Some(edit(latest))
     })
     .on_success(move |made, cx| {
-        if let Made::UpdateCourse(v1::UpdateCourseResponse { course: Some(course) }) = made {
+        if let Made::UpdateCourse(v1::UpdateCourseResponse { course: Some(course), moved_dates }) = made {
             cx.model.cache.courses.insert(course.slug.clone(), course.clone());
-            cx.toast(Tone::Good, format!("The settings of {} are saved.", course.slug));
+            let moved = (*moved_dates > 0).then(|| format!(" {}", time_zone::moved_message(*moved_dates)));
+            cx.toast(Tone::Good, format!("The settings of {} are saved.{}", course.slug, moved.unwrap_or_default()));
             if course.state() == v1::CourseState::Completed && state != v1::CourseState::Completed {
                 cx.push(FinalGradesScreen::new(&course.slug));
             }

@@ -20,7 +20,9 @@ use ratatui::text::Line;
 
 use super::import::PreviewScreen;
 use super::pick::{PickScreen, Picked};
+use super::similar::SimilarScreen;
 use crate::actions::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE};
+use crate::commands::similar::CompareOptions;
 use crate::commands::table_file::Export;
 use crate::effects::{Change, Effect, ImportFiles, Made, Message, Read};
 use crate::model::Model;
@@ -49,6 +51,8 @@ pub enum FormAction {
     Change(Box<Change>),
     /// Previews an import without applying it.
     Preview(ImportFiles),
+    /// Opens the screen that compares submissions.
+    Compare(CompareOptions),
     /// Writes a local file.
     Write {
         /// The path of the file to create.
@@ -226,6 +230,10 @@ impl FormScreen {
         let effect = match form_action {
             FormAction::Change(change) => Effect::Change { key, change: *change },
             FormAction::Preview(files) => Effect::Read(Read::Preview(files)),
+            FormAction::Compare(options) => {
+                self.form.mark_saved();
+                return cx.replace(SimilarScreen::new(options));
+            }
             FormAction::Write { path, bytes } => Effect::WriteFile { path, bytes },
         };
         // Reset the conflict state. If this save also causes a conflict, the latest version is fetched again.

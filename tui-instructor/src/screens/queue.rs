@@ -26,7 +26,7 @@ use super::words;
 use super::{assignment_form, batch};
 use crate::actions::{
     self, EDIT_ASSIGNMENT, FETCH_WORK, GRADERS, HIDE, MY_STUDENTS_ONLY, OVERRIDE, POST, POST_ONE, RUBRIC, SELECT_ROW,
-    STUDENT_PAGE, TESTS, UNGRADED,
+    SIMILAR, STUDENT_PAGE, TESTS, UNGRADED,
 };
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model, WorkRef, names};
@@ -378,6 +378,7 @@ impl Screen<Instructor> for QueueScreen {
                 }
             }
             FETCH_WORK => cx.push(batch::fetch_work(&self.hw)),
+            SIMILAR => cx.push(super::similar::form(&self.hw)),
             TESTS => cx.push(CheckerScreen::new(self.hw.clone())),
             GRADERS => cx.push(screen_of(Graders { hw: self.hw.clone() })),
             MY_STUDENTS_ONLY => {

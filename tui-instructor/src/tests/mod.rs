@@ -2,6 +2,7 @@
 //! resulting effects and rendered screens.
 
 mod attempts;
+mod checks;
 mod consent;
 mod daily;
 pub mod fake;

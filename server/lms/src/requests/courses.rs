@@ -19,7 +19,7 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::retention::is_deleted;
 use crate::records::section_view::SectionView;
 use crate::records::{account, assignment, final_grade, term};
-use crate::requests::enrollments;
+use crate::requests::{enrollments, zone_change};
 use crate::rules::audit::{self, Entry};
 use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
@@ -174,7 +174,10 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
             retention::schedule_deletion(tx, &course)?;
         }
     }
-    Ok(UpdateCourseResponse { course: Some(reload_course(&tx.view(), &course.course_id)?) })
+    let moves_dates =
+        request.keep_times && course.time_zone != before.time_zone && course.state() != CourseState::Deleted;
+    let moved_dates = if moves_dates { zone_change::keep_times(tx, &course, &before.time_zone)? } else { 0 };
+    Ok(UpdateCourseResponse { course: Some(reload_course(&tx.view(), &course.course_id)?), moved_dates })
 }
 
 fn update_details(store: &dyn Store, course: &mut CourseRecord, request: &UpdateCourseRequest) -> Result<()> {

@@ -68,3 +68,4 @@ pub mod time_requests;
 pub mod tutors;
 pub mod uploads;
 pub mod workers;
+mod zone_change;

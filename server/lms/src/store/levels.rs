@@ -79,6 +79,8 @@ pub const WORKER_TOKENS: u32 = 10;
 pub const GIT_HISTORY: u32 = 10;
 /// From this level, a node that finishes its join with a second token uses that token up.
 pub const ONE_TIME_JOINS: u32 = 10;
+/// A change of a course's time zone can keep the times of day of its dates.
+pub const KEEP_TIMES: u32 = 10;
 /// From this level, a course stores the base of its folder, and modules and materials have revisions.
 pub const COURSE_FOLDERS: u32 = 10;
 /// From this level, runners report their pauses.
@@ -124,6 +126,7 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::SetMailSettings(request) if request.kinds().any(|kind| kind > MailKind::Due) => MORE_MAIL,
         Body::AnswerAsTutor(request) if request.answer.as_ref().is_some_and(|it| it.confidence != 0) => ADAPTIVE_TUTOR,
         Body::SignInWithClaims(claims) if claims.groups_unknown => PROVIDER_CLAIMS,
+        Body::UpdateCourse(request) if request.keep_times => KEEP_TIMES,
         _ if has_late_rules(body) => LATE_RULES,
         _ if has_audience(body) => AUDIENCES,
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,

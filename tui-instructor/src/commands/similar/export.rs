@@ -1,11 +1,10 @@
 //! The `similar export` subcommand, which downloads all submissions into the folder layout that JPlag expects.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::path::Path;
 
 use lectern_cli::args::{AssignmentRef, ForceArg};
-use lectern_cli::mirror_dir::{self, Content, MirrorDir, MirrorFile};
+use lectern_cli::mirror_dir::{self, Content, MirrorDir, MirrorFile, SyncOutcome};
 use lectern_cli::{Error, Result, Session, assignment, safe_filename, starter, text};
 use lectern_proto::v1;
 use serde_json::json;
@@ -37,7 +36,41 @@ const FALLBACK_LANGUAGE: &str = "text";
 /// such code would be too short to produce a match anyway.
 const MIN_STARTER_LINES: usize = 15;
 
+/// The file in the exported folder that JPlag writes.
+pub const RESULT: &str = "similar.jplag";
+/// The name that a result gets when the work is exported again.
+const PREVIOUS_RESULT: &str = "similar-previous.jplag";
+
+/// The outcome of an export.
+pub struct Exported {
+    /// The number of submissions, not counting earlier terms.
+    pub submissions: usize,
+    language: &'static str,
+    files: Vec<(String, SyncOutcome)>,
+    /// The arguments to run JPlag with.
+    pub arguments: Vec<String>,
+}
+
 pub async fn run(args: &ExportSimilarArgs, session: &Session) -> Result<()> {
+    let ExportSimilarArgs { assignment, dir, .. } = args;
+    let Exported { submissions, language, files, arguments } = export(args, session).await?;
+    let command = shell_command(&arguments);
+    let value = json!({
+        "submissions": submissions, "language": language, "command": command, "files": mirror_dir::to_json(dir, &files),
+    });
+    session.show(value, || {
+        let count = text::count(submissions, "submission", "submissions");
+        let result = quoted(&dir.join(RESULT));
+        format!(
+            "{count} to compare.\n{}\n\nRun JPlag 6.2 or newer (https://github.com/jplag/JPlag/releases):\n  {command}\n\
+             Then list the similar passages:\n  lectern-instructor similar show {result} {assignment}",
+            mirror_dir::describe(dir, &files)
+        )
+    })
+}
+
+/// Saves the work in the folder, and sets an earlier result aside.
+pub async fn export(args: &ExportSimilarArgs, session: &Session) -> Result<Exported> {
     let ExportSimilarArgs { assignment, dir, with } = args;
     if with.contains(assignment) {
         return Err(Error::usage(format!("{assignment} is compared anyway; name another one with --with")));
@@ -54,24 +87,21 @@ pub async fn run(args: &ExportSimilarArgs, session: &Session) -> Result<()> {
         }
         wanted.extend(files);
     }
-    let submissions = wanted.iter().filter_map(|file| file.path.strip_prefix(SUBMISSIONS)?.split('/').nth(1));
-    let submissions = submissions.collect::<std::collections::BTreeSet<_>>().len();
+    let submissions = count_submissions(&wanted);
     let mut folder = MirrorDir::open(dir, &format!("work to compare of {assignment}"))?;
     let files = folder.sync(wanted, ForceArg::default(), session).await?;
     let has_starter = save_starter(assignment, &found, &dir.join(STARTER), language, session).await?;
-    let command = jplag_command(dir, language, has_starter, &earlier);
-    let value = json!({
-        "submissions": submissions, "language": language, "command": command, "files": mirror_dir::to_json(dir, &files),
-    });
-    session.show(value, || {
-        let count = text::count(submissions, "submission", "submissions");
-        let result = quoted(&dir.join("similar.jplag"));
-        format!(
-            "{count} to compare.\n{}\n\nRun JPlag 6.2 or newer (https://github.com/jplag/JPlag/releases):\n  {command}\n\
-             Then list the similar passages:\n  lectern-instructor similar show {result} {assignment}",
-            mirror_dir::describe(dir, &files)
-        )
-    })
+    // If JPlag then fails or isn't run, the old result must not pass for the new one.
+    let result = dir.join(RESULT);
+    if result.exists() {
+        std::fs::rename(&result, dir.join(PREVIOUS_RESULT)).map_err(|error| Error::io(&result, error))?;
+    }
+    Ok(Exported { submissions, language, files, arguments: jplag_arguments(dir, language, has_starter, &earlier) })
+}
+
+fn count_submissions(files: &[MirrorFile]) -> usize {
+    let folders = files.iter().filter_map(|file| file.path.strip_prefix(SUBMISSIONS)?.split('/').nth(1));
+    folders.collect::<std::collections::BTreeSet<_>>().len()
 }
 
 /// Lists the files to export for an assignment, with one folder per submission under `root`.
@@ -147,16 +177,27 @@ fn language_of(path: &str) -> Option<&'static str> {
     LANGUAGES.iter().find(|(_, extensions)| extensions.contains(&&*extension)).map(|(language, _)| *language)
 }
 
-/// Builds the shell command that runs JPlag on the exported folder.
-fn jplag_command(dir: &Path, language: &str, has_starter: bool, earlier: &[String]) -> String {
-    let mut command = format!("java -jar jplag.jar --mode run --language {language}");
+/// Returns JPlag's arguments for the exported folder.
+fn jplag_arguments(dir: &Path, language: &str, has_starter: bool, earlier: &[String]) -> Vec<String> {
+    let path = |name: &str| dir.join(name).display().to_string();
+    // Without `--overwrite`, JPlag keeps an existing result and writes `similar(1).jplag`.
+    let mut arguments = Vec::from(["--mode", "run", "--overwrite", "--language", language].map(str::to_owned));
     if has_starter {
-        let _ = write!(command, " --base-code {}", quoted(&dir.join(STARTER)));
+        arguments.extend(["--base-code".into(), path(STARTER)]);
     }
     for folder in earlier {
-        let _ = write!(command, " --old {}", quoted(&dir.join(folder)));
+        arguments.extend(["--old".into(), path(folder)]);
     }
-    command + &format!(" --result-file {} {}", quoted(&dir.join("similar")), quoted(&dir.join(SUBMISSIONS)))
+    arguments.extend(["--result-file".into(), path("similar"), path(SUBMISSIONS)]);
+    arguments
+}
+
+/// Builds the shell command that runs JPlag.
+pub fn shell_command(arguments: &[String]) -> String {
+    let words = arguments
+        .iter()
+        .map(|it| if it.starts_with("--") && !it.contains('/') { it.clone() } else { quoted(Path::new(it)) });
+    format!("java -jar jplag.jar {}", words.collect::<Vec<_>>().join(" "))
 }
 
 /// Quotes a path for the shell, if necessary.
@@ -174,12 +215,12 @@ mod tests {
     #[test]
     fn command_includes_only_exported_folders() {
         assert_eq!(
-            jplag_command(Path::new("hw1"), "python3", true, &["earlier/cs101-f25_hw1".into()]),
-            "java -jar jplag.jar --mode run --language python3 --base-code hw1/starter --old hw1/earlier/cs101-f25_hw1 \
-             --result-file hw1/similar hw1/submissions"
+            shell_command(&jplag_arguments(Path::new("hw1"), "python3", true, &["earlier/cs101-f25_hw1".into()])),
+            "java -jar jplag.jar --mode run --overwrite --language python3 --base-code hw1/starter \
+             --old hw1/earlier/cs101-f25_hw1 --result-file hw1/similar hw1/submissions"
         );
         assert_eq!(quoted(Path::new("it's here")), r"'it'\''s here'");
-        assert!(!jplag_command(Path::new("hw1"), FALLBACK_LANGUAGE, false, &[]).contains("--base-code"));
+        assert!(!jplag_arguments(Path::new("hw1"), FALLBACK_LANGUAGE, false, &[]).contains(&"--base-code".to_owned()));
     }
 
     #[test]

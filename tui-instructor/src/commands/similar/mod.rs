@@ -4,6 +4,7 @@
 //! The server stores nothing about a comparison until a staff member opens a case. However, these commands fetch the
 //! submissions, and the server records those reads as usual.
 
+mod compare;
 mod export;
 mod layout;
 mod report;
@@ -13,6 +14,13 @@ use lectern_cli::{Result, Session};
 
 use crate::cli::SimilarCommand;
 
+pub use compare::{CompareOptions, Comparison, ListedPair, compare};
+#[cfg(test)]
+pub use report::Pair;
+pub use report::{LineRange, Passage};
+pub use show::{PairDetails, case_request, describe_range, percent, read_pair};
+
+/// Runs a `similar` subcommand.
 pub async fn run(command: SimilarCommand, session: &Session) -> Result<()> {
     match command {
         SimilarCommand::Export(args) => export::run(&args, session).await,

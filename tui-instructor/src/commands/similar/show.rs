@@ -1,6 +1,7 @@
 //! The `similar show` and `similar case` subcommands. They list the pairs in a JPlag result, show a pair's passages
 //! side by side, and open a case about a pair.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::BufReader;
@@ -25,11 +26,11 @@ pub async fn list(result: &Path, assignment: &AssignmentRef, limit: usize, sessi
     let rows = summaries(assignment, false, session).await?;
     let pairs: Vec<(usize, Pair)> = (1..).zip(report.pairs()).take(limit).collect();
     let value = json::list("pairs", pairs.iter().map(|(number, pair)| to_json(*number, pair)).collect());
+    let labels = Labels::new(&rows);
     let total = report.pairs().len();
     session.show(value, || {
         let lines = pairs.iter().map(|(number, pair)| {
-            let [first, second] =
-                pair.names.each_ref().map(|name| submission_label(&ComparedSubmission::parse(name), &rows));
+            let [first, second] = labels.of(pair);
             vec![number.to_string(), first, second, percent(pair.average), percent(pair.highest)]
         });
         let columns = [keep("pair"), cut("first"), cut("second"), keep("similar"), spare("of one")];
@@ -45,25 +46,34 @@ pub async fn list(result: &Path, assignment: &AssignmentRef, limit: usize, sessi
     })
 }
 
-/// Returns a pair, the names of its two authors, and its passages. Fetches both submissions first, so that the server
-/// records that the caller read them.
-async fn read_pair(
+/// A pair with its passages.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PairDetails {
+    /// The similarities.
+    pub pair: Pair,
+    /// The names of the two authors.
+    pub people: [String; 2],
+    /// The similar passages.
+    pub passages: Vec<Passage>,
+}
+
+/// Reads a pair's passages. Fetches both submissions first, so that the server records that the caller read them.
+pub async fn read_pair(
     result: &Path,
     assignment: &AssignmentRef,
     number: u32,
     session: &Session,
-) -> Result<(Pair, Vec<String>, Vec<Passage>)> {
+) -> Result<PairDetails> {
     let mut report = open(result)?;
     let index = number as usize - 1;
-    let Some(pair) = report.pairs().nth(index) else {
+    let pair = report.pairs().nth(index);
+    let Some(pair) = pair else {
         let all = text::count(report.pairs().len(), "pair", "pairs");
         return Err(Error::usage(format!("there is no pair {number}: the result has {all}")));
     };
-    let mut people = Vec::new();
-    for name in &pair.names {
-        people.push(fetch_author(&ComparedSubmission::parse(name), assignment, session).await?);
-    }
-    Ok((pair, people, report.passages(index)?))
+    let first = fetch_author(&ComparedSubmission::parse(&pair.names[0]), assignment, session).await?;
+    let second = fetch_author(&ComparedSubmission::parse(&pair.names[1]), assignment, session).await?;
+    Ok(PairDetails { pair, people: [first, second], passages: report.passages(index)? })
 }
 
 /// Opens a case: a private thread with the staff member's note and the locations of the pair's passages.
@@ -75,21 +85,7 @@ pub async fn case(result: &Path, assignment: &AssignmentRef, number: u32, note: 
     // This call fails unless the caller is a grader. Without this check, a student could create an ordinary private
     // thread here.
     summaries(assignment, false, session).await?;
-    let (pair, people, passages) = read_pair(result, assignment, number, session).await?;
-    let (share, count) = (percent(pair.average), text::count(passages.len(), "passage", "passages"));
-    let mut body = format!("{}\n\nJPlag: {share} similar, in {count}.\n", note.trim());
-    for passage in passages.iter().take(MAX_CASE_PASSAGES) {
-        let [first, second] = passage.ranges.each_ref().map(describe_range);
-        let _ = write!(body, "\n- {first} and {second}");
-    }
-    let request = v1::CreateThreadRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        title: format!("{CASE_TITLE_PREFIX}{} and {}", people[0], people[1]),
-        body,
-        visibility: v1::ThreadVisibility::Private.into(),
-        ..Default::default()
-    };
+    let request = case_request(assignment, &read_pair(result, assignment, number, session).await?, &note);
     let thread = session.call(request).await?.thread.unwrap_or_default();
     let name = format!("{}/{}", assignment.course, thread.number);
     session.show(json!({ "case": name }), || {
@@ -97,9 +93,28 @@ pub async fn case(result: &Path, assignment: &AssignmentRef, number: u32, note: 
     })
 }
 
+/// Builds the request that opens a case.
+pub fn case_request(assignment: &AssignmentRef, details: &PairDetails, note: &str) -> v1::CreateThreadRequest {
+    let PairDetails { pair, people, passages } = details;
+    let (share, count) = (percent(pair.average), text::count(passages.len(), "passage", "passages"));
+    let mut body = format!("{}\n\nJPlag: {share} similar, in {count}.\n", note.trim());
+    for passage in passages.iter().take(MAX_CASE_PASSAGES) {
+        let [first, second] = passage.ranges.each_ref().map(describe_range);
+        let _ = write!(body, "\n- {first} and {second}");
+    }
+    v1::CreateThreadRequest {
+        course: assignment.course.clone(),
+        assignment: assignment.assignment.clone(),
+        title: format!("{CASE_TITLE_PREFIX}{} and {}", people[0], people[1]),
+        body,
+        visibility: v1::ThreadVisibility::Private.into(),
+        ..Default::default()
+    }
+}
+
 /// Shows the similar passages of a pair side by side.
 pub async fn pair(result: &Path, assignment: &AssignmentRef, number: u32, session: &Session) -> Result<()> {
-    let (pair, people, passages) = read_pair(result, assignment, number, session).await?;
+    let PairDetails { pair, people, passages } = read_pair(result, assignment, number, session).await?;
     let mut value = to_json(number as usize, &pair);
     value["passages"] = passages.iter().map(passage_json).collect();
     session.show(value, || {
@@ -114,18 +129,31 @@ pub async fn pair(result: &Path, assignment: &AssignmentRef, number: u32, sessio
     })
 }
 
-fn open(result: &Path) -> Result<Report<BufReader<File>>> {
+/// Opens a result of JPlag.
+pub fn open(result: &Path) -> Result<Report<BufReader<File>>> {
     let file = File::open(result).map_err(|error| Error::io(result, error))?;
     Report::read(BufReader::new(file))
 }
 
-/// Returns a label for a submission. The label includes the student's full name if that name is in `rows`.
-fn submission_label(compared: &ComparedSubmission, rows: &[v1::SubmissionSummary]) -> String {
-    let folders = if compared.earlier.is_none() { layout::folders(rows, false) } else { Vec::new() };
-    let row = folders.into_iter().find(|(folder, _)| *folder == compared.folder);
-    match row.and_then(|(_, row)| row.submitter.as_ref()) {
-        Some(person) if !person.name.is_empty() => format!("{} ({})", compared.folder, person.name),
-        _ => compared.to_string(),
+/// The full names of an assignment's students, by the folder of their submission.
+pub struct Labels(BTreeMap<String, String>);
+
+impl Labels {
+    /// Collects the names from the list of submissions.
+    pub fn new(rows: &[v1::SubmissionSummary]) -> Self {
+        let named = layout::folders(rows, false).into_iter();
+        Self(named.filter_map(|(folder, row)| Some((folder, row.submitter.as_ref()?.name.clone()))).collect())
+    }
+
+    /// Returns a label for each submission of a pair, with the student's full name if it is known.
+    pub fn of(&self, pair: &Pair) -> [String; 2] {
+        pair.names.each_ref().map(|name| {
+            let compared = ComparedSubmission::parse(name);
+            match self.0.get(&compared.folder) {
+                Some(name) if compared.earlier.is_none() && !name.is_empty() => format!("{} ({name})", compared.folder),
+                _ => compared.to_string(),
+            }
+        })
     }
 }
 
@@ -160,13 +188,14 @@ fn side_by_side(passage: &Passage, names: [&str; 2]) -> String {
 }
 
 /// Describes a line range, such as `main.py, lines 2 to 9`.
-fn describe_range(range: &LineRange) -> String {
+pub fn describe_range(range: &LineRange) -> String {
     let (from, to) = (range.first_line, range.first_line + range.lines.len() - 1);
     let file = text::clean(&range.file);
     if from == to { format!("{file}, line {from}") } else { format!("{file}, lines {from} to {to}") }
 }
 
-fn percent(share: f64) -> String {
+/// Formats a share from 0 to 1.
+pub fn percent(share: f64) -> String {
     format!("{:.0} %", share * 100.0)
 }
 

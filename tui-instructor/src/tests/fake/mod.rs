@@ -1,6 +1,7 @@
 //! A fake cluster for tests, with one course, its people and their work. Each test chooses a `Scenario`, which
 //! determines how the cluster responds.
 
+pub mod checks;
 mod daily;
 mod data;
 mod dates;
@@ -21,6 +22,8 @@ use data::{
     library, openings, people, policy, regrades, roster_preview, statistics, terms, thread, tokens, work,
 };
 
+use crate::commands::checker::RerunStatus;
+use crate::commands::similar::Comparison;
 use crate::diff::{Base, Diff, FileDiff};
 use crate::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
 use crate::end_of_term::{Posted, Report, Sources};
@@ -189,6 +192,15 @@ impl Fake {
             } else {
                 v1::GetCheckerResponse::default()
             }))),
+            Read::Checks(_) => Message::Checks(Ok(if busy { checks::results() } else { Vec::new() })),
+            Read::Check(..) => Message::Check(Ok(busy.then(|| Box::new(rubrics::check())))),
+            Read::Rerun(..) => {
+                Message::Rerun(Ok(Box::new(if busy { checks::rerun() } else { RerunStatus::default() })))
+            }
+            Read::Comparison(_) => {
+                Message::Comparison(Ok(if busy { checks::comparison() } else { Comparison::default() }))
+            }
+            Read::Passages(..) => Message::Passages(Ok(checks::pair())),
             Read::Holds(hw) => Message::Holds(hw.clone(), Ok(self.rubric.holds.clone())),
             Read::Graders(_) => {
                 Message::Graders(Ok(if busy { rubrics::progress() } else { v1::GetGradingProgressResponse::default() }))
@@ -355,7 +367,10 @@ fn change_result(change: &Change) -> Made {
         Change::CreateCourse(_) => Made::CreateCourse(v1::CreateCourseResponse { course: Some(course()) }),
         Change::UpdateCourse(request) => {
             let state = request.state.unwrap_or(course().state);
-            Made::UpdateCourse(v1::UpdateCourseResponse { course: Some(v1::Course { state, ..course() }) })
+            Made::UpdateCourse(v1::UpdateCourseResponse {
+                course: Some(v1::Course { state, ..course() }),
+                moved_dates: 0,
+            })
         }
         Change::Enroll(_) => Made::Enroll(v1::EnrollResponse { enrollment: people(1).pop() }),
         Change::UpdateEnrollment(_) => {
@@ -431,6 +446,8 @@ fn change_result(change: &Change) -> Made {
                 .filter(|_| request.settings.is_some() || request.stopped.is_some())
                 .map(|checker| v1::Checker { stopped: request.stopped == Some(true), ..checker }),
         }),
+        Change::RerunChecks(_) => Made::RerunChecks(v1::RerunChecksResponse::default()),
+        Change::CreateThread(_) => Made::CreateThread(v1::CreateThreadResponse::default()),
         Change::SaveFile { path, .. } => Made::SaveFile(path.clone()),
         Change::SetTests { .. } => Made::SetTests(Vec::new()),
         Change::SetRubric(_) => {

@@ -1,0 +1,77 @@
+//! Chooses the time zone of a new course, and asks what a change of zone does to the dates.
+
+use jiff::tz::TimeZone;
+use lectern_cli::args::CourseArg;
+use lectern_cli::{Result, Session, course, input, pages, text, zone};
+use lectern_proto::v1;
+
+use super::dates;
+
+const TIME_FORMAT: &str = "%Y-%m-%d %H:%M";
+
+/// Returns the zone for a new course: the account's as last seen, else this computer's, else UTC.
+pub fn default_zone() -> String {
+    zone::current().iana_name().unwrap_or("UTC").to_owned()
+}
+
+/// Like [`default_zone`], but asks the server for the account's zone first.
+pub async fn current_default_zone(session: &Session) -> Result<String> {
+    session.require_token()?;
+    session.use_time_zone_of(&session.call(v1::WhoAmIRequest {}).await?.user.unwrap_or_default());
+    Ok(default_zone())
+}
+
+/// A due date as it reads before and after a change of zone, if it stays at the same moment.
+pub struct Example {
+    assignment: String,
+    old_zone: String,
+    before: String,
+    after: String,
+}
+
+impl Example {
+    /// Finds a due date whose time of day would change, preferably the next one.
+    pub async fn find(slug: &CourseArg, new_zone: &str, session: &Session) -> Result<Option<Self>> {
+        let old_zone = course::get(slug, session).await?.time_zone;
+        let load = |name: &str| dates::zone(if name.is_empty() { "UTC" } else { name });
+        // The server reports an unknown zone.
+        let (Ok(old), Ok(new)) = (load(&old_zone), load(new_zone)) else { return Ok(None) };
+        let request =
+            |page_token| v1::ListAssignmentsRequest { course: slug.to_string(), page_token, ..Default::default() };
+        let assignments = pages::all(session, request).await?;
+        let mut dues: Vec<(i64, String)> =
+            assignments.into_iter().filter_map(|it| Some((it.settings?.due_at_ms?, it.slug))).collect();
+        let now_ms = text::now_ms();
+        dues.sort_by_key(|(due, _)| (*due < now_ms, due.abs_diff(now_ms)));
+        let local = |ms: i64, zone: &TimeZone| text::in_zone(ms, TIME_FORMAT, zone.clone());
+        let example = |(due, assignment): (i64, String)| Self {
+            assignment,
+            old_zone: old_zone.clone(),
+            before: local(due, &old),
+            after: local(due, &new),
+        };
+        Ok(dues.into_iter().map(example).find(|example| example.before != example.after))
+    }
+
+    /// Asks whether all dates should keep their times of day.
+    pub fn ask(&self) -> Result<bool> {
+        let Self { assignment, before, after, .. } = self;
+        let facts = format!("{assignment} is due {before}. In the new time zone, that moment is {after}.");
+        input::confirm_default_yes(&facts, "Move all dates so that they keep their times of day?")
+    }
+
+    /// Explains how to keep the times of day after a change that didn't.
+    pub fn advice(&self, slug: &CourseArg, new_zone: &str) -> String {
+        let Self { assignment, old_zone, before, after } = self;
+        format!(
+            "No date moved, so {assignment} is now due {after} instead of {before}. To keep the times of day:\n  \
+             course update {slug} --time-zone {old_zone} --keep-times false\n  \
+             course update {slug} --time-zone {new_zone} --keep-times"
+        )
+    }
+}
+
+/// Reports how many dates kept their times of day.
+pub fn moved_message(moved: u32) -> String {
+    format!("{} to keep the times of day.", text::count(moved, "date moved", "dates moved"))
+}

@@ -1,0 +1,64 @@
+//! Sample test results, a rerun and a comparison.
+
+use lectern_proto::{POINT, v1};
+
+use super::person;
+use crate::commands::checker::RerunStatus;
+use crate::commands::similar::{Comparison, LineRange, ListedPair, Pair, PairDetails, Passage};
+use crate::rule_change::Impact;
+
+/// Returns two results of one student, and a failed check of another.
+pub fn results() -> Vec<v1::Check> {
+    let checked = |attempt: u32, score: i64| v1::Check {
+        state: v1::CheckState::Checked.into(),
+        student: Some(person(0)),
+        attempt,
+        report: Some(v1::CheckReport { score: score * POINT, max_score: 10 * POINT, ..Default::default() }),
+        ..Default::default()
+    };
+    let failed = v1::Check {
+        state: v1::CheckState::Failed.into(),
+        student: Some(person(1)),
+        attempt: 1,
+        failure: "no python3".into(),
+        ..Default::default()
+    };
+    vec![checked(1, 3), checked(2, 10), failed]
+}
+
+/// Returns a rerun that is ready to be applied.
+pub fn rerun() -> RerunStatus {
+    let rerun = v1::Rerun { version: 2, total: 14, done: 14, up: 2, down: 1, same: 11, ..Default::default() };
+    let score = v1::ScoreChange {
+        student: Some(person(0)),
+        assignment_slug: "hw1".into(),
+        before: Some(9 * POINT),
+        after: Some(7 * POINT),
+        posted: true,
+        ..Default::default()
+    };
+    let impact = Impact { down: 1, scores: vec![score], ..Impact::default() };
+    RerunStatus { version: 2, runners: 1, rerun: Some(rerun), impact: Some(impact) }
+}
+
+/// Returns a pair with one similar passage.
+pub fn pair() -> PairDetails {
+    let range = |first_line, head: &str| LineRange {
+        file: "main.py".into(),
+        first_line,
+        lines: vec![head.into(), format!("    return {}1", "1 + ".repeat(20))],
+    };
+    let people = ["ada".to_owned(), "bob".to_owned()];
+    PairDetails {
+        pair: Pair { names: people.clone(), average: 0.75, highest: 0.9 },
+        people,
+        passages: vec![Passage { ranges: [range(9, "def f(x):"), range(2, "def g(y):")] }],
+    }
+}
+
+/// Returns a comparison that found one pair.
+pub fn comparison() -> Comparison {
+    let PairDetails { pair, people, .. } = pair();
+    let pairs = Some(vec![ListedPair { number: 1, labels: people, pair }]);
+    Comparison { command: Some("java -jar jplag.jar".into()), pairs }
+}
