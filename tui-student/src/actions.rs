@@ -55,6 +55,7 @@ pub const HOME: Group = Group {
         search::SEARCH,
         calendar::CALENDAR,
         OUTBOX,
+        ATTEND,
         account::JOIN,
         account::DECLINE,
         account::TOKENS,
@@ -438,6 +439,11 @@ pub const ASSIGNMENT_SCOPE: Scope = Scope {
     title: "Assignment",
     groups: &[&ASSIGNMENT, &material::FILES, &PANEL_KEYS, &READER_MOVES],
 };
+/// Opens the form for a room code.
+pub const ATTEND: Action =
+    Action::new("attend", &["H"], "attend …", "Check in to a lecture or lab with its room code.");
+/// The form for a room code.
+pub const ATTEND_SCOPE: Scope = Scope { name: "attend", title: "Checking in", groups: &[&FORM, &EDITING] };
 /// The form that asks for an extension.
 pub const MORE_TIME_SCOPE: Scope =
     Scope { name: "more-time", title: "Asking for an extension", groups: &[&FORM, &EDITING] };
@@ -516,6 +522,7 @@ pub const SCOPES: &[Scope] = &[
     material::READER_SCOPE,
     ASSIGNMENT_SCOPE,
     MORE_TIME_SCOPE,
+    ATTEND_SCOPE,
     TEAM_SCOPE,
     DRAFT_SCOPE,
     HISTORY_SCOPE,

@@ -109,6 +109,12 @@ pub enum Command {
     /// Ask for a regrade.
     #[command(subcommand)]
     Regrade(RegradeCommand),
+    /// Check in to a lecture or lab with its room code.
+    Attend {
+        /// The six digits that the staff show in the room.
+        #[arg(required = true, num_args = 1..=2)]
+        code: Vec<String>,
+    },
     /// Ask for an extension before the due date.
     #[command(subcommand)]
     Extend(ExtendCommand),

@@ -120,6 +120,13 @@ pub enum Effect {
     ScanFiles(Vec<PathBuf>),
     /// Submits work to an assignment.
     Submit(SubmitRequest),
+    /// Checks in with a room code.
+    CheckIn {
+        /// Idempotency key.
+        key: String,
+        /// The request.
+        request: v1::CheckInRequest,
+    },
     /// Asks for an extension.
     RequestTime {
         /// Idempotency key.
@@ -310,6 +317,7 @@ pub fn is_change(effect: &Effect) -> bool {
         | Effect::CancelUpload { .. }
         | Effect::SignUp { .. }
         | Effect::ChooseAttempt { .. }
+        | Effect::CheckIn { .. }
         | Effect::RequestTime { .. }
         | Effect::StartQuiz { .. }
         | Effect::SaveLocalAnswer { .. }
@@ -385,6 +393,9 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
             // Refresh the queue whatever the outcome: the work may have been added to the outbox, or sent from it.
             queued::notify_queued(session, reply).await;
             Message::HandedIn { outcome, place: assignment_ref }
+        }
+        Effect::CheckIn { key, request } => {
+            Message::CheckedIn(call_with_key(session, &key, request, reply).await.map(Box::new))
         }
         Effect::RequestTime { key, request } => {
             let made = call_with_key(session, &key, request, reply).await;

@@ -38,6 +38,8 @@ impl Attempts {
 pub struct Grades {
     /// One grade per assignment.
     pub rows: Vec<v1::MyGrade>,
+    /// The assignments of other sections that formulas use.
+    pub not_assigned: Vec<v1::GradebookColumn>,
     /// The course's assignment groups.
     pub groups: Vec<v1::AssignmentGroup>,
     /// The total for each group, followed by the total for ungrouped assignments.

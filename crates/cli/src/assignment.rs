@@ -5,6 +5,7 @@ use lectern_client::outbox::is_cluster_unavailable;
 use lectern_proto::v1;
 
 use crate::args::{AssignmentRef, CourseArg};
+use crate::section::SectionArg;
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, check, json, late_rule, offline, output, pages, rubric, team, text, tutor};
 
@@ -15,6 +16,9 @@ pub enum ReadCommand {
     List {
         /// The course, such as `cs101`.
         course: CourseArg,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Show an assignment: the task, its dates, and your status.
     Show {
@@ -26,7 +30,7 @@ pub enum ReadCommand {
 /// Runs `assignment list` or `assignment show`.
 pub async fn read(command: &ReadCommand, session: &Session) -> Result<()> {
     match command {
-        ReadCommand::List { course } => list(course, session).await,
+        ReadCommand::List { course, section } => list(course, section, session).await,
         ReadCommand::Show { assignment } => show(assignment, session).await,
     }
 }
@@ -46,13 +50,14 @@ async fn fetch(assignment: &AssignmentRef, session: &Session) -> Result<v1::GetA
     Ok(response)
 }
 
-async fn list(course: &CourseArg, session: &Session) -> Result<()> {
+async fn list(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
     let assignments = pages::all(session, |page_token| v1::ListAssignmentsRequest {
         course: course.to_string(),
         page_token,
         ..Default::default()
     })
     .await?;
+    let assignments = section.filter(&course.to_string(), assignments, session).await?;
     let value = json::list("assignments", assignments.iter().map(json::assignment).collect());
     session.show(value, || {
         let rows = assignments.iter().map(|assignment| {
@@ -162,6 +167,7 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
     let hidden_note =
         if assignment.names_hidden { ": you see numbers instead until all grades are posted" } else { "" };
     let rows = [
+        ("For", non_empty(text::clean(&settings.sections.join(", ")))),
         ("Opens", date(unlock)),
         ("Due", date(due)),
         ("Closes", date(lock)),

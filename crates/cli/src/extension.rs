@@ -3,11 +3,12 @@
 use lectern_proto::v1;
 
 use crate::args::ScopeArg;
+use crate::section::SectionArg;
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, pages, text};
 
 /// Prints the late-work requests that the user may see, for a course or a single assignment.
-pub async fn list(scope: &ScopeArg, pending_only: bool, session: &Session) -> Result<()> {
+pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
     let requests = pages::all(session, |page_token| v1::ListExtensionRequestsRequest {
         course: scope.course.clone(),
         assignment: scope.assignment.clone(),
@@ -16,6 +17,7 @@ pub async fn list(scope: &ScopeArg, pending_only: bool, session: &Session) -> Re
         ..Default::default()
     })
     .await?;
+    let requests = section.filter(&scope.course, requests, session).await?;
     let value = json::list("requests", requests.iter().map(json::extension_request).collect());
     session.show(value, || {
         let rows = requests.iter().map(|request| {

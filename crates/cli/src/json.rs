@@ -201,6 +201,7 @@ pub fn assignment(assignment: &v1::Assignment) -> Value {
         "content_hidden": assignment.content_hidden, "has_rubric": assignment.has_rubric, "has_checker": assignment.has_checker,
         "rubric": assignment.rubric.as_ref().map(rubric), "mine": assignment.mine.as_ref().map(my_state),
         "team_set": assignment.team_set, "team": assignment.team.as_ref().map(team), "topics": settings.topics,
+        "sections": settings.sections,
         "counts": assignment.counts.as_ref().map(|counts| json!({
             "students": counts.students, "submitted": counts.submitted, "graded": counts.graded,
             "posted": counts.posted, "needs_grading": counts.needs_grading,
@@ -247,6 +248,7 @@ pub fn submission(submission: &v1::Submission) -> Value {
         "directory": submission.directory, "comment": submission.comment, "index": submission.index,
         "term": submission.term, "grade": grade(submission.grade.as_ref()),
         "team": submission.team.as_ref().map(team),
+        "by_staff": submission.by_staff.as_ref().map(|it| json!({"staff": person(it.staff.as_ref()), "reason": it.reason})),
         "line_comments": submission.line_comments.iter().map(line_comment).collect::<Value>(),
     })
 }
@@ -441,7 +443,7 @@ pub fn gradebook_row(row: &v1::GradebookRow, columns: &[v1::GradebookColumn]) ->
             let value = json!({
                 "score": score(cell.score), "posted": cell.posted, "late": cell.late, "missing": cell.missing,
                 "needs_grading": cell.needs_grading, "attempts": cell.attempts, "graded_attempt": cell.graded_attempt,
-                "grade_revision": cell.grade_revision, "excused": cell.excused, "dropped": cell.dropped,
+                "grade_revision": cell.grade_revision, "excused": cell.excused, "not_assigned": cell.not_assigned, "dropped": cell.dropped,
                 "dropped_in_final": cell.dropped_in_final, "hidden": cell.hidden, "frozen": cell.frozen,
             });
             (column.slug.clone(), value)
@@ -509,6 +511,7 @@ pub fn announcement(announcement: &v1::Announcement) -> Value {
         "created_at": rfc3339(announcement.created_at_ms), "unread": announcement.unread,
         "edited_by": person(announcement.edited_by.as_ref()), "edited_at": time(announcement.edited_at_ms),
         "revision": announcement.revision, "original_body": announcement.original_body,
+        "sections": announcement.sections,
     })
 }
 

@@ -33,6 +33,7 @@
 pub mod archive;
 pub mod args;
 pub mod assignment;
+pub mod attendance;
 pub mod bundle;
 pub mod calendar;
 pub mod check;
@@ -75,6 +76,7 @@ pub mod runner;
 pub mod safe_filename;
 pub mod scratch;
 pub mod search;
+pub mod section;
 mod session;
 pub mod shared;
 pub mod single_sign_on;

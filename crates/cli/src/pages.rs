@@ -50,6 +50,7 @@ pages! {
     ListOverridesResponse.overrides: Override;
     ListAdmissionsResponse.students: StudentAdmission;
     ListItemsResponse.items: Item;
+    ListExamineesResponse.examinees: Examinee;
     ListQuizAttemptsResponse.attempts: QuizAttempt;
     ListMasteryResponse.topics: TopicMastery;
     ListRefusedAddressesResponse.addresses: RefusedAddress;

@@ -167,7 +167,7 @@ pub fn attempt_status(attempt: &v1::QuizAttempt, now_ms: i64) -> String {
     }
     let ended = attempt.completed_at_ms.map_or_else(String::new, |at| format!(" at {}", text::time_to_the_second(at)));
     let how = if attempt.timed_out { "time ran out" } else { "submitted" };
-    let score = describe_score(attempt);
+    let score = if attempt.reopened { format!("continued as attempt {}", number + 1) } else { describe_score(attempt) };
     format!("attempt {number}: {how}{ended}, {answered}, {score}")
 }
 

@@ -80,7 +80,7 @@ pub fn attempt(attempt: &v1::QuizAttempt) -> Value {
         "completed_at": time(attempt.completed_at_ms), "timed_out": attempt.timed_out, "score": score(attempt.score),
         "points_possible": points(attempt.points_possible), "questions_total": attempt.questions_total,
         "questions_answered": attempt.questions_answered, "exam": attempt.exam,
-        "waits_for_marking": attempt.waits_for_marking,
+        "waits_for_marking": attempt.waits_for_marking, "reopened": attempt.reopened,
         "questions": attempt.questions.iter().map(question).collect::<Value>(),
     })
 }

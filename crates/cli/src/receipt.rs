@@ -98,17 +98,26 @@ pub fn verify(args: &VerifyArgs, session: &Session) -> Result<SignedReceipt> {
 /// Describes what a verified receipt proves: who submitted which attempt, and when.
 pub fn describe(signed: &SignedReceipt) -> String {
     let fact = |name: &str| text::clean(signed.receipt.field(name).unwrap_or_default());
+    let student = fact("student").split(' ').next().unwrap_or_default().to_owned();
+    let who = match staff_of(signed) {
+        Some(staff) => format!("{}, acting for {student},", text::clean(staff)),
+        None => student,
+    };
     format!(
-        "Valid: cluster {} signed with key {} that {} submitted attempt {} of {}/{} at {} (late: {}).",
+        "Valid: cluster {} signed with key {} that {who} submitted attempt {} of {}/{} at {} (late: {}).",
         fact("cluster"),
         fact("key"),
-        fact("student").split(' ').next().unwrap_or_default(),
         fact("attempt"),
         fact("course"),
         fact("assignment"),
         fact("handed in"),
         fact("late"),
     )
+}
+
+/// Returns the username of the staff member who submitted the work for the student, if any.
+fn staff_of(signed: &SignedReceipt) -> Option<&str> {
+    signed.receipt.field("submitted by staff")?.split(' ').next()
 }
 
 /// Converts a receipt to JSON, with both its full text and its individual fields.
@@ -122,7 +131,7 @@ pub fn to_json(signed: &SignedReceipt) -> Value {
         "assignment": fact("assignment"), "student": fact("student").split(' ').next(),
         "attempt": fact("attempt").parse::<u32>().ok(), "submission": fact("submission"),
         "submitted_at": fact("handed in"), "stamped_at": fact("stored"), "due": fact("due"), "late": fact("late") == "yes",
-        "log": fact("log"), "texts": values_of("text"), "files": values_of("file"),
+        "log": fact("log"), "texts": values_of("text"), "files": values_of("file"), "by_staff": staff_of(signed),
     })
 }
 

@@ -5,6 +5,7 @@ use serde_json::json;
 
 use crate::args::CourseArg;
 use crate::format::regrade_state;
+use crate::section::SectionArg;
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, text};
 
@@ -58,6 +59,7 @@ pub async fn list(
     open_only: bool,
     mine: bool,
     default_reviewer: &str,
+    section: &SectionArg,
     session: &Session,
 ) -> Result<()> {
     let (mut threads, mut page_token) = (Vec::new(), String::new());
@@ -70,6 +72,7 @@ pub async fn list(
         }
         page_token = page.next_page_token;
     };
+    let threads = section.filter(&course.to_string(), threads, session).await?;
     let value = json!({
         "open": last_page.open, "mine": last_page.mine, "regrades": threads.iter().map(json::thread).collect::<Vec<_>>(),
     });

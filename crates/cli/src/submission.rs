@@ -164,6 +164,13 @@ pub fn explain_counted_attempt(counted: &v1::Counted, student: &str) -> String {
     }
 }
 
+/// Says who submitted an attempt for the student, and why. Returns `None` if the student submitted it.
+pub fn staff_note(submission: &v1::Submission) -> Option<String> {
+    let by_staff = submission.by_staff.as_ref()?;
+    let name = by_staff.staff.as_ref().map_or("the staff", |person| person.name.as_str());
+    Some(text::clean(&format!("Submitted by {name} for the student: {}", by_staff.reason)))
+}
+
 /// Formats an attempt as text, with its files, grade and comments.
 pub fn describe(submission: &v1::Submission) -> String {
     let who = submission.submitter.as_ref().map(|person| text::clean(&person.name)).unwrap_or_default();
@@ -175,6 +182,7 @@ pub fn describe(submission: &v1::Submission) -> String {
         text::time(submission.submitted_at_ms),
         lateness::timeliness(submission)
     )];
+    lines.extend(staff_note(submission));
     for file in &submission.files {
         let digest = text::hex(&file.digest);
         lines.push(format!("  {digest}  {} ({})", text::clean(&file.name), text::size(file.size)));

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use crate::args::CourseArg;
 use crate::people::Names;
+use crate::section::SectionArg;
 use crate::{Result, Session, json, pages, text};
 
 /// Team subcommands available to both students and staff.
@@ -17,15 +18,18 @@ pub enum ReadCommand {
         course: CourseArg,
         /// The team set whose teams to list. Without it, the sets are listed.
         team_set: Option<String>,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
 }
 
 /// Runs a read-only `team` subcommand.
 pub async fn read(command: ReadCommand, session: &Session) -> Result<()> {
-    let ReadCommand::List { course, team_set } = command;
+    let ReadCommand::List { course, team_set, section } = command;
     match team_set {
         None => list_sets(&course, session).await,
-        Some(team_set) => list_teams(&course, &team_set, session).await,
+        Some(team_set) => list_teams(&course, &team_set, &section, session).await,
     }
 }
 
@@ -47,7 +51,7 @@ async fn list_sets(course: &CourseArg, session: &Session) -> Result<()> {
     })
 }
 
-async fn list_teams(course: &CourseArg, team_set: &str, session: &Session) -> Result<()> {
+async fn list_teams(course: &CourseArg, team_set: &str, section: &SectionArg, session: &Session) -> Result<()> {
     let teams = pages::all(session, |page_token| v1::ListTeamsRequest {
         course: course.to_string(),
         team_set: team_set.to_owned(),
@@ -55,10 +59,11 @@ async fn list_teams(course: &CourseArg, team_set: &str, session: &Session) -> Re
         ..Default::default()
     });
     let teams = teams.await?;
+    let teams = section.filter(&course.to_string(), teams, session).await?;
     session.show(json::list("teams", teams.iter().map(json::team).collect()), || {
         let names = Names::new(teams.iter().flat_map(|team| &team.members));
         let rows = teams.iter().map(|team| vec![team.name.clone(), format_members(team, &names)]);
-        text::table(&["team", "members"], rows, "This set has no teams yet.")
+        text::table(&["team", "members"], rows, section.empty_message("This set has no teams yet."))
     })
 }
 

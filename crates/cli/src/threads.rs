@@ -9,6 +9,7 @@ use serde_json::json;
 
 use crate::args::{CourseArg, NumberedArg, ScopeArg};
 use crate::people::Names;
+use crate::section::SectionArg;
 use crate::table::{cut, keep, spare};
 use crate::{Error, Result, Session, input, json, pages, regrade, text, tutor};
 
@@ -42,6 +43,9 @@ pub enum ThreadCommand {
         /// List only unanswered questions.
         #[arg(long)]
         open: bool,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Show a thread, and mark it as read.
     Show {
@@ -109,7 +113,7 @@ pub async fn thread(command: ThreadCommand, session: &Session) -> Result<()> {
             let thread = session.call(request).await?.thread.unwrap_or_default();
             session.show(json::thread(&thread), || format!("Asked as {}/{}.", thread.course_slug, thread.number))
         }
-        ThreadCommand::List { course, open } => list(&course, open, session).await,
+        ThreadCommand::List { course, open, section } => list(&course, open, &section, session).await,
         ThreadCommand::Show { thread } => show(&thread, session).await,
         ThreadCommand::Reply { thread, body } => {
             let request =
@@ -123,7 +127,7 @@ pub async fn thread(command: ThreadCommand, session: &Session) -> Result<()> {
     }
 }
 
-async fn list(course: &CourseArg, open_only: bool, session: &Session) -> Result<()> {
+async fn list(course: &CourseArg, open_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
     let threads = pages::all(session, |page_token| v1::ListThreadsRequest {
         course: course.to_string(),
         open_only,
@@ -131,6 +135,7 @@ async fn list(course: &CourseArg, open_only: bool, session: &Session) -> Result<
         ..Default::default()
     })
     .await?;
+    let threads = section.filter(&course.to_string(), threads, session).await?;
     let value = json::list("threads", threads.iter().map(json::thread).collect());
     session.show(value, || {
         let names = Names::new(threads.iter().filter_map(|thread| thread.author.as_ref()));
@@ -234,6 +239,9 @@ pub enum AnnouncementCommand {
         /// The maximum number of announcements to print.
         #[arg(long, default_value_t = 20)]
         limit: usize,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Show an announcement, and mark it as read.
     Show {
@@ -247,8 +255,10 @@ pub enum AnnouncementCommand {
 /// Runs an `announcement` subcommand.
 pub async fn announcement(command: AnnouncementCommand, session: &Session) -> Result<()> {
     match command {
-        AnnouncementCommand::List { course, limit } => {
-            let announcements = announcements(&course, limit, session).await?;
+        AnnouncementCommand::List { course, limit, section } => {
+            let fetched = announcements(&course, if section.section.is_some() { usize::MAX } else { limit }, session);
+            let mut announcements = section.filter(&course.to_string(), fetched.await?, session).await?;
+            announcements.truncate(limit);
             for announcement in &announcements {
                 mark_announcement_read(&course, announcement, session).await?;
             }
@@ -297,8 +307,9 @@ pub fn edited_label(announcement: &v1::Announcement, format_time: impl Fn(i64) -
 fn describe_announcement(announcement: &v1::Announcement) -> String {
     let new = if announcement.unread { " · new" } else { "" };
     let edited = edited_label(announcement, text::time).map(|label| format!(", {label}")).unwrap_or_default();
+    let audience = crate::section::audience(&announcement.sections).map(|it| format!(", {it}")).unwrap_or_default();
     format!(
-        "{} – {}, {}{edited} ({}){new}\n{}",
+        "{} – {}, {}{audience}{edited} ({}){new}\n{}",
         text::clean(&announcement.title),
         author(announcement.author.as_ref(), &Names::default(), "staff"),
         text::time(announcement.created_at_ms),

@@ -4,11 +4,12 @@ use lectern_proto::v1::{self, TimeRequestState};
 use serde_json::{Value, json};
 
 use crate::args::ScopeArg;
+use crate::section::SectionArg;
 use crate::table::{cut, keep};
 use crate::{Result, Session, json, late_rule, pages, text};
 
 /// Lists the requests that the caller may see.
-pub async fn list(scope: &ScopeArg, pending_only: bool, session: &Session) -> Result<()> {
+pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
     let all = pages::all(session, |page_token| v1::ListTimeRequestsRequest {
         course: scope.course.clone(),
         assignment: scope.assignment.clone(),
@@ -17,6 +18,7 @@ pub async fn list(scope: &ScopeArg, pending_only: bool, session: &Session) -> Re
         ..Default::default()
     })
     .await?;
+    let all = section.filter(&scope.course, all, session).await?;
     session.show(json::list("requests", all.iter().map(to_json).collect()), || {
         let rows = all.iter().map(|it| {
             let student = it.student.as_ref().map_or_else(String::new, |student| student.username.clone());

@@ -20,6 +20,19 @@ pub struct Projection {
     pub dropped: Vec<bool>,
 }
 
+/// Appends the assignments of other sections that formulas use, as excused work.
+pub fn with_not_assigned(grades: &[v1::MyGrade], not_assigned: &[v1::GradebookColumn]) -> Vec<v1::MyGrade> {
+    let excused = not_assigned.iter().map(|column| v1::MyGrade {
+        assignment_id: column.assignment_id.clone(),
+        assignment_slug: column.slug.clone(),
+        group_id: column.group_id.clone(),
+        points_possible: column.points_possible,
+        excused: true,
+        ..v1::MyGrade::default()
+    });
+    grades.iter().cloned().chain(excused).collect()
+}
+
 /// Calculates the course grade with some scores replaced.
 ///
 /// `hypothetical` maps assignment slugs to scores, where `None` means no score. An excused assignment stays excused.

@@ -3,6 +3,7 @@
 use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
 use lectern_tui_kit::shared::{discussion, search};
 
+use super::classroom::{ATTENDANCE, BY_SECTION, LIVE_QUIZ};
 use super::{ADD, BANK, DELETE, DUPLICATE, EDIT, LATE_RULES, MOVE_DATES, QUIZ, SELECT_ROW, TOPICS};
 
 /// One action per tab of the course screen. The keys 1 to 8 switch to these tabs.
@@ -96,19 +97,20 @@ pub const WAIVE_PREREQUISITE: Action =
 const ADMISSIONS_GROUP: Group = Group { name: "admissions", title: "Admission", actions: &[WAIVE_PREREQUISITE] };
 /// Key bindings for an assignment's admission list.
 pub const ADMISSIONS_SCOPE: Scope =
-    Scope { name: "admissions", title: "Admission", groups: &[&ADMISSIONS_GROUP, &LIST] };
+    Scope { name: "admissions", title: "Admission", groups: &[&ADMISSIONS_GROUP, &BY_SECTION, &LIST] };
 
 const ASSIGNMENTS: Group = Group {
     name: "assignments",
     title: "Assignments",
     actions: &[
-        ADD, EDIT, DUPLICATE, PUBLISH, SELECT_ROW, MOVE_DATES, DELETE, BANK, TOPICS, QUIZ, OVERRIDES, ADMISSIONS,
-        LATE_RULES,
+        ADD, EDIT, DUPLICATE, PUBLISH, SELECT_ROW, MOVE_DATES, DELETE, BANK, TOPICS, QUIZ, LIVE_QUIZ, ATTENDANCE,
+        OVERRIDES, ADMISSIONS, LATE_RULES,
     ],
 };
 const OVERRIDES_GROUP: Group = Group { name: "overrides", title: "Extensions", actions: &[ADD, EDIT, DELETE] };
 /// Key bindings for an assignment's list of extensions.
-pub const OVERRIDES_SCOPE: Scope = Scope { name: "overrides", title: "Extensions", groups: &[&OVERRIDES_GROUP, &LIST] };
+pub const OVERRIDES_SCOPE: Scope =
+    Scope { name: "overrides", title: "Extensions", groups: &[&OVERRIDES_GROUP, &BY_SECTION, &LIST] };
 
 /// Key bindings for a course's assignments tab.
 pub const ASSIGNMENTS_SCOPE: Scope =
@@ -129,7 +131,8 @@ const MATERIALS: Group =
 pub const MATERIALS_SCOPE: Scope =
     Scope { name: "materials", title: "Course: materials", groups: &[&MATERIALS, &COURSE, &LIST] };
 /// Key bindings for the list of students who opened a material.
-pub const OPENINGS_SCOPE: Scope = Scope { name: "openings", title: "Who opened a material", groups: &[&ROWS] };
+pub const OPENINGS_SCOPE: Scope =
+    Scope { name: "openings", title: "Who opened a material", groups: &[&BY_SECTION, &ROWS] };
 
 /// Key bindings for a course's threads tab.
 pub const THREADS_SCOPE: Scope =
@@ -148,6 +151,7 @@ const AUDIT: Group = Group { name: "audit", title: "Audit", actions: &[ACCESSES]
 /// Key bindings for a course's audit tab.
 pub const AUDIT_SCOPE: Scope = Scope { name: "audit", title: "Course: audit", groups: &[&AUDIT, &COURSE, &LIST] };
 /// Key bindings for the list of submissions that staff members opened.
-pub const ACCESSES_SCOPE: Scope = Scope { name: "accesses", title: "Submissions read by staff", groups: &[&ROWS] };
+pub const ACCESSES_SCOPE: Scope =
+    Scope { name: "accesses", title: "Submissions read by staff", groups: &[&BY_SECTION, &ROWS] };
 /// Key bindings for the audit trail of all courses.
 pub const ALL_AUDIT_SCOPE: Scope = Scope { name: "all-audit", title: "Audit", groups: &[&LIST] };

@@ -2,6 +2,7 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 
+use super::classroom::BY_SECTION;
 use super::{
     ADD, COURSE, DELETE, EDIT, EXCUSE, FIRST_COLUMN, LAST_COLUMN, NEXT_SECTION_FILTER, PAGE_LEFT, PAGE_RIGHT,
     SELECT_ROW, STUDENT_PAGE, TYPE_SCORES,
@@ -109,7 +110,7 @@ const FINAL_GRADES_GROUP: Group = Group {
 };
 /// Key bindings for the final grades screen.
 pub const FINAL_GRADES_SCOPE: Scope =
-    Scope { name: "final-grades", title: "Final grades", groups: &[&FINAL_GRADES_GROUP, &LIST] };
+    Scope { name: "final-grades", title: "Final grades", groups: &[&FINAL_GRADES_GROUP, &BY_SECTION, &LIST] };
 /// Fills the scores into an export of Canvas or Moodle.
 pub const EXPORT_LIKE: Action =
     Action::new("export-like", &["B"], "back to Canvas", "Fill the scores into a gradebook file of Canvas or Moodle.");

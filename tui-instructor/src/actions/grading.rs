@@ -2,6 +2,7 @@
 
 use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, ROWS, Scope};
 
+use super::classroom::{BY_SECTION, SUBMIT_FOR_STUDENT};
 use super::{ADD, DELETE, EDIT, FETCH_WORK, OVERRIDE, RERUN, RESULTS, SELECT_ROW, SIMILAR, STUDENT_PAGE};
 
 /// Toggles between showing only ungraded work and showing all students.
@@ -62,10 +63,11 @@ const QUEUE: Group = Group {
         SELECT_ROW,
         STUDENT_PAGE,
         FETCH_WORK,
+        SUBMIT_FOR_STUDENT,
     ],
 };
 /// Key bindings for an assignment's list of submissions.
-pub const QUEUE_SCOPE: Scope = Scope { name: "queue", title: "Submissions", groups: &[&QUEUE, &LIST] };
+pub const QUEUE_SCOPE: Scope = Scope { name: "queue", title: "Submissions", groups: &[&QUEUE, &BY_SECTION, &LIST] };
 
 const RUBRIC_GROUP: Group = Group { name: "rubric", title: "Rubric", actions: &[EDIT, DELETE] };
 /// Key bindings for an assignment's rubric.

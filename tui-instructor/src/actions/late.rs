@@ -2,6 +2,7 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
+use super::classroom::BY_SECTION;
 use super::{DELETE, EDIT, PENDING_ONLY};
 
 /// Opens the course's late rules.
@@ -25,7 +26,8 @@ pub const GIVE_UNITS: Action =
     Action::new("give", &["a"], "give more", "Give the student more late days or other units.").in_bar();
 const BALANCES_GROUP: Group = Group { name: "balances", title: "Allowances", actions: &[GIVE_UNITS] };
 /// Key bindings for the list of students' allowances.
-pub const BALANCES_SCOPE: Scope = Scope { name: "balances", title: "Allowances", groups: &[&BALANCES_GROUP, &LIST] };
+pub const BALANCES_SCOPE: Scope =
+    Scope { name: "balances", title: "Allowances", groups: &[&BALANCES_GROUP, &BY_SECTION, &LIST] };
 
 /// Opens the course's requests for an extension.
 pub const TIME_REQUESTS: Action =
@@ -41,5 +43,8 @@ const TIME_REQUESTS_GROUP: Group = Group {
     actions: &[GRANT_TIME, DECLINE_TIME, PENDING_ONLY],
 };
 /// Key bindings for the list of requests for an extension.
-pub const TIME_REQUESTS_SCOPE: Scope =
-    Scope { name: "extension-requests", title: "Requests for an extension", groups: &[&TIME_REQUESTS_GROUP, &LIST] };
+pub const TIME_REQUESTS_SCOPE: Scope = Scope {
+    name: "extension-requests",
+    title: "Requests for an extension",
+    groups: &[&TIME_REQUESTS_GROUP, &BY_SECTION, &LIST],
+};

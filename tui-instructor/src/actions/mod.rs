@@ -4,6 +4,7 @@
 //! lists the key bindings of every screen.
 
 mod checks;
+mod classroom;
 mod course;
 mod daily;
 mod gradebook;
@@ -19,6 +20,7 @@ use lectern_tui_kit::shared::{account, calendar, discussion, material, notificat
 use lectern_tui_kit::widgets::file_picker::PICKER;
 
 pub use checks::*;
+pub use classroom::*;
 pub use course::*;
 pub use daily::*;
 pub use gradebook::*;
@@ -81,6 +83,8 @@ pub const SCOPES: &[Scope] = &[
     BANK_SCOPE,
     TOPICS_SCOPE,
     QUIZ_SCOPE,
+    LIVE_QUIZ_SCOPE,
+    ATTENDANCE_SCOPE,
     PEOPLE_SCOPE,
     STUDENT_SCOPE,
     JOIN_CODES_SCOPE,

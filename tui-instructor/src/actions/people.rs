@@ -2,6 +2,7 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
 
+use super::classroom::BY_SECTION;
 use super::{ADD, COURSE, DELETE, EDIT};
 
 /// Imports people from CSV files, after a preview.
@@ -46,7 +47,7 @@ const TEAMS_GROUP: Group = Group {
     actions: &[ADD, EDIT, MOVE_MEMBER, ASSIGN_RANDOM_TEAMS, IMPORT_TEAMS, DELETE],
 };
 /// Key bindings for the list of teams in a set.
-pub const TEAMS_SCOPE: Scope = Scope { name: "teams", title: "Teams", groups: &[&TEAMS_GROUP, &LIST] };
+pub const TEAMS_SCOPE: Scope = Scope { name: "teams", title: "Teams", groups: &[&TEAMS_GROUP, &BY_SECTION, &LIST] };
 
 /// Revokes the selected join code.
 pub const REVOKE_CODE: Action = Action::new("revoke", &["x"], "revoke", "Revoke the selected code.").in_bar();
@@ -56,7 +57,8 @@ const JOIN_CODES_GROUP: Group =
 pub const JOIN_CODES_SCOPE: Scope =
     Scope { name: "join-codes", title: "Join codes", groups: &[&JOIN_CODES_GROUP, &ROWS] };
 /// Key bindings for a course's people tab.
-pub const PEOPLE_SCOPE: Scope = Scope { name: "people", title: "Course: people", groups: &[&PEOPLE, &COURSE, &LIST] };
+pub const PEOPLE_SCOPE: Scope =
+    Scope { name: "people", title: "Course: people", groups: &[&PEOPLE, &BY_SECTION, &COURSE, &LIST] };
 
 /// Saves the one-time codes to a CSV file that only the user can read.
 pub const SAVE_CODES: Action =

@@ -2,6 +2,7 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
 
+use super::classroom::{BY_SECTION, LIVE_QUIZ};
 use super::{ADD, EDIT};
 
 /// Opens the question bank.
@@ -55,6 +56,6 @@ pub const SWITCH_RESULTS: Action = Action::new("switch", &["tab"], "attempts", "
 pub const REGRADE_ITEM: Action =
     Action::new("regrade", &["r"], "regrade", "Change how the selected question is scored in all attempts.").in_bar();
 const QUIZ_RESULTS: Group =
-    Group { name: "results", title: "Results of a quiz", actions: &[SWITCH_RESULTS, EDIT, REGRADE_ITEM] };
+    Group { name: "results", title: "Results of a quiz", actions: &[SWITCH_RESULTS, EDIT, REGRADE_ITEM, LIVE_QUIZ] };
 /// Key bindings for a quiz's results.
-pub const QUIZ_SCOPE: Scope = Scope { name: "quiz", title: "Quiz", groups: &[&QUIZ_RESULTS, &LIST] };
+pub const QUIZ_SCOPE: Scope = Scope { name: "quiz", title: "Quiz", groups: &[&QUIZ_RESULTS, &BY_SECTION, &LIST] };

@@ -2,6 +2,7 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 
+use super::classroom::BY_SECTION;
 use super::{COURSE, TIME_REQUESTS};
 
 /// Accepts a late-work request, which turns the work into a submission.
@@ -34,7 +35,7 @@ const REGRADES_GROUP: Group =
     Group { name: "regrades", title: "Regrade requests", actions: &[GRANT, DENY, REASSIGN, SEE_WORK, MINE_ONLY] };
 /// Key bindings for the list of regrade requests.
 pub const REGRADES_SCOPE: Scope =
-    Scope { name: "regrades", title: "Regrade requests", groups: &[&REGRADES_GROUP, &LIST] };
+    Scope { name: "regrades", title: "Regrade requests", groups: &[&REGRADES_GROUP, &BY_SECTION, &LIST] };
 
 const REQUESTS_GROUP: Group = Group {
     name: "requests",
@@ -46,5 +47,8 @@ const REQUEST_GROUP: Group = Group { name: "request", title: "Late-work request"
 pub const REQUEST_SCOPE: Scope =
     Scope { name: "request", title: "Late-work request", groups: &[&REQUEST_GROUP, &READER_MOVES] };
 /// Key bindings for a course's late-work requests tab.
-pub const REQUESTS_SCOPE: Scope =
-    Scope { name: "requests", title: "Course: late-work requests", groups: &[&REQUESTS_GROUP, &COURSE, &LIST] };
+pub const REQUESTS_SCOPE: Scope = Scope {
+    name: "requests",
+    title: "Course: late-work requests",
+    groups: &[&REQUESTS_GROUP, &BY_SECTION, &COURSE, &LIST],
+};

@@ -20,6 +20,9 @@ pub enum AnnouncementCommand {
         /// The text.
         #[command(flatten)]
         body: BodyArgs,
+        /// Post it only to this section; may be given several times.
+        #[arg(long = "section", value_name = "NAME")]
+        sections: Vec<String>,
     },
     /// Change an announcement.
     ///

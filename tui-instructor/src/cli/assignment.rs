@@ -131,6 +131,9 @@ pub struct SettingsArgs {
     /// The set of teams that submit together, such as labs; `none` if everyone works alone.
     #[arg(long)]
     pub teams: Option<String>,
+    /// Give the assignment only to this section; may be given several times. `all` gives it to everyone.
+    #[arg(long = "section", value_name = "NAME")]
+    pub sections: Vec<String>,
     /// A topic, such as loops; may be given several times. Replaces the earlier topics.
     #[arg(long = "topic", value_delimiter = ',')]
     pub topics: Vec<String>,

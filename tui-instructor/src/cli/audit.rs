@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use lectern_cli::args::{CourseArg, ForceArg};
+use lectern_cli::section::SectionArg;
 
 /// The `audit` subcommands.
 #[derive(Subcommand, Debug)]
@@ -48,6 +49,9 @@ pub enum AuditCommand {
         /// The maximum number of entries to list.
         #[arg(long, default_value_t = 200)]
         limit: usize,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
 }
 

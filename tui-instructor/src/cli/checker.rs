@@ -7,6 +7,7 @@ use std::time::Duration;
 use clap::{Args, Subcommand, ValueEnum};
 use lectern_cli::args::{AssignmentRef, duration};
 use lectern_cli::format::parse_points;
+use lectern_cli::section::SectionArg;
 
 use super::{PreviewArgs, ReasonArg};
 
@@ -155,6 +156,9 @@ pub enum CheckerCommand {
         /// The attempt; by default the latest.
         #[arg(long, default_value_t = 0, requires = "student")]
         attempt: u32,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Hide all results and stop checking, for example if a test is wrong.
     Stop {

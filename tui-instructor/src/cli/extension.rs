@@ -3,6 +3,7 @@
 
 use clap::Subcommand;
 use lectern_cli::args::{CourseArg, ScopeArg};
+use lectern_cli::section::SectionArg;
 
 /// The `late-work` subcommands.
 #[derive(Subcommand, Debug)]
@@ -14,6 +15,9 @@ pub enum ExtensionCommand {
         /// Only undecided requests.
         #[arg(long)]
         pending: bool,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Accept a request.
     ///

@@ -3,6 +3,7 @@
 use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::format;
+use lectern_cli::section::SectionArg;
 
 use super::ReasonArg;
 
@@ -142,5 +143,8 @@ pub enum AdmissionCommand {
         /// List only the admitted students.
         #[arg(long)]
         admitted: bool,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
 }

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Subcommand;
 use lectern_cli::args::{CourseArg, ForceArg, ScopeArg};
+use lectern_cli::section::SectionArg;
 
 /// The `gradebook` subcommands.
 #[derive(Subcommand, Debug)]
@@ -14,6 +15,9 @@ pub enum GradebookCommand {
     Show {
         /// The course, such as `cs101`.
         course: CourseArg,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Show mean, median, quartiles and a histogram.
     ///
@@ -51,6 +55,9 @@ pub enum GradebookCommand {
     Final {
         /// The course, such as `cs101`.
         course: CourseArg,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Export final grades for the registrar.
     ///

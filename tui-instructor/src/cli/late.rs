@@ -2,6 +2,7 @@
 
 use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, CourseArg, ScopeArg};
+use lectern_cli::section::SectionArg;
 use lectern_grading::late_rule::LATE_DAYS;
 
 use super::{ConsentArgs, PreviewArgs, ReasonArg};
@@ -161,6 +162,9 @@ pub enum AllowanceCommand {
         course: CourseArg,
         /// Only this student.
         student: Option<String>,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Create an allowance, or change how many units every student has.
     Set {

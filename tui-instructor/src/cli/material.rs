@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::material;
+use lectern_cli::section::SectionArg;
 
 /// The `material` subcommands.
 #[derive(Subcommand, Debug)]
@@ -55,6 +56,9 @@ pub enum MaterialCommand {
     Opened {
         /// The material, such as `cs101/notes`.
         material: AssignmentRef,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Remove a material.
     Remove {

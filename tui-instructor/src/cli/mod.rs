@@ -4,6 +4,7 @@
 mod account;
 mod announcement;
 mod assignment;
+mod attendance;
 mod audit;
 mod bulk;
 mod checker;
@@ -26,6 +27,7 @@ mod module;
 mod outage;
 mod overrides;
 mod policy;
+mod proctoring;
 mod quiz;
 mod receipt;
 mod regrade;
@@ -49,6 +51,7 @@ use lectern_tui_kit::settings::TuiArgs;
 pub use account::{AccountCommand, CreateAccountArgs, LinkArgs, UnlinkArgs, UpdateAccountArgs};
 pub use announcement::AnnouncementCommand;
 pub use assignment::{AssignmentCommand, SettingsArgs};
+pub use attendance::AttendanceCommand;
 pub use audit::{AuditCommand, AuditFilterArgs};
 pub use bulk::{BulkChangeArgs, BulkCommand, RuleArgs};
 pub use checker::{CheckerArgs, CheckerCommand, CriterionArg, ScoresArg, TestsArgs, parse_total};
@@ -74,6 +77,7 @@ pub use module::ModuleCommand;
 pub use outage::{OutageCommand, TimeArgs};
 pub use overrides::{ExtensionTargetArgs, OverrideArgs, OverrideCommand, TimeRequestArgs};
 pub use policy::{IntervalArg, PolicyArgs, PolicyCommand};
+pub use proctoring::{ExamineeArgs, ProctorCommand, parse_minutes};
 pub use quiz::{QuizCommand, RegradeArgs};
 pub use receipt::ReceiptCommand;
 pub use regrade::RegradeCommand;
@@ -81,7 +85,7 @@ pub use roster::RosterCommand;
 pub use rubric::RubricCommand;
 pub use section::SectionCommand;
 pub use similar::{ExportSimilarArgs, SimilarCommand};
-pub use submission::SubmissionCommand;
+pub use submission::{StaffSubmissionArgs, SubmissionCommand};
 pub use team::TeamCommand;
 pub use term::{TermCommand, TermDates};
 pub use thread::ThreadCommand;
@@ -171,6 +175,9 @@ pub enum Command {
     /// Quizzes and exams.
     #[command(subcommand)]
     Quiz(QuizCommand),
+    /// Attendance and lab check-offs.
+    #[command(subcommand)]
+    Attendance(AttendanceCommand),
     /// Students' submissions.
     #[command(subcommand)]
     Submission(SubmissionCommand),

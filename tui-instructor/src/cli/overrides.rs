@@ -3,6 +3,7 @@
 
 use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, ScopeArg};
+use lectern_cli::section::SectionArg;
 use lectern_grading::late_text::parse_length;
 
 use super::{ConsentArgs, PreviewArgs, ReasonArg};
@@ -48,7 +49,7 @@ pub struct OverrideArgs {
     /// Time to add to this extension's extra time, such as 10m.
     #[arg(long, value_parser = lectern_cli::args::duration, conflicts_with = "extra_time")]
     pub add_time: Option<std::time::Duration>,
-    /// Whether the student is excused. Excused work doesn't count.
+    /// Whether the student or section is excused. Excused work doesn't count.
     #[arg(long)]
     pub excused: Option<bool>,
     /// Whether to waive the assignment's prerequisite.
@@ -75,6 +76,9 @@ pub enum OverrideCommand {
     List {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Give or change an extension.
     Set {
@@ -100,6 +104,9 @@ pub enum OverrideCommand {
         /// Also list the decided and withdrawn requests.
         #[arg(long)]
         all: bool,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Grant a student's request for an extension.
     Grant {

@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::quiz;
+use lectern_cli::section::SectionArg;
 
-use super::{ConsentArgs, ReasonArg, SettingsArgs};
+use super::{ConsentArgs, ProctorCommand, ReasonArg, SettingsArgs};
 
 const EXAMPLE: &str = concat!("An example of the file:\n\n", include_str!("examples/quiz.toml"));
 
@@ -75,10 +76,16 @@ pub enum QuizCommand {
         #[command(flatten)]
         consent: ConsentArgs,
     },
+    /// The subcommands for a running quiz.
+    #[command(flatten)]
+    Proctor(ProctorCommand),
     /// List all attempts.
     Results {
         /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Show a student's attempt.
     Attempt {

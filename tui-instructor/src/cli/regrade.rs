@@ -3,6 +3,7 @@
 use clap::Subcommand;
 use lectern_cli::args::{CourseArg, NumberedArg};
 use lectern_cli::format;
+use lectern_cli::section::SectionArg;
 use lectern_cli::threads::BodyArgs;
 
 /// The `regrade` subcommands.
@@ -18,6 +19,9 @@ pub enum RegradeCommand {
         /// Only requests that are waiting for your decision.
         #[arg(long)]
         mine: bool,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Grant a request.
     ///

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Subcommand, ValueEnum};
 use lectern_cli::args::{CourseArg, ForceArg};
+use lectern_cli::section::SectionArg;
 use lectern_proto::v1;
 
 use super::{ConsentArgs, ImportArgs, ReasonArg};
@@ -105,6 +106,9 @@ pub enum RosterCommand {
         /// Only this role.
         #[arg(long)]
         role: Option<Role>,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
     /// Create one-time codes for people who have never signed in and have no valid code.
     Codes {

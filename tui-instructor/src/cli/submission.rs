@@ -1,9 +1,37 @@
 //! Arguments of the `submission` subcommands.
 
-use clap::Subcommand;
+use std::path::PathBuf;
+
+use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, PagesArg, SaveDirArg};
+use lectern_cli::folder::FolderArgs;
+use lectern_cli::section::SectionArg;
 
 use super::{NbgraderArg, ReasonArg};
+
+/// The arguments of `submission add`.
+#[derive(Args, Debug)]
+pub struct StaffSubmissionArgs {
+    /// The assignment, such as `cs101/hw3`.
+    pub assignment: AssignmentRef,
+    /// The student's username or id.
+    pub user: String,
+    /// The files, or one directory.
+    #[arg(required_unless_present = "text")]
+    pub paths: Vec<PathBuf>,
+    /// A text to submit; `-` for standard input.
+    #[arg(long)]
+    pub text: Option<String>,
+    /// When the student sent the work, such as "2026-10-01 18:30". It decides lateness. By default, now.
+    #[arg(long, value_name = "TIME")]
+    pub at: Option<String>,
+    /// Why you submit it. The student can read this.
+    #[arg(long)]
+    pub reason: String,
+    /// Which files of a directory to leave out.
+    #[command(flatten)]
+    pub folder: FolderArgs,
+}
 
 /// The `submission` subcommands.
 #[derive(Subcommand, Debug)]
@@ -17,7 +45,14 @@ pub enum SubmissionCommand {
         /// Only submissions that need grading.
         #[arg(long)]
         needs_grading: bool,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
     },
+    /// Submit work for a student, such as work that they mailed.
+    ///
+    /// The closing date and the attempt limit don't apply. The receipt and the audit trail name you.
+    Add(StaffSubmissionArgs),
     /// Show one attempt.
     Show {
         /// The assignment, such as `cs101/hw3`.

@@ -1,6 +1,6 @@
 //! Runs the `announcement` subcommands.
 
-use lectern_cli::{Result, Session, input, json, threads};
+use lectern_cli::{Result, Session, input, json, section, threads};
 use lectern_proto::v1;
 use serde_json::json;
 
@@ -9,16 +9,16 @@ use crate::cli::AnnouncementCommand;
 pub async fn run(command: AnnouncementCommand, session: &Session) -> Result<()> {
     match command {
         AnnouncementCommand::Read(command) => threads::announcement(command, session).await,
-        AnnouncementCommand::Post { course, title, body } => {
-            let request = v1::CreateAnnouncementRequest {
-                course: course.to_string(),
-                title,
-                body: body.read()?,
-                sections: Vec::new(),
-            };
+        AnnouncementCommand::Post { course, title, body, sections } => {
+            if !sections.is_empty() {
+                section::require_audiences(session).await?;
+            }
+            let (course, body) = (course.to_string(), body.read()?);
+            let request = v1::CreateAnnouncementRequest { course: course.clone(), title, body, sections };
             let announcement = session.call(request).await?.announcement.unwrap_or_default();
             session.show(json::announcement(&announcement), || {
-                format!("Posted to {course} ({}).", announcement.announcement_id)
+                let audience = section::audience(&announcement.sections).map(|it| format!(" {it}")).unwrap_or_default();
+                format!("Posted to {course}{audience} ({}).", announcement.announcement_id)
             })
         }
         AnnouncementCommand::Update { course, announcement, title, body } => {

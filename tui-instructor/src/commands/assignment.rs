@@ -12,10 +12,11 @@ use super::{activity, dates, duplicate, group, overrides, rule_change};
 use crate::cli::{AssignmentCommand, ConsentArgs, SettingsArgs};
 
 pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
-    if let AssignmentCommand::Create { settings, .. } | AssignmentCommand::Update { settings, .. } = &command
-        && settings.points_for_submitting == Some(true)
-    {
-        crate::rule_change::require_new_server("--points-for-submitting", session).await?;
+    if let AssignmentCommand::Create { settings, .. } | AssignmentCommand::Update { settings, .. } = &command {
+        if settings.points_for_submitting == Some(true) {
+            crate::rule_change::require_new_server("--points-for-submitting", session).await?;
+        }
+        require_audiences(settings, session).await?;
     }
     match command {
         AssignmentCommand::Create { assignment, settings, starter, attachments } => {
@@ -50,6 +51,11 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
         }
         AssignmentCommand::Read(command) => assignment::read(&command, session).await,
     }
+}
+
+/// Fails if the options name sections and the server would ignore them.
+pub async fn require_audiences(args: &SettingsArgs, session: &Session) -> Result<()> {
+    if args.sections.is_empty() { Ok(()) } else { lectern_cli::section::require_audiences(session).await }
 }
 
 async fn create(
@@ -216,6 +222,9 @@ pub fn apply_args(
     }
     if let Some(teams) = &args.teams {
         settings.team_set = if teams == "none" { String::new() } else { teams.clone() };
+    }
+    if !args.sections.is_empty() {
+        settings.sections = if args.sections == ["all"] { Vec::new() } else { args.sections.clone() };
     }
     if !args.topics.is_empty() {
         settings.topics.clone_from(&args.topics);

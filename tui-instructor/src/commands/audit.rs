@@ -1,6 +1,7 @@
 //! Runs the `audit` subcommands.
 
 use lectern_cli::args::CourseArg;
+use lectern_cli::section::SectionArg;
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Error, Result, Session, format, json, output, pages, text};
 use lectern_proto::v1;
@@ -30,8 +31,8 @@ pub async fn run(command: AuditCommand, session: &Session) -> Result<()> {
                 format!("Exported {} to {}.", text::count(entries.len(), "entry", "entries"), path.display())
             })
         }
-        AuditCommand::Accesses { course, student, by, limit } => {
-            list_accesses(&course, &student, &by, limit, session).await
+        AuditCommand::Accesses { course, student, by, limit, section } => {
+            list_accesses(&course, &student, &by, limit, &section, session).await
         }
     }
 }
@@ -96,8 +97,16 @@ fn to_csv(entries: &[v1::AuditEntry]) -> Result<Vec<u8>> {
     write_csv().map_err(|error| Error::io("the audit trail", error))
 }
 
-async fn list_accesses(course: &CourseArg, student: &str, by: &str, limit: usize, session: &Session) -> Result<()> {
-    let accesses: Vec<v1::Access> = pages::at_most(session, limit, |page_token| v1::ListAccessesRequest {
+async fn list_accesses(
+    course: &CourseArg,
+    student: &str,
+    by: &str,
+    limit: usize,
+    section: &SectionArg,
+    session: &Session,
+) -> Result<()> {
+    let fetched = if section.section.is_some() { usize::MAX } else { limit };
+    let accesses: Vec<v1::Access> = pages::at_most(session, fetched, |page_token| v1::ListAccessesRequest {
         course: course.to_string(),
         student: student.into(),
         reader: by.into(),
@@ -105,6 +114,8 @@ async fn list_accesses(course: &CourseArg, student: &str, by: &str, limit: usize
         ..Default::default()
     })
     .await?;
+    let mut accesses = section.filter(&course.to_string(), accesses, session).await?;
+    accesses.truncate(limit);
     let to_json = |it: &v1::Access| {
         json!({
             "reader": json::person(it.reader.as_ref()), "student": json::person(it.student.as_ref()),

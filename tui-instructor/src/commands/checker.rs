@@ -7,6 +7,7 @@ use lectern_cli::args::AssignmentRef;
 use lectern_cli::bundle::Bundle;
 use lectern_cli::progress::Spinner;
 use lectern_cli::scratch::Scratch;
+use lectern_cli::section::SectionArg;
 use lectern_cli::{
     Error, Result, Session, assignment, check, format, input, json, output, pages, runner, text, transfer,
 };
@@ -26,11 +27,14 @@ pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
             set(&assignment, &tests, &settings, reason.reason, preview, session).await
         }
         CheckerCommand::Show { assignment } => show(&assignment, session).await,
-        CheckerCommand::Results { assignment, student: Some(student), attempt } => {
+        CheckerCommand::Results { assignment, student: Some(student), attempt, .. } => {
             let found = check::get(&assignment, &student, attempt, session).await?;
             check::show(&assignment, found.as_ref(), true, session)
         }
-        CheckerCommand::Results { assignment, student: None, .. } => results(&assignment, session).await,
+        CheckerCommand::Results { assignment, student: None, section, .. } => {
+            section.require_names(&assignment, session).await?;
+            results(&assignment, &section, session).await
+        }
         CheckerCommand::Stop { assignment, reason } => {
             stop_start_or_remove(&assignment, Some(true), reason.reason, PreviewArgs::default(), session).await
         }
@@ -355,8 +359,8 @@ pub async fn all_results(target: &AssignmentRef, session: &Session) -> Result<Ve
     .await
 }
 
-async fn results(target: &AssignmentRef, session: &Session) -> Result<()> {
-    let checks = all_results(target, session).await?;
+async fn results(target: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
+    let checks = section.filter(&target.course, all_results(target, session).await?, session).await?;
     session.show(json::list("checks", checks.iter().map(check::to_json).collect()), || {
         let rows = checks.iter().map(|it| {
             let student = it.student.clone().unwrap_or_default();

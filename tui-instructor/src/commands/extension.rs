@@ -9,7 +9,7 @@ use crate::cli::ExtensionCommand;
 
 pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
     match command {
-        ExtensionCommand::List { scope, pending } => extension::list(&scope, pending, session).await,
+        ExtensionCommand::List { scope, pending, section } => extension::list(&scope, pending, &section, session).await,
         ExtensionCommand::Accept { course, request, reason } => decide(&course, request, true, reason, session).await,
         ExtensionCommand::Decline { course, request, reason } => decide(&course, request, false, reason, session).await,
     }

@@ -1,6 +1,7 @@
 //! Runs the subcommands for the end of term: `gradebook final`, `grade final` and `grade post --all`.
 
 use lectern_cli::args::CourseArg;
+use lectern_cli::section::SectionArg;
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Result, Session, format, json, output, text};
 use lectern_grading::contract;
@@ -12,8 +13,9 @@ use crate::end_of_term::{self, Report, Student};
 use crate::rule_change::require_new_server;
 
 /// Shows each student's final grade, and the unfinished work.
-pub async fn show(course: &CourseArg, session: &Session) -> Result<()> {
-    let report = end_of_term::fetch(&course.to_string(), session).await?;
+pub async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
+    let mut report = end_of_term::fetch(&course.to_string(), session).await?;
+    report.students = section.filter(&course.to_string(), std::mem::take(&mut report.students), session).await?;
     let warnings = report.warnings.iter().map(|it| json!({"kind": it.kind, "message": it.message}));
     let value = json!({
         "students": report.students.iter().map(student_json).collect::<Vec<_>>(),

@@ -72,14 +72,15 @@ pub async fn result(command: ResultCommand, session: &Session) -> Result<()> {
 }
 
 pub async fn admission(command: AdmissionCommand, session: &Session) -> Result<()> {
-    let AdmissionCommand::List { assignment, admitted: only_admitted } = command;
-    let mut students = pages::all(session, |page_token| v1::ListAdmissionsRequest {
+    let AdmissionCommand::List { assignment, admitted: only_admitted, section } = command;
+    let students = pages::all(session, |page_token| v1::ListAdmissionsRequest {
         course: assignment.course.clone(),
         assignment: assignment.assignment.clone(),
         page_token,
         ..Default::default()
     })
     .await?;
+    let mut students = section.filter(&assignment.course, students, session).await?;
     students.sort_by_cached_key(|row| row.student.as_ref().map(|student| student.username.clone()));
     let is_admitted = |row: &v1::StudentAdmission| row.admission.as_ref().is_some_and(|it| it.admitted);
     let (admitted, all) = (students.iter().filter(|row| is_admitted(row)).count(), students.len());

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use lectern_cli::args::{CourseArg, ForceArg, ScopeArg};
+use lectern_cli::section::SectionArg;
 use lectern_cli::table::{cut, keep};
 use lectern_cli::{Result, Session, course_grade, format, json, output, text};
 use lectern_client::Destination;
@@ -16,8 +17,8 @@ use crate::cli::GradebookCommand;
 
 pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
     match command {
-        GradebookCommand::Show { course } => show(&course, session).await,
-        GradebookCommand::Final { course } => final_grades::show(&course, session).await,
+        GradebookCommand::Show { course, section } => show(&course, &section, session).await,
+        GradebookCommand::Final { course, section } => final_grades::show(&course, &section, session).await,
         GradebookCommand::Statistics { scope } => statistics(&scope, session).await,
         GradebookCommand::Export { course, output, like: Some(like), assignment, force } => {
             fill::run(&course, (&like, &assignment.unwrap_or_default()), output.as_deref(), force, session).await
@@ -72,8 +73,9 @@ fn has_same_columns(book: &v1::GetGradebookResponse, page: &v1::GetGradebookResp
             == (&page.columns, &page.groups, &page.calculated_columns)
 }
 
-async fn show(course: &CourseArg, session: &Session) -> Result<()> {
+async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
     let v1::GetGradebookResponse { columns, rows, groups, calculated_columns, .. } = fetch_all(course, session).await?;
+    let rows = section.filter(&course.to_string(), rows, session).await?;
     let row_json = |row: &v1::GradebookRow| {
         let mut value = json::gradebook_row(row, &columns);
         let values = row.calculated.iter().map(course_grade::value_json);
@@ -110,7 +112,7 @@ async fn show(course: &CourseArg, session: &Session) -> Result<()> {
             line.push(text::final_grade(&total));
             line
         });
-        text::table(&head, lines, "This course has no students yet.")
+        text::table(&head, lines, section.empty_message("This course has no students yet."))
     })
 }
 
@@ -158,6 +160,7 @@ fn cell(cell: &v1::GradebookCell) -> String {
     let marks = [(cell.frozen, "!"), (cell.dropped, "*")];
     let marks: String = marks.into_iter().filter_map(|(is_set, mark)| is_set.then_some(mark)).collect();
     match cell.score {
+        _ if cell.not_assigned => "n/a".into(),
         _ if cell.excused => "excused".into(),
         _ if cell.hidden => "anonymous".into(),
         Some(score) if cell.posted => format!("{}{marks}", text::points(score)),

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use lectern_cli::late_rule::{balances, balances_json, to_json, units};
+use lectern_cli::section::SectionArg;
 use lectern_cli::table::{cut, keep};
 use lectern_cli::{Error, Result, Session, assignment, json, pages, text};
 use lectern_client::Code;
@@ -68,8 +69,8 @@ pub async fn run(command: LateCommand, session: &Session) -> Result<()> {
 /// Runs an `allowance` subcommand.
 pub async fn allowance(command: AllowanceCommand, session: &Session) -> Result<()> {
     match command {
-        AllowanceCommand::List { course, student } => {
-            list_balances(&course.to_string(), &student.unwrap_or_default(), session).await
+        AllowanceCommand::List { course, student, section } => {
+            list_balances(&course.to_string(), &student.unwrap_or_default(), &section, session).await
         }
         AllowanceCommand::Set { course, name, units, reason, consent } => {
             let rules = read_policy(&course.to_string(), session).await?;
@@ -211,7 +212,7 @@ async fn show(args: &RuleOwnerArgs, session: &Session) -> Result<()> {
     })
 }
 
-async fn list_balances(course: &str, student: &str, session: &Session) -> Result<()> {
+async fn list_balances(course: &str, student: &str, section: &SectionArg, session: &Session) -> Result<()> {
     let all = pages::all(session, |page_token| v1::ListAllowancesRequest {
         course: course.into(),
         user: student.into(),
@@ -219,6 +220,7 @@ async fn list_balances(course: &str, student: &str, session: &Session) -> Result
         ..Default::default()
     })
     .await?;
+    let all = section.filter(course, all, session).await?;
     session.show(json::list("students", all.iter().map(student_json).collect()), || {
         let rows = all
             .iter()

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
+use lectern_cli::section::SectionArg;
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Error, Result, Session, course, json, material, pages, text, transfer};
 use lectern_proto::v1;
@@ -90,12 +91,12 @@ pub async fn run(command: MaterialCommand, session: &Session) -> Result<()> {
             let changed = session.call(request).await?.material.unwrap_or_default();
             session.show(json::material(&changed), || format!("Changed {material}."))
         }
-        MaterialCommand::Opened { material } => list_openings(&material, session).await,
+        MaterialCommand::Opened { material, section } => list_openings(&material, &section, session).await,
         MaterialCommand::Remove { material } => remove(&material, session).await,
     }
 }
 
-async fn list_openings(material: &AssignmentRef, session: &Session) -> Result<()> {
+async fn list_openings(material: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
     let openings = pages::all(session, |page_token| v1::ListOpeningsRequest {
         course: material.course.clone(),
         material: material.assignment.clone(),
@@ -103,6 +104,7 @@ async fn list_openings(material: &AssignmentRef, session: &Session) -> Result<()
         ..Default::default()
     })
     .await?;
+    let openings = section.filter(&material.course, openings, session).await?;
     session.show(json::list("openings", openings.iter().map(json::opening).collect()), || {
         let rows = openings.iter().map(|opening| {
             let student = opening.student.clone().unwrap_or_default();

@@ -4,6 +4,7 @@ mod account;
 mod activity;
 mod announcement;
 pub mod assignment;
+pub mod attendance;
 mod audit;
 pub mod bulk;
 pub mod checker;
@@ -34,6 +35,7 @@ mod material;
 mod outage;
 pub mod overrides;
 pub mod policy;
+pub mod proctoring;
 pub mod quiz;
 mod receipt;
 pub mod registrar;
@@ -44,6 +46,7 @@ mod rubric;
 mod rule_change;
 mod section;
 pub mod similar;
+pub mod staff_submission;
 pub mod student;
 pub mod submission;
 pub mod table_file;
@@ -96,6 +99,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Item(command) => item::run(command, &session).await,
         Command::Mastery(command) => mastery::run(command, &session).await,
         Command::Quiz(command) => quiz::run(command, &session).await,
+        Command::Attendance(command) => attendance::run(command, &session).await,
         Command::Submission(command) => submission::run(command, &session).await,
         Command::Similar(command) => similar::run(command, &session).await,
         Command::Receipt(command) => receipt::run(command, &session).await,

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use lectern_cli::args::{AssignmentRef, CourseArg};
+use lectern_cli::section::SectionArg;
 use lectern_cli::table::{cut, keep};
 use lectern_cli::{Error, Result, Session, course, json, output, pages, text, time_request};
 use lectern_client::Code;
@@ -16,8 +17,8 @@ use crate::cli::{ConsentArgs, ExtensionTargetArgs, OverrideArgs, OverrideCommand
 
 pub async fn run(command: OverrideCommand, session: &Session) -> Result<()> {
     match command {
-        OverrideCommand::List { assignment } => list(&assignment, session).await,
-        OverrideCommand::Requests { scope, all } => time_request::list(&scope, !all, session).await,
+        OverrideCommand::List { assignment, section } => list(&assignment, &section, session).await,
+        OverrideCommand::Requests { scope, all, section } => time_request::list(&scope, !all, &section, session).await,
         OverrideCommand::Grant { request, by, preview } => {
             decide(request, true, by.unwrap_or(0), preview.into(), session).await
         }
@@ -47,6 +48,9 @@ pub async fn run(command: OverrideCommand, session: &Session) -> Result<()> {
             let is_saved = set(&assignment, &whom, after, current.as_ref(), reason.reason, consent, session).await?;
             if let Some(note) = replaced_time_note(&settings, before.extra_seconds).filter(|_| is_saved) {
                 output::note(&note);
+            }
+            if is_saved && after.extra_seconds > before.extra_seconds {
+                super::proctoring::note_ended_attempts(&assignment, &whom, session).await;
             }
             Ok(())
         }
@@ -208,8 +212,9 @@ async fn set(
     Ok(true)
 }
 
-async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
+async fn list(assignment: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
     let all = fetch_all(assignment, session).await?;
+    let all = section.filter(&assignment.course, all, session).await?;
     let value = json::list("overrides", all.iter().map(json::extension).collect());
     session.show(value, || {
         let rows = all.iter().map(|it| vec![target_name(it), describe(it)]);

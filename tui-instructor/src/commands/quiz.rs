@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
+use lectern_cli::section::SectionArg;
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Error, Result, Session, course, format, input, json, output, pages, quiz, quiz_json, text};
 use lectern_proto::v1::{self, QuizAttemptState, RegradeRule};
@@ -27,7 +28,8 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
         QuizCommand::Edit { quiz, file, reason, consent } => {
             edit(&quiz, file.as_deref(), reason.reason, consent, session).await
         }
-        QuizCommand::Results { quiz } => results(&quiz, session).await,
+        QuizCommand::Results { quiz, section } => results(&quiz, &section, session).await,
+        QuizCommand::Proctor(command) => super::proctoring::run(command, session).await,
         QuizCommand::Attempt { quiz, student, attempt } => {
             let (found, now_ms) = quiz::attempt(&quiz, attempt, &student, session).await?;
             session.show(quiz_json::attempt(&found), || {
@@ -49,6 +51,7 @@ fn read_quiz(file: &Path, text: &str) -> Result<v1::QuizSettings> {
 
 async fn create(quiz: &AssignmentRef, file: &Path, args: &SettingsArgs, session: &Session) -> Result<()> {
     let quiz_settings = read_quiz(file, &input::read_text(file)?)?;
+    assignment::require_audiences(args, session).await?;
     let course = course::get(&CourseArg::new(&quiz.course), session).await?;
     let defaults = v1::AssignmentSettings { title: quiz.assignment.clone(), published: true, ..default_settings() };
     let settings = assignment::apply_args(args, defaults, &dates::zone(&course.time_zone)?)?;
@@ -201,7 +204,7 @@ async fn edit(
     Ok(())
 }
 
-async fn results(quiz: &AssignmentRef, session: &Session) -> Result<()> {
+async fn results(quiz: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
     let attempts = pages::all(session, |page_token| v1::ListQuizAttemptsRequest {
         course: quiz.course.clone(),
         assignment: quiz.assignment.clone(),
@@ -209,12 +212,14 @@ async fn results(quiz: &AssignmentRef, session: &Session) -> Result<()> {
         ..Default::default()
     })
     .await?;
+    let attempts = section.filter(&quiz.course, attempts, session).await?;
     let value = json::list("attempts", attempts.iter().map(quiz_json::attempt).collect());
     session.show(value, || {
         let rows = attempts.iter().map(|attempt| {
             let student = attempt.student.clone().unwrap_or_default();
             let state = match (attempt.state(), attempt.timed_out) {
                 (QuizAttemptState::InProgress, _) => "under way",
+                _ if attempt.reopened => "reopened",
                 (_, true) => "time ran out",
                 (_, false) => "submitted",
             };

@@ -8,8 +8,8 @@ use crate::cli::RegradeCommand;
 
 pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
     match command {
-        RegradeCommand::List { course, open, mine } => {
-            regrade::list(&course, open, mine, regrade::INSTRUCTORS, session).await
+        RegradeCommand::List { course, open, mine, section } => {
+            regrade::list(&course, open, mine, regrade::INSTRUCTORS, &section, session).await
         }
         RegradeCommand::Grant { request, given, score, body } => {
             decide(&request, true, (given, score), body.read()?, session).await

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use lectern_cli::args::{CourseArg, ForceArg};
+use lectern_cli::section::SectionArg;
 use lectern_cli::{Result, Session, json, output, pages, text};
 use lectern_client::BadRow;
 use lectern_proto::v1;
@@ -46,9 +47,9 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
         }
         RosterCommand::Excuse { course, users, preview } => latecomers::excuse(&course, &users, preview, session).await,
         RosterCommand::Show { course, user } => super::student::show(&course.to_string(), &user, session).await,
-        RosterCommand::List { course, role } => {
+        RosterCommand::List { course, role, section } => {
             let kind = role.map_or(v1::EnrollmentType::Unspecified, Into::into);
-            list(&course, kind, session).await
+            list(&course, kind, &section, session).await
         }
         RosterCommand::Codes { course, users, renew, output, force } => {
             let request = v1::IssueCodesRequest { users, course: course.to_string(), renew };
@@ -180,7 +181,7 @@ pub fn format_notes(notes: &[Note]) -> String {
     format_group(true, "Left out:") + &format_group(false, "Please note:")
 }
 
-async fn list(course: &CourseArg, kind: v1::EnrollmentType, session: &Session) -> Result<()> {
+async fn list(course: &CourseArg, kind: v1::EnrollmentType, section: &SectionArg, session: &Session) -> Result<()> {
     let enrollments = pages::all(session, |page_token| v1::ListEnrollmentsRequest {
         course: course.to_string(),
         r#type: kind.into(),
@@ -188,6 +189,7 @@ async fn list(course: &CourseArg, kind: v1::EnrollmentType, session: &Session) -
         ..Default::default()
     })
     .await?;
+    let enrollments = section.filter(&course.to_string(), enrollments, session).await?;
     let value = json::list("enrollments", enrollments.iter().map(json::enrollment).collect());
     session.show(value, || {
         let rows = enrollments.iter().map(|enrollment| {

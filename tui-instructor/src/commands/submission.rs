@@ -1,6 +1,7 @@
 //! The `submission` subcommands list, show and download students' work. The `next` subcommand lists work to grade.
 
 use lectern_cli::args::AssignmentRef;
+use lectern_cli::section::SectionArg;
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Result, Session, json, pages, submission, text, transfer};
 use lectern_proto::v1;
@@ -14,9 +15,11 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
         SubmissionCommand::List { assignment, user: Some(user), .. } => {
             submission::print_attempts(&assignment, &user, session).await
         }
-        SubmissionCommand::List { assignment, user: None, needs_grading } => {
-            list(&assignment, needs_grading, session).await
+        SubmissionCommand::List { assignment, user: None, needs_grading, section } => {
+            section.require_names(&assignment, session).await?;
+            list(&assignment, needs_grading, &section, session).await
         }
+        SubmissionCommand::Add(args) => super::staff_submission::run(args, session).await,
         SubmissionCommand::Show { assignment, user, attempt } => {
             let (found, counted) = submission::get_with_counted(&assignment, &user, attempt, session).await?;
             let mut value = json::submission(&found);
@@ -93,8 +96,9 @@ pub async fn summaries(
     .await
 }
 
-async fn list(assignment: &AssignmentRef, needs_grading: bool, session: &Session) -> Result<()> {
+async fn list(assignment: &AssignmentRef, needs_grading: bool, section: &SectionArg, session: &Session) -> Result<()> {
     let rows = summaries(assignment, needs_grading, session).await?;
+    let rows = section.filter(&assignment.course, rows, session).await?;
     let value = json::list("submissions", rows.iter().map(json::submission_summary).collect());
     session.show(value, || {
         let lines = rows.iter().map(|row| {
@@ -124,7 +128,7 @@ async fn list(assignment: &AssignmentRef, needs_grading: bool, session: &Session
             keep(""),
             keep("score"),
         ];
-        text::table(&columns, lines, empty)
+        text::table(&columns, lines, section.empty_message(empty))
     })
 }
 

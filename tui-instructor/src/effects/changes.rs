@@ -64,6 +64,13 @@ macro_rules! changes {
                 /// The request. Its upload id is filled in after the upload.
                 request: v1::UpdateAssignmentRequest,
             },
+            /// Uploads files or one directory, and submits them for a student.
+            SubmitFiles {
+                /// The files, or the directory.
+                paths: Vec<PathBuf>,
+                /// The request. Its upload id is filled in after the upload.
+                request: v1::SubmitForStudentRequest,
+            },
             /// Creates a quiz from questions in the question bank.
             CreateQuiz {
                 /// The course and slug of the new quiz.
@@ -165,6 +172,12 @@ macro_rules! changes {
                 Change::ReplaceAttachments { starter, files, mut request } => {
                     request.attachments_upload_id = Some(env.upload(key, &request.course, starter.as_deref(), &files, reply).await?);
                     Made::UpdateAssignment(call_with_key(session, key, request, reply).await?)
+                }
+                Change::SubmitFiles { paths, mut request } => {
+                    request.directory = matches!(&paths[..], [path] if path.is_dir());
+                    let (folder, files) = if request.directory { (Some(&*paths[0]), &[][..]) } else { (None, &paths[..]) };
+                    request.upload_id = env.upload(key, &request.course, folder, files, reply).await?;
+                    Made::SubmitForStudent(boxed_call(session, key, request, reply).await?)
                 }
                 Change::CreateQuiz { hw, settings, asked } => {
                     let made = quiz::create_or_resume(&hw, settings, asked, session).await;

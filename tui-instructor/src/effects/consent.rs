@@ -68,6 +68,7 @@ fn new_feature(change: &Change) -> Option<&'static str> {
     };
     let features = [
         (settings.points_for_submitting, "giving points for submitting"),
+        (!settings.sections.is_empty(), "choosing sections"),
         (settings.late_rule.is_some(), "a late rule"),
         (settings.retake.is_some(), "a retake"),
         (!settings.prerequisite.is_empty(), "a prerequisite"),

@@ -37,6 +37,8 @@ pub use work::MAX_SHOWN_FILES;
 
 /// How long `Effect::Pause` waits. This is longer than the repeat interval of a key that is held down.
 const PAUSE_DURATION: Duration = Duration::from_millis(200);
+/// How long `Effect::Poll` waits.
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// How long `Effect::Cooldown` waits.
 const COOLDOWN_DURATION: Duration = Duration::from_secs(3);
@@ -113,6 +115,8 @@ pub enum Effect {
     Pause,
     /// Waits a few seconds and then replies. Limits how often costly reads are repeated.
     Cooldown,
+    /// Waits a few seconds and then replies. Used to reload data for which the server sends no events.
+    Poll,
     /// Subscribes to change events from the server.
     Follow,
     /// An effect of the screens that are shared with the other programs.
@@ -375,6 +379,10 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Instructor>) {
         }
         Effect::Cooldown => {
             tokio::time::sleep(COOLDOWN_DURATION).await;
+            Message::Paused
+        }
+        Effect::Poll => {
+            tokio::time::sleep(POLL_INTERVAL).await;
             Message::Paused
         }
         Effect::Follow => return env.follower.follow(session, reply).await,

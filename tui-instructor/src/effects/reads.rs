@@ -186,6 +186,14 @@ reads! {
         let AssignmentRef { course, assignment } = hw;
         call(session, v1::GetAssignmentRequest { course, assignment }, reply).await?.assignment.unwrap_or_default()
     }
+    /// Who was present for an assignment, and its room codes.
+    Attendance(hw: AssignmentRef) => v1::ListAttendanceResponse {
+        check_auth(crate::commands::attendance::fetch(&hw, "", session).await, reply).await?
+    }
+    /// The students of a quiz, with the state of their attempts.
+    Examinees(hw: AssignmentRef) => v1::ListExamineesResponse {
+        check_auth(crate::commands::proctoring::fetch(&hw, "", session).await, reply).await?
+    }
     /// A course's enrollments.
     People(course: String) => Vec<v1::Enrollment> {
         let request = |page_token| v1::ListEnrollmentsRequest {

@@ -8,6 +8,7 @@ mod warnings;
 use std::time::Duration;
 
 use lectern_cli::args::CourseArg;
+use lectern_cli::section::{InSection, Section};
 use lectern_cli::{Result, Session, pages, text};
 use lectern_grading::contract;
 use lectern_proto::v1;
@@ -42,6 +43,12 @@ pub struct Student {
     pub total: v1::CourseTotal,
     /// Why the final grade may still change or differ from the current one, such as `hw3 to grade`.
     pub notes: Vec<String>,
+}
+
+impl InSection for Student {
+    fn is_in(&self, section: &Section) -> bool {
+        section.contains(Some(&self.person))
+    }
 }
 
 /// The state of one student's work on one assignment, if it needs attention.

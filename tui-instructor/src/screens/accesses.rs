@@ -1,5 +1,6 @@
 //! The access log screen. For each day, it shows which staff members read which students' work.
 
+use lectern_cli::section::{InSection, Section};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::remote::Failure;
@@ -23,6 +24,7 @@ impl Listing for Accesses {
     type Value = Vec<v1::Access>;
 
     const EVENTS: &'static [v1::EventKind] = &[];
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const ROW_ACTIONS: &'static [Action] = &[];
 
     fn scope(&self) -> &'static Scope {

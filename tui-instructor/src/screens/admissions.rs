@@ -1,6 +1,7 @@
 //! The admission list of an assignment that has a prerequisite.
 
 use lectern_cli::course_grade;
+use lectern_cli::section::{InSection, Section};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::remote::Failure;
@@ -33,6 +34,7 @@ impl Listing for Admissions {
 
     const EVENTS: &'static [v1::EventKind] =
         &[v1::EventKind::Assignment, v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::Grading];
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const ROW_ACTIONS: &'static [Action] = &[OPEN];
     const NO_SELECTION_MESSAGE: &'static str = "No student is selected.";
 

@@ -189,6 +189,9 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
             .value(&blank_if_zero(settings.max_text_bytes))
             .hint("in bytes; empty: 1 MiB")
             .check(check_number),
+        Field::text("sections", "Only for sections")
+            .value(&settings.sections.join("; "))
+            .hint("such as: Lab 101; Lab 102. Empty: everyone"),
         Field::text("prerequisite", "Prerequisite")
             .value(&lectern_cli::course_grade::one_line(&settings.prerequisite))
             .hint("such as: percent(homework) >= 50"),
@@ -305,8 +308,17 @@ fn settings(
         anonymous_grading: form.toggle("anonymous"),
         points_for_submitting: !is_quiz && form.toggle("for-submitting"),
         regrades_until_ms: form.date("regrades"),
+        sections: section_names(&form.text("sections"), before),
         prerequisite: form.text("prerequisite"),
         tutor_ceiling: chosen(form, "tutor", &TUTOR_CEILINGS).into(),
         ..before.cloned().unwrap_or_default()
     })
+}
+
+/// Splits section names at semicolons. Unchanged text keeps the names, because a name may contain one.
+fn section_names(typed: &str, before: Option<&v1::AssignmentSettings>) -> Vec<String> {
+    match before.filter(|before| before.sections.join("; ") == typed) {
+        Some(before) => before.sections.clone(),
+        None => typed.split(';').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect(),
+    }
 }

@@ -56,7 +56,7 @@ impl Assignments {
         } else {
             Confirm {
                 question: format!("Publish {name}?"),
-                consequence: "All students of the course will see it.".into(),
+                consequence: "Its students will see it.".into(),
                 yes: "publish".into(),
             }
         };
@@ -118,8 +118,20 @@ impl Listing<Instructor> for Assignments {
 
     const EVENTS: &'static [v1::EventKind] =
         &[v1::EventKind::Assignment, v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::Submission];
-    const ROW_ACTIONS: &'static [Action] =
-        &[OPEN, EDIT, DELETE, PUBLISH, QUIZ, OVERRIDES, ADMISSIONS, DUPLICATE, MOVE_DATES, SELECT_ROW];
+    const ROW_ACTIONS: &'static [Action] = &[
+        OPEN,
+        EDIT,
+        DELETE,
+        PUBLISH,
+        QUIZ,
+        OVERRIDES,
+        ADMISSIONS,
+        DUPLICATE,
+        MOVE_DATES,
+        SELECT_ROW,
+        actions::LIVE_QUIZ,
+        actions::ATTENDANCE,
+    ];
     const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
 
     fn scope(&self) -> &'static Scope {
@@ -181,7 +193,8 @@ impl Listing<Instructor> for Assignments {
             return Some("This assignment has no prerequisite. Press e to add one.".into());
         }
         let is_not_quiz = |it: &v1::Assignment| !lectern_cli::quiz::is_quiz(it);
-        (*action == QUIZ && rows.selected().is_some_and(is_not_quiz)).then(|| "This assignment is not a quiz.".into())
+        ([QUIZ, actions::LIVE_QUIZ].contains(action) && rows.selected().is_some_and(is_not_quiz))
+            .then(|| "This assignment is not a quiz.".into())
     }
 
     fn act(&mut self, action: &Action, rows: &mut List<v1::Assignment>, cx: &mut Cx<'_>) -> bool {
@@ -208,6 +221,10 @@ impl Listing<Instructor> for Assignments {
             (OVERRIDES, Some(assignment)) => cx.push(screen_of(Overrides { hw: hw(assignment) })),
             (ADMISSIONS, Some(assignment)) => cx.push(screen_of(Admissions { hw: hw(assignment) })),
             (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),
+            (actions::LIVE_QUIZ, Some(assignment)) => cx.push(super::live_quiz::LiveQuizScreen::new(hw(assignment))),
+            (actions::ATTENDANCE, Some(assignment)) => {
+                cx.push(super::attendance::AttendanceScreen::new(hw(assignment)))
+            }
             _ => return false,
         }
         true
@@ -269,7 +286,9 @@ fn columns() -> Vec<Column<v1::Assignment>> {
 /// Renders an assignment's title, with a note if it isn't published.
 pub fn title(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
     let title = assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default();
-    words::title_with_note(&title, if is_published(assignment) { "" } else { "not published" }, ctx)
+    let audience = assignment.settings.as_ref().and_then(|settings| lectern_cli::section::audience(&settings.sections));
+    let note = if is_published(assignment) { audience.as_deref().unwrap_or_default() } else { "not published" };
+    words::title_with_note(&title, note, ctx)
 }
 
 /// Renders how many students have submitted, such as `22/30`.

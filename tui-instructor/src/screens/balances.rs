@@ -1,6 +1,7 @@
 //! The list of what each student has left of the allowances, and the form that gives a student more.
 
 use lectern_cli::late_rule::balances;
+use lectern_cli::section::{InSection, Section};
 use lectern_grading::late_rule::LATE_DAYS;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -33,6 +34,7 @@ impl Listing for Balances {
     type Value = (Vec<String>, Vec<v1::StudentAllowances>);
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Grading];
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const ROW_ACTIONS: &'static [Action] = &[OPEN, GIVE_UNITS];
     const NO_SELECTION_MESSAGE: &'static str = "No student is selected.";
 

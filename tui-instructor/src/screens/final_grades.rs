@@ -1,5 +1,6 @@
 //! The final grades screen: the grade that the registrar will get for each student, and the unfinished work.
 
+use lectern_cli::section::InSection;
 use lectern_cli::text::{current_grade, final_grade};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
@@ -16,6 +17,7 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::detail::DetailScreen;
+use super::section_filter::SectionFilter;
 use super::{final_grade, form};
 use crate::actions::{self, EXPORT_FINAL_GRADES, POST_ALL, SET_FINAL_GRADE, WARNINGS};
 use crate::commands::table_file::Export;
@@ -30,6 +32,7 @@ pub struct FinalGradesScreen {
     list: List<Student, Report>,
     posting: ConfirmedChange<Change>,
     exporting: Option<RequestId>,
+    section: SectionFilter,
 }
 
 impl FinalGradesScreen {
@@ -42,7 +45,13 @@ impl FinalGradesScreen {
             names::disambiguate(students.iter_mut().map(|student| &mut student.person));
             students
         });
-        Self { course: course.to_owned(), list, posting: ConfirmedChange::default(), exporting: None }
+        Self {
+            course: course.to_owned(),
+            list,
+            posting: ConfirmedChange::default(),
+            section: SectionFilter::default(),
+            exporting: None,
+        }
     }
 
     fn load(&mut self, cx: &mut Cx<'_>) {
@@ -119,6 +128,10 @@ impl Screen<Instructor> for FinalGradesScreen {
                     cx.push(DetailScreen::new("Warnings", Vec::new(), body));
                 }
             }
+            actions::SECTION_FILTER => {
+                self.section.select_next(&self.course, cx);
+                self.list.restrict(self.section.restriction(InSection::is_in));
+            }
             REFRESH => self.load(cx),
             _ => return self.list.act(action),
         }
@@ -138,6 +151,9 @@ impl Screen<Instructor> for FinalGradesScreen {
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        if self.section.receive(request, &message, cx) {
+            return self.list.restrict(self.section.restriction(InSection::is_in));
+        }
         match message {
             Message::EndOfTerm(result) => {
                 self.list.finish(request, result);
@@ -167,7 +183,7 @@ impl Screen<Instructor> for FinalGradesScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, "Final grades, as the registrar gets them", true);
+        let inner = canvas.pane(area, &self.section.heading("Final grades, as the registrar gets them"), true);
         let (Some(content), Some(report)) = (self.list.view_status(inner, canvas), self.list.value()) else { return };
         let theme = canvas.ctx.theme;
         let mut lines: Vec<Line<'static>> = Vec::new();

@@ -1,6 +1,7 @@
 //! The shared behaviour of the staff's list screens. On these screens, the user opens, adds, edits and deletes rows
 //! through forms and confirmation dialogs. Implement [`Listing`] to define a specific list.
 
+use lectern_cli::section::Section;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::confirmed_change::ConfirmedChange;
@@ -12,7 +13,8 @@ use lectern_tui_kit::widgets::list::List;
 use ratatui::layout::Rect;
 
 use super::form::FormScreen;
-use crate::actions::{ADD, DELETE, EDIT};
+use super::section_filter::SectionFilter;
+use crate::actions::{ADD, DELETE, EDIT, SECTION_FILTER};
 use crate::effects::{Change, Effect, Made, Message};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
@@ -35,6 +37,8 @@ pub trait Listing: Sized + 'static {
     const NO_SELECTION_MESSAGE: &'static str = "Nothing is selected.";
     /// The message shown after a row is deleted.
     const DELETED_MESSAGE: &'static str = "Deleted.";
+    /// Decides whether a row concerns a section. Needed if the scope has the section filter.
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = |_, _| true;
 
     /// Returns the screen's actions.
     fn scope(&self) -> &'static Scope;
@@ -116,7 +120,11 @@ pub type ListingScreen<L> = listing::ListingScreen<Instructor, ListingAdapter<L>
 
 /// Creates the screen for a listing. The rows are loaded when the screen opens.
 pub fn screen_of<L: Listing>(listing: L) -> ListingScreen<L> {
-    ListingScreen::new(ListingAdapter { listing, change: ConfirmedChange::default() })
+    ListingScreen::new(ListingAdapter {
+        listing,
+        change: ConfirmedChange::default(),
+        section: SectionFilter::default(),
+    })
 }
 
 /// Adapts a `Listing` to the generic list screen in `lectern_tui_kit`. Opens the listing's forms and tracks its pending
@@ -124,6 +132,7 @@ pub fn screen_of<L: Listing>(listing: L) -> ListingScreen<L> {
 pub struct ListingAdapter<L> {
     listing: L,
     change: ConfirmedChange<Change>,
+    section: SectionFilter,
 }
 
 impl<L: Listing> ListingAdapter<L> {
@@ -155,7 +164,7 @@ impl<L: Listing> listing::Listing<Instructor> for ListingAdapter<L> {
     }
 
     fn heading(&self, rows: &Rows<L>) -> String {
-        self.listing.heading(rows)
+        self.section.heading(&self.listing.heading(rows))
     }
 
     fn course_id<'a>(&'a self, model: &'a Model) -> Option<&'a str> {
@@ -173,6 +182,10 @@ impl<L: Listing> listing::Listing<Instructor> for ListingAdapter<L> {
         rows: &mut Rows<L>,
         cx: &mut Cx<'_>,
     ) -> Option<Result<L::Value, Failure>> {
+        if self.section.receive(request, &message, cx) {
+            rows.restrict(self.section.restriction(L::IS_IN_SECTION));
+            return None;
+        }
         let Message::Changed(result) = message else { return L::extract_response(message) };
         if let Some(made) = self.change.finish(request, result, cx) {
             self.listing.change_applied(*made, cx);
@@ -188,6 +201,11 @@ impl<L: Listing> listing::Listing<Instructor> for ListingAdapter<L> {
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<L>, cx: &mut Cx<'_>) -> bool {
+        if *action == SECTION_FILTER {
+            self.section.select_next(self.listing.course().unwrap_or_default(), cx);
+            rows.restrict(self.section.restriction(L::IS_IN_SECTION));
+            return true;
+        }
         if let Some((question, change)) = self.listing.confirmation(action, rows) {
             self.change.ask(question, change, cx);
             return true;

@@ -5,6 +5,7 @@ pub mod accounts;
 mod admissions;
 pub mod assignment_form;
 pub mod assignments;
+pub mod attendance;
 pub mod audit;
 pub mod balances;
 pub mod bank;
@@ -37,6 +38,7 @@ pub mod join_codes;
 pub mod late_rules;
 mod links;
 pub mod listing;
+pub mod live_quiz;
 mod materials;
 mod openings;
 pub mod outages;
@@ -50,7 +52,12 @@ pub mod regrades;
 mod requests;
 mod rerun;
 pub mod rubric;
+<<<<<<< HEAD
 mod similar;
+=======
+mod section_filter;
+mod staff_submission;
+>>>>>>> 74de420a (Add subcommands and screens for sections, attendance and exams)
 pub mod statistics;
 pub mod student;
 pub mod teams;

@@ -1,5 +1,6 @@
 //! The list of students who opened a material, with the time each first opened it.
 
+use lectern_cli::section::{InSection, Section};
 use lectern_proto::v1::{self, Opening};
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::remote::Failure;
@@ -25,6 +26,7 @@ impl Listing for Openings {
     type Value = Vec<Opening>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Material];
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const ROW_ACTIONS: &'static [Action] = &[];
 
     fn scope(&self) -> &'static Scope {

@@ -3,6 +3,7 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use lectern_cli::section::{InSection, Section};
 use lectern_grading::late_text::parse_length;
 use lectern_items::{format_span, parse_span};
 use lectern_proto::v1;
@@ -37,6 +38,7 @@ impl Listing for Overrides {
     type Value = Vec<v1::Override>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Grading];
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const NO_SELECTION_MESSAGE: &'static str = "No extension is selected.";
     const DELETED_MESSAGE: &'static str = "Extension ended.";
 

@@ -1,5 +1,6 @@
 //! A course's roster, and the forms for enrolling people, changing enrolments and issuing one-time codes.
 
+use lectern_cli::section::{InSection, Section};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::remote::Failure;
@@ -48,6 +49,7 @@ impl Listing for People {
     type Value = Vec<v1::Enrollment>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Enrollment, v1::EventKind::Account];
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const ROW_ACTIONS: &'static [Action] = &[OPEN, ROLE];
     const NO_SELECTION_MESSAGE: &'static str = "No person is selected.";
 

@@ -1,5 +1,6 @@
 //! The grading queue, which lists each student's submission and grade for one assignment.
 
+use lectern_cli::section::InSection;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::confirmed_change::ConfirmedChange;
@@ -21,9 +22,9 @@ use super::grading::{GradingScreen, Preview};
 use super::listing::screen_of;
 use super::overrides::ExtensionLoader;
 use super::rubric::RubricScreen;
+use super::section_filter::SectionFilter;
 use super::student::StudentScreen;
-use super::words;
-use super::{assignment_form, batch};
+use super::{assignment_form, batch, staff_submission, words};
 use crate::actions::{
     self, EDIT_ASSIGNMENT, FETCH_WORK, GRADERS, HIDE, MY_STUDENTS_ONLY, OVERRIDE, POST, POST_ONE, RUBRIC, SELECT_ROW,
     SIMILAR, STUDENT_PAGE, TESTS, UNGRADED,
@@ -46,6 +47,7 @@ pub struct QueueScreen {
     list: List<v1::SubmissionSummary>,
     ungraded_only: bool,
     mine_only: bool,
+    section: SectionFilter,
     posting: ConfirmedChange<Change>,
     /// Whether the pending change hides grades rather than posting them.
     is_hiding: bool,
@@ -68,6 +70,7 @@ impl QueueScreen {
             list: List::new(table, "the submissions"),
             ungraded_only: false,
             mine_only: false,
+            section: SectionFilter::default(),
             posting: ConfirmedChange::default(),
             is_hiding: false,
             extension_loader: ExtensionLoader::default(),
@@ -316,6 +319,14 @@ impl Screen<Instructor> for QueueScreen {
             OVERRIDE | STUDENT_PAGE | SELECT_ROW if self.list.selected().is_none() => {
                 Some("No student is selected.".into())
             }
+            actions::SECTION_FILTER if self.names_hidden() => Some("This is graded anonymously.".into()),
+            actions::SUBMIT_FOR_STUDENT if self.names_hidden() => {
+                Some("This is graded anonymously. Use the subcommand `submission add`.".into())
+            }
+            actions::SUBMIT_FOR_STUDENT if !staff_submission::is_possible(&self.settings()) => {
+                Some("This assignment takes no text or files.".into())
+            }
+            actions::SUBMIT_FOR_STUDENT if self.list.selected().is_none() => Some("No student is selected.".into()),
             POST_ONE if self.names_hidden() => {
                 Some("This is graded anonymously. Press P to post all grades together.".into())
             }
@@ -386,6 +397,15 @@ impl Screen<Instructor> for QueueScreen {
                 self.apply_filters(cx.model);
             }
             RUBRIC => cx.push(RubricScreen::new(self.hw.clone())),
+            actions::SUBMIT_FOR_STUDENT => {
+                if let Some(student) = self.list.selected().and_then(|row| row.submitter.as_ref()) {
+                    cx.push(staff_submission::form(&self.hw, &self.settings(), student, cx.model));
+                }
+            }
+            actions::SECTION_FILTER => {
+                self.section.select_next(&self.hw.course, cx);
+                self.list.restrict(self.section.restriction(InSection::is_in));
+            }
             REFRESH => self.load(cx),
             _ => {
                 let was_used = self.list.act(action);
@@ -412,6 +432,9 @@ impl Screen<Instructor> for QueueScreen {
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        if self.section.receive(request, &message, cx) {
+            return self.list.restrict(self.section.restriction(InSection::is_in));
+        }
         match message {
             Message::Paused => self.preview.on_debounce_elapsed(request, self.selected_work(), cx),
             Message::Submissions(hw, mut result) => {
@@ -472,6 +495,7 @@ impl Screen<Instructor> for QueueScreen {
             (false, true) => format!("{title} (yours)"),
             (false, false) => title,
         };
+        let title = self.section.heading(&title);
         let inner = canvas.pane(area, &words::with_selected(&title, self.list.table().marked().len()), true);
         let below = canvas.header(inner, self.header_lines(inner.width, canvas.ctx));
         self.list.view(below, canvas);

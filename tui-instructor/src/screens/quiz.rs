@@ -2,6 +2,7 @@
 //! settings in the user's editor.
 
 use lectern_cli::quiz;
+use lectern_cli::section::InSection;
 use lectern_items::{read_quiz, write_quiz};
 use lectern_proto::v1::{self, QuizAttemptState};
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
@@ -18,6 +19,8 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::detail::DetailScreen;
+use super::live_quiz::LiveQuizScreen;
+use super::section_filter::SectionFilter;
 use super::writing::ExternalEdit;
 use super::{quiz_form, words};
 use crate::actions::{self, EDIT, REGRADE_ITEM, SWITCH_RESULTS};
@@ -34,6 +37,7 @@ pub struct QuizScreen {
     items: Table<v1::ItemStatistics>,
     attempts: Table<v1::QuizAttempt>,
     showing_attempts: bool,
+    section: SectionFilter,
     settings: ExternalEdit<v1::Quiz>,
     /// The in-flight request for an attempt. The attempt opens when the response arrives.
     attempt_request: Option<RequestId>,
@@ -49,6 +53,7 @@ impl QuizScreen {
             items: questions_table(),
             attempts: attempts_table(),
             showing_attempts: false,
+            section: SectionFilter::default(),
             settings: ExternalEdit::default(),
             attempt_request: None,
             change: ConfirmedChange::default(),
@@ -145,6 +150,7 @@ impl Screen<Instructor> for QuizScreen {
             OPEN | REGRADE_ITEM if !self.showing_attempts && self.items.selected().is_none() => {
                 Some("No question has been answered yet.".into())
             }
+            actions::SECTION_FILTER if !self.showing_attempts => Some("Press tab to show the attempts first.".into()),
             REGRADE_ITEM if self.showing_attempts => Some("Press tab and select a question first.".into()),
             _ => None,
         }
@@ -164,6 +170,11 @@ impl Screen<Instructor> for QuizScreen {
             SWITCH_RESULTS => self.showing_attempts = !self.showing_attempts,
             OPEN if self.showing_attempts => self.open(cx),
             OPEN | REGRADE_ITEM => self.regrade(cx),
+            actions::SECTION_FILTER => {
+                self.section.select_next(&self.hw.course, cx);
+                self.attempts.restrict(self.section.restriction(InSection::is_in));
+            }
+            actions::LIVE_QUIZ => cx.push(LiveQuizScreen::new(self.hw.clone())),
             REFRESH => self.load(cx),
             _ => return self.table().act(action),
         }
@@ -179,6 +190,9 @@ impl Screen<Instructor> for QuizScreen {
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        if self.section.receive(request, &message, cx) {
+            return self.attempts.restrict(self.section.restriction(InSection::is_in));
+        }
         match message {
             Message::Quiz(result) => {
                 if self.results.finish(request, result.map(|it| *it))
@@ -230,8 +244,8 @@ impl Screen<Instructor> for QuizScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let title = if self.showing_attempts { "Attempts" } else { "Questions" };
-        let inner = canvas.pane(area, title, true);
+        let title = if self.showing_attempts { self.section.heading("Attempts") } else { "Questions".into() };
+        let inner = canvas.pane(area, &title, true);
         let Some(content) = placeholders::draw_load_state(self.results.remote(), "the quiz", inner, canvas) else {
             return;
         };
@@ -284,6 +298,7 @@ fn questions_table() -> Table<v1::ItemStatistics> {
 fn attempts_table() -> Table<v1::QuizAttempt> {
     let state = |row: &v1::QuizAttempt, ctx: &RenderContext| match (row.state(), row.timed_out) {
         (QuizAttemptState::InProgress, _) => Line::styled("under way", ctx.theme.warn),
+        _ if row.reopened => Line::styled("reopened", ctx.theme.dim),
         _ if row.waits_for_marking > 0 => Line::styled("to be marked", ctx.theme.accent),
         (_, true) => Line::raw("time was over"),
         (_, false) => Line::raw("submitted"),

@@ -3,6 +3,7 @@
 use lectern_cli::format::regrade_state;
 use lectern_cli::format::{parse_points, points};
 use lectern_cli::regrade::{reviewer, scores, team};
+use lectern_cli::section::{InSection, Section};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::remote::Failure;
@@ -54,6 +55,7 @@ impl Listing for Regrades {
 
     const EVENTS: &'static [v1::EventKind] =
         &[v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::ReadState, v1::EventKind::Thread];
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const ROW_ACTIONS: &'static [Action] = &[OPEN, GRANT, DENY, REASSIGN, SEE_WORK];
     const NO_SELECTION_MESSAGE: &'static str = "No request is selected.";
 

@@ -1,5 +1,6 @@
 //! The list of late-work requests, where staff accept or decline work sent after an assignment closed.
 
+use lectern_cli::section::{InSection, Section};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::remote::Failure;
@@ -42,6 +43,7 @@ impl Listing for Requests {
     type Value = Vec<v1::ExtensionRequest>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::ExtensionRequest];
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const ROW_ACTIONS: &'static [Action] = &[OPEN, ACCEPT, DECLINE];
     const NO_SELECTION_MESSAGE: &'static str = "No request is selected.";
 

@@ -1,5 +1,6 @@
 //! The lists of a course's team sets and of the teams in a set, with their forms.
 
+use lectern_cli::section::{InSection, Section};
 use lectern_cli::team::{describe_draw, members};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
@@ -147,6 +148,7 @@ impl Listing for Teams {
     type Value = Vec<v1::Team>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Team, v1::EventKind::Enrollment];
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const NO_SELECTION_MESSAGE: &'static str = "No team is selected.";
     const DELETED_MESSAGE: &'static str = "Team deleted.";
 

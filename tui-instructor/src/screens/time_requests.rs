@@ -1,5 +1,6 @@
 //! The list of students' requests for an extension, and the form that decides one.
 
+use lectern_cli::section::{InSection, Section};
 use lectern_cli::text::span;
 use lectern_cli::time_request::{describe, state};
 use lectern_grading::late_text::{format_duration, parse_length};
@@ -40,6 +41,7 @@ impl Listing for TimeRequests {
     type Value = Vec<v1::TimeRequest>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::ExtensionRequest];
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const ROW_ACTIONS: &'static [Action] = &[OPEN, GRANT_TIME, DECLINE_TIME];
     const NO_SELECTION_MESSAGE: &'static str = "No request is selected.";
 

@@ -1,6 +1,7 @@
 //! The `extend` subcommands, which ask for an extension.
 
 use lectern_cli::args::AssignmentRef;
+use lectern_cli::section::SectionArg;
 use lectern_cli::{Result, Session, time_request};
 use lectern_proto::v1;
 
@@ -10,7 +11,7 @@ pub async fn run(command: ExtendCommand, session: &Session) -> Result<()> {
     match command {
         ExtendCommand::Request { assignment, by, reason } => request(assignment, by, reason, session).await,
         ExtendCommand::Withdraw { assignment } => request(assignment, 0, String::new(), session).await,
-        ExtendCommand::List { scope } => time_request::list(&scope, false, session).await,
+        ExtendCommand::List { scope } => time_request::list(&scope, false, &SectionArg::default(), session).await,
     }
 }
 

@@ -87,7 +87,8 @@ async fn what_if(course: &CourseArg, scores: &[WhatIfScoreArg], session: &Sessio
     }
     let hypothetical = scores.iter().map(|it| (it.assignment.clone(), it.score)).collect();
     let policy = last_page.policy.clone().unwrap_or_default();
-    let projected = what_if::calculate(&grades, &last_page.groups, &policy, &hypothetical);
+    let counted = what_if::with_not_assigned(&grades, &last_page.not_assigned);
+    let projected = what_if::calculate(&counted, &last_page.groups, &policy, &hypothetical);
     let now = last_page.total.clone().unwrap_or_default();
     let value = json!({
         "now": json::total(Some(&now)), "then": json::total(Some(&projected.total)),

@@ -1,6 +1,7 @@
 //! Implements the subcommands. `run` dispatches each one to its module.
 
 mod assignment;
+mod attend;
 mod check;
 mod course;
 mod draft;
@@ -19,6 +20,7 @@ mod submission;
 mod submit;
 mod team;
 
+use lectern_cli::section::SectionArg;
 use lectern_cli::{
     Error, Result, Session, calendar, home, material, notification, search, shared, ssh, threads, tutor, watch,
 };
@@ -70,11 +72,12 @@ async fn dispatch(command: Command, session: &Session) -> Result<()> {
         Command::Check(command) => check::run(command, session).await,
         Command::Outbox(command) => outbox::run(command, session).await,
         Command::Receipt(command) => receipt::run(command, session).await,
+        Command::Attend { code } => attend::run(code.concat(), session).await,
         Command::Extend(command) => extend::run(command, session).await,
         Command::Grade(command) => grade::run(command, session).await,
         Command::Regrade(command) => regrade::run(command, session).await,
         Command::Extension(ExtensionCommand::List { scope }) => {
-            lectern_cli::extension::list(&scope, false, session).await
+            lectern_cli::extension::list(&scope, false, &SectionArg::default(), session).await
         }
         Command::Ask(args) => tutor::ask(args, session).await,
         Command::Thread(ThreadCommand::Talk(command)) => threads::thread(command, session).await,

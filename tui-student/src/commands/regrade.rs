@@ -1,5 +1,6 @@
 //! The `regrade request` and `regrade list` subcommands.
 
+use lectern_cli::section::SectionArg;
 use lectern_cli::{Result, Session, regrade};
 use lectern_proto::v1;
 
@@ -16,6 +17,8 @@ pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
             };
             regrade::show(&session.call(request).await?.thread.unwrap_or_default(), regrade::STAFF, session)
         }
-        RegradeCommand::List { course } => regrade::list(&course, false, false, regrade::STAFF, session).await,
+        RegradeCommand::List { course } => {
+            regrade::list(&course, false, false, regrade::STAFF, &SectionArg::default(), session).await
+        }
     }
 }

@@ -74,6 +74,8 @@ macro_rules! reads {
             },
             /// The result of asking for an extension.
             TimeRequested(Result<Box<v1::TimeRequest>, Failure>),
+            /// The result of checking in with a room code.
+            CheckedIn(Result<Box<v1::CheckInResponse>, Failure>),
             /// The result of choosing which attempt counts.
             Chosen(Result<v1::Counted, Failure>),
             /// The result of starting or resuming a quiz attempt.
@@ -298,6 +300,7 @@ async fn grades(session: &Session, course: String) -> Result<Grades, Error> {
                 policy: page.policy.unwrap_or_default(),
                 late_days_left: page.late_days_left,
                 allowances: page.allowances,
+                not_assigned: page.not_assigned,
                 ..grades
             });
         }

@@ -76,6 +76,9 @@ impl Attempt {
             ],
             width,
         );
+        if let Some(note) = lectern_cli::submission::staff_note(submission) {
+            lines.extend(text::wrapped(&note, width, theme.info));
+        }
         if !submission.comment.is_empty() {
             let note = format!("note to the grader: {}", text::clean(&submission.comment));
             lines.extend(text::wrapped(&note, width, theme.text));

@@ -91,7 +91,8 @@ impl GradesTab {
                 dropped: grades.rows.iter().map(|row| row.dropped).collect(),
             };
         }
-        what_if::calculate(&grades.rows, &grades.groups, &grades.policy, &self.what_if_scores)
+        let rows = what_if::with_not_assigned(&grades.rows, &grades.not_assigned);
+        what_if::calculate(&rows, &grades.groups, &grades.policy, &self.what_if_scores)
     }
 
     /// Returns the lines below the table: what-if scores, group totals, the late policy and the course total.

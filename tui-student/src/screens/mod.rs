@@ -3,6 +3,7 @@
 pub mod assignment;
 pub mod assignments;
 pub mod attempt;
+pub mod attend;
 mod check_poller;
 pub mod course;
 mod course_grade;

@@ -125,6 +125,10 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
             Message::SshKeys(result_for(mode, || vec![v1::SshKey { name: "laptop".into(), ..Default::default() }]))
         }
         Effect::ChangeSshKeys { .. } => Message::SshKeysChanged(result_for(mode, || ())),
+        Effect::CheckIn { .. } => Message::CheckedIn(result_for(mode, || {
+            let (title, course_slug) = ("Lab 3".into(), "cs101".into());
+            Box::new(v1::CheckInResponse { title, course_slug, ..Default::default() })
+        })),
         Effect::RequestTime { request, .. } => Message::TimeRequested(result_for(mode, || {
             Box::new(v1::TimeRequest { due_at_ms: NOW_MS + i64::from(request.seconds) * 1000, ..Default::default() })
         })),
@@ -266,6 +270,7 @@ fn shared_messages(mode: ServerMode, effect: &shared::Effect) -> Vec<Message> {
             discussion::Effect::Announcements { .. } => {
                 discussion::Message::Announcements(result_for(mode, announcements))
             }
+            discussion::Effect::Sections { .. } => discussion::Message::Sections(Ok(Vec::new())),
             discussion::Effect::Announcement { .. } => {
                 discussion::Message::Announcement(result_for(mode, || announcements().remove(0)))
             }

@@ -15,7 +15,7 @@
 use crossterm::event::{KeyEvent, MouseEvent};
 use ratatui::layout::Rect;
 
-use super::table::Table;
+use super::table::{Restriction, Table};
 use super::{Outcome, Part};
 use crate::action::Action;
 use crate::live_query::LiveQuery;
@@ -106,6 +106,11 @@ impl<T, V> List<T, V> {
     /// Returns the table mutably, to select or mark rows.
     pub fn table_mut(&mut self) -> &mut Table<T> {
         &mut self.table
+    }
+
+    /// Shows only the rows that `restriction` accepts. See [`Table::restrict`].
+    pub fn restrict(&mut self, restriction: Option<Restriction<T>>) {
+        self.table.restrict(restriction);
     }
 
     /// Returns the selected row, if any.

@@ -73,6 +73,28 @@ pub(crate) fn includes(store: &dyn Store, assignment: &AssignmentRecord, user_id
     Ok(status_of(store, assignment, user_id)? != Status::NotAssigned)
 }
 
+/// Returns the members who have the assignment.
+pub(crate) fn only_included(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    members: Vec<EnrollmentRecord>,
+) -> StoreResult<Vec<EnrollmentRecord>> {
+    let mut included = Vec::with_capacity(members.len());
+    for member in members {
+        if includes(store, assignment, &member.user_id)? {
+            included.push(member);
+        }
+    }
+    Ok(included)
+}
+
+/// Returns true if the student left one of the assignment's sections after it was published.
+pub(crate) fn has_left(assignment: &AssignmentRecord, student: &EnrollmentRecord) -> bool {
+    let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
+    let since = student.former_sections.iter().filter(|former| former.until_ms > published_at_ms);
+    since.flat_map(|former| &former.section_ids).any(|id| section_ids(assignment).contains(id))
+}
+
 /// Returns true if the assignment doesn't count for the student because of their sections.
 pub(crate) fn is_exempt(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
     Ok(status_of(store, assignment, user_id)? != Status::Assigned)

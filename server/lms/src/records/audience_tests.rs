@@ -141,6 +141,7 @@ fn move_before_due_date_changes_audience() {
     class.move_to("ada", "B");
     class.move_to("bob", "A");
     assert!(lab(&class, "ada").is_err() && lab(&class, "bob").is_ok());
+    assert!(lists(&class, "ada").contains("cancelled: true"));
 }
 
 /// Otherwise a move would erase one student's zero, and give the other a zero for work that they never saw.

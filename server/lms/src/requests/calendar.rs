@@ -57,8 +57,10 @@ fn course_dates(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesR
             return Ok(());
         }
         let student = access.is_student().then(|| view.actor.user_id());
-        if let Some(user_id) = student
-            && !audience::includes(view.store, &it, user_id)?
+        // A student who changed sections may have the date in their calendar, so it is cancelled like excused work.
+        if let Some(own) = access.enrollment.as_ref().filter(|_| access.is_student())
+            && !audience::has_left(&it, own)
+            && !audience::includes(view.store, &it, &own.user_id)?
         {
             return Ok(());
         }

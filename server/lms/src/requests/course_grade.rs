@@ -8,6 +8,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::admission::{self, Admissions};
+use crate::records::audience;
 use crate::records::course_totals::Ledger;
 use crate::records::{anonymous, assignment, dates, final_grade, late_terms};
 use crate::store::keys::key1;
@@ -87,7 +88,10 @@ pub fn list_admissions(view: &View<'_>, request: &v1::ListAdmissionsRequest) -> 
     let prefix = key1(&access.course.course_id);
     let rows = (Table::Enrollments, &*prefix, Order::Ascending);
     let (students, next_page_token) = paging::scan(view.store, rows, &page, |enrollment: EnrollmentRecord| {
-        if !enrollment::is_graded_student(&enrollment) || !access.sees(&enrollment) {
+        if !enrollment::is_graded_student(&enrollment)
+            || !access.sees(&enrollment)
+            || !audience::includes(view.store, &assignment, &enrollment.user_id)?
+        {
             return Ok(None);
         }
         let user = view.store.record(tables::Users, &key1(&enrollment.user_id))?;

@@ -7,6 +7,7 @@ use lectern_proto::v1;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment;
+use crate::records::audience;
 use crate::requests::gradebook::Gradebook;
 use crate::store::limits;
 use crate::store::refusal::Result;
@@ -25,6 +26,11 @@ pub fn get_statistics(view: &View<'_>, request: &v1::GetStatisticsRequest) -> Re
     let column = assignment.as_ref().map(|assignment| sheet.column_index(&assignment.assignment_id));
     let (mut students, mut values, mut percents) = (0, Vec::new(), Vec::new());
     sheet.each_student(limits::STUDENTS_COUNTED, |sheet, enrollment: &EnrollmentRecord| {
+        if let Some(assignment) = &assignment
+            && !audience::includes(view.store, assignment, &enrollment.user_id)?
+        {
+            return Ok(());
+        }
         students += 1;
         let (value, percent) = match column {
             Some(Some(column)) => {

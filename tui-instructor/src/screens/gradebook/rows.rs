@@ -186,6 +186,7 @@ fn empty_cell() -> GridCell {
 /// Formats an assignment's cell. The score is in parentheses while it is hidden from the student.
 fn assignment_cell(cell: &v1::GradebookCell) -> GridCell {
     let (label, kind) = match cell.score {
+        _ if cell.not_assigned => ("n/a".into(), CellKind::Quiet),
         _ if cell.excused => ("excused".into(), CellKind::Quiet),
         _ if cell.hidden => ("anonymous".into(), CellKind::Quiet),
         Some(score) if cell.posted => (text::points(score), CellKind::Plain),

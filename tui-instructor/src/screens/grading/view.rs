@@ -84,6 +84,9 @@ impl GradingScreen {
             header.extend(text::wrapped(&text::clean(&notice), content_area.width, canvas.ctx.theme.info));
         }
         header.extend(self.other_grader_lines(model, canvas.ctx));
+        if let Some(note) = lectern_cli::submission::staff_note(&work.submission) {
+            header.extend(text::wrapped(&note, content_area.width, canvas.ctx.theme.info));
+        }
         if !work.submission.comment.is_empty() {
             let note = format!("Note: {}", text::clean(&work.submission.comment));
             header.extend(text::wrapped(&note, content_area.width, canvas.ctx.theme.info));

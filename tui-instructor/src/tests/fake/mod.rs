@@ -1,7 +1,11 @@
 //! A fake cluster for tests, with one course, its people and their work. Each test chooses a `Scenario`, which
 //! determines how the cluster responds.
 
+<<<<<<< HEAD
 pub mod checks;
+=======
+mod classroom;
+>>>>>>> 74de420a (Add subcommands and screens for sections, attendance and exams)
 mod daily;
 mod data;
 mod dates;
@@ -100,7 +104,7 @@ impl Fake {
     /// Runs an effect and returns the resulting messages, or `None` if the effect stays pending.
     pub fn answer(&mut self, effect: &Effect) -> Option<Vec<Message>> {
         match effect {
-            Effect::Follow => return None,
+            Effect::Follow | Effect::Poll => return None,
             // Drafts are stored locally, so they work even when the cluster doesn't respond.
             Effect::LoadDrafts { hw, .. } => return Some(vec![Message::Recalled(hw.clone(), self.drafts.clone())]),
             Effect::SaveDrafts { hw, drafts, .. } => {
@@ -142,7 +146,7 @@ impl Fake {
                 vec![Message::Changed(Ok(Box::new(change_result(change))))]
             }
             Effect::WriteFile { path, .. } => vec![Message::Written(Ok(path.clone()))],
-            Effect::Pause | Effect::Cooldown => vec![Message::Paused],
+            Effect::Pause | Effect::Cooldown | Effect::Poll => vec![Message::Paused],
             Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => Vec::new(),
             Effect::Shared(effect) => vec![Message::Shared(shared_answer(effect, busy))],
         }
@@ -229,6 +233,8 @@ impl Fake {
             Read::Items(..) => Message::Items(Ok(if busy { quizzes::items() } else { Vec::new() })),
             Read::Topics(_) => Message::Topics(Ok(if busy { quizzes::topics() } else { Vec::new() })),
             Read::Openings(..) => Message::Openings(Ok(if busy { openings() } else { Vec::new() })),
+            Read::Attendance(_) => Message::Attendance(Ok(classroom::attendance(busy))),
+            Read::Examinees(_) => Message::Examinees(Ok(classroom::examinees(busy))),
             Read::Quiz(_) => {
                 Message::Quiz(Ok(Box::new(if busy { quizzes::results() } else { QuizResults::default() })))
             }
@@ -496,7 +502,9 @@ fn change_result(change: &Change) -> Made {
         Change::ImportUsers(_) => {
             Made::ImportUsers(v1::ImportUsersResponse { created: 1, unchanged: 0, rows: Vec::new() })
         }
-        other => panic!("the fake server has no response for {other:?}"),
+        other => {
+            classroom::change_result(other).unwrap_or_else(|| panic!("the fake server has no response for {other:?}"))
+        }
     }
 }
 
@@ -570,6 +578,7 @@ fn threads_answer(effect: &discussion::Effect, busy: bool) -> discussion::Messag
         discussion::Effect::Announcements { .. } => {
             discussion::Message::Announcements(Ok(if busy { vec![announcement()] } else { Vec::new() }))
         }
+        discussion::Effect::Sections { .. } => discussion::Message::Sections(Ok(vec!["Section A".into()])),
         discussion::Effect::Announcement { .. } => discussion::Message::Announcement(Ok(announcement())),
         discussion::Effect::Cited { .. } => discussion::Message::Cited(Ok((v1::Material::default(), 1))),
         discussion::Effect::AskTutor { .. } => unreachable!("the staff do not ask the tutor"),
@@ -619,7 +628,7 @@ fn failure_message(effect: &Effect, failure: &Failure) -> Message {
         }
         Effect::Hold(place) => Message::Holds(place.hw.clone(), Err(failure)),
         Effect::WriteFile { .. } => Message::Written(Err(failure)),
-        Effect::Pause | Effect::Cooldown => Message::Paused,
+        Effect::Pause | Effect::Cooldown | Effect::Poll => Message::Paused,
         Effect::Shared(effect) => Message::Shared(shared_failure_message(effect, failure)),
     }
 }
@@ -630,6 +639,7 @@ fn shared_failure_message(effect: &shared::Effect, failure: Failure) -> shared::
             discussion::Effect::Threads { .. } => discussion::Message::Threads(Err(failure)),
             discussion::Effect::Thread { .. } => discussion::Message::Thread(Err(failure)),
             discussion::Effect::Announcements { .. } => discussion::Message::Announcements(Err(failure)),
+            discussion::Effect::Sections { .. } => discussion::Message::Sections(Err(failure)),
             discussion::Effect::Announcement { .. } => discussion::Message::Announcement(Err(failure)),
             discussion::Effect::Cited { .. } => discussion::Message::Cited(Err(failure)),
             discussion::Effect::AskTutor { .. } => discussion::Message::Tutor(discussion::TutorUpdate::Failed(failure)),

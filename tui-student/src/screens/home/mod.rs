@@ -484,6 +484,7 @@ impl Screen<Student> for Home {
             NOTIFICATIONS => cx.push(ListingScreen::new(NotificationList::default())),
             SEARCH => cx.push(SearchScreen::new("")),
             CALENDAR => cx.push(CalendarScreen::default()),
+            crate::actions::ATTEND => cx.push(super::attend::AttendScreen::default()),
             OUTBOX => cx.push(ListingScreen::new(OutboxListing::new(&cx.model.account.username))),
             account::CHANGE_PASSWORD => cx.push(account::NewPassword::default()),
             account::TIME_ZONE => cx.push(account::Zone::new(cx.model.home.as_ref())),

@@ -98,6 +98,11 @@ pub enum Effect {
         /// The course's slug.
         course: String,
     },
+    /// Load the names of the sections that an announcement can be for.
+    Sections {
+        /// The course's slug.
+        course: String,
+    },
     /// Load one announcement.
     Announcement {
         /// The course's slug.
@@ -191,6 +196,8 @@ pub enum Message {
     Cited(Result<(v1::Material, u32), Failure>),
     /// The announcements of a course.
     Announcements(Result<Vec<v1::Announcement>, Failure>),
+    /// The names of a course's sections that have students.
+    Sections(Result<Vec<String>, Failure>),
     /// A single announcement.
     Announcement(Result<v1::Announcement, Failure>),
     /// The result of marking an item as read.
@@ -201,6 +208,12 @@ pub enum Message {
     DraftSaved(String),
     /// The result of sending a change.
     Changed(Result<ChangeResult, Failure>),
+}
+
+async fn load_sections(session: &Session, course: String) -> lectern_cli::Result<Vec<String>> {
+    lectern_cli::section::require_audiences(session).await?;
+    let sections = session.call(v1::ListSectionsRequest { course }).await?.sections;
+    Ok(sections.into_iter().filter(|section| section.students > 0).map(|section| section.name).collect())
 }
 
 /// A thread with its messages.
@@ -264,6 +277,7 @@ pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply:
                 |page_token| v1::ListAnnouncementsRequest { course: course.clone(), page_size: PAGE_SIZE, page_token };
             Message::Announcements(list_all(session, request, reply).await)
         }
+        Effect::Sections { course } => Message::Sections(check_auth(load_sections(session, course).await, reply).await),
         Effect::Announcement { course, id } => {
             let request =
                 |page_token| v1::ListAnnouncementsRequest { course: course.clone(), page_size: PAGE_SIZE, page_token };

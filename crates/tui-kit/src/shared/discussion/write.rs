@@ -30,9 +30,9 @@ pub const EDIT: Action =
     Action::new("edit", &["e", "alt-e"], "editor", "Write the text in your own editor ($VISUAL, $EDITOR).")
         .in_bar()
         .in_text();
-/// Toggles whether the whole course or only the staff can see the question.
+/// Toggles whether only the staff see a question, or selects the next section for an announcement.
 pub const AUDIENCE: Action =
-    Action::new("audience", &["alt-p", "p"], "audience", "Let the whole course see the question, or only its staff.")
+    Action::new("audience", &["alt-p", "p"], "audience", "Choose who sees it: the course, its staff or a section.")
         .in_bar()
         .in_text();
 /// Toggles whether other students see the asker's name.
@@ -104,6 +104,8 @@ pub struct WriteScreen<P> {
     theirs: Option<TheirVersion>,
     focus: Focus,
     draft: ComposeDraft,
+    /// The section that an announcement is for, or `None` for the whole course.
+    section: Option<String>,
     program: PhantomData<fn() -> P>,
 }
 
@@ -176,6 +178,7 @@ impl<P: SharedScreens> WriteScreen<P> {
             theirs: None,
             focus: Focus::Title,
             draft: ComposeDraft::default(),
+            section: None,
             program: PhantomData,
         }
     }
@@ -203,7 +206,8 @@ impl<P: SharedScreens> WriteScreen<P> {
                 Change::Publish { from: *from, request: published::request(course, assignment.clone(), title, body) }
             }
             Kind::Announcement => {
-                Change::Announce(v1::CreateAnnouncementRequest { course, title, body, sections: Vec::new() })
+                let sections = self.section.iter().cloned().collect();
+                Change::Announce(v1::CreateAnnouncementRequest { course, title, body, sections })
             }
             Kind::Edit { announcement_id, revision } => Change::Edit(v1::UpdateAnnouncementRequest {
                 course,
@@ -282,6 +286,18 @@ impl<P: SharedScreens> WriteScreen<P> {
         };
     }
 
+    /// Addresses the announcement to the next section. After the last one, it is for the whole course again.
+    fn select_next_section(&mut self, names: Result<Vec<String>, Failure>, cx: &mut Cx<'_, P>) {
+        match names {
+            Ok(_) if self.draft.is_under_way() => {}
+            Ok(names) => {
+                let current = names.iter().position(|name| Some(name) == self.section.as_ref());
+                self.section = names.into_iter().nth(current.map_or(0, |at| at + 1));
+            }
+            Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
+        }
+    }
+
     /// Fetches the current version of the announcement after an edit conflict.
     fn fetch_their_version(&self, cx: &mut Cx<'_, P>) {
         if let Kind::Edit { announcement_id, .. } = &self.kind {
@@ -313,7 +329,10 @@ impl<P: SharedScreens> WriteScreen<P> {
 
     fn audience(&self) -> String {
         match &self.kind {
-            Kind::Announcement => "The whole course sees it.".into(),
+            Kind::Announcement => match &self.section {
+                Some(section) => format!("Only the section {} sees it.", text::clean(section)),
+                None => "The whole course sees it.".into(),
+            },
             Kind::Publication { .. } => {
                 "The whole course sees it, with your name only. The tutor shows it to students who ask the same.".into()
             }
@@ -358,8 +377,9 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
         match *action {
             SEND | TYPE | EDIT | AUDIENCE | ANONYMOUS | TUTOR if busy => Some("It is being sent.".into()),
             SEND if self.validated_change().is_none() => Some(self.required_fields_message().into()),
-            AUDIENCE | ANONYMOUS if matches!(self.kind, Kind::Announcement | Kind::Edit { .. }) => {
-                Some("An announcement is for the whole course, with your name.".into())
+            AUDIENCE if matches!(self.kind, Kind::Edit { .. }) => Some("An edit keeps the audience.".into()),
+            ANONYMOUS if matches!(self.kind, Kind::Announcement | Kind::Edit { .. }) => {
+                Some("An announcement shows your name.".into())
             }
             AUDIENCE | ANONYMOUS if self.is_publication() => {
                 Some("A published answer is for the whole course, with your name.".into())
@@ -403,6 +423,9 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
                 about: self.course.clone(),
                 extension: "md".into(),
             })),
+            AUDIENCE if self.kind == Kind::Announcement => {
+                cx.request_discussion(Effect::Sections { course: self.course.clone() });
+            }
             AUDIENCE | ANONYMOUS => {
                 if let Kind::Question { private, anonymous, .. } = &mut self.kind {
                     let flag = if *action == AUDIENCE { private } else { anonymous };
@@ -462,6 +485,7 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
         let result = match P::into_shared(message) {
             Some(shared::Message::Discussion(Message::Changed(result))) => result,
             Some(shared::Message::Discussion(Message::DraftSaved(key))) => return self.draft.mark_saved(key),
+            Some(shared::Message::Discussion(Message::Sections(names))) => return self.select_next_section(names, cx),
             Some(shared::Message::Discussion(Message::Announcement(theirs))) => {
                 return self.show_their_version(theirs, cx);
             }

@@ -37,6 +37,8 @@ use crate::theme::ThemeName;
 pub use column::{Column, Width};
 
 type RowStyleFn<R> = Box<dyn Fn(&R, &RenderContext) -> Style>;
+/// Decides whether a row is shown.
+pub type Restriction<R> = Box<dyn Fn(&R) -> bool>;
 
 /// The column that the table is sorted by, and the direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,6 +55,8 @@ pub struct Table<R> {
     row_style: Option<RowStyleFn<R>>,
     /// Returns extra text for the filter to search, in addition to the row's cells.
     extra_filter_text: fn(&R) -> String,
+    /// Hides rows, in addition to the filter that the user types.
+    restriction: Option<Restriction<R>>,
     rows: Vec<R>,
     /// The indexes of the `rows` that match the filter, in display order.
     shown: Vec<usize>,
@@ -80,6 +84,7 @@ impl<R> Table<R> {
             empty: empty.into(),
             row_style: None,
             extra_filter_text: |_| String::new(),
+            restriction: None,
             rows: Vec::new(),
             shown: Vec::new(),
             cursor: Cursor::default(),
@@ -104,6 +109,12 @@ impl<R> Table<R> {
     pub fn extra_filter_text(mut self, text_fn: fn(&R) -> String) -> Self {
         self.extra_filter_text = text_fn;
         self
+    }
+
+    /// Shows only the rows that `restriction` accepts, or all rows if it is `None`.
+    pub fn restrict(&mut self, restriction: Option<Restriction<R>>) {
+        self.restriction = restriction;
+        self.refilter();
     }
 
     /// Sets the message shown when there are no rows.
@@ -199,6 +210,9 @@ impl<R> Table<R> {
             self.cache_filter_texts();
             (0..self.rows.len()).filter(|index| self.filter_texts[*index].contains(&query)).collect()
         };
+        if let Some(accepts) = &self.restriction {
+            shown.retain(|index| accepts(&self.rows[*index]));
+        }
         if let Some(Sorting { column, descending }) = self.sorting
             && let Some(order) = &self.columns[column].order
         {

@@ -9,6 +9,7 @@ use lectern_proto::v1;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
+use crate::records::audience;
 use crate::records::{assignment, grade};
 use crate::requests::graders::shares;
 use crate::store::keys::{key1, key2};
@@ -56,7 +57,8 @@ pub(crate) fn compute(
         Ok(())
     })?;
     let mut unassigned = 0;
-    for enrollment in enrollment::of_course(view.store, &access.course.course_id)? {
+    let members = enrollment::of_course(view.store, &access.course.course_id)?;
+    for enrollment in audience::only_included(view.store, assignment, members)? {
         if !enrollment::is_graded_student(&enrollment) || !access.sees(&enrollment) {
             continue;
         }

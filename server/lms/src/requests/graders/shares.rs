@@ -8,6 +8,7 @@ use lectern_proto::v1::{self, EventKind};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx};
 use crate::access::{enrollment, sections};
+use crate::records::audience;
 use crate::records::{anonymous, assigned_grader, assignment};
 use crate::requests::graders::{notifications, progress};
 use crate::rules::audit;
@@ -54,6 +55,7 @@ pub(crate) fn assign_graders(
         if named_students.is_empty() { request.anew || !has_grader(user_id) } else { named_students.contains(user_id) }
     };
     to_assign.retain(|enrollment| enrollment::is_graded_student(enrollment) && is_selected(&enrollment.user_id));
+    let mut to_assign = audience::only_included(&*tx.store, &assignment, to_assign)?;
     to_assign.truncate(MAX_ASSIGNED);
     for enrollment in &to_assign {
         after.remove(&enrollment.user_id);

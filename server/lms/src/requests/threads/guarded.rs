@@ -12,6 +12,7 @@ use lectern_proto::v1;
 
 use crate::access::context::View;
 use crate::records::assignment;
+use crate::records::audience;
 use crate::records::quizzes::right_answers;
 use crate::requests::threads::tutor::thread_for_tutor;
 use crate::rules::quizzes::exams;
@@ -42,7 +43,7 @@ pub fn guard_answer(view: &View<'_>, request: &v1::GuardAnswerRequest) -> Result
     let assignment_slug = about.map(|assignment| assignment.slug).unwrap_or_default();
     let right_answers::GuardedAnswers { fingerprint, quoted } =
         right_answers::guard(view, &course, &quotes, &assignment_slug, key)?;
-    let quoted_slugs = quoted_assignments(view, &course, &quotes, &quoted)?;
+    let quoted_slugs = quoted_assignments(view, &course, &thread.author_user_id, &quotes, &quoted)?;
     Ok(v1::GuardAnswerResponse { quoted: quoted_slugs, fingerprint: Some(fingerprint.to_proto()) })
 }
 
@@ -65,10 +66,11 @@ fn question_text(view: &View<'_>, thread: &ThreadRecord) -> Result<String> {
 }
 
 /// Returns the slug of each assignment that is listed in `quizzes` or has its description quoted in the question.
-/// Unpublished assignments are left out, because students don't know about them.
+/// Unpublished assignments and those of other sections are left out, because the asker can't read them.
 fn quoted_assignments(
     view: &View<'_>,
     course: &CourseRecord,
+    asker_id: &str,
     quotes: &Quotes,
     quizzes: &BTreeSet<String>,
 ) -> Result<Vec<String>> {
@@ -77,7 +79,11 @@ fn quoted_assignments(
     paging::each(view.store, tables::Assignments, &prefix, limit, |assignment| {
         let description = assignment.settings.as_ref().map_or("", |settings| &settings.description);
         let is_quoted = quizzes.contains(&assignment.slug) || quotes.contains(description);
-        if !assignment.deleted && assignment::is_published(&assignment) && is_quoted {
+        if !assignment.deleted
+            && assignment::is_published(&assignment)
+            && is_quoted
+            && audience::includes(view.store, &assignment, asker_id)?
+        {
             found.push(assignment.slug);
         }
         Ok(())

@@ -1,0 +1,69 @@
+//! Actions for sections, attendance, running exams, and work that the staff submit.
+
+use lectern_tui_kit::action::{Action, Group, ROWS, Scope};
+
+/// Limits a list to the next section. After the last one, the list shows everyone again.
+pub const SECTION_FILTER: Action =
+    Action::new("section", &["v"], "section", "Show only the next section, or all students.").in_bar();
+pub(super) const BY_SECTION: Group = Group { name: "by-section", title: "Sections", actions: &[SECTION_FILTER] };
+
+/// Submits work for the selected student.
+pub const SUBMIT_FOR_STUDENT: Action =
+    Action::new("submit-for", &["U"], "submit for …", "Submit work for the student, such as work that they mailed.");
+
+/// Opens the attendance list of the selected assignment.
+pub const ATTENDANCE: Action = Action::new(
+    "attendance",
+    &["H"],
+    "attendance",
+    "Take attendance, or check off a lab, for the assignment's points.",
+);
+/// Gives the selected student the points.
+pub const PRESENT: Action =
+    Action::new("present", &["y"], "present", "Give the student all points, and go to the next.").in_bar();
+/// Gives the selected student no points.
+pub const ABSENT: Action =
+    Action::new("absent", &["x"], "absent", "Give the student 0 points, and go to the next.").in_bar();
+/// Removes the selected student's mark.
+pub const UNMARK: Action = Action::new("unmark", &["u"], "unmark", "Remove the student's mark.");
+/// Checks in a student by username.
+pub const ADD_GUEST: Action =
+    Action::new("guest", &["a"], "add guest", "Check in a student from another section, or give part of the points.");
+/// Creates a room code.
+pub const ROOM_CODE: Action =
+    Action::new("room-code", &["K"], "room code", "Show a new code that students enter to check in.").in_bar();
+/// Switches between the list and the room code.
+pub const SHOW_CODE: Action =
+    Action::new("show-code", &["tab"], "code/list", "Show only the room code, for a projector, or the list.").in_bar();
+/// Ends the room code and marks the remaining students as absent.
+pub const REST_ABSENT: Action =
+    Action::new("rest-absent", &["X"], "rest absent", "End the room code, and mark everyone else as absent.");
+const ATTENDANCE_GROUP: Group = Group {
+    name: "attendance",
+    title: "Attendance",
+    actions: &[PRESENT, ABSENT, UNMARK, ADD_GUEST, ROOM_CODE, SHOW_CODE, REST_ABSENT],
+};
+/// Key bindings for an assignment's attendance list.
+pub const ATTENDANCE_SCOPE: Scope =
+    Scope { name: "attendance", title: "Attendance", groups: &[&ATTENDANCE_GROUP, &BY_SECTION, &ROWS] };
+
+/// Opens the live view of a quiz.
+pub const LIVE_QUIZ: Action =
+    Action::new("live", &["W"], "watch quiz", "Watch a quiz or exam: who has started, and their time left.");
+/// Adds time to the selected student's attempt.
+pub const ADD_TIME: Action = Action::new("add-time", &["+"], "add time", "Give the student more time.").in_bar();
+/// Adds time to all attempts in the room.
+pub const ADD_TIME_FOR_ALL: Action =
+    Action::new("add-time-for-all", &["T"], "time for all", "Give more time to the section shown, or to everyone.")
+        .in_bar();
+/// Reopens the selected student's attempt.
+pub const REOPEN: Action =
+    Action::new("reopen", &["r"], "reopen", "Let the student continue an attempt that has ended.").in_bar();
+/// Reopens all attempts in the room.
+pub const REOPEN_ALL: Action =
+    Action::new("reopen-all", &["R"], "reopen all", "Reopen the attempts of the section shown, or of everyone.");
+const LIVE_QUIZ_GROUP: Group =
+    Group { name: "live-quiz", title: "A running quiz", actions: &[ADD_TIME, ADD_TIME_FOR_ALL, REOPEN, REOPEN_ALL] };
+/// Key bindings for the live view of a quiz.
+pub const LIVE_QUIZ_SCOPE: Scope =
+    Scope { name: "live-quiz", title: "A running quiz", groups: &[&LIVE_QUIZ_GROUP, &BY_SECTION, &ROWS] };

@@ -1,0 +1,317 @@
+//! The attendance list of an assignment. One key checks a student off, and a room code lets students check in.
+
+use lectern_cli::attendance::{format_code, note, state, summary};
+use lectern_proto::v1::{self, Presence};
+use lectern_tui_kit::action::{Action, DOWN, REFRESH, Scope};
+use lectern_tui_kit::confirmed_change::ConfirmedChange;
+use lectern_tui_kit::program::{Change as Changed, concerns};
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::table::{Column, Restriction, Table, Width};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::form::FormScreen;
+use super::section_filter::{next_name, with_section};
+use super::words;
+use crate::actions::{
+    ABSENT, ADD_GUEST, ATTENDANCE_SCOPE, PRESENT, REST_ABSENT, ROOM_CODE, SECTION_FILTER, SHOW_CODE, UNMARK,
+};
+use crate::commands::attendance::describe_close;
+use crate::effects::{Change, Effect, Made, Message, Read};
+use crate::model::{AssignmentRef, Model};
+use crate::program::{Cx, Instructor};
+
+/// The digits 0 to 9 in a font of 3 by 5 pixels. Each row's three bits are its pixels.
+const DIGITS: [[u8; 5]; 10] = [
+    [7, 5, 5, 5, 7],
+    [2, 6, 2, 2, 7],
+    [7, 1, 7, 4, 7],
+    [7, 1, 7, 1, 7],
+    [5, 5, 7, 1, 1],
+    [7, 4, 7, 1, 7],
+    [7, 4, 7, 5, 7],
+    [7, 1, 1, 1, 1],
+    [7, 5, 7, 5, 7],
+    [7, 5, 7, 1, 7],
+];
+
+/// Lists who was present. If a section is shown, that section is the room for codes and guests.
+pub struct AttendanceScreen {
+    hw: AssignmentRef,
+    list: List<v1::AttendanceRow, v1::ListAttendanceResponse>,
+    section: Option<String>,
+    /// Whether only the room code is shown, without any names.
+    showing_code: bool,
+    /// The marks that are being saved. A key never waits for the previous one.
+    marks: Vec<ConfirmedChange<Change>>,
+    room_change: ConfirmedChange<Change>,
+}
+
+impl AttendanceScreen {
+    /// Creates the screen for an assignment.
+    pub fn new(hw: AssignmentRef) -> Self {
+        let username = |it: &v1::AttendanceRow| words::username(it.student.as_ref());
+        let table = Table::new(columns(), username, "No students have this assignment.").extra_filter_text(username);
+        let list = List::with_rows(table, "the students", |all: &v1::ListAttendanceResponse| all.rows.clone());
+        Self {
+            hw,
+            list,
+            section: None,
+            showing_code: false,
+            marks: Vec::new(),
+            room_change: ConfirmedChange::default(),
+        }
+    }
+
+    fn load(&mut self, cx: &mut Cx<'_>) {
+        self.list.ask(cx, Effect::Read(Read::Attendance(self.hw.clone())));
+    }
+
+    /// Returns the students and guests of the shown section, even those whom a typed filter hides.
+    fn room(&self) -> impl Iterator<Item = &v1::AttendanceRow> {
+        self.list.table().rows().iter().filter(|row| self.section.as_ref().is_none_or(|name| is_in(row, name)))
+    }
+
+    /// Returns the shown section's code. If all sections are shown, returns the newest code.
+    fn code(&self, now_ms: i64) -> Option<&v1::RoomCode> {
+        let codes = self.list.value()?.codes.iter().filter(|code| code.expires_at_ms >= now_ms);
+        let codes = codes.filter(|code| self.section.as_ref().is_none_or(|name| code.section == *name));
+        codes.max_by_key(|code| code.expires_at_ms)
+    }
+
+    fn select_next_section(&mut self) {
+        let members = self.list.table().rows().iter().filter(|row| row.guest_in.is_empty());
+        self.section = next_name(members.flat_map(|row| &row.sections), self.section.as_ref());
+        let restriction = |name: String| -> Restriction<v1::AttendanceRow> { Box::new(move |row| is_in(row, &name)) };
+        self.list.restrict(self.section.clone().map(restriction));
+    }
+
+    fn mark_request(&self, presence: Presence) -> v1::MarkAttendanceRequest {
+        let AssignmentRef { course, assignment } = self.hw.clone();
+        let section = self.section.clone().unwrap_or_default();
+        v1::MarkAttendanceRequest { course, assignment, section, presence: presence.into(), ..Default::default() }
+    }
+
+    fn mark(&mut self, presence: Presence, cx: &mut Cx<'_>) {
+        let Some(row) = self.list.selected() else { return };
+        let users = vec![words::username(row.student.as_ref())];
+        let mut change = ConfirmedChange::default();
+        change.send(Change::MarkAttendance(v1::MarkAttendanceRequest { users, ..self.mark_request(presence) }), cx);
+        self.marks.push(change);
+        if presence != Presence::Unspecified {
+            self.list.act(&DOWN);
+        }
+    }
+
+    fn guest_form(&self) -> FormScreen {
+        let request = self.mark_request(Presence::Present);
+        let fields = [Field::text("user", "Username").required(), Field::points("points", "Points").hint("empty: all")];
+        FormScreen::new("Check in a student", "this", Form::new(fields), move |form| {
+            let (users, score) = (vec![form.text("user")], form.points("points"));
+            Ok(Change::MarkAttendance(v1::MarkAttendanceRequest { users, score, ..request.clone() }).into())
+        })
+    }
+
+    fn confirm_rest_absent(&mut self, cx: &mut Cx<'_>) {
+        let own = self.room().filter(|row| state(row).is_empty()).count();
+        let whose = self.section.as_deref().map_or_else(|| "the whole list".into(), text::clean);
+        let question = Confirm {
+            question: format!("Mark the rest of {whose} as absent?"),
+            consequence: format!("The room code ends. Up to {} get 0 points.", text::count(own as u64, "student")),
+            yes: "mark absent".into(),
+        };
+        let AssignmentRef { course, assignment } = self.hw.clone();
+        let section = self.section.clone().unwrap_or_default();
+        let request = v1::CloseRoomCodeRequest { course, assignment, section, mark_absent: true };
+        self.room_change.ask(question, Change::CloseRoomCode(request), cx);
+    }
+
+    /// Returns the lines for a projector: the code, how to enter it, and how many have done so.
+    fn code_lines(&self, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let Some(code) = self.code(ctx.now_ms) else {
+            return vec![Line::styled(
+                "No room code is open. Press K for a new one, or tab for the list.",
+                ctx.theme.dim,
+            )];
+        };
+        let mut lines = vec![Line::default()];
+        if !ctx.plain {
+            lines.extend((0..5).map(|row| Line::raw(large_digits(&format_code(&code.code), row, ctx.glyphs.full))));
+            lines.push(Line::default());
+        }
+        let present = self.room().filter(|row| row.presence() == Presence::Present).count();
+        lines.extend([
+            Line::styled(format!("  lectern-student attend {}", code.code), ctx.theme.title),
+            Line::raw("  or press H on your home screen"),
+            Line::default(),
+            Line::styled(
+                format!("  Works until {}. {present} present.", ctx.time_of_day(code.expires_at_ms)),
+                ctx.theme.dim,
+            ),
+        ]);
+        lines
+    }
+}
+
+fn is_in(row: &v1::AttendanceRow, section: &String) -> bool {
+    row.guest_in == *section || row.sections.contains(section)
+}
+
+/// Draws one of the five rows of a code in large digits. A pixel is two cells wide.
+fn large_digits(code: &str, row: usize, block: &str) -> String {
+    let mut line = String::new();
+    for digit in code.chars().map(|c| c.to_digit(10)) {
+        line.push_str("  ");
+        if let Some(digit) = digit {
+            for bit in [4, 2, 1] {
+                line.push_str(&(if DIGITS[digit as usize][row] & bit == 0 { " " } else { block }).repeat(2));
+            }
+        }
+    }
+    line
+}
+
+impl Screen<Instructor> for AttendanceScreen {
+    fn scope(&self) -> &'static Scope {
+        &ATTENDANCE_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        format!("{} attendance", self.hw.assignment)
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        match *action {
+            PRESENT | ABSENT | UNMARK if self.showing_code => Some("Press tab to show the list first.".into()),
+            PRESENT | ABSENT | UNMARK if self.list.selected().is_none() => Some("No student is selected.".into()),
+            ROOM_CODE | REST_ABSENT if self.list.value().is_none() => Some("The list is not loaded yet.".into()),
+            ROOM_CODE | REST_ABSENT if self.room_change.is_under_way() => {
+                Some("The last change is still being saved.".into())
+            }
+            _ => None,
+        }
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match *action {
+            PRESENT => self.mark(Presence::Present, cx),
+            ABSENT => self.mark(Presence::Absent, cx),
+            UNMARK => self.mark(Presence::Unspecified, cx),
+            ADD_GUEST => cx.push(self.guest_form()),
+            ROOM_CODE => {
+                let AssignmentRef { course, assignment } = self.hw.clone();
+                let section = self.section.clone().unwrap_or_default();
+                let request = v1::OpenRoomCodeRequest { course, assignment, section, ..Default::default() };
+                self.room_change.send(Change::OpenRoomCode(request), cx);
+            }
+            SHOW_CODE => self.showing_code = !self.showing_code,
+            REST_ABSENT => self.confirm_rest_absent(cx),
+            SECTION_FILTER => self.select_next_section(),
+            REFRESH => self.load(cx),
+            _ => return !self.showing_code && self.list.act(action),
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        if self.showing_code { None } else { Some(&self.list) }
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        if self.showing_code { None } else { Some(&mut self.list) }
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        match message {
+            Message::Attendance(result) => {
+                self.list.finish(request, result);
+                if self.list.is_stale() {
+                    self.load(cx);
+                }
+            }
+            Message::Changed(result) => {
+                for mark in &mut self.marks {
+                    mark.finish(request, result.clone(), cx);
+                }
+                self.marks.retain(ConfirmedChange::is_under_way);
+                match self.room_change.finish(request, result.map(|made| *made), cx) {
+                    Some(Made::OpenRoomCode(_)) => self.showing_code = true,
+                    Some(Made::CloseRoomCode(done)) => {
+                        self.showing_code = false;
+                        cx.toast(Tone::Good, describe_close(&done));
+                    }
+                    _ => {}
+                }
+                self.load(cx);
+            }
+            _ => {}
+        }
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        self.room_change.confirmed(request, cx);
+    }
+
+    fn changed(&mut self, change: &Changed, cx: &mut Cx<'_>) {
+        use v1::EventKind::{Assignment, Enrollment, Grade, Grading};
+        if concerns(change, cx.model.course_id(&self.hw.course), &[Assignment, Enrollment, Grade, Grading]) {
+            self.load(cx);
+        }
+    }
+
+    fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
+        self.code(now_ms).map(|code| code.expires_at_ms + 1)
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let heading = with_section(&format!("Attendance in {}", self.hw.assignment), self.section.as_deref());
+        let inner = canvas.pane(area, &heading, true);
+        if self.showing_code {
+            return canvas.lines(inner, self.code_lines(ctx));
+        }
+        let mut facts: Vec<String> = self.list.value().map(|_| summary(self.room())).into_iter().collect();
+        facts.extend(self.code(ctx.now_ms).map(|code| format!("code {}", format_code(&code.code))));
+        facts.extend((!self.marks.is_empty()).then(|| "saving".to_owned()));
+        let below = canvas.header(inner, ctx.facts(facts, inner.width));
+        self.list.view(below, canvas);
+    }
+}
+
+fn columns() -> Vec<Column<v1::AttendanceRow>> {
+    type Row = v1::AttendanceRow;
+    let name = |it: &Row| words::name(it.student.as_ref());
+    vec![
+        Column::new("student", Width::Fill(2), move |it: &Row, _| Line::raw(name(it)))
+            .min_width(18)
+            .sorted_by(move |a, b| name(a).cmp(&name(b))),
+        Column::new("section", Width::Fill(1), |it: &Row, _| Line::raw(text::clean(&it.sections.join(", "))))
+            .drop_order(2),
+        Column::new("state", Width::Fixed(7), |it: &Row, ctx| {
+            let style = match it.presence() {
+                Presence::Present => ctx.theme.good,
+                Presence::Absent if !it.excused => ctx.theme.bad,
+                _ => ctx.theme.dim,
+            };
+            Line::styled(state(it), style)
+        })
+        .sorted_by(|a, b| a.presence.cmp(&b.presence)),
+        Column::new("score", Width::Fixed(5), |it: &Row, _| Line::raw(it.score.map(text::points).unwrap_or_default()))
+            .right(),
+        Column::new("", Width::Fixed(22), |it: &Row, ctx| Line::styled(note(it), ctx.theme.dim)).drop_order(1),
+    ]
+}

@@ -1,0 +1,118 @@
+//! Tests for the section filter, attendance, the live view of a quiz, and submitting for a student.
+
+use lectern_proto::v1::{self, Presence};
+use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::testkit::Harness;
+
+use super::fake::{Fake, NOW, Scenario};
+use super::{keys, settle_altered, signed_in, start_and_press};
+use crate::effects::{Change, Effect, Message};
+use crate::model::AssignmentRef;
+use crate::program::Instructor;
+use crate::screens::attendance::AttendanceScreen;
+use crate::screens::live_quiz::LiveQuizScreen;
+
+fn open<S: Screen<Instructor> + 'static>(screen: fn(AssignmentRef) -> S) -> (Harness<Instructor>, Fake) {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = Harness::new(signed_in(), screen(AssignmentRef::new("cs101", "lab3")), NOW);
+    program.settle(|effect| fake.answer(effect));
+    (program, fake)
+}
+
+#[test]
+fn section_key_limits_lists() {
+    // The submissions and the people.
+    for pressed in ["enter enter", "enter 2"] {
+        let (mut program, mut fake) = start_and_press(pressed);
+        program.assert_shows("Lovelace");
+        program.keys("v");
+        settle_altered(&mut program, &mut fake, |message| {
+            let Message::People(Ok(members)) = message else { return };
+            for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username == "ada") {
+                member.section = "Section B".into();
+            }
+        });
+        program.assert_shows("only Section A");
+        program.assert_hides("Lovelace");
+        keys(&mut program, &mut fake, "v");
+        program.assert_shows("only Section B");
+        program.assert_shows("Lovelace");
+        keys(&mut program, &mut fake, "v");
+        program.assert_hides("only Section");
+    }
+}
+
+#[test]
+fn marks_do_not_wait_for_each_other() {
+    let (mut program, mut fake) = open(AttendanceScreen::new);
+    program.keys("y x");
+    program.settle(|effect| fake.answer(effect));
+    let marks = fake.changes.iter().map(|change| {
+        let Change::MarkAttendance(request) = change else { panic!("{change:?}") };
+        (request.users[0].as_str(), request.presence())
+    });
+    assert_eq!(marks.collect::<Vec<_>>(), [("ada", Presence::Present), ("bob", Presence::Absent)]);
+}
+
+#[test]
+fn room_code_is_shown_without_names() {
+    let (mut program, mut fake) = open(AttendanceScreen::new);
+    keys(&mut program, &mut fake, "v v K");
+    assert!(matches!(fake.changes.last(), Some(Change::OpenRoomCode(request)) if request.section == "Lab 2"));
+    program.assert_shows("lectern-student attend 482913");
+    program.assert_hides("Bob");
+    program.advance_time(301_000);
+    program.assert_shows("No room code is open.");
+}
+
+#[test]
+fn live_view_counts_down_and_reloads() {
+    let (mut program, _) = open(LiveQuizScreen::new);
+    program.assert_shows("1 under way, 1 finished, 1 not started");
+    program.assert_shows("10:00");
+    program.advance_time(61_000);
+    program.assert_shows("8:59");
+    let poll = program.take(|effect| *effect == Effect::Poll).unwrap();
+    program.finish(&poll, vec![Message::Paused]);
+    assert_eq!(program.effects().count(), 2);
+}
+
+#[test]
+fn adds_time_for_the_shown_section() {
+    let (mut program, mut fake) = open(LiveQuizScreen::new);
+    keys(&mut program, &mut fake, "v T");
+    program.type_text("10");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Some(Change::AddQuizTime(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let section = v1::ExamineeSelection { section: "Lab 1".into(), ..Default::default() };
+    assert_eq!((request.seconds, request.selection.as_ref()), (600, Some(&section)));
+}
+
+#[test]
+fn reopening_warns_about_visible_results() {
+    let (mut program, mut fake) = open(LiveQuizScreen::new);
+    keys(&mut program, &mut fake, "j r");
+    program.assert_shows("Results are already visible");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Some(Change::ReopenQuizAttempts(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    assert_eq!((request.seconds, request.selection.clone().unwrap().users), (0, vec!["bob".to_owned()]));
+}
+
+#[test]
+fn submits_files_for_a_student() {
+    let (mut program, mut fake) = start_and_press("enter enter U");
+    program.type_text("main.py");
+    program.keys("tab tab");
+    program.type_text("mailed");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Some(Change::SubmitFiles { paths, request }) = fake.changes.last() else { panic!("{}", program.screen()) };
+    assert_eq!((paths.len(), request.reason.as_str(), request.submitted_at_ms), (1, "mailed", None));
+}
+
+#[test]
+fn announcement_can_be_for_a_section() {
+    let (mut program, mut fake) = start_and_press("enter 5 a alt-p");
+    program.assert_shows("Only the section Section A sees it.");
+    keys(&mut program, &mut fake, "alt-p");
+    program.assert_shows("The whole course sees it.");
+}

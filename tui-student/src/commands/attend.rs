@@ -1,0 +1,15 @@
+//! The `attend` subcommand, which checks in with a room code.
+
+use lectern_cli::{Result, Session, attendance, text};
+use lectern_proto::v1;
+use serde_json::json;
+
+pub async fn run(code: String, session: &Session) -> Result<()> {
+    let done = session.call(v1::CheckInRequest { course: String::new(), code }).await?;
+    let value = json!({
+        "course": done.course_slug, "assignment": done.assignment_slug, "title": done.title,
+        "score": done.score.map(text::points), "points_possible": text::points(done.points_possible),
+        "repeated": done.repeated, "guest_in": Some(&done.guest_in).filter(|section| !section.is_empty()),
+    });
+    session.show(value, || attendance::describe_check_in(&done))
+}
