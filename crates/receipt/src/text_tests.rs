@@ -32,6 +32,16 @@ fn verify(bytes: &[u8]) -> Result<PublicKey, ReceiptError> {
 }
 
 #[test]
+fn signature_covers_staff_line() {
+    let staff = Some(PersonRef { user_id: "01K4TOM".into(), username: "tom".into(), name: "Tom".into() });
+    let by_staff = Some(lectern_proto::v1::StaffSubmission { staff, reason: "mailed".into() });
+    let text = sign("01K4CLUSTER", &Submission { by_staff, ..submission() }, &key());
+    assert!(verify(text.as_bytes()).is_ok());
+    let without = text.replace("submitted by staff: tom 01K4TOM\n", "");
+    assert_eq!(verify(without.as_bytes()).unwrap_err(), ReceiptError::Changed);
+}
+
+#[test]
 fn receipt_has_expected_text_and_verifies() {
     let text = sign("01K4CLUSTER", &submission(), &key());
     let expected = format!(

@@ -81,6 +81,7 @@ impl StudentWork {
     /// Returns the state of the work in a word or two.
     pub fn status(&self) -> &'static str {
         match &self.cell {
+            cell if cell.not_assigned => "not assigned",
             cell if cell.excused => "excused",
             cell if cell.hidden => "anonymous",
             cell if cell.needs_grading => "to grade",
