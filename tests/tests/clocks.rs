@@ -120,7 +120,7 @@ fn receipts_become_unconfirmed_after_time_correction() {
     let corrected = class.cluster.retry_as_operator(&["correct-time", "--yes"]);
     assert!(corrected["text"].as_str().is_some_and(|text| text.contains("ahead")), "{corrected}");
     assert_exam_not_open(&class);
-    let marked = wait::until("the receipt to be marked", TIMEOUT, || {
+    let marked = wait::until("the receipt not graded yet", TIMEOUT, || {
         let shown = class.instructor.run(&["submission", "show", "cs101/exam", "ada"]).json();
         let submission = shown.get("submission").cloned().unwrap_or(shown);
         (!submission["unconfirmed_at"].is_null()).then_some(submission)

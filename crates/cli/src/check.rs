@@ -42,11 +42,11 @@ pub fn is_pending(check: &v1::Check) -> bool {
     matches!(check.state(), CheckState::Waiting | CheckState::Running)
 }
 
-/// Describes a check's progress or score, such as `waits to be checked, 3 before it` or `2 of 3 points`.
+/// Describes a check's progress or score, such as `queued, 3 before it` or `2 of 3 points`.
 pub fn status_text(check: &v1::Check) -> String {
     match (check.state(), &check.report, check.shown_at_ms) {
         (CheckState::Waiting, ..) if check.before == 0 => "next to be checked".into(),
-        (CheckState::Waiting, ..) => format!("waits to be checked, {} before it", check.before),
+        (CheckState::Waiting, ..) => format!("queued, {} before it", check.before),
         (CheckState::Running, ..) => "being checked".into(),
         (CheckState::Failed, ..) => "could not be checked. This says nothing about the work".into(),
         (_, Some(report), _) if has_score(check) => score(report),
@@ -308,10 +308,7 @@ mod tests {
     #[test]
     fn shows_queue_position_of_waiting_check() {
         let waiting = |before| v1::Check { state: CheckState::Waiting.into(), before, ..Default::default() };
-        assert_eq!(
-            [0, 3].map(|before| status_text(&waiting(before))),
-            ["next to be checked", "waits to be checked, 3 before it"]
-        );
+        assert_eq!([0, 3].map(|before| status_text(&waiting(before))), ["next to be checked", "queued, 3 before it"]);
         let hidden = v1::Check { report: None, shown_at_ms: Some(0), ..checked(Vec::new()) };
         assert!(status_text(&hidden).contains(&text::time(0)));
     }

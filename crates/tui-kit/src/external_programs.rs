@@ -52,18 +52,14 @@ pub(crate) fn check_leftover_edits(dir: &Path, is_saved: impl Fn(&str) -> bool) 
         [] => return None,
         [name] => {
             let subject = subject_from_file_name(name).map(|subject| format!(" for {subject}")).unwrap_or_default();
-            format!(
-                "Your editor was cut off, or failed. Its text{subject} is in {dir}/{name}. Delete it once you have it."
-            )
+            format!("Your editor was interrupted. Its text{subject} is in {dir}/{name}. Delete it once you have it.")
         }
         several => {
             let mut subject: Vec<String> = several.iter().filter_map(|name| subject_from_file_name(name)).collect();
             subject.dedup();
             let subject = if subject.is_empty() { String::new() } else { format!(", for {}", subject.join(", ")) };
             let count = several.len();
-            format!(
-                "Your editor was cut off, or failed. {count} texts are in {dir}{subject}. Delete them once you have them."
-            )
+            format!("Your editor was interrupted. {count} texts are in {dir}{subject}. Delete them once you have them.")
         }
     })
 }

@@ -25,7 +25,8 @@ pub fn draw_load_state<T>(remote: &Remote<T>, what: &str, area: Rect, canvas: &m
         RemoteState::Ready { failure: None, .. } => Some(area),
         RemoteState::Ready { failure: Some(failure), .. } => {
             let row = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
-            let warning = format!("This may be old: {} (ctrl-r tries again)", text::clean(&failure_message(failure)));
+            let warning =
+                format!("This may be out of date: {} (ctrl-r tries again)", text::clean(&failure_message(failure)));
             canvas.line(row, Line::styled(warning, canvas.ctx.theme.warn));
             Some(Rect { height: area.height.saturating_sub(1), ..area })
         }
@@ -96,7 +97,7 @@ mod tests {
         remote.finish(RequestId(2), Err(Failure::local("nobody answers")));
         let picture = render_state(&remote);
         assert!(
-            picture.starts_with("value, 3 rows") && picture.contains("This may be old: nobody answers"),
+            picture.starts_with("value, 3 rows") && picture.contains("This may be out of date: nobody answers"),
             "{picture}"
         );
     }

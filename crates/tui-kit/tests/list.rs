@@ -180,7 +180,7 @@ fn old_rows_are_kept_when_reload_fails() {
     people.keys("ctrl-r");
     answer(&mut people, Err(Failure::local("no leader")));
     people.assert_shows("ada");
-    people.assert_shows("This may be old: no leader");
+    people.assert_shows("This may be out of date: no leader");
     people.assert_hides("came.");
 }
 

@@ -298,7 +298,7 @@ fn discarding_unsaved_text_needs_confirmation() {
 fn quit_waits_for_pending_writes() {
     let mut app = harness();
     app.keys("d y q");
-    app.assert_shows("Leaving once 1 change");
+    app.assert_shows("Quitting once 1 change");
     assert!(!app.app().has_ended());
     let deletion = app.take(|effect| *effect == Effect::Delete).unwrap();
     app.finish(&deletion, vec![]);
@@ -314,7 +314,7 @@ fn finish_send(app: &mut Harness<Notes>, result: Result<(), Failure>) {
 fn asks_before_discarding_text_if_send_fails_while_quitting() {
     let mut app = harness();
     app.keys("w ctrl-s q");
-    app.assert_shows("Leaving once 1 change");
+    app.assert_shows("Quitting once 1 change");
     finish_send(&mut app, Err(Failure::local("no")));
     assert!(!app.app().has_ended());
     app.assert_shows("Discard this letter?");
@@ -498,7 +498,7 @@ fn warns_if_terminal_is_too_small() {
 fn esc_does_not_close_root_screen() {
     let mut app = harness();
     app.keys("esc");
-    app.assert_shows("Press q to leave the program");
+    app.assert_shows("Press q to quit");
     app.input(Input::Terminating);
     assert!(!app.app().is_saving());
 }

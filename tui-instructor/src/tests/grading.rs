@@ -261,7 +261,7 @@ fn quitting_waits_for_pending_saves() {
     program.keys("9 ctrl-s");
     program.settle(|effect| if is_grade(effect) { None } else { fake.answer(effect) });
     program.keys("q");
-    program.assert_shows("Leaving once 1 change is saved.");
+    program.assert_shows("Quitting once 1 change is saved.");
     assert!(!program.app().has_ended());
     program.settle(|effect| fake.answer(effect));
     assert!(program.app().has_ended());

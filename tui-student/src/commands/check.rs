@@ -105,7 +105,7 @@ pub async fn wait_for_result(submission: &v1::Submission, session: &Session) {
 fn format_result(assignment_ref: &AssignmentRef, found: &v1::Check) -> String {
     let status = check::status_text(found);
     if check::is_pending(found) {
-        return format!("\nAutomatic tests: {status}. Look later with: check show {assignment_ref}");
+        return format!("\nAutomatic tests: {status}. To see the result later: check show {assignment_ref}");
     }
     format!("\nAutomatic tests: {status}\n{}", check::describe(found, false)).trim_end().to_owned()
 }

@@ -23,7 +23,7 @@ pub async fn run(args: StartArgs, session: &Session) -> Result<()> {
         let saved = saved.iter().filter(|saved| **saved == Saved::Written).count();
         let new = saved + unpacked.iter().filter(|file| !file.kept_existing).count();
         let (files, next) = (starter_files_text(&found, new), submit_hint(&found.settings.clone().unwrap_or_default()));
-        let next = if found.content_hidden { "Run `start` again then to get its files." } else { next };
+        let next = if found.content_hidden { "Run `start` again once it opens." } else { next };
         format!("{} is your folder for {}. {files} {next}", folder.display(), args.assignment)
     })
 }

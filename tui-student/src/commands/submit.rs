@@ -377,7 +377,7 @@ fn digest_lines(submission: &v1::Submission) -> Vec<String> {
     for file in &submission.files {
         lines.push(format!("  {}  {} ({})", text::hex(&file.digest), text::clean(&file.name), text::size(file.size)));
     }
-    lines.push("A majority of the server's nodes has stored it.".into());
+    lines.push("A majority of the servers has stored it.".into());
     lines
 }
 

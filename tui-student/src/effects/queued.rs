@@ -90,7 +90,7 @@ pub(super) async fn send_one(
     };
     match check_auth(sent, reply).await? {
         Some(response) => finish_submission(response, session).await,
-        None => Err(Failure::local("another program of yours is sending it, or has sent it")),
+        None => Err(Failure::local("it is being sent from another window")),
     }
 }
 

@@ -236,7 +236,7 @@ pub(super) async fn send(
         match check_auth(sent, reply).await {
             Ok(Some(response)) => return finish_submission(response, session).await,
             Ok(None) if item.as_ref().is_some_and(|item| !outbox.contains(item)) => {
-                return Err(Failure::local("another program of yours has sent it, or discarded it, meanwhile"));
+                return Err(Failure::local("it was sent or discarded from another window"));
             }
             Ok(None) => {}
             Err(failure) if failure.transient => {

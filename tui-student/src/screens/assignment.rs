@@ -212,7 +212,7 @@ impl AssignmentScreen {
             PICK_FILES if !takes_files => {
                 Some(format!("This assignment accepts {}, not files.", words::accepted(settings)))
             }
-            PICK_FILES if model.sending.contains(&self.assignment_ref) => Some("It is being submitted.".into()),
+            PICK_FILES if model.sending.contains(&self.assignment_ref) => Some("Still submitting.".into()),
             PICK_FILES => {
                 let mine = self.assignment.value()?.mine?;
                 words::no_attempts_left_message(mine.attempts_used, mine.allowed_attempts)
@@ -361,7 +361,7 @@ impl Screen<Student> for AssignmentScreen {
                 {
                     None
                 }
-                Some(Item::Attempt { .. }) => Some("This attempt counts already.".into()),
+                Some(Item::Attempt { .. }) => Some("This attempt already counts.".into()),
                 _ => Some("Select an attempt in the list.".into()),
             },
             OPEN if self.items.selected().is_none() => Some("There is nothing to open.".into()),
@@ -504,7 +504,7 @@ impl Screen<Student> for AssignmentScreen {
                 }
             }
             Message::Withdrawn(answer) => match self.withdrawal.finish(request, answer) {
-                Some(()) => cx.toast(Tone::Good, "The upload is cancelled."),
+                Some(()) => cx.toast(Tone::Good, "Upload cancelled."),
                 None => {
                     if let Some(failure) = self.withdrawal.failure() {
                         cx.toast(Tone::Bad, format!("Not cancelled: {}", placeholders::failure_message(failure)));

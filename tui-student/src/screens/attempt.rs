@@ -134,7 +134,7 @@ impl Screen<Student> for Attempt {
             OPEN => self.open(cx),
             COPY => {
                 cx.kit(KitWork::Copy(clipboard_text(&self.submission)));
-                cx.toast(Tone::Good, "Attempt, time and digests are in the clipboard.");
+                cx.toast(Tone::Good, "Copied the attempt, time and digests.");
             }
             SAVE_RECEIPT => {
                 let (assignment_ref, attempt) = (self.assignment_ref.clone(), self.submission.attempt);

@@ -213,7 +213,7 @@ impl Screen<Student> for GradesTab {
         if let Some((slug, line)) = &self.score_input {
             let possible =
                 grades.rows.iter().find(|row| row.assignment_slug == *slug).map_or(0, |row| row.points_possible);
-            let label = format!("What if {slug} had this score, of {}: ", text::points(possible));
+            let label = format!("Try a score for {slug} (out of {}): ", text::points(possible));
             let input_area = Rect { height: below.height.min(1), ..below };
             line.view(&label, input_area, canvas, true);
             let rest = Rect { y: below.y + input_area.height, height: below.height - input_area.height, ..below };

@@ -24,7 +24,7 @@ use crate::program::Student;
 /// Instructions for users who have never created an SSH key.
 const STEPS: [&str; 3] = [
     "1. If you have no key yet, run on your own machine: ssh-keygen -t ed25519",
-    "2. Print its public half there: cat ~/.ssh/id_ed25519.pub",
+    "2. Print the public key there: cat ~/.ssh/id_ed25519.pub",
     "3. Paste that line here, and press enter.",
 ];
 
@@ -73,7 +73,7 @@ impl Listing<Student> for Keys {
     }
 
     fn heading(&self, _rows: &List<v1::SshKey>) -> String {
-        "Keys by which `ssh me@HOST` knows you".into()
+        "Your keys for `ssh me@HOST`".into()
     }
 
     fn read(&self) -> Effect {
@@ -143,7 +143,7 @@ impl Screen<Student> for AddKey {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            SEND if self.adding.is_under_way() => Some("It is being added.".into()),
+            SEND if self.adding.is_under_way() => Some("Still adding the key.".into()),
             SEND if self.line.text().trim().is_empty() => Some("Paste your public key first.".into()),
             _ => None,
         }

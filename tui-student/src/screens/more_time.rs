@@ -54,7 +54,7 @@ impl MoreTimeScreen {
         if rule.is_none_or(|rule| rule.extensions.as_ref().is_some_and(|extensions| extensions.no_requests)) {
             return Some("You can't ask for an extension here. Ask your instructor.".into());
         }
-        assignment.mine.and_then(|mine| mine.due_at_ms).is_none().then(|| "It has no due date.".into())
+        assignment.mine.and_then(|mine| mine.due_at_ms).is_none().then(|| "This assignment has no due date.".into())
     }
 
     fn send(&mut self, cx: &mut Cx<'_, Student>) {
@@ -98,7 +98,7 @@ impl Screen<Student> for MoreTimeScreen {
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        (*action == SEND && self.sending.is_under_way()).then(|| "It is being sent.".into())
+        (*action == SEND && self.sending.is_under_way()).then(|| "Still sending.".into())
     }
 
     fn opened(&mut self, _cx: &mut Cx<'_, Student>) {}

@@ -71,7 +71,7 @@ impl Listing<Student> for OutboxListing {
     fn disabled(&self, action: &Action, rows: &List<Queued>) -> Option<String> {
         let row = rows.selected().filter(|_| matches!(*action, SEND_NOW | WITHDRAW_QUEUED))?;
         if self.sending.as_ref().is_some_and(|(_, id)| *id == row.id) {
-            return Some("It is being sent.".into());
+            return Some("Still sending.".into());
         }
         let is_other_account = matches!(row.state, QueuedState::OtherAccount);
         is_other_account.then(|| "Another account queued this. Sign in with that account.".into())
@@ -160,10 +160,10 @@ impl Listing<Student> for OutboxListing {
 /// Returns a short label for the state of queued work.
 fn state_label(state: &QueuedState) -> String {
     match state {
-        QueuedState::Pending => "waits for the server".into(),
+        QueuedState::Pending => "waiting for the server".into(),
         QueuedState::Refused(why) => format!("refused: {}", text::clean(why)),
         QueuedState::Uncertain => "may be submitted already".into(),
-        QueuedState::OtherAccount => "of another account".into(),
+        QueuedState::OtherAccount => "from another account".into(),
     }
 }
 

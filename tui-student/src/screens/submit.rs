@@ -270,9 +270,9 @@ impl SubmitScreen {
     fn junk_line(&self, junk: &[Junk], canvas: &Canvas<'_>) -> Option<Line<'static>> {
         let names = text::clean(&describe_junk(junk));
         let message = if self.with_junk {
-            format!("submitted, too: {names}. The key . leaves it out.")
+            format!("included: {names}. Press the . key to leave it out.")
         } else {
-            format!("left out: {names}. The key . includes it.")
+            format!("left out: {names}. Press the . key to include it.")
         };
         (!junk.is_empty()).then(|| Line::styled(message, canvas.ctx.theme.warn))
     }
@@ -340,13 +340,11 @@ impl SubmitScreen {
         let (message, style) = match &self.progress_save_error {
             Some(why) => {
                 let why = placeholders::failure_message(why);
-                let message = format!(
-                    "Stay in the program until this is submitted. This machine cannot save how far it is: {why}"
-                );
+                let message = format!("Don't quit until this is submitted. Its progress can't be saved: {why}");
                 (message, theme.warn)
             }
             None if matches!(progress, Some(Progress::Waiting { queued: true, .. })) => {
-                ("You can leave the program. The next start sends it.".into(), theme.dim)
+                ("You can quit. It is sent the next time you start.".into(), theme.dim)
             }
             None => ("You can leave this screen. It continues in the background.".into(), theme.dim),
         };
@@ -450,12 +448,11 @@ fn progress_lines(progress: &Progress, width: u16, canvas: &Canvas<'_>) -> Vec<L
             (format!("Your submission time is {}.", canvas.ctx.time(*at_ms)), theme.info)
         }
         Progress::Pledged { after_lock: true, .. } => (CLOSED_NOTICE.into(), theme.warn),
-        Progress::Uploading { .. } => ("Uploading. Your submission time is fixed already.".into(), theme.info),
+        Progress::Uploading { .. } => ("Uploading. Your submission time is already set.".into(), theme.info),
         Progress::Submitting => ("Waiting for the servers to store it …".into(), theme.info),
-        Progress::Waiting { failure, queued: false } => (
-            format!("The server cannot take it yet. Trying again: {}", placeholders::failure_message(failure)),
-            theme.warn,
-        ),
+        Progress::Waiting { failure, queued: false } => {
+            (format!("The server is unavailable. Trying again: {}", placeholders::failure_message(failure)), theme.warn)
+        }
         Progress::Waiting { failure, queued: true } => {
             let why = placeholders::failure_message(failure);
             (
@@ -484,17 +481,15 @@ impl Screen<Student> for SubmitScreen {
         let review_actions = [SUBMIT, ADD_FILES, ADD_DRAFT, NOTE, TOGGLE_JUNK];
         match (&self.stage, *action) {
             (_, action) if !review_actions.contains(&action) => None,
-            (Stage::Sending { .. }, _) => Some("It is being submitted. You can leave this screen.".into()),
-            (Stage::Done(_), _) => Some("It is submitted.".into()),
-            (Stage::Review, SUBMIT) if model.sending.contains(&self.assignment_ref) => {
-                Some("It is being submitted.".into())
-            }
+            (Stage::Sending { .. }, _) => Some("Still submitting. You can leave this screen.".into()),
+            (Stage::Done(_), _) => Some("Already submitted.".into()),
+            (Stage::Review, SUBMIT) if model.sending.contains(&self.assignment_ref) => Some("Still submitting.".into()),
             (Stage::Review, SUBMIT) if !self.scan.is_loading() => self.validation_error(model),
             (Stage::Review, ADD_DRAFT) if self.text.is_empty() => {
                 model.assignment(&self.assignment_ref)?.settings.as_ref().and_then(words::text_not_accepted_message)
             }
             (Stage::Review, TOGGLE_JUNK) if self.scan.value().is_none_or(|scan| scan.junk.is_empty()) => {
-                Some("There is no known junk in it.".into())
+                Some("There are no junk files.".into())
             }
             (Stage::Review, _) => None,
         }
@@ -523,7 +518,7 @@ impl Screen<Student> for SubmitScreen {
             COPY => {
                 if let Stage::Done(SubmitResult::Submission(stored)) = &self.stage {
                     cx.kit(KitWork::Copy(attempt::clipboard_text(&stored.submission)));
-                    cx.toast(Tone::Good, "Attempt, time and digests are in the clipboard.");
+                    cx.toast(Tone::Good, "Copied the attempt, time and digests.");
                 }
             }
             SUBMIT if self.scan.is_loading() => self.submit_after_scan = true,

@@ -128,7 +128,7 @@ impl Listing<Student> for TeamSignUp {
         }
         let set = team_set(rows);
         match *action {
-            _ if !set.self_sign_up => Some("The staff make these teams. Ask them for a change.".into()),
+            _ if !set.self_sign_up => Some("The staff assign these teams. Ask them to change yours.".into()),
             _ if self.change.is_under_way() => Some("Your change is being saved.".into()),
             LEAVE_TEAM if set.mine.is_none() => Some("You aren't in a team.".into()),
             _ => None,

@@ -58,7 +58,7 @@ impl Screen<Student> for Version {
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        (*action == USE_VERSION && self.text().is_none()).then(|| "It is not loaded yet.".into())
+        (*action == USE_VERSION && self.text().is_none()).then(|| "Still loading.".into())
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {

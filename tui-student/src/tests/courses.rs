@@ -63,7 +63,7 @@ fn accepting_or_declining_invitation_needs_confirmation() {
         harness.keys("y");
         assert_eq!(invitation_replies(&harness), [("ph110".to_owned(), accept)]);
         settle(&mut harness);
-        harness.assert_shows(if accept { "You are enrolled." } else { "The invitation is declined." });
+        harness.assert_shows(if accept { "You are enrolled." } else { "Invitation declined." });
     }
 }
 

@@ -109,7 +109,7 @@ fn grade_screen_shows_line_comments() {
 fn only_text_is_required_for_a_regrade_request() {
     let mut harness = open(WriteScreen::<Student>::regrade("cs101", "hw0"));
     harness.keys("ctrl-s");
-    harness.assert_shows("A text is needed.");
+    harness.assert_shows("Write a reason first.");
     harness.type_text("The second proof is right.");
     harness.keys("ctrl-s");
     assert_eq!(harness.effects().filter(|effect| is_change(effect)).count(), 1);
@@ -141,7 +141,7 @@ fn oversized_paste_does_not_block_sending() {
     harness.keys("tab");
     harness.type_text("It begins so:");
     harness.input(Input::Paste("x".repeat(1 << 20)));
-    harness.assert_shows("was not taken");
+    harness.assert_shows("is too long");
     harness.keys("ctrl-s");
     assert_eq!(harness.effects().filter(|effect| is_change(effect)).count(), 1);
 }
@@ -377,7 +377,7 @@ fn pending_check_is_polled_until_done() {
         Effect::Read(Read::Check(..)) => Some(told(waiting.clone())),
         other => respond(ServerMode::Ready, other),
     });
-    harness.assert_shows("waits to be checked, 3 before it");
+    harness.assert_shows("queued, 3 before it");
     let pause = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("it looks again");
     harness.finish(&pause, vec![Message::Paused]);
     harness.settle(|effect| match effect {

@@ -70,7 +70,7 @@ fn saved_assignment_is_shown_offline() {
         other => respond(ServerMode::Failing, other),
     });
     harness.assert_shows("Write a function that");
-    harness.assert_shows("This may be old");
+    harness.assert_shows("This may be out of date");
 }
 
 #[test]

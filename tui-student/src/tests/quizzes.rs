@@ -222,7 +222,7 @@ fn unsaved_answer_is_flagged_and_blocks_submit() {
     harness.keys("ctrl-s");
     assert!(harness.screen().contains("still being saved"), "{}", harness.screen());
     harness.advance_time(HOUR_MS);
-    harness.assert_shows("time is over, unless the server was away");
+    harness.assert_shows("time is over, unless the server was down");
 }
 
 /// Reopens an attempt whose first question has two unconfirmed answers stored on disk. Option 2 was being sent when the
@@ -501,7 +501,7 @@ fn open_essay_question(number: u32) -> Harness<Student> {
 #[test]
 fn multiline_essay_answer_is_saved() {
     let mut harness = open_essay_question(2);
-    harness.assert_shows("write your answer; a person marks it");
+    harness.assert_shows("write your answer; the staff grade it");
     harness.type_text("One.");
     harness.keys("enter");
     harness.type_text("Two.");

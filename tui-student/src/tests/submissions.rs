@@ -118,7 +118,7 @@ fn queued_work_is_never_shown_as_submitted() {
     let waiting = Progress::Waiting { failure: unreachable(), queued: true };
     harness.finish(&sent, vec![Message::Queued(Ok([sample_assignment()].into())), Message::Progress(waiting)]);
     harness.assert_shows("NOT submitted. It is queued on this machine");
-    harness.assert_shows("You can leave the program.");
+    harness.assert_shows("You can quit.");
     harness.assert_hides("Submitted");
     harness.keys("esc esc");
     settle(&mut harness);
@@ -414,7 +414,7 @@ fn cancels_unfinished_upload_after_confirmation() {
         .collect();
     assert_eq!(withdrawn, ["p1"]);
     settle(&mut harness);
-    harness.assert_shows("The upload is cancelled.");
+    harness.assert_shows("Upload cancelled.");
 }
 
 #[test]
@@ -427,7 +427,7 @@ fn work_in_outbox_can_be_listed_resent_and_withdrawn() {
     harness.assert_shows("Work for 1 assignment is queued here, NOT submitted. Press Q for the outbox.");
     harness.keys("Q");
     settle(&mut harness);
-    for text in ["waits for the server", "refused: `hw1` closed on Monday", "of another account"] {
+    for text in ["waiting for the server", "refused: `hw1` closed on Monday", "from another account"] {
         harness.assert_shows(text);
     }
     harness.keys("j ctrl-s");

@@ -70,8 +70,11 @@ impl<P: Program> App<P> {
         canvas.lines(
             inner,
             [
-                Line::raw(format!("Leaving once {pending} saved.")),
-                Line::styled(format!("esc stays. q leaves now: {consequence}."), canvas.ctx.theme.dim),
+                Line::raw(format!("Quitting once {pending} saved.")),
+                Line::styled(
+                    format!("Press esc to stay. If you quit now with q, {consequence}."),
+                    canvas.ctx.theme.dim,
+                ),
             ],
         );
     }

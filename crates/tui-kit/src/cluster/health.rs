@@ -137,8 +137,8 @@ impl Health {
             None => format!("{count} Nothing can be saved until more are back."),
             Some(_) if !self.has_leader() => format!("{count} Changes wait until a leader is elected."),
             Some(0) => format!("{count} One{more} failure stops submissions."),
-            Some(1) => format!("{count} Submissions go on if one{more} fails."),
-            Some(spare) => format!("{count} Submissions go on if {spare}{more} fail."),
+            Some(1) => format!("{count} Submissions continue if one{more} fails."),
+            Some(spare) => format!("{count} Submissions continue if {spare}{more} fail."),
         }
     }
 

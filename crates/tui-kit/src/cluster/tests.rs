@@ -54,9 +54,9 @@ fn drawn(history: &History, (width, height): (u16, u16), plain: bool) -> String 
 fn summary_says_what_a_failure_means() {
     let summary = |size, leader, down: &[u64]| Health::of(&cluster_status(size, leader, down)).summary();
     assert_eq!(summary(1, 1, &[]), "The only server is up. One failure stops submissions.");
-    assert_eq!(summary(3, 1, &[]), "All 3 servers are up. Submissions go on if one fails.");
-    assert_eq!(summary(5, 1, &[]), "All 5 servers are up. Submissions go on if 2 fail.");
-    assert_eq!(summary(5, 1, &[2]), "4 of 5 servers are up. Submissions go on if one more fails.");
+    assert_eq!(summary(3, 1, &[]), "All 3 servers are up. Submissions continue if one fails.");
+    assert_eq!(summary(5, 1, &[]), "All 5 servers are up. Submissions continue if 2 fail.");
+    assert_eq!(summary(5, 1, &[2]), "4 of 5 servers are up. Submissions continue if one more fails.");
     assert_eq!(summary(3, 1, &[2]), "2 of 3 servers are up. One more failure stops submissions.");
     assert_eq!(summary(3, 0, &[2]), "2 of 3 servers are up. Changes wait until a leader is elected.");
     assert_eq!(summary(3, 0, &[2, 3]), "1 of 3 servers is up. Nothing can be saved until more are back.");

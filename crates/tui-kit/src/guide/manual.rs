@@ -6,8 +6,8 @@ use super::Chapter;
 use crate::action::{Action, Scope};
 
 /// The introduction to the KEYS section.
-const PREFACE: &str = "Without a subcommand the program opens full screen. ? shows the keys of a screen there, : finds an action \
-                       by its name, and keys.toml in the configuration directory changes keys.";
+const PREFACE: &str = "Without a subcommand the program opens full screen. ? shows the keys of a screen there, : searches pages \
+                       and commands, and keys.toml in the configuration directory changes keys.";
 
 /// Renders the KEYS section in roff.
 pub(super) fn keys(scopes: &[Scope]) -> Vec<u8> {

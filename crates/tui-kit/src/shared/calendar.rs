@@ -106,7 +106,7 @@ pub struct CalendarScreen<P> {
 impl<P> Default for CalendarScreen<P> {
     fn default() -> Self {
         let key = |date: &v1::CalendarDate| format!("{} {}", date.assignment_id, date.kind);
-        let table = Table::new(columns(), key, "No dates ahead.");
+        let table = Table::new(columns(), key, "No upcoming dates.");
         Self {
             list: List::new(table, "your calendar"),
             all_dates: false,

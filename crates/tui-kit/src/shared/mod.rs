@@ -120,7 +120,7 @@ pub fn received<P: SharedScreens>(message: &Message, cx: &mut Cx<'_, P>) {
     match message {
         Message::Account(account::Message::SessionEnded) => account::prompt_sign_in_again(cx),
         Message::Material(material::Message::Exists(path)) => {
-            cx.toast(Tone::Bad, format!("{} is there already, and was not replaced.", path.display()));
+            cx.toast(Tone::Bad, format!("{} already exists, and was not replaced.", path.display()));
         }
         _ => {
             if let Some((summary, failure)) = failed_write(message) {

@@ -200,7 +200,7 @@ impl<P: SharedScreens> Listing<P> for NotificationList {
     fn disabled(&self, action: &Action, rows: &List<Notification>) -> Option<String> {
         let unread = |all: &Vec<Notification>| all.iter().any(|it| it.unread);
         match *action {
-            READ if rows.selected().is_some_and(|it| !it.unread) => Some("It is read already.".into()),
+            READ if rows.selected().is_some_and(|it| !it.unread) => Some("Already read.".into()),
             ALL_READ if !rows.value().is_some_and(unread) => Some(NO_UNREAD.into()),
             _ => None,
         }

@@ -280,7 +280,7 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
         let cursor = canvas.cursor;
         let below = Rect { y: inner.y + 2, height: inner.height.saturating_sub(2), ..inner };
         if self.query_input.text().trim().is_empty() {
-            let hint = "Type some words to find materials, assignments, threads and announcements.";
+            let hint = "Type to search materials, assignments, threads and announcements.";
             canvas.lines(below, text::wrapped(hint, below.width, dim));
         } else {
             let incomplete = self.list.value().is_some_and(|found| found.incomplete);

@@ -264,7 +264,7 @@ impl Editor {
             && self.len() + pasted.len() > limit.saturating_mul(2)
         {
             let (pasted, limit) = (format_size(pasted.len()), format_size(limit));
-            self.refused = Some(format!("A paste of {pasted} was not taken: the text can have {limit}."));
+            self.refused = Some(format!("A paste of {pasted} is too long. The limit is {limit}."));
             return;
         }
         if self.area.get_mut().insert_str(pasted) {

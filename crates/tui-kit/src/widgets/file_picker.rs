@@ -33,14 +33,13 @@ use crate::render_context::{Canvas, RenderContext};
 use crate::text;
 
 /// Goes to the parent directory.
-pub const PARENT: Action =
-    Action::new("parent", &["backspace", "left"], "up", "Go to the directory above this one.").in_bar();
+pub const PARENT: Action = Action::new("parent", &["backspace", "left"], "up", "Go to the parent directory.").in_bar();
 /// Marks or unmarks the selected file.
 pub const MARK: Action =
     Action::new("mark", &["space"], "mark", "Mark the file to choose several, or unmark it.").in_bar();
 /// Shows or hides dotfiles.
 pub const HIDDEN: Action =
-    Action::new("hidden", &["."], "hidden files", "Show files whose names begin with a dot, or hide them again.");
+    Action::new("hidden", &["."], "hidden files", "Show or hide files whose names start with a dot.");
 /// Starts typing a path.
 pub const TYPE_PATH: Action = Action::new("path", &["p"], "path", "Type a path. Tab completes it.").in_bar();
 

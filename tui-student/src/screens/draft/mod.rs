@@ -177,7 +177,7 @@ impl Screen<Student> for Draft {
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
             SUBMIT_DRAFT if self.editor.is_empty() => Some("Write something first.".into()),
-            SUBMIT_DRAFT if model.sending.contains(&self.assignment_ref) => Some("It is being submitted.".into()),
+            SUBMIT_DRAFT if model.sending.contains(&self.assignment_ref) => Some("Still submitting.".into()),
             SUBMIT_DRAFT => {
                 self.editor.excess().map(|bytes| format!("The text is too long by {}.", text::size(bytes as u64)))
             }

@@ -167,7 +167,7 @@ impl Screen<Student> for QuizScreen {
         match *action {
             MORE_TIME => MoreTimeScreen::unavailable(self.assignment.value()),
             START_ATTEMPT if self.quiz().is_none() => Some("The quiz is not loaded yet.".into()),
-            START_ATTEMPT if self.start_request.is_under_way() => Some("It is starting.".into()),
+            START_ATTEMPT if self.start_request.is_under_way() => Some("The attempt is starting.".into()),
             START_ATTEMPT if self.running_attempt().is_none() => {
                 let (begun, allowed) = self.attempt_counts();
                 words::no_attempts_left_message(begun, allowed)
@@ -309,7 +309,7 @@ fn table() -> Table<v1::QuizAttempt> {
     };
     let score = |attempt: &v1::QuizAttempt, ctx: &RenderContext| match attempt.score {
         Some(score) => Line::raw(format!("{} of {}", text::points(score), text::points(attempt.points_possible))),
-        None if attempt.waits_for_marking > 0 => Line::styled("to be marked", ctx.theme.warn),
+        None if attempt.waits_for_marking > 0 => Line::styled("not graded yet", ctx.theme.warn),
         None => Line::styled("not shown", ctx.theme.dim),
     };
     let columns = vec![

@@ -165,7 +165,7 @@ pub fn instruction_for(kind: ItemKind) -> &'static str {
         ItemKind::Numeric => "type a number",
         ItemKind::ShortText => "type a short answer",
         ItemKind::Ordering => "press the numbers in their order",
-        ItemKind::Essay => "write your answer; a person marks it",
+        ItemKind::Essay => "write your answer; the staff grade it",
         ItemKind::Unspecified => "",
     }
 }

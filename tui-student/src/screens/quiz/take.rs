@@ -298,9 +298,9 @@ impl Screen<Student> for QuizAttemptScreen {
         match *action {
             _ if modifies_attempt && self.attempt.value().is_none() => Some("The attempt is not loaded yet.".into()),
             _ if modifies_attempt && !self.is_open() => Some("This attempt is over.".into()),
-            FINISH if self.finish_request.is_under_way() => Some("It is being submitted.".into()),
+            FINISH if self.finish_request.is_under_way() => Some("Still submitting.".into()),
             FINISH if !self.sheet.all_saved() => Some(match self.first_refused() {
-                Some(number) => format!("The answer to question {number} is not saved. Give it again."),
+                Some(number) => format!("The answer to question {number} is not saved. Answer it again."),
                 None => "An answer is still being saved. Wait a moment.".into(),
             }),
             _ => None,

@@ -68,7 +68,7 @@ fn header_lines(
             // The attempt may not be over, because the cluster extends it by any time lost to an outage. Only the
             // cluster knows whether there was an outage.
             Some(end) if end < ctx.now_ms && screen.save_error.is_some() => {
-                "time is over, unless the server was away".into()
+                "time is over, unless the server was down".into()
             }
             Some(end) => time_left(end, ctx.now_ms),
             None => "no time limit".into(),

@@ -69,7 +69,7 @@ impl<P: SharedScreens> Screen<P> for BrowserSignIn {
             (START_OVER, _) => cx.replace(Self::new(self.is_reauth)),
             (COPY_LINK, Some(started)) => {
                 cx.kit(KitWork::Copy(started.url.clone()));
-                cx.toast(Tone::Good, "The link is in the clipboard.");
+                cx.toast(Tone::Good, "Link copied.");
             }
             (SEND, Some(started)) => {
                 let address = Secret::new(self.form.fields.text(0));

@@ -31,7 +31,7 @@ impl AccountForm {
 
     /// Returns a reason to disable `SEND` while a request is in flight. Empty fields don't disable `SEND`.
     pub(super) fn disabled_while_sending(&self, action: &Action) -> Option<String> {
-        (*action == SEND && self.sending.is_under_way()).then(|| "It is being sent.".into())
+        (*action == SEND && self.sending.is_under_way()).then(|| "Still sending.".into())
     }
 
     /// Returns a reason to disable `SEND` if a request is in flight or a field is empty.
@@ -43,9 +43,8 @@ impl AccountForm {
     /// Like `disabled`, but also requires the two password fields to match.
     pub(super) fn disabled_unless_same(&self, action: &Action, (new, repeated): (usize, usize)) -> Option<String> {
         let differs = self.fields.text(new) != self.fields.text(repeated);
-        self.disabled(action).or_else(|| {
-            (*action == SEND && differs).then(|| "The two passwords differ. Type the second one again.".into())
-        })
+        self.disabled(action)
+            .or_else(|| (*action == SEND && differs).then(|| "The passwords don't match. Repeat the password.".into()))
     }
 
     pub(super) fn send<P: SharedScreens>(&mut self, effect: Effect, cx: &mut Cx<'_, P>) {

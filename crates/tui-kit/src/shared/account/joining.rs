@@ -27,8 +27,7 @@ impl Default for Join {
 impl AccountFormScreen for Join {
     const SCOPE: &'static Scope = &JOIN_SCOPE;
     const TITLE: &'static str = "join a course";
-    const INTRO: [&'static str; 2] =
-        ["Join a course", "With the code that its instructor gave, such as 7KQM-X2PA-94TV."];
+    const INTRO: [&'static str; 2] = ["Join a course", "Type the code from your instructor, such as 7KQM-X2PA-94TV."];
     const PROGRESS_TEXT: &'static str = "Joining …";
 
     fn form(&self) -> &AccountForm {
@@ -106,7 +105,7 @@ impl InvitationPrompt {
         let state = self.sending.finish(request, result);
         match state {
             Some(v1::EnrollmentState::Active) => cx.toast(Tone::Good, "You are enrolled."),
-            Some(_) => cx.toast(Tone::Good, "The invitation is declined."),
+            Some(_) => cx.toast(Tone::Good, "Invitation declined."),
             None => {
                 if let Some(failure) = self.sending.failure() {
                     cx.toast(Tone::Bad, format!("Not answered: {}", placeholders::failure_message(failure)));

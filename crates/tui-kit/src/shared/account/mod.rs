@@ -86,15 +86,13 @@ pub const TIME_ZONE: Action =
 pub const TOKENS: Action =
     Action::new("tokens", &["T"], "tokens", "See the devices and scripts that are signed in as you, and sign one out.");
 /// Revoke the selected token.
-pub const REVOKE: Action =
-    Action::new("revoke", &["x"], "revoke", "Revoke the selected token. You are asked first.").in_bar();
+pub const REVOKE: Action = Action::new("revoke", &["x"], "revoke", "Revoke the selected token.").in_bar();
 const TOKENS_GROUP: Group = Group { name: "tokens", title: "Tokens", actions: &[REVOKE] };
 /// The scope of the token list.
 pub const TOKENS_SCOPE: Scope = Scope { name: "tokens", title: "Tokens", groups: &[&TOKENS_GROUP, &ROWS] };
 
 /// Join a course.
-pub const JOIN: Action =
-    Action::new("join", &["J"], "join a course", "Join a course with the code that its instructor gave.");
+pub const JOIN: Action = Action::new("join", &["J"], "join a course", "Join a course with a code from its instructor.");
 /// Decline the selected invitation.
 pub const DECLINE: Action =
     Action::new("decline", &["x"], "decline", "Decline the selected invitation. Press enter to accept it.");

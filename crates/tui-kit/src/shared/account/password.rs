@@ -24,7 +24,7 @@ impl Default for NewPassword {
         let fields = vec![
             ("Password", LineInput::secret()),
             ("New password", LineInput::secret()),
-            ("The same again", LineInput::secret()),
+            ("Repeat password", LineInput::secret()),
         ];
         Self { form: AccountForm::new(fields) }
     }

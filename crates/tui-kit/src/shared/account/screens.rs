@@ -234,7 +234,7 @@ impl Activate {
             ("Username", LineInput::new(username)),
             ("One-time code", LineInput::default()),
             ("New password", LineInput::secret()),
-            ("The same again", LineInput::secret()),
+            ("Repeat password", LineInput::secret()),
         ];
         Self { form: AccountForm::new(fields), is_reauth }
     }
@@ -244,8 +244,8 @@ impl AccountFormScreen for Activate {
     const SCOPE: &'static Scope = &ACTIVATE_SCOPE;
     const TITLE: &'static str = "one-time code";
     const INTRO: [&'static str; 2] =
-        ["Turn your invitation into an account", "The code works once. Choose a password of ten characters or more."];
-    const PROGRESS_TEXT: &'static str = "Making your account …";
+        ["Create your account", "The code works once. Choose a password of ten characters or more."];
+    const PROGRESS_TEXT: &'static str = "Creating your account …";
 
     fn form(&self) -> &AccountForm {
         &self.form

@@ -51,7 +51,7 @@ impl<P: SharedScreens> Listing<P> for Tokens {
     }
 
     fn heading(&self, _rows: &List<v1::Token>) -> String {
-        "Signed in with".into()
+        "Signed-in devices".into()
     }
 
     fn read(&self) -> P::Effect {

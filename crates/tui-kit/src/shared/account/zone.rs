@@ -27,10 +27,8 @@ impl Zone {
 impl AccountFormScreen for Zone {
     const SCOPE: &'static Scope = &ZONE_SCOPE;
     const TITLE: &'static str = "time zone";
-    const INTRO: [&'static str; 2] = [
-        "Your time zone",
-        "All times are shown and typed in it. Such as Europe/Berlin. Leave it empty to use that of your machine.",
-    ];
+    const INTRO: [&'static str; 2] =
+        ["Your time zone", "Type a zone such as Europe/Berlin, or leave it empty to use your machine's."];
     const PROGRESS_TEXT: &'static str = "Changing your time zone …";
 
     fn form(&self) -> &AccountForm {
@@ -54,6 +52,6 @@ impl AccountFormScreen for Zone {
         let Some(zone) = self.form.sending.finish(request, answer) else { return };
         cx.pop();
         let zone = if zone.is_empty() { "this machine's zone" } else { &zone };
-        cx.toast(Tone::Good, format!("Times are in {zone} now."));
+        cx.toast(Tone::Good, format!("Times are now in {zone}."));
     }
 }

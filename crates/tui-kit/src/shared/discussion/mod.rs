@@ -39,7 +39,7 @@ pub const THREADS_SCOPE: Scope = Scope { name: "threads", title: "Threads", grou
 pub const THREAD_SCOPE: Scope = Scope { name: "thread", title: "Thread", groups: &[&THREAD, &EDITING, &READER_MOVES] };
 /// The scope of [`Moderation`].
 pub const MODERATION_SCOPE: Scope =
-    Scope { name: "moderation", title: "Taking messages down", groups: &[&MODERATION, &ROWS] };
+    Scope { name: "moderation", title: "Hiding messages", groups: &[&MODERATION, &ROWS] };
 /// The scope of [`Announcements`] for students.
 pub const ANNOUNCEMENTS_SCOPE: Scope = Scope { name: "announcements", title: "Announcements", groups: &[&LIST] };
 /// The scope of [`AnnouncementScreen`] for students.

@@ -42,8 +42,7 @@ pub const MAKE_PRIVATE: Action = Action::new(
 .in_bar();
 
 /// The actions of the moderation screen.
-pub const MODERATION: Group =
-    Group { name: "moderation", title: "Taking messages down", actions: &[HIDE, MAKE_PRIVATE] };
+pub const MODERATION: Group = Group { name: "moderation", title: "Hiding messages", actions: &[HIDE, MAKE_PRIVATE] };
 
 /// Lists a thread's messages so that staff can hide them.
 pub struct Moderation {
@@ -75,8 +74,8 @@ impl Moderation {
         }
         let question = Confirm {
             question: format!("Take message {} by {} down?", message.number, text::clean(&author(message))),
-            consequence: "Its author and the staff still read it, and you can show it again.".into(),
-            yes: "take it down".into(),
+            consequence: "Its author and the staff can still read it, and you can show it again.".into(),
+            yes: "hide it".into(),
         };
         self.change.ask(question, change, cx);
     }
@@ -107,7 +106,7 @@ impl<P: SharedScreens> Listing<P> for Moderation {
 
     fn list(&self) -> Rows<P, Self> {
         let key = |it: &v1::ThreadMessage| it.number.to_string();
-        let table = Table::new(columns(), key, "Nothing was said here.").row_style(row_style);
+        let table = Table::new(columns(), key, "No messages.").row_style(row_style);
         List::with_rows(table, "the thread", |it: &Conversation| it.messages.clone())
     }
 
@@ -152,7 +151,7 @@ impl<P: SharedScreens> Listing<P> for Moderation {
             }
             shared::Message::Discussion(Message::Changed(result)) => {
                 if self.change.finish(request, result, cx).is_some() {
-                    cx.toast(Tone::Good, "It is done, and noted in the audit trail.");
+                    cx.toast(Tone::Good, "Done. The change is in the audit log.");
                     rows.ask(cx, <Self as Listing<P>>::read(self));
                 }
             }

@@ -311,10 +311,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
             Some((_, message)) if self.unsent_correction.is_none() && !self.review.is_under_way() => {
                 self.review.resume(unsent.key, self.correction(message, unsent.body.clone(), None));
                 self.unsent_correction = Some((message, unsent.body));
-                cx.toast(
-                    Tone::Plain,
-                    "You corrected the tutor's answer before, and that was NOT sent. Correct it to go on.",
-                );
+                cx.toast(Tone::Plain, "You have an unsent correction. Press w to continue it.");
             }
             None if self.reply_editor.is_empty() => {
                 self.reply_editor.set_text(&unsent.body);

@@ -18,8 +18,7 @@ use crate::widgets::table::{Column, Table, Width};
 pub const ASK: Action = Action::new("ask", &["a"], "ask", "Ask a question in this course.").in_bar();
 /// Toggles between all threads and only those waiting for an answer.
 pub const OPEN_ONLY: Action =
-    Action::new("open-only", &["."], "open only", "Show only threads that wait for an answer, or all of them.")
-        .in_bar();
+    Action::new("open-only", &["."], "open only", "Show only unanswered threads, or all of them.").in_bar();
 
 /// The actions of the thread list.
 pub const THREADS: Group = Group { name: "threads", title: "Threads", actions: &[ASK, OPEN_ONLY] };
@@ -48,7 +47,7 @@ impl Threads {
         let only = self.open_only;
         let needs_answer =
             |thread: &v1::Thread| thread.state() == v1::ThreadState::Open && thread.asked_of() != v1::AskedOf::Tutor;
-        let empty = if only { "No question waits for an answer." } else { NO_QUESTIONS };
+        let empty = if only { "No unanswered questions." } else { NO_QUESTIONS };
         rows.keep_only(move |thread| !only || needs_answer(thread), empty);
     }
 }
@@ -74,7 +73,7 @@ impl<P: SharedScreens> Listing<P> for Threads {
     }
 
     fn heading(&self, _rows: &List<v1::Thread>) -> String {
-        if self.open_only { "Threads that wait for an answer" } else { "Threads" }.into()
+        if self.open_only { "Unanswered threads" } else { "Threads" }.into()
     }
 
     fn course_id<'a>(&'a self, _model: &'a P::Model) -> Option<&'a str> {

@@ -245,7 +245,7 @@ impl<P: SharedScreens> WriteScreen<P> {
     }
 
     fn required_fields_message(&self) -> &'static str {
-        if self.is_regrade() { "A text is needed." } else { "A title and a text are needed." }
+        if self.is_regrade() { "Write a reason first." } else { "Write a title and a text first." }
     }
 
     fn is_publication(&self) -> bool {
@@ -375,7 +375,7 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
         let busy = self.draft.is_under_way();
         match *action {
-            SEND | TYPE | EDIT | AUDIENCE | ANONYMOUS | TUTOR if busy => Some("It is being sent.".into()),
+            SEND | TYPE | EDIT | AUDIENCE | ANONYMOUS | TUTOR if busy => Some("Still sending.".into()),
             SEND if self.validated_change().is_none() => Some(self.required_fields_message().into()),
             AUDIENCE if matches!(self.kind, Kind::Edit { .. }) => Some("An edit keeps the audience.".into()),
             ANONYMOUS if matches!(self.kind, Kind::Announcement | Kind::Edit { .. }) => {
@@ -384,7 +384,9 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
             AUDIENCE | ANONYMOUS if self.is_publication() => {
                 Some("A published answer is for the whole course, with your name.".into())
             }
-            AUDIENCE | ANONYMOUS if self.is_regrade() => Some("A regrade is asked of the staff, by name.".into()),
+            AUDIENCE | ANONYMOUS if self.is_regrade() => {
+                Some("A regrade request goes to the staff, with your name.".into())
+            }
             TUTOR if !matches!(self.kind, Kind::Question { role: Role::Student, .. }) => {
                 Some("Students ask the tutor; you see its answers in their threads.".into())
             }
