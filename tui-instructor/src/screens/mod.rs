@@ -52,12 +52,9 @@ pub mod regrades;
 mod requests;
 mod rerun;
 pub mod rubric;
-<<<<<<< HEAD
-mod similar;
-=======
 mod section_filter;
+mod similar;
 mod staff_submission;
->>>>>>> 74de420a (Add subcommands and screens for sections, attendance and exams)
 pub mod statistics;
 pub mod student;
 pub mod teams;

@@ -2,11 +2,8 @@
 //! resulting effects and rendered screens.
 
 mod attempts;
-<<<<<<< HEAD
 mod checks;
-=======
 mod classroom;
->>>>>>> 74de420a (Add subcommands and screens for sections, attendance and exams)
 mod consent;
 mod daily;
 pub mod fake;

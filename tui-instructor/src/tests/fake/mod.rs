@@ -1,11 +1,8 @@
 //! A fake cluster for tests, with one course, its people and their work. Each test chooses a `Scenario`, which
 //! determines how the cluster responds.
 
-<<<<<<< HEAD
 pub mod checks;
-=======
 mod classroom;
->>>>>>> 74de420a (Add subcommands and screens for sections, attendance and exams)
 mod daily;
 mod data;
 mod dates;
