@@ -17,13 +17,13 @@ fn subject() -> Subject {
     let mut cluster = Cluster::bootstrap(1);
     cluster.start_all();
     let launch = launch(&cluster);
-    Subject { launch, ready: "Node 1 leads in term", idle_keys: "space", keep_alive: Box::new(cluster) }
+    Subject { launch, ready: "Leader: node 1", idle_keys: "space", keep_alive: Box::new(cluster) }
 }
 
 lectern_tests::pty_suite!(subject);
 
 /// Text that the monitor shows when all three nodes are healthy.
-const HEALTHY: &str = "all answer, and 1 of 3 nodes may fail.";
+const HEALTHY: &str = "All 3 nodes are up. Submissions continue if one fails.";
 
 fn start_monitor(cluster: &Cluster) -> Terminal {
     let mut terminal = launch(cluster).start();
@@ -50,14 +50,17 @@ fn shows_leader_failure_and_new_leader() {
     let mut cluster = Cluster::start();
     let mut terminal = start_monitor(&cluster);
     let killed = cluster.kill_leader();
-    terminal.wait_for(&format!("node {killed} does not answer"));
+    terminal.wait_for(&format!("Node {killed}: unreachable"));
     wait::until("the leader to be named, in the headline and among what has happened", TIMEOUT, || {
         let (next, screen) = (cluster.await_leader(), terminal.screen());
-        ["Node", "node"].iter().all(|word| screen.contains(&format!("{word} {next} leads in term"))).then_some(())
+        (screen.contains(&format!("Leader: node {next}")) && screen.contains(&format!("Node {next}: elected")))
+            .then_some(())
     });
-    terminal.wait_for("2 of 3 nodes answer, and no other node may fail.");
+    terminal.wait_for("2 of 3 nodes are up. One more failure stops submissions.");
     cluster.start_node(killed);
-    terminal.wait_for(&format!("node {killed} answers again"));
+    terminal.wait_until("the node to be back", |screen| {
+        ["reachable again", "restarted"].iter().any(|event| screen.contains(&format!("Node {killed}: {event}")))
+    });
     terminal.wait_for(HEALTHY);
 }
 
@@ -66,7 +69,7 @@ fn keeps_listing_nodes_during_total_outage() {
     let mut cluster = Cluster::start();
     let mut terminal = start_monitor(&cluster);
     (1..=3).for_each(|node| cluster.kill(node));
-    terminal.wait_for("No node answers");
+    terminal.wait_for("No node is reachable");
     for node in 1..=3 {
         terminal.wait_for(&cluster.address(node));
     }
@@ -78,11 +81,11 @@ fn keeps_listing_nodes_during_total_outage() {
 fn finds_cluster_that_starts_later() {
     let mut cluster = Cluster::bootstrap(3);
     let mut terminal = launch(&cluster).start();
-    terminal.wait_for("No node answers");
+    terminal.wait_for("No node is reachable");
     // A single node knows all the members, but can't elect a leader.
     cluster.start_node(2);
-    terminal.wait_for("No leader in term");
-    terminal.wait_for("2 of 3 nodes are needed, and only 1 answers");
+    terminal.wait_for("No leader");
+    terminal.wait_for("1 of 3 nodes is up, and 2 are needed");
     cluster.start_all();
     terminal.wait_for(HEALTHY);
 }
@@ -95,10 +98,10 @@ fn frozen_node_does_not_block_updates() {
     let follower = if leader == 1 { 2 } else { 1 };
     // After SIGSTOP, the node still accepts connections but never responds.
     cluster.signal(follower, "STOP");
-    terminal.wait_for(&format!("node {follower} does not answer"));
-    terminal.wait_for("2 of 3 nodes answer");
+    terminal.wait_for(&format!("Node {follower}: unreachable"));
+    terminal.wait_for("2 of 3 nodes are up");
     cluster.signal(follower, "CONT");
-    terminal.wait_for(&format!("node {follower} answers again"));
+    terminal.wait_for(&format!("Node {follower}: reachable again"));
     terminal.wait_for(HEALTHY);
 }
 
@@ -124,14 +127,14 @@ fn bracket_keys_cycle_through_node_screens() {
     let mut terminal = start_monitor(&cluster);
     terminal.keys("g enter");
     terminal.wait_for("cluster / node 1");
-    terminal.wait_for("As the others see it");
+    terminal.wait_for("Seen by other nodes");
     terminal.wait_for(&cluster.address(1));
     terminal.keys("]");
     terminal.wait_for("cluster / node 2");
     terminal.keys("[ [");
     terminal.wait_for("cluster / node 3");
     terminal.keys("esc");
-    terminal.wait_gone("As the others see it");
+    terminal.wait_gone("Seen by other nodes");
     terminal.keys("q");
     assert_eq!(terminal.exit(), Exit::code(0));
     terminal.assert_restored();
@@ -145,10 +148,10 @@ fn paused_screen_catches_up_on_resume() {
     let killed = cluster.kill_leader();
     cluster.await_leader();
     let screen = terminal.screen();
-    assert!(screen.contains("all answer"), "{screen}");
+    assert!(screen.contains(HEALTHY), "{screen}");
     terminal.wait_quiet(Duration::from_secs(1));
     terminal.keys("space");
-    terminal.wait_for(&format!("node {killed} does not answer"));
+    terminal.wait_for(&format!("Node {killed}: unreachable"));
 }
 
 #[test]

@@ -129,7 +129,7 @@ pub async fn history(session: &Session) -> Result<()> {
             let who = non_empty(&event.operator).unwrap_or("–");
             vec![text::time_to_the_second(event.at_ms), text::clean(who), text::clean(&event.text)]
         });
-        text::table(&[keep("time"), keep("operator"), cut("what happened")], rows, "No changes yet.")
+        text::table(&[keep("time"), keep("operator"), cut("event")], rows, "No changes yet.")
     })
 }
 

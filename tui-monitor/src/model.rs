@@ -429,7 +429,7 @@ mod tests {
         assert_eq!(model.shown().log.newest_first().count(), 0);
         model.record_answer(answer(1, 1, 7, 10), 1_200);
         let messages: Vec<String> = model.shown().log.newest_first().map(events::Event::description).collect();
-        assert_eq!(messages, ["first seen: node 1 leads in term 7, 2 of 3 nodes answer"]);
+        assert_eq!(messages, ["Connected. Node 1 is the leader in term 7, with 2 of 3 nodes up"]);
     }
 
     #[test]

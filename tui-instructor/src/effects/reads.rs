@@ -719,7 +719,7 @@ fn grade_row(change: &v1::GradeChange) -> v1::ImportRow {
     let (action, message) = match (change.before, change.after) {
         _ if !change.kept.is_empty() => (v1::ImportAction::Unchanged, format!("stays {before}: {}", change.kept)),
         (None, _) => (v1::ImportAction::Create, after),
-        (_, None) => (v1::ImportAction::Delete, format!("{before} is taken away")),
+        (_, None) => (v1::ImportAction::Delete, format!("{before} is removed")),
         _ => (v1::ImportAction::Update, format!("{before} becomes {after}")),
     };
     let subject = format!("{} {}", student.name, change.assignment_slug);

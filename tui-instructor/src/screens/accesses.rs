@@ -36,7 +36,7 @@ impl Listing for Accesses {
             let (reader, student) = (words::username(it.reader.as_ref()), words::username(it.student.as_ref()));
             format!("{} {reader} {student} {}", it.first_at_ms, it.assignment_slug)
         };
-        List::new(Table::new(columns(), key, "No staff member has opened a submission yet."), "who read what")
+        List::new(Table::new(columns(), key, "No staff member has opened a submission yet."), "access log")
     }
 
     fn title(&self) -> String {

@@ -76,7 +76,7 @@ impl Listing for Accounts {
         let question = Confirm {
             question: format!("Create a one-time code for {username}?"),
             consequence: consequence.into(),
-            yes: "make a code".into(),
+            yes: "create code".into(),
         };
         Some((question, Change::IssueCodes(v1::IssueCodesRequest { users: vec![username], ..Default::default() })))
     }
@@ -169,13 +169,13 @@ fn edit_form(user: &v1::User) -> FormScreen {
 }
 
 fn sis_field(id: &str) -> Field {
-    Field::text("sis", "SIS id").value(id).hint("by which the registrar's files know the person")
+    Field::text("sis", "SIS id").value(id).hint("the id in the registrar's system")
 }
 
 fn suspend_form(user: &v1::User) -> FormScreen {
     let suspended = user.state() == v1::UserState::Suspended;
     let (title, note, new_state) = if suspended {
-        ("Let in again", "The person can sign in again.", v1::UserState::Active)
+        ("Reactivate", "The person can sign in again.", v1::UserState::Active)
     } else {
         ("Suspend", "All sessions of the account end. Its work is kept.", v1::UserState::Suspended)
     };
@@ -197,7 +197,7 @@ fn suspend_form(user: &v1::User) -> FormScreen {
 fn erase_form(user: &v1::User) -> FormScreen {
     let form = Form::new([name_confirmation("Username", &user.username), reason().required()]);
     let username = user.username.clone();
-    FormScreen::new(format!("Delete {username} ({}) for good", user.name), "this", form, move |form| {
+    FormScreen::new(format!("Permanently delete {username} ({})", user.name), "this", form, move |form| {
         Ok(FormAction::from(Change::EraseUser(v1::EraseUserRequest {
             user: username.clone(),
             reason: form.text("reason"),
@@ -219,7 +219,7 @@ fn toast_updated(made: &Made, cx: &mut Cx<'_>) {
 }
 
 fn rights_fields(current: v1::AccountRights) -> [Field; 2] {
-    [toggle("admin", "May administer", current.admin), toggle("creator", "May create courses", current.course_creator)]
+    [toggle("admin", "Administrator", current.admin), toggle("creator", "May create courses", current.course_creator)]
 }
 
 fn rights(form: &Form) -> v1::AccountRights {

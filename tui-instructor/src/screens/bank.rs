@@ -138,7 +138,7 @@ impl BankScreen {
         let question = Confirm {
             question: format!("{verb} question {number} ({prompt})?"),
             consequence: consequence.into(),
-            yes: if archived { "archive".into() } else { "take out".into() },
+            yes: if archived { "archive".into() } else { "archive".into() },
         };
         let request = v1::ArchiveItemRequest { course: self.course.clone(), number, archived };
         self.change.ask(question, Change::ArchiveItem(request), cx);
@@ -173,7 +173,7 @@ impl BankScreen {
         }
         let message = match on_change_saved {
             Made::CreateItems(it) if it.count == 1 => format!("Question {} added.", it.first_number),
-            Made::CreateItems(it) => format!("{} questions added, from number {} on.", it.count, it.first_number),
+            Made::CreateItems(it) => format!("Added {} questions, starting at number {}.", it.count, it.first_number),
             Made::UpdateItem(it) if !it.old_key_quizzes.is_empty() => {
                 format!("Saved as version {}. Not regraded: {}.", it.version, it.old_key_quizzes.join(", "))
             }
@@ -184,7 +184,7 @@ impl BankScreen {
                 }
                 None => format!("{} of the course can be practised.", text::count(it.released, "question")),
             },
-            _ => "It is done.".into(),
+            _ => "Saved.".into(),
         };
         cx.toast(Tone::Good, message);
         self.load(cx);
@@ -214,7 +214,7 @@ impl Screen<Instructor> for BankScreen {
             SELECT_QUESTION if self.filter != QuestionUse::Bank => {
                 Some("Quizzes cannot use archived questions or drafts.".into())
             }
-            NEW_QUIZ if self.marked.borrow().is_empty() => Some("Select questions with m first.".into()),
+            NEW_QUIZ if self.marked.borrow().is_empty() => Some("Select questions with space first.".into()),
             ADD | EDIT | OPEN | ARCHIVE | RELEASE | APPROVE if self.change.is_under_way() => {
                 Some("The last change is still being saved.".into())
             }
@@ -304,7 +304,7 @@ impl Screen<Instructor> for BankScreen {
         let title = match self.filter {
             QuestionUse::Bank => "Question bank",
             QuestionUse::Archive => "Archived questions",
-            QuestionUse::Drafts => "Drafts by the language model, for you to approve",
+            QuestionUse::Drafts => "AI drafts to approve",
         };
         let inner = canvas.pane(area, title, true);
         self.list.view(inner, canvas);

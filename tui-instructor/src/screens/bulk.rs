@@ -50,12 +50,12 @@ pub fn import(course: &str) -> FormScreen {
 /// Builds the form for filling the scores into an export of Canvas or Moodle.
 pub fn export_like(course: &str) -> FormScreen {
     let form = Form::new([
-        Field::paths("like", "Their export").required().hint("the gradebook as Canvas or Moodle exported it"),
+        Field::paths("like", "Their gradebook").required().hint("the gradebook as Canvas or Moodle exported it"),
         Field::paths("path", "Save as").required().value(&format!("upload-{course}.csv")),
         Field::text("assignment", "Assignment").hint("only if the file has one column of scores"),
     ]);
     let course = course.to_owned();
-    FormScreen::new(format!("Take the grades of {course} to Canvas or Moodle"), "this", form, move |form| {
+    FormScreen::new(format!("Export the grades of {course} to Canvas or Moodle"), "this", form, move |form| {
         let (like, path) = (one_path(form, "like")?, one_path(form, "path")?);
         let (course, assignment) = (course.clone(), form.text("assignment"));
         Ok(FormAction::Preview(ImportFiles::Like { course, assignment, like, path }))

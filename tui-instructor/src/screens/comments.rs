@@ -105,7 +105,7 @@ impl Listing<Instructor> for Comments {
             _ => return None,
         };
         if let Some(made) = self.change.finish(request, result, cx) {
-            cx.toast(Tone::Good, if matches!(*made, Made::SaveComment(_)) { "It is kept." } else { "Deleted." });
+            cx.toast(Tone::Good, if matches!(*made, Made::SaveComment(_)) { "Comment saved." } else { "Deleted." });
             rows.ask(cx, self.read());
         }
         None

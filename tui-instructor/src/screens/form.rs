@@ -275,7 +275,7 @@ impl Screen<Instructor> for FormScreen {
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        (*action == SEND && self.sending.is_under_way()).then(|| "It is being saved.".into())
+        (*action == SEND && self.sending.is_under_way()).then(|| "Saving …".into())
     }
 
     fn opened(&mut self, _cx: &mut Cx<'_>) {}
@@ -371,7 +371,7 @@ impl Screen<Instructor> for FormScreen {
             lines.push(Line::styled(status, theme.info));
         } else if let Some(failure) = self.sending.failure() {
             let status = match &self.conflict_notice {
-                Some(notice) => format!("NOT done. {notice}"),
+                Some(notice) => format!("Failed. {notice}"),
                 None => format!("NOT saved: {} (press ctrl-s to try again)", failure.sentence()),
             };
             lines.extend(text::wrapped(&text::clean_body(&status), inner.width, theme.bad));

@@ -73,13 +73,15 @@ pub fn policy(course: &str, response: &v1::GetGradingPolicyResponse) -> FormScre
             .value(&format_scheme(&policy))
             .hint("such as: A=90 B=80 F=0, or A=900 B=800 F=0 points"),
         toggle("points", "Totals in points", policy.show_points),
-        percent_field("late", "Late (%)").value(&percent(late.deduct)).hint("of the points, for each interval begun"),
-        Field::choice("every", "… for each", [("day", "day"), ("hour", "hour")])
+        percent_field("late", "Late penalty").value(&percent(late.deduct)).hint("% of the points per day or hour"),
+        Field::choice("every", "… per", [("day", "day"), ("hour", "hour")])
             .value(if late.interval() == v1::LateInterval::Hour { "hour" } else { "day" }),
-        percent_field("floor", "… down to (%)").value(&percent(late.floor)).hint("of the points; empty: to nothing"),
+        percent_field("floor", "… minimum (%)")
+            .value(&percent(late.floor))
+            .hint("the penalty stops at this score; empty: 0"),
         Field::text("days", "Late days")
             .value(&policy.late_days.to_string())
-            .hint("each student may spend so many in the course")
+            .hint("free late days per student in this course")
             .check(check_number),
         percent_field("missing", "Missing (%)")
             .value(&policy.missing_percent.map(|value| percent_number(value.into())).unwrap_or_default())
@@ -145,7 +147,7 @@ fn settings_fields(settings: &v1::AssignmentGroupSettings, assignments: &[v1::As
         percent_field("weight", "Weight (%)")
             .value(&weight)
             .hint("a share of the course grade; if no group has one, points are added up"),
-        toggle("bonus", "Bonus", settings.bonus).hint("only adds: nobody loses by leaving it out"),
+        toggle("bonus", "Bonus", settings.bonus).hint("adds to the total, and is never required"),
         Field::text("lowest", "Drop lowest").value(&settings.drop_lowest.to_string()).check(check_number),
         Field::text("highest", "Drop highest").value(&settings.drop_highest.to_string()).check(check_number),
         Field::text("never", "Never drop")

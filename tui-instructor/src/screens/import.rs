@@ -36,9 +36,9 @@ pub fn roster(course: &str) -> FormScreen {
         Field::paths("users", "Accounts").hint("CSV of new people: user_id, login_id, full_name, email"),
     ];
     if course.is_empty() {
-        fields.push(Field::text("term", "Term").hint("that the files are for, where they name courses by their codes"));
+        fields.push(Field::text("term", "Term").hint("the term of the courses that the files name by code"));
     }
-    fields.push(Field::toggle("remove", "Remove missing").hint("students whom the files do not name leave the course"));
+    fields.push(Field::toggle("remove", "Remove missing").hint("removes students who are not in the files"));
     let title = format!("Import people into {}", if course.is_empty() { "many courses" } else { course });
     let course = course.to_owned();
     FormScreen::new(title, "this", Form::new(fields), move |form| {
@@ -165,7 +165,7 @@ impl Screen<Instructor> for PreviewScreen {
             APPLY if self.refused > 0 && self.refused == self.preview.rows.len() => {
                 Some("No row can be imported. Correct the files first.".into())
             }
-            APPLY if self.importing.is_under_way() => Some("It is being saved.".into()),
+            APPLY if self.importing.is_under_way() => Some("Saving …".into()),
             _ => None,
         }
     }
@@ -231,13 +231,13 @@ impl Screen<Instructor> for PreviewScreen {
         let line = if self.importing.is_under_way() {
             Line::styled("Saving", theme.info)
         } else if let Some(failure) = self.importing.failure() {
-            Line::styled(format!("NOT done: {}", text::clean(&failure.sentence())), theme.bad)
+            Line::styled(format!("Failed: {}", text::clean(&failure.sentence())), theme.bad)
         } else if self.refused > 0 {
             let (rows, sums) = (text::count(self.refused as u64, "row"), Self::format_totals(&self.preview.counts));
             Line::styled(format!("{rows} left out, listed first. Nothing is saved yet. The others: {sums}"), theme.warn)
         } else {
             Line::from(vec![
-                Span::raw("Nothing is saved yet. It would be: "),
+                Span::raw("Preview, not saved yet: "),
                 Span::styled(Self::format_totals(&self.preview.counts), theme.title),
             ])
         };
@@ -280,7 +280,6 @@ fn columns() -> Vec<Column<v1::ImportRow>> {
         .sorted_by(|a, b| a.action.cmp(&b.action)),
         Column::new("who", Width::Fill(1), |row: &Row, _| Line::raw(row.subject.clone()))
             .sorted_by(|a, b| a.subject.cmp(&b.subject)),
-        Column::new("what happens, or why not", Width::Fill(3), |row: &Row, _| Line::raw(row.message.clone()))
-            .min_width(24),
+        Column::new("result", Width::Fill(3), |row: &Row, _| Line::raw(row.message.clone())).min_width(24),
     ]
 }

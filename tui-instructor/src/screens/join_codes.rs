@@ -44,7 +44,7 @@ impl Listing for JoinCodes {
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Course];
     const ROW_ACTIONS: &'static [Action] = &[REVOKE_CODE];
-    const NO_SELECTION_MESSAGE: &'static str = "No working code is selected.";
+    const NO_SELECTION_MESSAGE: &'static str = "No active code is selected.";
     const DELETED_MESSAGE: &'static str = "Code revoked.";
 
     fn scope(&self) -> &'static Scope {
@@ -124,7 +124,7 @@ impl Listing for JoinCodes {
         let mut lines = Vec::new();
         if let Some(code) = &self.new_code {
             lines.push(Line::styled(code.clone(), theme.accent));
-            let hint = "Write it on the wall: students join with J on their first screen, or with: lectern-student course join CODE. It is not shown again.";
+            let hint = "Share this code. Students join with J on their first screen, or with: lectern-student course join CODE. It is not shown again.";
             lines.extend(text::wrapped(hint, area.width, theme.dim));
         }
         let below = canvas.header(area, lines);
@@ -134,10 +134,10 @@ impl Listing for JoinCodes {
 
 fn form(course: &str) -> FormScreen {
     let form = Form::new([
-        Field::text("section", "Section").hint("that they join; the course's own, when left empty"),
-        Field::date("until", "Works until").required().hint("such as +14d or 2026-10-01 23:59"),
-        Field::text("uses", "How often").value("0").hint("0: any number of people").check(check_number),
-        Field::text("label", "What for").hint("such as: first lecture"),
+        Field::text("section", "Section").hint("the section to join; empty: the default section"),
+        Field::date("until", "Expires").required().hint("such as +14d or Oct 1"),
+        Field::text("uses", "Maximum uses").value("0").hint("0: unlimited").check(check_number),
+        Field::text("label", "Label").hint("such as: first lecture"),
     ]);
     let course = course.to_owned();
     FormScreen::new("New join code", "the new code", form, move |form| {
@@ -167,7 +167,7 @@ fn columns() -> Vec<Column<v1::JoinCode>> {
     };
     vec![
         Column::new("#", Width::Fixed(4), |code: &Row, _| Line::raw(code.number.to_string())).right(),
-        Column::new("what for", Width::Fill(1), |code: &Row, _| Line::raw(code.label.clone())).min_width(16),
+        Column::new("label", Width::Fill(1), |code: &Row, _| Line::raw(code.label.clone())).min_width(16),
         Column::new("section", Width::Fixed(12), |code: &Row, _| Line::raw(code.section.clone())).drop_order(2),
         Column::new("joined", Width::Fixed(10), |code: &Row, _| Line::raw(uses(code))).right(),
         Column::new("state", Width::Fixed(6), state),

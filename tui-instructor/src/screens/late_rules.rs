@@ -149,7 +149,7 @@ fn rule_form(rules: &LateRules, owner: &Owner) -> FormScreen {
     fields.push(reason());
     let (read, name, has_retakes) = (Read::LateRules(rules.course.clone()), owner.name(), !named.is_empty());
     let note = if source == *owner {
-        "Only the last step that has begun applies.".to_owned()
+        "Only the latest step reached applies.".to_owned()
     } else {
         format!("This is the rule of {}. If you change it here, {name} gets its own.", source.name())
     };
@@ -197,8 +197,8 @@ fn option_field(name: &'static str, allowances: &[&str]) -> Field {
         "steps" => typed("Steps", "such as deduct=10,every=1d,floor=50; after=3d,cap=0"),
         "closes" => typed("Closes after", "from the due date: 0, 48h, 5wd (working days) or never"),
         "days" => either("Days", [("calendar", "all days"), ("working", "working days")]),
-        "allowance" => allowance("Paid first by"),
-        "unit" => typed("… a unit pays", "such as 1d or 1h"),
+        "allowance" => allowance("Allowance"),
+        "unit" => typed("… unit covers", "such as 1d or 1h"),
         "max-units" => typed("… at most", "units for one assignment; none: no limit"),
         "when-empty" => either("… when empty", [("deduct", "deduct"), ("refuse", "refuse the work")]),
         "team" => either("… in teams", [("each", "each pays alone"), ("all", "all must pay")]),

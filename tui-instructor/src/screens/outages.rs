@@ -157,7 +157,7 @@ impl ExtendScreen {
 }
 
 fn describe_moved(count: usize) -> String {
-    if count == 1 { "One row of dates moves".into() } else { format!("{count} rows of dates move") }
+    if count == 1 { "1 deadline moves".into() } else { format!("{count} deadlines move") }
 }
 
 impl Screen<Instructor> for ExtendScreen {
@@ -285,12 +285,12 @@ fn moved_columns() -> Vec<Column<v1::MovedDates>> {
             .sorted_by(|a, b| target_label(a).cmp(&target_label(b))),
         Column::new("due", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.optional_time(row.due_at_ms)))
             .drop_order(3),
-        Column::new("due then", Width::Fixed(17), |row: &Row, ctx| {
+        Column::new("new due date", Width::Fixed(17), |row: &Row, ctx| {
             Line::styled(ctx.optional_time(row.new_due_at_ms), ctx.theme.title)
         }),
         Column::new("closes", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.optional_time(row.lock_at_ms)))
             .drop_order(4),
-        Column::new("closes then", Width::Fixed(17), |row: &Row, ctx| {
+        Column::new("new closing date", Width::Fixed(17), |row: &Row, ctx| {
             Line::styled(ctx.optional_time(row.new_lock_at_ms), ctx.theme.title)
         })
         .drop_order(2),

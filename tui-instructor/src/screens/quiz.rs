@@ -122,7 +122,7 @@ impl QuizScreen {
         let (mean, possible) = (words::rounded(statistics.mean), text::points(statistics.points_possible));
         let second = [
             format!("{} submitted", attempts.len() - running),
-            format!("{running} under way"),
+            format!("{running} in progress"),
             format!("mean of first attempts {mean} of {possible}"),
         ];
         let mut lines = ctx.facts(first, width);
@@ -217,7 +217,10 @@ impl Screen<Instructor> for QuizScreen {
             Message::Changed(result) => {
                 if let Some(Made::SetQuiz(set)) = self.change.finish(request, result.map(|made| *made), cx) {
                     self.settings = ExternalEdit::default();
-                    cx.toast(Tone::Good, format!("It asks for {} points.", text::points(set.points_possible)));
+                    cx.toast(
+                        Tone::Good,
+                        format!("The question is worth {} points.", text::points(set.points_possible)),
+                    );
                     self.load(cx);
                 }
                 self.settings.handle_failure(self.change.failure());
@@ -297,10 +300,10 @@ fn questions_table() -> Table<v1::ItemStatistics> {
 
 fn attempts_table() -> Table<v1::QuizAttempt> {
     let state = |row: &v1::QuizAttempt, ctx: &RenderContext| match (row.state(), row.timed_out) {
-        (QuizAttemptState::InProgress, _) => Line::styled("under way", ctx.theme.warn),
+        (QuizAttemptState::InProgress, _) => Line::styled("in progress", ctx.theme.warn),
         _ if row.reopened => Line::styled("reopened", ctx.theme.dim),
-        _ if row.waits_for_marking > 0 => Line::styled("to be marked", ctx.theme.accent),
-        (_, true) => Line::raw("time was over"),
+        _ if row.waits_for_marking > 0 => Line::styled("to grade", ctx.theme.accent),
+        (_, true) => Line::raw("timed out"),
         (_, false) => Line::raw("submitted"),
     };
     let name = |row: &v1::QuizAttempt| row.student.clone().unwrap_or_default();
@@ -325,5 +328,5 @@ fn attempts_table() -> Table<v1::QuizAttempt> {
         .right()
         .sorted_by(|a, b| a.score.cmp(&b.score)),
     ];
-    Table::new(columns, move |row| format!("{} {}", name(row).username, row.attempt), "Nobody has begun it.")
+    Table::new(columns, move |row| format!("{} {}", name(row).username, row.attempt), "No attempts yet.")
 }

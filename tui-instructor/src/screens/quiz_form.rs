@@ -39,13 +39,13 @@ pub fn create(course: &str, selected: &SelectedQuestions, model: &Model) -> Form
             .value(&items.join(" "))
             .hint("their numbers in the bank, in this order"),
         assignment_form::group_field("", model, course),
-        Field::text("draw", "Only so many").hint("drawn for each attempt; empty: all").check(check_number),
+        Field::text("draw", "Pick at random").hint("questions per attempt; empty: all").check(check_number),
         Field::points("points", "Points each").hint("empty: as in the bank"),
         Field::text("time", "Time").hint("such as 45m; empty: no limit").check(|typed| parse_span(typed).map(drop)),
         Field::text("attempts", "Attempts").value("1").hint("empty: any number").check(check_number),
         Field::start_date("unlock", "Opens"),
         Field::date("due", "Due"),
-        Field::date("lock", "Closes").hint("2026-10-01 23:59 or +3d; empty: when the course ends"),
+        Field::date("lock", "Closes").hint("fri, Jan 19 5pm or +3d; empty: when the course ends"),
         choice("scores", "Scores", &RESULTS_WHEN, ResultsWhen::AfterAttempt),
         choice("answers", "Right answers", &RESULTS_WHEN, ResultsWhen::AfterClose),
         // Shuffle by default, because authors often write the right answer first.
@@ -74,7 +74,7 @@ pub fn create(course: &str, selected: &SelectedQuestions, model: &Model) -> Form
             selected.borrow_mut().clear();
             let message = format!("Quiz created, for {} points.", text::points(set.points_possible));
             if is_uncounted.get() {
-                let why = "It counts for nothing: it is in no group, and groups have weights here.";
+                let why = "It does not count towards the course grade until you put it in a group.";
                 return cx.toast(Tone::Bad, format!("{message} {why}"));
             }
             cx.toast(Tone::Good, message);
@@ -145,8 +145,8 @@ pub fn regrade(hw: &AssignmentRef, item: &v1::ItemStatistics) -> FormScreen {
     let is_typed = item.options.is_empty();
     let hint = if is_typed { "an answer, as it is typed" } else { "numbers of options, such as 2 or 1,3" };
     let form = Form::new([
-        choice("rule", "Score it so", &RULES, RegradeRule::AlsoRight),
-        Field::text("right", "Also right").hint(hint),
+        choice("rule", "Scoring", &RULES, RegradeRule::AlsoRight),
+        Field::text("right", "Also accept").hint(hint),
         reason().required(),
     ]);
     let title = format!("Question {}: {}", item.item, item.prompt.lines().next().unwrap_or_default());

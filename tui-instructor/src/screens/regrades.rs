@@ -73,7 +73,7 @@ impl Listing for Regrades {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        let label = if self.mine_only { "Regrade requests that wait for you" } else { "Regrade requests" };
+        let label = if self.mine_only { "Your regrade requests" } else { "Regrade requests" };
         format!("{label} in {}", self.course)
     }
 
@@ -121,7 +121,7 @@ impl Listing for Regrades {
                 self.mine_only = !self.mine_only;
                 let only = self.mine_only;
                 let is_mine = |thread: &v1::Thread| thread.regrade.as_ref().is_some_and(|it| it.mine);
-                let empty = if only { "No regrade request waits for you." } else { NO_REQUESTS };
+                let empty = if only { "No regrade requests for you." } else { NO_REQUESTS };
                 rows.keep_only(move |thread| !only || is_mine(thread), empty);
             }
             _ => return false,
@@ -166,7 +166,7 @@ fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> For
             Some(_) => format!(", before {} off for lateness", points(regrade.points_deducted)),
             None => ", after any late deduction".into(),
         };
-        let hint = format!("it is {before} of {}{basis}", points(regrade.points_possible));
+        let hint = format!("currently {before} of {}{basis}", points(regrade.points_possible));
         fields.push(Field::points("score", "New score").required().hint(hint));
     }
     fields.push(Field::body("body", "Words").required().hint("for the student (Markdown)").rows(6));
@@ -213,14 +213,14 @@ fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> For
 fn reassign_form(thread: &v1::Thread) -> FormScreen {
     let field = Field::text("user", "To").hint("a username of the staff; empty: the course's instructors");
     let (course, number) = (thread.course_slug.clone(), thread.number);
-    FormScreen::new(format!("Pass on: {}", thread.title), "this", Form::new([field]), move |form| {
+    FormScreen::new(format!("Reassign: {}", thread.title), "this", Form::new([field]), move |form| {
         let request = v1::RouteRegradeRequest { course: course.clone(), number, user: form.text("user") };
         Ok(FormAction::from(Change::RouteRegrade(request)))
     })
     .on_success(|made, cx| {
         if let Made::RouteRegrade(v1::RouteRegradeResponse { thread: Some(thread) }) = made {
             let regrade = thread.regrade.clone().unwrap_or_default();
-            cx.toast(Tone::Good, format!("Passed on to {}.", reviewer(&regrade)));
+            cx.toast(Tone::Good, format!("Reassigned to {}.", reviewer(&regrade)));
         }
     })
 }
@@ -256,7 +256,7 @@ fn columns() -> Vec<Column<v1::Thread>> {
         }),
         Column::new("score", Width::Fixed(16), move |thread: &v1::Thread, _| Line::raw(scores(&regrade(thread))))
             .drop_order(1),
-        Column::new("waits for", Width::Fill(1), move |thread: &v1::Thread, ctx| {
+        Column::new("assigned to", Width::Fill(1), move |thread: &v1::Thread, ctx| {
             let regrade = regrade(thread);
             let style = if regrade.mine { ctx.theme.accent } else { ctx.theme.text };
             Line::styled(if regrade.mine { "you".into() } else { reviewer(&regrade) }, style)

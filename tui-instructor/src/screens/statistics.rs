@@ -103,7 +103,7 @@ impl Screen<Instructor> for StatisticsScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let title = if self.is_whole_course() {
-            format!("{}, so far", self.hw.course)
+            format!("{}, current grades", self.hw.course)
         } else {
             format!("{}/{}", self.hw.course, self.hw.assignment)
         };

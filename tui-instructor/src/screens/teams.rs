@@ -121,7 +121,7 @@ fn set_form(course: &str, set: Option<&v1::TeamSet>) -> FormScreen {
 
 fn set_columns() -> Vec<Column<v1::TeamSet>> {
     type Row = v1::TeamSet;
-    let sign_up_label = |set: &Row| if set.self_sign_up { "students sign up" } else { "made by the staff" };
+    let sign_up_label = |set: &Row| if set.self_sign_up { "students sign up" } else { "assigned by staff" };
     vec![
         Column::new("set", Width::Fill(1), |set: &Row, _| Line::raw(set.name.clone())),
         Column::new("teams", Width::Fixed(6), |set: &Row, _| Line::raw(set.teams.to_string())).right(),
@@ -157,7 +157,7 @@ impl Listing for Teams {
     }
 
     fn list(&self) -> Rows<Self> {
-        let empty = "No teams yet. Press a to add one, d to draw them, or i to import them.";
+        let empty = "No teams yet. Press a to add one, D to assign students at random, or i to import them.";
         let columns = vec![
             Column::new("team", Width::Fixed(16), |team: &v1::Team, _| Line::raw(team.name.clone()))
                 .sorted_by(|a, b| a.name.cmp(&b.name)),
@@ -267,9 +267,9 @@ impl Teams {
     }
 
     fn draw_form(&self) -> FormScreen {
-        let size = Field::text("size", "Members each").required().value("4").check(check_number);
+        let size = Field::text("size", "Team size").required().value("4").check(check_number);
         let (course, team_set) = (self.course.clone(), self.set.clone());
-        FormScreen::new("Draw teams", "this", Form::new([size]), move |form| {
+        FormScreen::new("Random teams", "this", Form::new([size]), move |form| {
             let size = number(form, "size");
             Ok(Change::DrawTeams(v1::DrawTeamsRequest { course: course.clone(), team_set: team_set.clone(), size })
                 .into())
@@ -290,7 +290,7 @@ impl Teams {
         let destinations = others.iter().map(|team| (team.team_id.clone(), team.name.clone())).chain([nowhere]);
         let mut form = Form::new([
             Field::choice("who", "Who", from.members.iter().map(|who| (&*who.username, words::name(Some(who))))),
-            Field::choice("to", "Goes to", destinations),
+            Field::choice("to", "Move to", destinations),
         ]);
         if let Some(chosen) = chosen {
             for field in ["who", "to"] {
@@ -300,7 +300,7 @@ impl Teams {
         }
         let (listing, team_id) = (self.clone(), from.team_id.clone());
         let (teams, from) = (self.clone(), from.clone());
-        FormScreen::new(format!("Move somebody out of {}", from.name), "this", form, move |form| {
+        FormScreen::new(format!("Move a member of {}", from.name), "this", form, move |form| {
             let who = form.choice("who");
             Ok(match others.iter().find(|team| team.team_id == form.choice("to")) {
                 Some(to) => teams.with_members(to, [usernames(to), vec![who.to_owned()]].concat()),

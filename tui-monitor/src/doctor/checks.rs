@@ -122,7 +122,10 @@ fn nodes(facts: &Facts, report: &mut Report) -> String {
     let leader = cluster.leader.unwrap_or_default();
     match cluster.nodes.len() {
         1 => format!("Node {leader} is the only one."),
-        count => format!("{count} answer, node {leader} leads, and {} may fail.", cluster.failure_tolerance()),
+        count => format!(
+            "{count} are up, and the cluster survives the loss of {}. Leader: node {leader}.",
+            cluster.failure_tolerance()
+        ),
     }
 }
 

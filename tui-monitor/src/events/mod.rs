@@ -119,10 +119,10 @@ pub enum Severity {
 }
 
 impl Event {
-    /// Describes the event, for example `node 2 leads in term 8, after 0.4 seconds without a leader`.
+    /// Describes the event, for example `Node 2: elected in term 8, after 0.4 seconds without a leader`.
     pub fn description(&self) -> String {
         match self.node {
-            Some(node) => format!("node {node} {}", self.kind.describe_for_node()),
+            Some(node) => format!("Node {node}: {}", self.kind.describe_for_node()),
             None => self.kind.describe_for_cluster(),
         }
     }
@@ -150,11 +150,11 @@ impl EventKind {
     fn describe_for_cluster(&self) -> String {
         match self {
             Self::FirstSeen { leader, term, answering: (up, all) } => {
-                let led = leader.map_or("there is no leader".into(), |leader| format!("node {leader} leads"));
-                format!("first seen: {led} in term {term}, {up} of {all} nodes answer")
+                let led = leader.map_or("There is no leader".into(), |leader| format!("Node {leader} is the leader"));
+                format!("Connected. {led} in term {term}, with {up} of {all} nodes up")
             }
-            Self::NoLeader { before } => format!("no leader: node {before} led before"),
-            Self::JointConsensus => "old and new voters both count until the membership change is complete".into(),
+            Self::NoLeader { before } => format!("Lost the leader, node {before}"),
+            Self::JointConsensus => "Old and new voters both count until the membership change is complete".into(),
             other => other.describe_for_node(),
         }
     }
@@ -163,34 +163,35 @@ impl EventKind {
         match self {
             Self::BecameLeader { term, before, after_ms } => {
                 let gap = after_ms.map(|ms| format!(", after {} without a leader", format_duration(ms)));
-                let before = before.map(|before| format!("; before it, node {before}"));
-                format!("leads in term {term}{}", gap.or(before).unwrap_or_default())
+                let before = before.map(|before| format!(", replacing node {before}"));
+                format!("elected in term {term}{}", gap.or(before).unwrap_or_default())
             }
-            Self::BecameCandidate { term } => format!("stands for election in term {term}"),
-            Self::Unreachable => "does not answer".into(),
+            Self::BecameCandidate { term } => format!("started an election in term {term}"),
+            Self::Unreachable => "unreachable".into(),
             Self::Reconnected { restarted, after_ms } => {
-                let how = if *restarted { "answers again after a restart" } else { "answers again" };
-                let gap = after_ms.map(|ms| format!(", after {}", format_duration(ms)));
+                let how = if *restarted { "restarted and reachable" } else { "reachable again" };
+                let gap = after_ms.map(|ms| format!(" after {}", format_duration(ms)));
                 format!("{how}{}", gap.unwrap_or_default())
             }
-            Self::FirstResponse => "answers for the first time".into(),
-            Self::Restarted => "was restarted".into(),
+            Self::FirstResponse => "connected".into(),
+            Self::Restarted => "restarted".into(),
             Self::VersionChanged { now, before } => {
-                format!("runs version {} instead of {}", text::clean(now), text::clean(before))
+                format!("version changed from {} to {}", text::clean(before), text::clean(now))
             }
-            Self::Notice(notice) => format!("says: {}", text::clean(notice)),
-            Self::NoticeCleared(notice) => format!("no longer says: {}", text::clean(notice)),
-            Self::Behind(entries) => format!("is {entries} entries behind"),
-            Self::CaughtUp => "has caught up".into(),
-            Self::SendingSnapshot { to, bytes } => format!("sends node {to} a snapshot of {}", text::size(*bytes)),
+            Self::Notice(notice) => text::clean(notice.strip_prefix("this node's ").unwrap_or(notice)),
+            Self::NoticeCleared(notice) if notice.starts_with("this node's clock") => "clock verified".into(),
+            Self::NoticeCleared(notice) => format!("resolved ({})", text::clean(notice)),
+            Self::Behind(entries) => format!("{entries} entries behind"),
+            Self::CaughtUp => "caught up".into(),
+            Self::SendingSnapshot { to, bytes } => format!("sending node {to} a snapshot of {}", text::size(*bytes)),
             Self::Joined => "joined the cluster".into(),
             Self::Left => "left the cluster".into(),
-            Self::BecameVoter => "can vote now".into(),
-            Self::BecameLearner => "is now a learner and cannot vote".into(),
-            Self::StartedLeaving => "is leaving the cluster".into(),
-            Self::Drained => "is drained: it does not lead and gives up its vote when it can".into(),
-            Self::Restored => "is restored after a drain".into(),
-            Self::Degraded => "has not answered for a long time; check it".into(),
+            Self::BecameVoter => "became a voter".into(),
+            Self::BecameLearner => "became a learner".into(),
+            Self::StartedLeaving => "leaving the cluster".into(),
+            Self::Drained => "drained".into(),
+            Self::Restored => "restored after a drain".into(),
+            Self::Degraded => "unreachable for a long time; check it".into(),
             Self::FirstSeen { .. } | Self::NoLeader { .. } | Self::JointConsensus => self.describe_for_cluster(),
         }
     }

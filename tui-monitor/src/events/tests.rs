@@ -61,12 +61,12 @@ fn logs_each_step_of_failover() {
     assert_eq!(
         descriptions(&log),
         [
-            "first seen: node 1 leads in term 7, 3 of 3 nodes answer",
-            "node 1 does not answer",
-            "node 2 stands for election in term 8",
-            "no leader: node 1 led before",
-            "node 2 leads in term 8, after 0.6 seconds without a leader",
-            "node 1 answers again after a restart, after 1.8 seconds",
+            "Connected. Node 1 is the leader in term 7, with 3 of 3 nodes up",
+            "Node 1: unreachable",
+            "Node 2: started an election in term 8",
+            "Lost the leader, node 1",
+            "Node 2: elected in term 8, after 0.6 seconds without a leader",
+            "Node 1: restarted and reachable after 1.8 seconds",
         ]
     );
 }
@@ -77,7 +77,7 @@ fn event_for_leader_change_includes_previous_leader() {
     let events = between(&healthy(), &after, 5);
     assert_eq!(
         events.iter().map(Event::description).collect::<Vec<_>>(),
-        ["node 3 leads in term 8; before it, node 1"]
+        ["Node 3: elected in term 8, replacing node 1"]
     );
 }
 
@@ -90,13 +90,13 @@ fn omits_duration_shorter_than_polling_interval() {
         &cluster_view(8, &[(2, L, 2, 101), (3, F, 2, 101)]),
         1_010,
     ));
-    assert_eq!(descriptions(&log).last().unwrap(), "node 2 leads in term 8; before it, node 1");
+    assert_eq!(descriptions(&log).last().unwrap(), "Node 2: elected in term 8, replacing node 1");
 }
 
 #[test]
 fn reports_reelection_with_new_term() {
     let after = cluster_view(9, &[(1, L, 1, 101), (2, F, 1, 101), (3, F, 1, 101)]);
-    assert_eq!(between(&healthy(), &after, 5)[0].description(), "node 1 leads in term 9");
+    assert_eq!(between(&healthy(), &after, 5)[0].description(), "Node 1: elected in term 9");
 }
 
 #[test]
@@ -112,7 +112,7 @@ fn detects_quick_restart_and_new_version() {
     status.uptime_seconds = 1;
     status.version = "0.2.0".into();
     let lines: Vec<String> = between(&healthy(), &after, 5).iter().map(Event::description).collect();
-    assert_eq!(lines, ["node 2 was restarted", "node 2 runs version 0.2.0 instead of 0.1.0"]);
+    assert_eq!(lines, ["Node 2: restarted", "Node 2: version changed from 0.1.0 to 0.2.0"]);
 }
 
 #[test]
@@ -120,12 +120,19 @@ fn reports_raised_and_cleared_notices() {
     let mut after = healthy();
     after.nodes.get_mut(&3).unwrap().status.notice = "the disk is \u{1b}[31mfull".into();
     let raised = between(&healthy(), &after, 5);
-    assert_eq!(raised[0].description(), "node 3 says: the disk is [31mfull");
+    assert_eq!(raised[0].description(), "Node 3: the disk is [31mfull");
     assert_eq!(raised[0].severity(), Severity::Bad);
-    assert_eq!(between(&after, &healthy(), 6)[0].description(), "node 3 no longer says: the disk is [31mfull");
+    assert_eq!(between(&after, &healthy(), 6)[0].description(), "Node 3: resolved (the disk is [31mfull)");
     after.nodes.get_mut(&3).unwrap().reachable = false;
     let back = between(&after, &healthy(), 6).iter().map(Event::description).collect::<Vec<_>>();
-    assert_eq!(back, ["node 3 answers again", "node 3 no longer says: the disk is [31mfull"]);
+    assert_eq!(back, ["Node 3: reachable again", "Node 3: resolved (the disk is [31mfull)"]);
+}
+
+#[test]
+fn reports_verified_clock() {
+    let mut before = healthy();
+    before.nodes.get_mut(&1).unwrap().status.notice = "this node's clock was not compared with a majority's yet".into();
+    assert_eq!(between(&before, &healthy(), 5)[0].description(), "Node 1: clock verified");
 }
 
 #[test]
@@ -143,7 +150,7 @@ fn falling_behind_and_catching_up_are_each_reported_once() {
     for (before, after) in [(5_000, 3_000), (3_000, 3_500), (3_500, 4_500), (4_500, 5_000), (4_980, 5_000)] {
         log.extend(between(&with_applied(before), &with_applied(after), 5));
     }
-    assert_eq!(descriptions(&log), ["node 2 is 2000 entries behind", "node 2 has caught up"]);
+    assert_eq!(descriptions(&log), ["Node 2: 2000 entries behind", "Node 2: caught up"]);
 }
 
 #[test]
@@ -151,7 +158,7 @@ fn reports_start_of_snapshot_transfer() {
     let mut after = healthy();
     let transfer = SnapshotTransfer { node_id: 3, sending: true, bytes_total: 40 << 20, ..SnapshotTransfer::default() };
     after.nodes.get_mut(&1).unwrap().status.snapshots = vec![transfer];
-    assert_eq!(between(&healthy(), &after, 5)[0].description(), "node 1 sends node 3 a snapshot of 40.0 MiB");
+    assert_eq!(between(&healthy(), &after, 5)[0].description(), "Node 1: sending node 3 a snapshot of 40.0 MiB");
     assert_eq!(between(&after, &after, 6), []);
 }
 
@@ -159,8 +166,8 @@ fn reports_start_of_snapshot_transfer() {
 fn reports_nodes_joining_and_leaving() {
     let mut larger = healthy();
     larger.nodes.insert(4, larger.nodes[&1].clone());
-    assert_eq!(between(&healthy(), &larger, 5)[0].description(), "node 4 joined the cluster");
-    assert_eq!(between(&larger, &healthy(), 5)[0].description(), "node 4 left the cluster");
+    assert_eq!(between(&healthy(), &larger, 5)[0].description(), "Node 4: joined the cluster");
+    assert_eq!(between(&larger, &healthy(), 5)[0].description(), "Node 4: left the cluster");
 }
 
 #[test]
@@ -176,12 +183,7 @@ fn reports_first_response_of_new_member() {
     }
     assert_eq!(
         descriptions(&log),
-        [
-            "node 4 joined the cluster",
-            "node 4 answers for the first time",
-            "node 4 does not answer",
-            "node 4 answers again"
-        ]
+        ["Node 4: joined the cluster", "Node 4: connected", "Node 4: unreachable", "Node 4: reachable again"]
     );
 }
 
@@ -208,13 +210,13 @@ fn reports_membership_changes_in_order() {
     assert_eq!(
         events.map(|event| event.description()).collect::<Vec<_>>(),
         [
-            "old and new voters both count until the membership change is complete",
-            "node 3 can vote now",
-            "node 3 is drained: it does not lead and gives up its vote when it can",
-            "node 3 is now a learner and cannot vote",
-            "node 3 has not answered for a long time; check it",
-            "node 3 is restored after a drain",
-            "node 3 is leaving the cluster",
+            "Old and new voters both count until the membership change is complete",
+            "Node 3: became a voter",
+            "Node 3: drained",
+            "Node 3: became a learner",
+            "Node 3: unreachable for a long time; check it",
+            "Node 3: restored after a drain",
+            "Node 3: leaving the cluster",
         ]
     );
 }

@@ -136,7 +136,7 @@ fn lines(live: &Live, key: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'s
     if let Some(notice) = row.status.as_ref().map(|status| text::clean(&status.notice)).filter(|_| row.reachable)
         && !notice.is_empty()
     {
-        lines.extend(text::wrapped(&format!("It says: {notice}"), width, ctx.theme.warn));
+        lines.extend(text::wrapped(&format!("Warning: {notice}"), width, ctx.theme.warn));
     }
     if let Some(member) = row.member.as_ref().filter(|member| !member.next.is_empty()) {
         let style = if member.degraded { ctx.theme.bad } else { ctx.theme.info };
@@ -177,15 +177,17 @@ fn headline(row: &Row, ctx: &RenderContext) -> (String, ratatui::style::Style) {
     match (&row.problem, row.term) {
         (Some(problem), _) => {
             let seen = match row.answered_at_ms {
-                Some(_) => format!("Its last answer: {}", words::answered(row, ctx.now_ms)),
-                None => "It has not answered since the monitor started".into(),
+                Some(_) => format!("Last seen: {}", words::answered(row, ctx.now_ms)),
+                None => "Not seen since the monitor started".into(),
             };
-            let message = format!("{name} does not answer: {}. {seen}", text::clean(problem));
+            let message = format!("{name} is unreachable: {}. {seen}", text::clean(problem));
             (sentence(&message), theme.bad)
         }
-        (None, Some(term)) if row.is_leader => (sentence(&format!("{name} leads in term {term}")), theme.accent),
+        (None, Some(term)) if row.is_leader => {
+            (sentence(&format!("{name} is the leader in term {term}")), theme.accent)
+        }
         (None, Some(term)) => (sentence(&format!("{name} is a {} in term {term}", row.role)), theme.text),
-        (None, None) => (format!("{name} is being asked …"), theme.dim),
+        (None, None) => (format!("Connecting to {name} …"), theme.dim),
     }
 }
 
@@ -309,20 +311,20 @@ fn peer_views(live: &Live, row: &Row, ctx: &RenderContext) -> Vec<Line<'static>>
     if seen.is_empty() {
         return Vec::new();
     }
-    let mut lines = vec![Line::default(), Line::styled("As the others see it", ctx.theme.title)];
+    let mut lines = vec![Line::default(), Line::styled("Seen by other nodes", ctx.theme.title)];
     for (other, status) in seen {
         let contact = match status.last_contact_ms {
-            Some(0..2_000) => "is in contact".to_owned(),
-            Some(ms) => format!("heard it {} ago", text::span(ms / 1000)),
-            None => "has not heard it".to_owned(),
+            Some(0..2_000) => "connected".to_owned(),
+            Some(ms) => format!("last contact {} ago", text::span(ms / 1000)),
+            None => "no contact".to_owned(),
         };
         let progress = if live.cluster.leader == Some(other) && status.match_index > 0 {
-            format!(", knows it to have entry {}", status.match_index)
+            format!(", replicated up to entry {}", status.match_index)
         } else {
             String::new()
         };
         let style = if status.reachable { ctx.theme.text } else { ctx.theme.warn };
-        lines.push(Line::styled(format!("node {other} {contact}{progress}"), style));
+        lines.push(Line::styled(format!("node {other}: {contact}{progress}"), style));
     }
     lines
 }

@@ -12,7 +12,7 @@ use crate::node_command::NodeCommand;
 use crate::orders::sentence;
 
 /// Transfers leadership to the selected node.
-pub const TRANSFER: Action = Action::new("transfer", &["L"], "let it lead", "Make the selected node the leader.");
+pub const TRANSFER: Action = Action::new("transfer", &["L"], "make leader", "Make the selected node the leader.");
 /// Drains the selected node.
 pub const DRAIN: Action = Action::new(
     "drain",

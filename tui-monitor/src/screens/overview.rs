@@ -133,7 +133,7 @@ fn log_table() -> Table<Event> {
         Column::new("time", Width::Fixed(12), |event: &Event, ctx: &RenderContext| {
             Line::styled(ctx.time_of_day(event.at_ms), ctx.theme.dim)
         }),
-        Column::new("what happened", Width::Fill(1), |event: &Event, ctx: &RenderContext| {
+        Column::new("event", Width::Fill(1), |event: &Event, ctx: &RenderContext| {
             Line::styled(event.description(), words::event_style(event, ctx))
         }),
     ];

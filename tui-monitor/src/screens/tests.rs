@@ -249,7 +249,7 @@ fn offline_member_shows_pending_replacement() {
     let mut monitor = with_cluster(dark(), &[1, 2, 4], &degraded());
     assert_snapshots("degraded", &mut monitor);
     monitor.size = (80, 24);
-    monitor.assert_shows("3 of 4 nodes answer, and no other voter may fail.");
+    monitor.assert_shows("3 of 4 nodes are up. One more failure stops submissions.");
     monitor.keys("down down enter");
     monitor.assert_shows("It is offline 1:12");
 }

@@ -19,67 +19,54 @@ const RECENT_MS: i64 = 3_000;
 /// Clock offsets of at least this size are highlighted, because deadlines depend on the nodes' clocks.
 const CLOCK_WARNING_SECONDS: f64 = 0.5;
 
-/// Summarizes the cluster's health in one sentence, with a matching style.
+/// Summarizes the cluster's health in one line, with a matching style.
 pub fn headline(live: &Live, ctx: &RenderContext) -> (String, Style) {
     let (cluster, theme) = (&live.cluster, ctx.theme);
     let (all, up) = (cluster.nodes.len(), cluster.reachable());
     if !live.any_polled() {
-        return ("Asking the nodes …".into(), theme.dim);
+        return ("Connecting …".into(), theme.dim);
     }
     if up == 0 {
         let why = live
             .first_problem()
             .map(|(address, problem)| format!("{}: {}", text::clean(address), text::clean(problem)));
-        return (
-            format!("No node answers ({}). All are asked again twice a second.", why.unwrap_or_default()),
-            theme.bad,
-        );
+        return (format!("No node is reachable ({}). Retrying.", why.unwrap_or_default()), theme.bad);
     }
-    let ((voters, _), spare) = (cluster.voter_counts(), cluster.failure_tolerance());
-    // Only say "voters" if some nodes don't vote.
-    let noun = if voters == all { "nodes" } else { "voters" };
-    match cluster.leader {
-        None => (no_leader(cluster, noun), theme.bad),
-        Some(leader) if up == all => {
-            let may_fail =
-                if all == 1 { "it is the only node".into() } else { format!("{spare} of {voters} {noun} may fail") };
-            (format!("Node {leader} leads in term {}; all answer, and {may_fail}.", cluster.term), theme.good)
-        }
-        Some(leader) => {
-            let may_fail = match (spare, noun) {
-                (0, "voters") => "no other voter".into(),
-                (0, _) => "no other node".into(),
-                (spare, "voters") => format!("{spare} more of {voters} voters"),
-                (spare, _) => format!("{spare} more"),
-            };
-            (
-                format!(
-                    "Node {leader} leads in term {}; {up} of {all} nodes answer, and {may_fail} may fail.",
-                    cluster.term
-                ),
-                theme.warn,
-            )
-        }
-    }
+    let Some(leader) = cluster.leader else { return (no_leader(cluster), theme.bad) };
+    let count = match all {
+        1 => "The only node is up.".into(),
+        2 if up == all => "Both nodes are up.".into(),
+        _ if up == all => format!("All {all} nodes are up."),
+        _ => format!("{up} of {all} nodes {} up.", if up == 1 { "is" } else { "are" }),
+    };
+    let (more, style) = if up == all { ("", theme.good) } else { (" more", theme.warn) };
+    let tolerance = match cluster.failure_tolerance() {
+        0 => format!("One{more} failure stops submissions."),
+        1 => format!("Submissions continue if one{more} fails."),
+        spare => format!("Submissions continue if {spare}{more} fail."),
+    };
+    (format!("{count} {tolerance} Leader: node {leader}."), style)
 }
 
-fn no_leader(cluster: &Cluster, noun: &str) -> String {
-    let (all, up) = cluster.voter_counts();
-    let majority = all / 2 + 1;
-    let reason = if cluster.is_election_blocked() && up >= majority {
-        "each of those that answer says why it does not lead".to_owned()
-    } else if up >= majority {
-        "an election is under way".to_owned()
+fn no_leader(cluster: &Cluster) -> String {
+    let (voters, up) = cluster.voter_counts();
+    // Only say "voters" if some nodes don't vote.
+    let noun = if voters == cluster.nodes.len() { "nodes" } else { "voters" };
+    let majority = voters / 2 + 1;
+    let reason = if up < majority {
+        format!("{up} of {voters} {noun} {} up, and {majority} are needed", if up == 1 { "is" } else { "are" })
+    } else if cluster.is_election_blocked() {
+        "see the nodes' warnings".into()
     } else {
-        format!("{majority} of {all} {noun} are needed, and only {up} {}", if up == 1 { "answers" } else { "answer" })
+        "an election is in progress".into()
     };
-    format!("No leader in term {}: {reason}. Changes wait; nothing is lost.", cluster.term)
+    format!("No leader: {reason}. Changes wait; nothing is lost.")
 }
 
 /// Returns the warning for a node that responds but is no longer a cluster member.
 pub fn non_member_warning(number: u64, address: &str) -> String {
     let address = text::clean(address);
-    format!("Node {number} ({address}) answers but is not a member: it was removed, or left out of a recovery.")
+    format!("Node {number} ({address}) is up but is not a member: it was removed, or left out of a recovery.")
 }
 
 /// The notice shown while a change of voters is in progress (Raft joint consensus).
@@ -108,7 +95,7 @@ fn role_label(row: &Row) -> String {
     let Some(member) = &row.member else { return row.role.into() };
     let role = match (row.role, member.standing()) {
         (_, MemberStanding::Joining) => return "joining".into(),
-        ("unreachable", MemberStanding::Learner) if !member.drained => return "learner, silent".into(),
+        ("unreachable", MemberStanding::Learner) if !member.drained => return "learner, down".into(),
         ("unreachable", MemberStanding::Learner) => "learner",
         (role, _) => role,
     };

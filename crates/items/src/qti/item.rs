@@ -316,7 +316,7 @@ impl Draft {
         for ident in ["correct_fb", "general_incorrect_fb"] {
             let text = self.feedback(item, ident);
             if !text.is_empty() {
-                self.remarks.push(format!("{} was left out: a person marks this answer", quote(&text)));
+                self.remarks.push(format!("{} was left out: this answer is graded by hand", quote(&text)));
             }
         }
     }

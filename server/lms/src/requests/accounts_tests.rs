@@ -112,7 +112,7 @@ fn error_for_duplicate_sis_id_identifies_its_owner() {
     };
     assert!(refused(&mut world).ends_with("`ada` has the SIS id `sis-ada`; correct it there first"));
     run_update(&mut world, "root", update("ada", UserState::Deleted)).unwrap();
-    assert!(refused(&mut world).ends_with("erase that account for good to free the id"));
+    assert!(refused(&mut world).ends_with("erase that account permanently to free the id"));
 }
 
 #[test]

@@ -29,7 +29,7 @@ impl GradingScreen {
         cx.model.grading.toggle_individual(&work_ref);
         program::persist_drafts(&self.hw, cx);
         let notice = if cx.model.grading.is_individual(&work_ref) {
-            format!("This grade is for {} alone. The others keep theirs.", self.student_name())
+            format!("This grade is only for {}. Other members keep theirs.", self.student_name())
         } else {
             "This grade is for the whole team.".into()
         };

@@ -34,12 +34,12 @@ refusals! {
         "look at it again";
     no_outcome() InvalidArgument: "neither a report nor a failure is given";
     report_too_large(limit) TooLarge: "a report can have at most {limit} bytes", "shorten its texts";
-    unknown_rerun_action() InvalidArgument: "nothing says what to do with the rerun", "start, apply, drop or undo it";
+    unknown_rerun_action() InvalidArgument: "the action for the rerun is missing", "start, apply, drop or undo it";
     no_rerun(slug) NotFound: "`{slug}` has no such rerun", "look at its checker for the last one";
     rerun_is_open(slug) WrongState: "the results of the last rerun of `{slug}` are not applied yet",
         "apply or drop them first";
     rerun_goes_on(done, total) WrongState: "{done} of {total} are done", "wait for the rest";
-    rerun_is_busy() WrongState: "the last change of the results is still going on", "try again in a moment";
+    rerun_is_busy() WrongState: "the results are still being updated", "try again in a moment";
     rerun_was_applied() WrongState: "this rerun was applied already", "undo it instead";
     rerun_not_applied() WrongState: "this rerun is not applied", "there is nothing to undo";
 }

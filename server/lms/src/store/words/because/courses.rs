@@ -49,13 +49,13 @@ refusals! {
         "end that extension first";
     no_term(name) NotFound: "there is no term `{name}`", "list the terms for their names";
     no_term_among(name, known) NotFound: "there is no term `{name}`", "choose one of: {known}";
-    no_retention() InvalidArgument: "the request says nothing about how long work is kept",
+    no_retention() InvalidArgument: "the retention period is missing",
         "give a number of months, or keep the work";
     kept_too_briefly(months, least) InvalidArgument:
         "work can't be deleted after {months month}; this installation keeps it for at least {least month}",
         "choose a longer time";
     kept_too_long(most) InvalidArgument: "at most {most} months can be given", "keep the work instead";
-    least_of_installation() InvalidArgument: "the least time is the same for all courses",
+    least_of_installation() InvalidArgument: "the minimum retention period applies to all courses",
         "an administrator sets it without naming a course";
     work_is_deleted(course) WrongState: "the students' work in {course} was deleted, so the course stays completed",
         "copy the course to teach it again";

@@ -26,7 +26,7 @@ refusals! {
         "turn on posting by hand";
     too_late_for_anonymous(slug) WrongState: "grades of `{slug}` are posted already, so names can't be hidden";
     shares_tell_names(slug) WrongState: "`{slug}` was divided among its graders by name, which would show who is who",
-        "take the shares back, hide the names, then divide the work again";
+        "unassign the graders, hide the names, then assign them again";
     names_stay_hidden(slug) WrongState:
         "students have submitted work for `{slug}`, so its names stay hidden until the grades are posted";
     no_assignment(name, course) NotFound: "{course} has no assignment `{name}`",
@@ -74,9 +74,9 @@ refusals! {
     points_of_rubric(slug, possible) InvalidArgument: "`{slug}` gives the points of its rubric, which are {possible}",
         "change the rubric instead";
     empty_grade_file() BadRows: "the file is empty";
-    no_grade_change() InvalidArgument: "nothing says how grades change", "give a file, a rule, or a change to undo";
+    no_grade_change() InvalidArgument: "the grade change is missing", "give a file, a rule, or a change to undo";
     no_assignment_named() InvalidArgument: "the assignment is missing", "name the assignment whose grades change";
-    no_rule() InvalidArgument: "nothing says what happens to the scores", "choose to add, scale, lift or fill in";
+    no_rule() InvalidArgument: "the kind of curve is missing", "choose to add, scale, lift or fill in";
     scaled_to_nothing() InvalidArgument: "scores can't be scaled to 0 points";
     too_many_named_for_rule(most) TooMany: "at most {most} students can be named at once",
         "name nobody to include everyone";

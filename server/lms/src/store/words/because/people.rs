@@ -75,7 +75,7 @@ refusals! {
     sis_id_taken(id, username) DuplicateName: "the account `{username}` has the SIS id `{id}`",
         "correct it there first";
     sis_id_of_deleted(id, username) DuplicateName: "the deleted account `{username}` has the SIS id `{id}`",
-        "erase that account for good to free the id";
+        "erase that account permanently to free the id";
     no_subject() InvalidArgument: "the identity provider did not say who this is";
     nobody_added_you(user) NotFound: "your institution knows you, but `{user}` has no account here yet",
         "ask your instructor or an administrator to add you";

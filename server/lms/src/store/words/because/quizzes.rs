@@ -45,7 +45,7 @@ refusals! {
     quiz_asks_nothing(slug) WrongState: "`{slug}` has no questions yet";
     no_question_to_regrade(course, number) NotFound: "the question bank of {course} has no question {number}",
         "check the number in the list";
-    no_regrade_rule() InvalidArgument: "nothing says how the question is scored";
+    no_regrade_rule() InvalidArgument: "the scoring rule is missing";
     answers_without_also_right() InvalidArgument: "options and answers can only be given with the rule \"also right\"";
     no_quiz_questions() InvalidArgument: "the quiz has no questions", "name questions or a pool";
     too_many_questions(most) TooMany: "a quiz can have at most {most} questions";
@@ -93,8 +93,8 @@ refusals! {
         "choose choice, choices, numeric, short_text, ordering or essay";
     no_right_essay() InvalidArgument: "a written answer is not just right or wrong",
         "write one feedback for everybody";
-    essay_regrade() InvalidArgument: "a person marks this answer", "mark it again, give all points, or drop the question";
-    essay_in_practice(number) WrongType: "a person has to mark question {number}, so it can't be practised";
+    essay_regrade() InvalidArgument: "this answer is graded by hand", "mark it again, give all points, or drop the question";
+    essay_in_practice(number) WrongType: "question {number} is graded by hand, so it can't be practised";
     no_written_answers(slug) WrongState: "this attempt at `{slug}` has no written answers to mark",
         "set its grade as a whole";
     only_text_has_wildcards() InvalidArgument: "only questions with a short text have wildcards";

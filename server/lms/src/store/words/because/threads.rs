@@ -42,10 +42,10 @@ refusals! {
         "ask your instructor";
     too_many_threads(limit, course, minutes) TooMany:
         "you have started {limit} threads in {course} within an hour, which is the limit",
-        "go on in {minutes minute}";
+        "try again in {minutes minute}";
     too_many_messages(limit, course, minutes) TooMany:
         "you have written {limit} messages in {course} within an hour, which is the limit",
-        "go on in {minutes minute}";
+        "try again in {minutes minute}";
     announcement_changed(by, revision) StaleRevision: "{by} has changed this announcement (revision {revision})",
         "open it again and repeat your change";
     answer_corrected(by, revision) StaleRevision: "{by} has corrected this answer (revision {revision})",

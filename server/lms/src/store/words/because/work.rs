@@ -37,7 +37,7 @@ refusals! {
     kind_is_fixed(slug) WrongState: "students have worked on `{slug}`, so it can't become a quiz or stop being one";
     points_of_questions(possible) InvalidArgument: "a quiz gives the points of its questions, which are {possible}",
         "leave the points as they are";
-    quiz_chooses_itself(assignment) WrongType: "`{assignment}` is a quiz, which decides itself which attempt counts";
+    quiz_chooses_itself(assignment) WrongType: "`{assignment}` is a quiz, so its settings decide which attempt counts";
     nothing_submitted(slug) NotFound: "nothing was submitted for `{slug}`";
     no_such_attempt(attempt, slug, attempts) NotFound: "`{slug}` has no attempt {attempt}",
         "the latest is attempt {attempts}";
@@ -62,7 +62,7 @@ refusals! {
     newer_work_counts(attempt) WrongState: "attempt {attempt} is newer and would still count", "deny this request";
     no_file(file_id) NotFound: "there is no file `{file_id}` that you can read";
     dates_changed() StaleRevision: "dates of the course have changed since you looked", "look at the plan again";
-    bad_outage_time() InvalidArgument: "from one second to four weeks can be given";
+    bad_outage_time() InvalidArgument: "the extra time must be between one second and four weeks";
     no_outage() NotFound: "no outage began then", "list the outages for their times";
     too_many_dates_to_move(most) TooMany: "this would move more than {most} dates at once",
         "choose a shorter time after the outage, and change the rest by hand";
