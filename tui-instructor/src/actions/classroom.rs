@@ -49,7 +49,7 @@ pub const ATTENDANCE_SCOPE: Scope =
 
 /// Opens the live view of a quiz.
 pub const LIVE_QUIZ: Action =
-    Action::new("live", &["W"], "watch quiz", "Watch a quiz or exam: who has started, and their time left.");
+    Action::new("live", &["Z"], "watch quiz", "Watch a quiz or exam: who has started, and their time left.");
 /// Adds time to the selected student's attempt.
 pub const ADD_TIME: Action = Action::new("add-time", &["+"], "add time", "Give the student more time.").in_bar();
 /// Adds time to all attempts in the room.

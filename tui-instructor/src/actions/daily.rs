@@ -35,9 +35,9 @@ pub const FIRST_COLUMN: Action = Action::new("first-column", &["0"], "first colu
 /// Selects the gradebook's last column.
 pub const LAST_COLUMN: Action = Action::new("last-column", &["$"], "last column", "Go to the last column.");
 /// Moves left by the width of the screen.
-pub const PAGE_LEFT: Action = Action::new("page-left", &["H"], "page left", "Move left by a page.");
+pub const PAGE_LEFT: Action = Action::new("page-left", &["["], "page left", "Move left by a page.");
 /// Moves right by the width of the screen.
-pub const PAGE_RIGHT: Action = Action::new("page-right", &["L"], "page right", "Move right by a page.");
+pub const PAGE_RIGHT: Action = Action::new("page-right", &["]"], "page right", "Move right by a page.");
 
 /// Focuses the next panel.
 pub const NEXT_PANEL: Action = Action::new("next-panel", &["tab"], "next panel", "Go to the next panel.");

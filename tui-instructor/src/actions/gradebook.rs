@@ -56,7 +56,7 @@ pub const IMPORT_GRADES: Action = Action::new(
 /// Adjusts all scores of the selected assignment by a rule.
 pub const CURVE: Action = Action::new(
     "curve",
-    &["%"],
+    &["~"],
     "curve",
     "Change all scores of the selected assignment by a rule: add, scale, lift, or fill in missing ones.",
 );

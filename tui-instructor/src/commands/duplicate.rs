@@ -6,7 +6,7 @@ use jiff::Span;
 use jiff::tz::TimeZone;
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::scratch::Scratch;
-use lectern_cli::{Error, Result, Session, assignment, course, json, pages, quiz, rubric};
+use lectern_cli::{Error, Result, Session, assignment, course, json, pages, quiz, rubric, text};
 use lectern_client::{Destination, LocalFile};
 use lectern_proto::v1;
 
@@ -173,27 +173,52 @@ pub async fn create(copies: &Copies, session: &Session) -> Result<Vec<v1::Assign
     let mut created = Vec::new();
     for (index, slug) in (0..).zip(slugs) {
         let copy = AssignmentRef { course: course.clone(), assignment: slug };
-        template.create(&copy, copies.settings(&template.settings, index, &zone), session).await?;
-        for extension in &template.section_extensions {
-            let mut settings = extension.settings.unwrap_or_default();
-            for date in [&mut settings.unlock, &mut settings.due, &mut settings.lock].into_iter().flatten() {
-                date.at_ms = date.at_ms.and_then(|ms| copies.move_date(ms, &template.settings, index, &zone));
-            }
-            let request = v1::SetOverrideRequest {
-                course: course.clone(),
-                assignment: copy.assignment.clone(),
-                section: extension.section.clone(),
-                settings: Some(settings),
-                ..Default::default()
-            };
-            session.call(request).await?;
+        match create_copy(&template, &copy, copies, (index, &zone), session).await {
+            Ok(assignment) => created.push(assignment),
+            Err(error) => return Err(with_progress(error, &copy.assignment, created.len())),
         }
-        if copies.published {
-            super::quiz::publish(&copy, session).await?;
-        }
-        created.push(assignment::get(&copy, session).await?);
     }
     Ok(created)
+}
+
+/// Creates the copy with this index, with its section dates.
+async fn create_copy(
+    template: &Template,
+    copy: &AssignmentRef,
+    copies: &Copies,
+    (index, zone): (u32, &TimeZone),
+    session: &Session,
+) -> Result<v1::Assignment> {
+    template.create(copy, copies.settings(&template.settings, index, zone), session).await?;
+    for extension in &template.section_extensions {
+        let mut settings = extension.settings.unwrap_or_default();
+        for date in [&mut settings.unlock, &mut settings.due, &mut settings.lock].into_iter().flatten() {
+            date.at_ms = date.at_ms.and_then(|ms| copies.move_date(ms, &template.settings, index, zone));
+        }
+        let request = v1::SetOverrideRequest {
+            course: copy.course.clone(),
+            assignment: copy.assignment.clone(),
+            section: extension.section.clone(),
+            settings: Some(settings),
+            ..Default::default()
+        };
+        session.call(request).await?;
+    }
+    if copies.published {
+        super::quiz::publish(copy, session).await?;
+    }
+    assignment::get(copy, session).await
+}
+
+/// Adds to an error which copy failed, and how many were finished before it.
+fn with_progress(mut error: Error, slug: &str, finished: usize) -> Error {
+    if let Error::Refused { message, .. } | Error::Unreachable { message, .. } | Error::OutcomeUnknown { message, .. } =
+        &mut error
+        && finished > 0
+    {
+        *message = format!("stopped at {slug} after {}: {message}", text::count(finished, "copy", "copies"));
+    }
+    error
 }
 
 /// Everything that a copy takes from its source.

@@ -429,7 +429,7 @@ fn gradebook_loads_and_refreshes_by_page() {
 
 #[test]
 fn curve_can_subtract_points() {
-    let (mut program, _) = start_and_press("enter 6 l l %");
+    let (mut program, _) = start_and_press("enter 6 l l ~");
     program.type_text("-2");
     program.keys("shift-tab");
     program.type_text("question 3 was published before");

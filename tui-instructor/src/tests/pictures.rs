@@ -389,7 +389,7 @@ fn renders_grade_and_request_forms() {
     snapshot_ready("override_form", "enter 6 l o");
     snapshot_ready("final_grade_form", "enter 6 M");
     snapshot_ready("import_grades_form", "enter 6 i");
-    snapshot_ready("curve_form", "enter 6 l %");
+    snapshot_ready("curve_form", "enter 6 l ~");
     snapshot_ready("undo", "enter 6 u enter");
     snapshot_ready("statistics_of_one", "enter 6 l t");
     snapshot_ready("grant_regrade", "R y");
