@@ -74,6 +74,7 @@ fn upload_during_failover(class: &mut Class, student: &mut Terminal, instructor:
 
 fn grade_during_failover(class: &mut Class, student: &mut Terminal, instructor: &mut Terminal) {
     instructor.keys("w");
+    instructor.wait_for("Work to grade");
     instructor.wait_for("hw1");
     instructor.keys("enter");
     instructor.wait_for("Ada");

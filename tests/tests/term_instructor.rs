@@ -237,6 +237,7 @@ fn grade_late_work_in_tui(class: &mut Class, [ada, bob, _]: &[Person; 3]) {
     let mut screen = noether.full_screen().size(120, 36).start();
     screen.wait_for("2 to grade");
     screen.keys("w");
+    screen.wait_for("Work to grade");
     screen.wait_for("hw2");
     screen.keys("enter");
     screen.wait_for("Ada");

@@ -75,7 +75,7 @@ pub const EXPLAIN_SCORES: Action =
 /// Applies the current rules to frozen grades.
 pub const RECALCULATE: Action = Action::new(
     "recalculate",
-    &["!"],
+    &["&"],
     "recalculate",
     "Apply the current rules to frozen grades. You see the changes first.",
 );
