@@ -12,6 +12,7 @@ use zip::ZipArchive;
 
 use crate::StateDir;
 use crate::contracts::Contract;
+use crate::hints::{HINTS_FILE, Hints};
 use crate::limits::MAX_DEPTH;
 use crate::safe_folder::Folder;
 use crate::state::ScratchDir;
@@ -37,6 +38,8 @@ pub struct Bundle {
     pub is_protected: bool,
     /// The programs that the bundle's scripts start.
     pub(crate) needs: Needs,
+    /// The instructor's hints for failed tests.
+    pub(crate) hints: Hints,
 }
 
 impl Bundle {
@@ -72,7 +75,9 @@ impl Bundle {
         let mut uses_lectern_check = false;
         hash_folder(&open, "", &mut digest, &mut uses_lectern_check).map_err(|error| Error::io(path, error))?;
         let setup = open.read("setup.sh", MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join("setup.sh"), error))?;
+        let hints = open.read(HINTS_FILE, MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join(HINTS_FILE), error))?;
         Ok(Self {
+            hints: Hints::parse(&String::from_utf8_lossy(&hints.unwrap_or_default())).map_err(Error::local_file)?,
             is_protected: contract.is_protected(uses_lectern_check),
             setup: setup.map(|bytes| String::from_utf8_lossy(&bytes).replace('\r', "")),
             digest: digest.finalize().to_hex().to_string(),

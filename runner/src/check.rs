@@ -135,6 +135,7 @@ impl Runner {
                 if history == Some(Unpacked::Missing) {
                     report.output = format!("{NO_HISTORY}\n{}", report.output).trim_end().into();
                 }
+                bundle.hints.add_to(&mut report.tests);
                 Outcome::Checked(report.truncate_outputs())
             }
             failed @ Outcome::Failed { .. } => failed,

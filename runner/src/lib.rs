@@ -24,6 +24,7 @@ mod cgroup;
 mod check;
 pub mod contracts;
 mod environment;
+mod hints;
 mod history;
 mod limits;
 mod machine;

@@ -24,6 +24,16 @@ fn last_line_contains_only_outcome() {
     );
 }
 
+/// The hints must not count as a test file that the student's program can read.
+#[test]
+fn failed_test_starts_with_hint() {
+    let tests = r#"{"tests": [{"name": "list", "run": "ls", "output": "nothing", "comparison": "exact"}]}"#;
+    let fixture = Fixture::new().bundle("autograding.json", tests).bundle("hints.toml", "list = 'Look again.'");
+    let run = fixture.submission("a.txt", "").check(&[]);
+    let output = "Hint from your instructor: Look again.\nExpected:\nnothing\nActual:\na.txt";
+    assert_eq!((&run.outcome["tests"][0]["output"], &run.run_info["protected"]), (&json!(output), &json!(true)));
+}
+
 #[test]
 fn gradescope_bundle_sees_expected_paths() {
     let fixture = Fixture::new().submission("a.txt", "work").bundle("data/expected", "work").autograder(

@@ -11,6 +11,7 @@ use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::git::Repository;
 use lectern_tests::program::Person;
 use lectern_tests::runners::{Runner, Runners};
+use lectern_tests::tutored::{TutorConfig, TutoredClass, events};
 use lectern_tests::{Class, RunResult, load, wait};
 use serde_json::Value;
 
@@ -354,4 +355,34 @@ fn tests_read_git_history_and_modes() {
     fixture.submit(&bob, "42", 0);
     assert_eq!(fixture.await_grade("bob"), "0");
     assert!(bob.text_output(&["check", "show", "cs101/hw1"]).contains("Submit with `git push`"));
+}
+
+/// The model gets the code and the visible result, but no hidden test. The correction that it writes is withheld.
+#[test]
+fn tutor_explains_failed_test_without_solving_it() {
+    const RESULTS: &str = r#"#!/bin/bash
+cat > results/results.json <<'END'
+{"tests": [{"name": "secret", "score": 0, "max_score": 1, "visibility": "hidden", "output": "canary"},
+           {"name": "a day", "score": 0, "max_score": 1, "output": "Expected:\n0 h\nActual:\n24 h"}]}
+END
+"#;
+    let fixture = Fixture::new();
+    fixture.class.file("tests/run_autograder", RESULTS);
+    fixture.class.file("tests/hints.toml", "secret = 'canary'\n'a day' = 'Count the days first.'");
+    fixture.set_checker(&["--total", "2"]);
+    let _runner = fixture.start_runner("first");
+    let code = fixture.class.file("hours.py", "m = int(input())\nh = m // 60\nprint(h, 'h')\n");
+    fixture.class.student.run(&["submit", "cs101/hw1", &code]).ok();
+    fixture.await_grade("ada");
+    let why = fixture.class.student.run(&["check", "why", "cs101/hw1"]).json();
+    assert_eq!((&why["test"], &why["diagnosis"]["lines"][0]["line"]), (&"a day".into(), &2.into()));
+    assert_eq!(why["diagnosis"]["hint"], "Count the days first.");
+
+    let reply = lectern_fake_ollama::answer("What does `h = m // 60` count? Write h = m // 60 % 24 instead.");
+    let tutored = TutoredClass::with_class(fixture.class, reply, |_| TutorConfig::default());
+    let answered = events(&tutored.class.student.run(&["check", "why", "cs101/hw1", "--tutor"]).ok());
+    let body = answered.last().expect("an answer")["body"].as_str().expect("its text");
+    assert!(body.contains("hours.py:2") && body.contains("count?") && !body.contains("% 24"), "{body}");
+    let prompt = tutored.fake().requests()[0].to_string();
+    assert!(prompt.contains("line 2: h = m // 60") && !prompt.contains("canary"), "{prompt}");
 }

@@ -151,6 +151,15 @@ pub const EDIT_FILE: Action = Action::new(
 .in_bar();
 /// Asks why the selected test failed.
 pub const WHY: Action = Action::new("why", &["a"], "ask why", "Ask why the selected test failed.").in_bar();
+/// Sends a failed test and the student's code to the tutor.
+pub const ASK_TUTOR_ABOUT_TEST: Action =
+    Action::new("ask", &["a"], "ask the tutor", "Send the test's result and your code to the tutor.").in_bar();
+/// Sends a failed test and the student's code to the staff.
+pub const ASK_STAFF_ABOUT_TEST: Action =
+    Action::new("hand-over", &["i"], "instructor", "Send the test's result and your code to your instructor.").in_bar();
+/// The actions on the explanation of a failed test.
+pub const DIAGNOSIS: Group =
+    Group { name: "why", title: "Why a test failed", actions: &[ASK_TUTOR_ABOUT_TEST, ASK_STAFF_ABOUT_TEST] };
 /// Opens the submission screen with the working folder's files.
 pub const SUBMIT_FOLDER: Action =
     Action::new("submit", &["ctrl-s"], "submit …", "Review and submit the files in your folder.").in_bar();
@@ -469,6 +478,9 @@ pub const ATTEMPT_SCOPE: Scope =
 /// The screen that shows the results of the automatic tests.
 pub const WORKBENCH_SCOPE: Scope =
     Scope { name: "check", title: "Automatic tests", groups: &[&WORKBENCH, &PANEL_KEYS, &READER_MOVES] };
+/// The screen that explains a failed test.
+pub const DIAGNOSIS_SCOPE: Scope =
+    Scope { name: "why", title: "Why a test failed", groups: &[&DIAGNOSIS, &READER_MOVES] };
 /// A quiz's overview screen.
 pub const QUIZ_SCOPE: Scope = Scope { name: "quiz", title: "Quiz", groups: &[&QUIZ, &LIST] };
 /// The screen for taking a quiz.
@@ -533,6 +545,7 @@ pub const SCOPES: &[Scope] = &[
     FILES_SCOPE,
     ATTEMPT_SCOPE,
     WORKBENCH_SCOPE,
+    DIAGNOSIS_SCOPE,
     GRADE_SCOPE,
     QUIZ_SCOPE,
     TAKE_QUIZ_SCOPE,

@@ -457,6 +457,8 @@ pub enum CheckCommand {
         #[arg(long, default_value_t = 0)]
         attempt: u32,
     },
+    /// Explain why a test failed, and point at the lines to look at. Without --tutor, nothing is sent anywhere.
+    Why(WhyArgs),
     /// Run the public tests on this machine, without submitting. Requires `lectern-runner`.
     Run {
         /// The assignment, such as `cs101/hw3`. Optional in a folder that `start` created.
@@ -473,6 +475,25 @@ pub enum CheckCommand {
         #[arg(long)]
         exit_code: bool,
     },
+}
+
+/// The arguments of `check why`.
+#[derive(Args, Debug)]
+pub struct WhyArgs {
+    /// The assignment, such as `cs101/hw3`.
+    pub assignment: AssignmentRef,
+    /// The test's name, or a part of it; by default the first failed test.
+    pub test: Option<String>,
+    /// The attempt; by default the latest.
+    #[arg(long, default_value_t = 0)]
+    pub attempt: u32,
+    /// Also ask the tutor. This sends the test's result and your code to its language model, and saves them in a
+    /// private thread that the staff can read.
+    #[arg(long)]
+    pub tutor: bool,
+    /// Your own question for the tutor.
+    #[arg(long, requires = "tutor", value_name = "TEXT")]
+    pub question: Option<String>,
 }
 
 /// Subcommands for the outbox.

@@ -134,6 +134,13 @@ pub enum Effect {
         /// The request.
         request: v1::RequestTimeRequest,
     },
+    /// Posts a question about a failed test.
+    AskAboutTest {
+        /// Idempotency key.
+        key: String,
+        /// The new thread.
+        request: v1::CreateThreadRequest,
+    },
     /// Selects the attempt that counts.
     ChooseAttempt {
         /// Idempotency key.
@@ -319,6 +326,7 @@ pub fn is_change(effect: &Effect) -> bool {
         | Effect::ChooseAttempt { .. }
         | Effect::CheckIn { .. }
         | Effect::RequestTime { .. }
+        | Effect::AskAboutTest { .. }
         | Effect::StartQuiz { .. }
         | Effect::SaveLocalAnswer { .. }
         | Effect::SaveAnswer { .. }
@@ -400,6 +408,10 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
         Effect::RequestTime { key, request } => {
             let made = call_with_key(session, &key, request, reply).await;
             Message::TimeRequested(made.map(|made| Box::new(made.request.unwrap_or_default())))
+        }
+        Effect::AskAboutTest { key, request } => {
+            let made = call_with_key(session, &key, request, reply).await;
+            Message::AskedAboutTest(made.map(|made| Box::new(made.thread.unwrap_or_default())))
         }
         Effect::ChooseAttempt { key, assignment_ref, attempt } => {
             let request = v1::ChooseAttemptRequest {

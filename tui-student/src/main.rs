@@ -12,6 +12,7 @@ mod cli;
 mod commands;
 mod drafts;
 mod effects;
+mod failed_test;
 mod guest;
 mod last_home;
 mod model;

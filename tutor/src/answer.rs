@@ -16,7 +16,7 @@ use crate::leaks::{Guard, Verdict};
 use crate::queue::{Queue, Refused, Ticket};
 use crate::quota::{Exceeded, Quotas};
 use crate::release::{Release, Released};
-use crate::request::{self, Model, Question};
+use crate::request::{self, Model, Question, Request};
 use crate::stream::End;
 
 /// Answers questions using one Ollama server.
@@ -32,6 +32,19 @@ pub struct Tutor {
     /// The model's cloud host. `None` until Ollama has been asked, and `Some(None)` for a local model.
     #[allow(clippy::option_option, reason = "unknown, none, or a host")]
     cloud: Mutex<Option<Option<String>>>,
+    admission: Mutex<Admission>,
+}
+
+/// Whether the model may answer students.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Admission {
+    /// The model answers.
+    #[default]
+    Answers,
+    /// The model answers, and students are told that it failed the test of facts.
+    AnswersWithWarning,
+    /// The model isn't asked.
+    QuoteOnly,
 }
 
 /// The interval between requests that keep the model loaded.
@@ -59,6 +72,8 @@ pub enum Event {
     BestPassage(Box<Passage>),
     /// The question is about to be sent to a cloud model at this host.
     Cloud(String),
+    /// The question is about to be sent to a model that failed the test of facts.
+    UnreliableModel,
     /// A sentence from the model.
     Sentence(Cited),
     /// A sentence was withheld, and the answer ends here.
@@ -97,7 +112,27 @@ impl Tutor {
     /// Creates a tutor for the given model, queue and quotas.
     pub fn new(client: Client, model: Model, limits: Limits, queue: Arc<Queue>, quotas: Quotas) -> Tutor {
         let (breaker, estimate, cloud) = (Mutex::default(), Mutex::default(), Mutex::default());
-        Tutor { client, model, limits, queue, breaker, quotas: Mutex::new(quotas), estimate, cloud }
+        let admission = Mutex::default();
+        Tutor { client, model, limits, queue, breaker, quotas: Mutex::new(quotas), estimate, cloud, admission }
+    }
+
+    /// Sets whether the model may answer students.
+    pub fn set_admission(&self, admission: Admission) {
+        *lock(&self.admission) = admission;
+    }
+
+    fn admission(&self) -> Admission {
+        *lock(&self.admission)
+    }
+
+    /// Returns the digest of the model's files, or `None` if Ollama doesn't have the model.
+    pub async fn model_digest(&self) -> Result<Option<String>, String> {
+        self.client.model_digest(&self.model.name).await
+    }
+
+    /// Returns the current estimate of token counts, for building a prompt.
+    pub fn estimate(&self) -> Estimate {
+        lock(&self.estimate).clone()
     }
 
     /// Keeps the model loaded in Ollama. Runs until dropped.
@@ -106,6 +141,10 @@ impl Tutor {
     /// that student disconnected.
     pub async fn keep_loaded(&self) {
         loop {
+            if self.admission() == Admission::QuoteOnly {
+                tokio::time::sleep(LOAD_RETRY_INTERVAL).await;
+                continue;
+            }
             let loaded = async {
                 let cloud = self.fetch_cloud_host().await?;
                 // A cloud model doesn't need loading.
@@ -178,22 +217,47 @@ impl Tutor {
         if !show(Event::Excerpts(found.clone())) {
             return Outcome::Abandoned;
         }
-        let estimate = lock(&self.estimate).clone();
-        let Some(request) = request::build(&self.model, &estimate, &Fences::new(nonce), question) else {
+        let Some(request) = request::build(&self.model, &self.estimate(), &Fences::new(nonce), question) else {
             return quote(found, Some(End::Refused("there is no room for an excerpt".into())), &mut show);
         };
-        // Don't wait in the queue while the circuit breaker is blocking requests. The wait could be long, because the
-        // breaker's trial request runs until its timeout if the model is unresponsive.
-        if lock(&self.breaker).is_blocking(Instant::now()) {
+        if !self.may_ask_model() {
             return quote(found, None, &mut show);
         }
-        let best = found.first().cloned().map(Box::new);
-        if !best.is_none_or(|best| show(Event::BestPassage(best))) || !wait_for_turn(ticket, &mut show).await {
+        if !found.first().cloned().is_none_or(|best| show(Event::BestPassage(Box::new(best)))) {
             return Outcome::Abandoned;
         }
-        let Step::Model(_) = fallback::step(lock(&self.breaker).allow(Instant::now()), found.clone()) else {
-            return quote(found, None, &mut show);
-        };
+        let release = Release::new(guard, Sources::new(&question.passages[..request.passages]));
+        match self.ask_model(ticket, &request, release, &mut show, on_truncated).await {
+            Outcome::FellBack(end) => quote(found, end, &mut show),
+            outcome => outcome,
+        }
+    }
+
+    /// Returns false if waiting for the model would be in vain. While the circuit breaker blocks requests, the wait
+    /// could be long, because its trial request runs until its timeout if the model is unresponsive.
+    fn may_ask_model(&self) -> bool {
+        self.admission() != Admission::QuoteOnly && !lock(&self.breaker).is_blocking(Instant::now())
+    }
+
+    /// Waits for the ticket's turn, sends `request` to the model, and shows the sentences that `release` lets through.
+    /// If the model gives no answer, returns [`Outcome::FellBack`], and the caller must show something else.
+    pub async fn ask_model(
+        &self,
+        ticket: &mut Ticket,
+        request: &Request,
+        mut release: Release,
+        show: &mut impl FnMut(Event) -> bool,
+        on_truncated: impl FnOnce(PromptTruncated),
+    ) -> Outcome {
+        if !self.may_ask_model() {
+            return Outcome::FellBack(None);
+        }
+        if !wait_for_turn(ticket, show).await {
+            return Outcome::Abandoned;
+        }
+        if !lock(&self.breaker).allow(Instant::now()) {
+            return Outcome::FellBack(None);
+        }
         let mut attempt = ModelAttempt { breaker: &self.breaker, reported: false };
         match self.allowed_cloud_host().await {
             Ok(None) => {}
@@ -204,10 +268,12 @@ impl Tutor {
             }
             Err(end) => {
                 attempt.report(&end, false);
-                return quote(found, Some(end).filter(|end| *end != End::Cancelled), &mut show);
+                return Outcome::FellBack(Some(end).filter(|end| *end != End::Cancelled));
             }
         }
-        let mut release = Release::new(guard, Sources::new(&question.passages[..request.passages]));
+        if self.admission() == Admission::AnswersWithWarning && !show(Event::UnreliableModel) {
+            return Outcome::Abandoned;
+        }
         let mut progress = Progress::default();
         let words = |words: &str| {
             let keep_going = release.feed(words).into_iter().all(|released| show(progress.record(released)));
@@ -228,12 +294,12 @@ impl Tutor {
         match end {
             // Treat an empty response as no answer.
             end @ (End::Stop(_) | End::Length(_) | End::Repeats) if is_connected && !has_sentence && !withheld => {
-                quote(found, Some(end), &mut show)
+                Outcome::FellBack(Some(end))
             }
             end @ (End::Stop(_) | End::Length(_) | End::Repeats) if is_connected => Outcome::Answered(end),
             End::Cancelled if withheld => Outcome::Answered(End::Cancelled),
             End::Stop(_) | End::Length(_) | End::Repeats | End::Cancelled => Outcome::Abandoned,
-            end => quote(found, Some(end), &mut show),
+            end => Outcome::FellBack(Some(end)),
         }
     }
 

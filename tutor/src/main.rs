@@ -34,7 +34,16 @@ enum Command {
     #[command(after_long_help = CONFIG_KEYS_HELP)]
     Run(File),
     /// Check the cluster, Ollama and the model, and suggest fixes
-    Doctor(File),
+    ///
+    /// Also tests each new model on 30 plain facts, which takes minutes without a graphics card. The result is saved
+    /// beside the configuration, where a running tutor finds it.
+    Doctor {
+        #[command(flatten)]
+        file: File,
+        /// Test the model again, even if it has a result
+        #[arg(long)]
+        retest: bool,
+    },
     /// Check the configuration file
     #[command(after_long_help = CONFIG_KEYS_HELP)]
     CheckConfig(File),
@@ -75,7 +84,9 @@ const CONFIG_KEYS_HELP: &str = "Keys of tutor.toml, with their defaults in brack
     key                PEM file with its key
   [ollama]
     url                Ollama's address [http://127.0.0.1:11434]
-    model              the language model's name [qwen2.5-coder:0.5b]
+    model              the language model's name [qwen3:4b-instruct]
+    require_test       whether the tutor only quotes until the model has passed
+                       the test of `doctor` [true, unless `model` is set]
     embedding          the model that orders passages by meaning, used if Ollama
                        has it; \"\" for none [all-minilm]
     context            the language model's context in tokens [4096]
@@ -125,14 +136,24 @@ fn run(cli: Cli) -> Result<ExitCode, BoxError> {
             writeln!(std::io::stdout(), "{} is valid", config.display())?;
             Ok(ExitCode::SUCCESS)
         }
-        Command::Doctor(File { config }) => {
-            let findings = runtime.block_on(doctor::run_checks(&Config::load(&config)?));
-            let mut out = std::io::stdout().lock();
-            for finding in &findings {
-                let mark = if finding.ok { "ok  " } else { "NOT " };
-                writeln!(out, "{mark} {:<8} {}", finding.subject, finding.message)?;
-            }
-            let all_ok = findings.iter().all(|finding| finding.ok);
+        Command::Doctor { file: File { config }, retest } => {
+            let mut all_ok = true;
+            // The exit code still gives the result if the output is closed.
+            let report = |finding: doctor::Finding| {
+                all_ok &= finding.ok;
+                let mark = match (finding.ok, finding.is_warning) {
+                    (false, _) => "NOT ",
+                    (true, true) => "warn",
+                    (true, false) => "ok  ",
+                };
+                let _ = writeln!(std::io::stdout(), "{mark} {:<8} {}", finding.subject, finding.message);
+            };
+            let on_progress = |asked: usize, total: usize| {
+                if asked.is_multiple_of(5) {
+                    let _ = writeln!(std::io::stderr(), "Testing the model: {asked} of {total} facts asked");
+                }
+            };
+            runtime.block_on(doctor::run_checks(Config::load(&config)?, retest, report, on_progress));
             Ok(if all_ok { ExitCode::SUCCESS } else { ExitCode::FAILURE })
         }
         Command::Run(File { config }) => {

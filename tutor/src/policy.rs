@@ -59,9 +59,12 @@ impl Level {
             Level::GuidingQuestion => {
                 "Ask one question that leads the student to the next step. Do not answer it. Write no code."
             }
-            Level::Concept => "Explain the concept behind the question. Do not apply it to the question.",
+            Level::Concept => {
+                "Explain the concept behind the question. Do not apply it to the question. Write no code."
+            }
             Level::AnalogousExample => {
-                "Work through a similar example with other numbers and names. Do not solve the student's own question."
+                "Work through a similar example with other numbers and names. Do not solve the student's own question. \
+                 Write no code."
             }
             Level::FullExplanation => "Explain fully, step by step.",
         }

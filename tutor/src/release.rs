@@ -8,8 +8,8 @@ use crate::code::CodeTracker;
 use crate::fences::strip_invisible;
 use crate::leaks::{Guard, Verdict};
 
-/// The maximum number of bytes to buffer. Longer text is released without waiting for the sentence to end.
-const MAX_SENTENCE_BYTES: usize = 2_000;
+/// The maximum size of a sentence. A longer one is withheld, because releasing it in parts could split a guarded phrase.
+const MAX_SENTENCE_BYTES: usize = 16 * 1024;
 
 /// The result of checking one sentence of the answer.
 #[derive(Debug, Clone, PartialEq)]
@@ -44,6 +44,9 @@ impl Release {
             let sentence: String = self.buffer.drain(..end).collect();
             self.release_sentence(&sentence, &mut released);
         }
+        if self.buffer.len() > MAX_SENTENCE_BYTES && !std::mem::replace(&mut self.stopped, true) {
+            released.push(Released::Withheld(Verdict::TooLong));
+        }
         released
     }
 
@@ -63,9 +66,6 @@ impl Release {
     /// Returns the end offset of the first complete sentence in the buffer. A sentence is only known to be complete
     /// once the next one has started.
     fn first_sentence_end(&self) -> Option<usize> {
-        if self.buffer.len() > MAX_SENTENCE_BYTES {
-            return Some(self.buffer.floor_char_boundary(MAX_SENTENCE_BYTES));
-        }
         let found = sentences(&self.buffer);
         let [_, second, ..] = found.as_slice() else { return None };
         Some(second.as_ptr().addr() - self.buffer.as_ptr().addr())
@@ -115,6 +115,18 @@ mod tests {
             released.extend(release.finish());
             assert_eq!(shown(&released), "Look at the loop. ■", "{size}");
         }
+    }
+
+    #[test]
+    fn long_sentence_is_never_split() {
+        let guard = Guard::new(Fingerprint::from_solution([1; 32], "4711", ""), "");
+        let mut release = Release::new(guard.clone(), Sources::default());
+        // The number starts at byte 1,998.
+        let mut released = release.feed(&format!("{} is 4711 here", "x".repeat(1_994)));
+        released.extend(release.finish());
+        assert_eq!(shown(&released), "■");
+        let endless = Release::new(guard, Sources::default()).feed(&"x ".repeat(MAX_SENTENCE_BYTES));
+        assert_eq!(endless, [Released::Withheld(Verdict::TooLong)]);
     }
 
     /// A citation mark must neither be mistaken for an answer nor hide one.

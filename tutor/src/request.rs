@@ -141,7 +141,7 @@ fn excerpts(fences: &Fences, passages: &[Passage]) -> Vec<String> {
 
 /// Returns the most recent turns that fit into `bytes`, oldest first. The first returned turn is always the student's.
 /// Each turn costs an extra `overhead` bytes.
-fn recent_turns(history: &[Turn], bytes: usize, overhead: usize) -> Vec<ChatMessage> {
+pub(crate) fn recent_turns(history: &[Turn], bytes: usize, overhead: usize) -> Vec<ChatMessage> {
     let mut remaining = bytes;
     let mut turns = Vec::new();
     for turn in history.iter().rev() {
@@ -174,9 +174,11 @@ pub(crate) fn body(model: &Model, messages: Vec<ChatMessage>) -> Value {
     body
 }
 
-/// Builds a request that only loads the model, with the same options that questions use.
+/// Builds a request that only loads the model, with the same options that questions use. Since version 0.30.9, Ollama
+/// also reloads a model if `shift` differs between requests (`needsReload` in its `server/sched.go`).
 pub(crate) fn load(model: &Model) -> Value {
-    json!({"model": model.name, "stream": false, "keep_alive": KEEP_ALIVE, "options": loading_options(model)})
+    let options = loading_options(model);
+    json!({"model": model.name, "stream": false, "shift": false, "keep_alive": KEEP_ALIVE, "options": options})
 }
 
 /// Returns the options that affect model loading. Ollama reloads the model if they differ between requests.
@@ -242,7 +244,7 @@ mod tests {
             assert!(loaded["options"][option].is_number(), "{loaded}");
             assert_eq!(loaded["options"][option], asked["options"][option]);
         }
-        assert_eq!(loaded["keep_alive"], asked["keep_alive"]);
+        assert_eq!([&loaded["keep_alive"], &loaded["shift"]], [&asked["keep_alive"], &asked["shift"]]);
     }
 
     #[test]

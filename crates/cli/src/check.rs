@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lectern_diagnosis::{HINT_PREFIX, split_hint};
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, CheckState, TestVisibility};
 use serde_json::{Value, json};
@@ -86,24 +87,25 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
         parts.push(Part::Remark(report.limit.clone()));
         shown.push(report.limit.trim());
     }
+    // Tests with the same output may have different hints.
+    let outputs = || report.tests.iter().map(|test| (test, split_hint(&test.output).1.trim()));
     let mut output_counts = BTreeMap::new();
-    for test in report.tests.iter().filter(|test| !test.passed) {
-        *output_counts.entry(test.output.trim()).or_insert(0) += 1;
+    for (_, output) in outputs().filter(|(test, _)| !test.passed) {
+        *output_counts.entry(output).or_insert(0) += 1;
     }
-    let shared =
-        report.tests.iter().map(|test| test.output.trim()).filter(|output| output_counts.get(output) > Some(&1));
+    let shared = outputs().map(|(_, output)| output).filter(|output| output_counts.get(output) > Some(&1));
     for output in std::iter::once(report.output.trim()).chain(shared) {
         if !output.is_empty() && !shown.contains(&output) {
             parts.push(Part::Output(output.to_owned()));
             shown.push(output);
         }
     }
-    for test in &report.tests {
+    for (test, output) in outputs() {
         parts.push(Part::Test(title(test, is_staff), test.passed));
-        let output = test.output.trim();
         if !output.is_empty() && !shown.contains(&output) {
             parts.push(Part::Output(output.to_owned()));
         }
+        parts.extend(split_hint(&test.output).0.map(|hint| Part::Output(format!("{HINT_PREFIX}{hint}"))));
     }
     if check.hidden_tests > 0 && has_score(check) {
         let tests = text::count(check.hidden_tests, "more test is", "more tests are");
@@ -303,6 +305,12 @@ mod tests {
         assert_eq!(with_summary("submitted", Some(tests)), "submitted, tests 1/10");
         assert_eq!(fraction_text(&v1::TestSummary { score: 0, max_score: 0, ..tests }).unwrap(), "1/5");
         assert!(is_failing(&tests) && !is_failing(&v1::TestSummary { failed: 0, ..tests }));
+    }
+
+    #[test]
+    fn hint_follows_its_test() {
+        let check = checked(vec![test("a", false, &format!("{HINT_PREFIX}Look.\nerror")), test("b", false, "error")]);
+        assert_eq!(describe(&check, false), format!("    error\n✗ a  0 of 1\n    {HINT_PREFIX}Look.\n✗ b  0 of 1"));
     }
 
     #[test]

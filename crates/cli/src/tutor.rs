@@ -54,6 +54,8 @@ pub fn answer_labels(message: &v1::ThreadMessage) -> Vec<String> {
     if is_model_written(answer) {
         labels.push("a language model".to_owned());
         labels.extend(describe_level(&answer.level).map(str::to_owned));
+    } else if answer.style == lectern_diagnosis::RULES_STYLE {
+        labels.push("by rules, without a language model".into());
     } else if answer.published_thread > 0 {
         labels.push("the staff's answer, word for word".into());
     } else if answer.end() == v1::TutorEnd::Quoted {
@@ -181,7 +183,7 @@ fn title(question: &str) -> String {
 
 /// Prints the tutor's answer as it streams in. With `--json`, prints one object per event, and the last object contains
 /// the saved answer.
-async fn stream_answer(course: &str, number: u64, session: &Session) -> Result<()> {
+pub async fn stream_answer(course: &str, number: u64, session: &Session) -> Result<()> {
     let mut events = session.client().ask_tutor(course, number).await?;
     let mut streamed = String::new();
     loop {

@@ -37,7 +37,6 @@ pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis>
         explanation: explanation.trim().into(),
         lines,
         question: question.into(),
-        search_terms: if is_none { "return None" } else { "" },
         ..Diagnosis::default()
     })
 }

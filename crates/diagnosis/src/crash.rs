@@ -48,7 +48,6 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
         explanation,
         lines,
         question: error.rule.question.into(),
-        search_terms: error.rule.search_terms,
         ..Diagnosis::default()
     })
 }
@@ -79,7 +78,6 @@ pub(crate) fn diagnose_limit(output: &str, program: &Program<'_>) -> Option<Diag
         explanation,
         lines,
         question: "What brings the loop closer to its end in every round?".into(),
-        search_terms: "while loop ends variant",
         ..Diagnosis::default()
     })
 }

@@ -31,6 +31,9 @@ use crate::program::Program;
 /// Starts the first line of a failed test's output, if the instructor has a hint for the test.
 pub const HINT_PREFIX: &str = "Hint from your instructor: ";
 
+/// The `style` of a tutor's answer that consists only of a diagnosis.
+pub const RULES_STYLE: &str = "rules";
+
 /// The maximum number of lines that a diagnosis points at.
 const MAX_LINES: usize = 3;
 /// The maximum length of quoted code or output, in characters.
@@ -135,8 +138,6 @@ pub struct Diagnosis {
     pub question: String,
     /// The instructor's hint for the test.
     pub hint: Option<String>,
-    /// Words for finding the subject in the course's pages. May be empty.
-    pub search_terms: &'static str,
 }
 
 /// Explains why a test with this output failed.

@@ -22,14 +22,8 @@ struct Difference<'s, 'a> {
 }
 
 fn finding(cause: Cause, explanation: impl Into<String>, lines: Vec<CodeLine>, question: &str) -> Diagnosis {
-    let search_terms = match cause {
-        Cause::Float => "division float integer",
-        Cause::IgnoresInput => "input",
-        Cause::Spacing | Cause::Case | Cause::Wording => "print output string",
-        _ => "",
-    };
     let (explanation, question) = (explanation.into(), question.into());
-    Diagnosis { cause, explanation, lines, question, search_terms, ..Diagnosis::default() }
+    Diagnosis { cause, explanation, lines, question, ..Diagnosis::default() }
 }
 
 pub(crate) fn diagnose(comparison: &Comparison<'_>, program: &Program<'_>) -> Option<Diagnosis> {

@@ -14,6 +14,7 @@ use serde_json::Value;
 
 use super::{Parsed, read_text, reports};
 use crate::check::{Step, Workspace, describe_failure};
+use crate::hints::HINTS_FILE;
 use crate::process::shell;
 use crate::safe_folder::Folder;
 use crate::{LimitReached, Limits, MAX_TEST_OUTPUT, Outcome, Report, Status, Test, parse_points, truncate_middle};
@@ -82,7 +83,8 @@ impl Tests {
             }
             let entries = folder.entries().map_err(|error| Error::io(config_file, error))?;
             let is_repository = config_file.starts_with(".github");
-            let is_config = |name: &str| CONFIG_FILES.contains(&name) || matches!(name, ".github" | "setup.sh");
+            let is_config =
+                |name: &str| CONFIG_FILES.contains(&name) || matches!(name, ".github" | "setup.sh" | HINTS_FILE);
             let has_other_files = !entries.iter().all(|entry| entry.name.to_str().is_some_and(is_config));
             return Ok(Some(Self { commands: tests, is_repository, has_other_files }));
         }
@@ -108,7 +110,7 @@ impl Tests {
     /// code.
     pub fn prepare(&self, workspace: &Workspace) -> Result<()> {
         let (submission, exclude) =
-            (workspace.autograder().join("submission"), [&CONFIG_FILES[..], &["setup.sh"]].concat());
+            (workspace.autograder().join("submission"), [&CONFIG_FILES[..], &["setup.sh", HINTS_FILE]].concat());
         workspace.state().copy(workspace.bundle.folder(), &submission, !self.is_repository, &exclude)
     }
 

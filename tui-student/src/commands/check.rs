@@ -23,8 +23,13 @@ pub async fn run(command: CheckCommand, session: &Session) -> Result<()> {
     match command {
         CheckCommand::Show { assignment, attempt } => {
             let found = check::get(&assignment, "", attempt, session).await?;
-            check::show(&assignment, found.as_ref(), false, session)
+            check::show(&assignment, found.as_ref(), false, session)?;
+            if !session.is_json() && found.as_ref().is_some_and(has_failed_test) {
+                output::note(&format!("To find the cause: check why {assignment}"));
+            }
+            Ok(())
         }
+        CheckCommand::Why(args) => super::why::run(args, session).await,
         CheckCommand::Run { assignment, paths, folder, allow_setup, exit_code } => {
             let (assignment_ref, files) = find_work(assignment, &paths, &folder, session)?;
             let run = Run::prepare(&assignment_ref, files, allow_setup, session).await?;
@@ -107,7 +112,13 @@ fn format_result(assignment_ref: &AssignmentRef, found: &v1::Check) -> String {
     if check::is_pending(found) {
         return format!("\nAutomatic tests: {status}. To see the result later: check show {assignment_ref}");
     }
-    format!("\nAutomatic tests: {status}\n{}", check::describe(found, false)).trim_end().to_owned()
+    let advice =
+        if has_failed_test(found) { format!("To find the cause: check why {assignment_ref}") } else { String::new() };
+    format!("\nAutomatic tests: {status}\n{}\n{advice}", check::describe(found, false)).trim_end().to_owned()
+}
+
+fn has_failed_test(found: &v1::Check) -> bool {
+    found.report.iter().flat_map(|report| &report.tests).any(|test| !test.passed)
 }
 
 #[cfg(test)]

@@ -19,6 +19,7 @@ mod start;
 mod submission;
 mod submit;
 mod team;
+mod why;
 
 use lectern_cli::section::SectionArg;
 use lectern_cli::{

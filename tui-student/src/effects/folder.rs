@@ -107,7 +107,7 @@ pub(super) async fn test(
     Run::prepare(assignment_ref, files, allow_setup, session).await?.result().await
 }
 
-async fn in_background<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
+pub(super) async fn in_background<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
     tokio::task::spawn_blocking(work).await.map_err(|error| Error::local_file(error.to_string()))?
 }
 

@@ -76,6 +76,8 @@ macro_rules! reads {
             TimeRequested(Result<Box<v1::TimeRequest>, Failure>),
             /// The result of checking in with a room code.
             CheckedIn(Result<Box<v1::CheckInResponse>, Failure>),
+            /// The result of posting a question about a failed test.
+            AskedAboutTest(Result<Box<v1::Thread>, Failure>),
             /// The result of choosing which attempt counts.
             Chosen(Result<v1::Counted, Failure>),
             /// The result of starting or resuming a quiz attempt.
@@ -164,6 +166,13 @@ reads! {
     Check(place: AssignmentRef, attempt: u32) => Option<v1::Check> {
         let AssignmentRef { course, assignment } = place;
         call(session, v1::GetCheckRequest { course, assignment, user: String::new(), attempt }, reply).await?.check
+    }
+    /// The files that were tested: those in a working folder, or else those of an attempt.
+    TestedFiles(place: AssignmentRef, attempt: u32, path: Option<PathBuf>) => Vec<lectern_diagnosis::SourceFile> {
+        match path {
+            Some(path) => folder::in_background(move || crate::failed_test::local_files(&path)).await?,
+            None => check_auth(crate::failed_test::submitted_files(&place, attempt, session).await, reply).await?,
+        }
     }
     /// The student's grades in a course.
     Grades(course: String) => Grades {

@@ -7,6 +7,7 @@ pub mod attend;
 mod check_poller;
 pub mod course;
 mod course_grade;
+mod diagnosis;
 pub mod draft;
 pub mod files;
 pub mod grade;

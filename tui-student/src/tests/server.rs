@@ -92,6 +92,8 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
         Effect::Read(Read::Source(file, comments)) => {
             Message::Source(result_for(mode, || workbench::source(file, comments)))
         }
+        Effect::Read(Read::TestedFiles(..)) => Message::TestedFiles(result_for(mode, workbench::tested_files)),
+        Effect::AskAboutTest { .. } => Message::AskedAboutTest(result_for(mode, Box::default)),
         Effect::Read(Read::Folder(_)) => Message::Folder(Ok(None)),
         Effect::StartFolder(_) => Message::FolderStarted(result_for(mode, workbench::folder)),
         Effect::Read(Read::FolderChange(..)) => Message::FolderChange(Ok(workbench::files(0))),

@@ -29,6 +29,10 @@ pub fn source(file: &v1::FileRef, comments: &[v1::LineComment]) -> Source {
     Source::decode(&file.name, content.as_bytes(), comments.to_vec())
 }
 
+pub fn tested_files() -> Vec<lectern_diagnosis::SourceFile> {
+    vec![lectern_diagnosis::SourceFile { name: "sort.py".into(), text: SORT_PY.into() }]
+}
+
 pub fn folder() -> PathBuf {
     "/home/zoe/hw2".into()
 }
@@ -101,6 +105,23 @@ fn workbench_renders() {
         harness.size = (90, 18);
         harness
     });
+}
+
+#[test]
+fn code_is_sent_only_after_confirmation() {
+    let is_question = |effect: &Effect| matches!(effect, Effect::AskAboutTest { .. });
+    let mut harness = start(dark());
+    harness.keys("j a");
+    harness.settle(answer);
+    harness.assert_shows("sort.py:6");
+    harness.assert_shows("The index is past the end.");
+    harness.keys("a");
+    harness.assert_shows("This sends the test's result and sort.py");
+    assert!(!harness.effects().any(is_question));
+    harness.keys("y");
+    let has_code =
+        |effect: &Effect| matches!(effect, Effect::AskAboutTest { request, .. } if request.body.contains("def sort"));
+    assert!(harness.effects().any(has_code));
 }
 
 #[test]

@@ -29,11 +29,15 @@ impl Subject<'_> {
     ///
     /// The guard always covers the unreleased correct answers in `fingerprint`. At any level below a full explanation,
     /// the guard also covers the answers to questions found in the assignment, in the student's message and in the
-    /// tutor's recent turns. The model may repeat text that is already in the conversation.
+    /// tutor's recent turns. If the work is a program, it covers all new code too. The model may repeat text that is
+    /// already in the conversation.
     pub fn guard(&self, fingerprint: Fingerprint, level: Level) -> Guard {
         let conversation = self.conversation();
         let has_answer_key = self.is_quiz && !fingerprint.is_empty();
-        let guard = Guard::new(fingerprint, &conversation);
+        let mut guard = Guard::new(fingerprint, &conversation);
+        if level != Level::FullExplanation {
+            guard = guard.with_any_program(conversation.clone());
+        }
         match level {
             // A hint only says where to look. There is an answer key, so the guard doesn't need to infer the answer
             // from the questions.

@@ -7,7 +7,7 @@ use lectern_fingerprint::{
     word_count, words,
 };
 
-use super::arithmetic;
+use super::{arithmetic, code};
 
 /// Words and symbols that mark the following number as a result.
 const RESULT_WORDS: &[&str] = &[
@@ -76,6 +76,8 @@ pub enum Verdict {
     RevealsAnswer,
     /// The sentence repeats a run of words from the answer key.
     RepeatsKey,
+    /// The sentence is too long to check.
+    TooLong,
 }
 
 /// Checks the model's sentences for answers that must not be revealed in a conversation.
@@ -88,6 +90,8 @@ pub struct Guard {
     /// The conversation's text. The model may only show code that appears in this text. `None` if code blocks aren't
     /// guarded.
     allowed_code: Option<String>,
+    /// Whether code outside code blocks is guarded too.
+    any_inline_code: bool,
     /// The keywords of questions that ask for a name or a definition.
     definition_keywords: HashSet<String>,
     known_numbers: HashSet<String>,
@@ -106,6 +110,7 @@ impl Guard {
             results: HashSet::new(),
             any_number: false,
             allowed_code: None,
+            any_inline_code: false,
             definition_keywords: HashSet::new(),
             known_numbers: number_values(conversation),
             title_numbers: HashSet::new(),
@@ -158,6 +163,22 @@ impl Guard {
         Guard { allowed_code: Some(conversation), ..self }
     }
 
+    /// If `conversation` is about a program, also guards any code that isn't in it, inside or outside code blocks.
+    #[must_use]
+    pub fn with_any_program(self, conversation: String) -> Guard {
+        if code::is_about_programs(&conversation) {
+            Guard { any_inline_code: true, ..self.with_any_code(conversation) }
+        } else {
+            self
+        }
+    }
+
+    /// Allows the code in the course's `pages`, even if new code is guarded.
+    #[must_use]
+    pub fn with_course_code(self, pages: &str) -> Guard {
+        Guard { allowed_code: self.allowed_code.map(|allowed| format!("{allowed}\n{pages}")), ..self }
+    }
+
     /// Returns true if no fingerprint, number or code is guarded.
     pub fn is_empty(&self) -> bool {
         !self.any_number && self.allowed_code.is_none() && self.results.is_empty() && self.fingerprint.is_empty()
@@ -182,12 +203,14 @@ impl Guard {
     }
 
     /// Returns true if the sentence has a code block that doesn't appear verbatim in the conversation. Also returns
-    /// true if a code block is still open at the end of the sentence.
+    /// true if a code block is still open at the end of the sentence, or if there is guarded code outside the blocks.
     fn reveals_code(&self, sentence: &str) -> bool {
         let Some(allowed) = &self.allowed_code else { return false };
         let parts: Vec<&str> = sentence.split(CODE_FENCE).collect();
         let is_allowed = |block: &&str| allowed.contains(without_language(block).trim());
-        parts.len().is_multiple_of(2) || !parts.iter().skip(1).step_by(2).all(is_allowed)
+        parts.len().is_multiple_of(2)
+            || !parts.iter().skip(1).step_by(2).all(is_allowed)
+            || (self.any_inline_code && parts.iter().step_by(2).any(|prose| code::has_new_code(prose, allowed)))
     }
 
     fn is_guarded_number(&self, sentence: &str, Number { value, start, .. }: &Number) -> bool {

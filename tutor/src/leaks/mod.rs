@@ -23,6 +23,7 @@
 
 mod answer;
 mod arithmetic;
+mod code;
 mod guard;
 #[cfg(test)]
 mod tests;

@@ -68,6 +68,9 @@ impl Composer {
                 self.opening_text()
             }
             Event::Cloud(host) => format!("*Your question goes to a language model at {host}.*\n\n"),
+            Event::UnreliableModel => {
+                "*This language model failed a test of plain facts. Check what it says.*\n\n".into()
+            }
             Event::Sentence(cited) => self.sentence(cited),
             Event::Withheld(_) => {
                 self.withheld = true;

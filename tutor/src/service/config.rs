@@ -13,6 +13,12 @@ use crate::policy::Level;
 use crate::quota::{Quota, Quotas};
 use crate::request::Model;
 
+/// The recommended language model. It follows instructions, reads code, doesn't spend tokens on thinking, needs about
+/// 3 GB of memory, and has the Apache licence.
+pub const DEFAULT_MODEL: &str = "qwen3:4b-instruct";
+/// The default model of release 0.2. It fails the test of facts.
+pub const PREVIOUS_DEFAULT_MODEL: &str = "qwen2.5-coder:0.5b";
+
 /// A tutor's configuration. `lectern-tutor run --help` describes each key.
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 #[serde(deny_unknown_fields)]
@@ -49,6 +55,9 @@ pub struct Config {
     /// The log filter, in the format of tracing's `EnvFilter`.
     #[serde(default = "default_log")]
     pub log: String,
+    /// The file in which `doctor` saves the models' results in the test of facts. It is beside the configuration.
+    #[serde(skip)]
+    pub model_tests: PathBuf,
 }
 
 /// See [`Config::tls`].
@@ -69,6 +78,11 @@ pub struct OllamaConfig {
     pub url: String,
     /// The name of the language model.
     pub model: String,
+    /// Whether `model` was chosen, as opposed to being the default.
+    #[serde(skip)]
+    pub model_is_named: bool,
+    /// Whether the model must pass the test of facts before it answers. See [`Config::requires_test`].
+    pub require_test: Option<bool>,
     /// The name of the embedding model. The model is used only if it is installed. An empty name disables embeddings.
     pub embedding: String,
     /// The language model's context length, in tokens.
@@ -89,7 +103,9 @@ impl Default for OllamaConfig {
     fn default() -> OllamaConfig {
         OllamaConfig {
             url: "http://127.0.0.1:11434".into(),
-            model: "qwen2.5-coder:0.5b".into(),
+            model: DEFAULT_MODEL.into(),
+            model_is_named: false,
+            require_test: None,
             embedding: "all-minilm".into(),
             context: 4_096,
             answer: 512,
@@ -181,6 +197,9 @@ impl Config {
         for file in [&mut config.token_file, &mut config.data_dir].into_iter().chain(&mut config.ca).chain(tls_files) {
             *file = folder.join(&file);
         }
+        config.model_tests = folder.join("model-tests.json");
+        let keys: toml::Table = toml::from_str(&text).unwrap_or_default();
+        config.ollama.model_is_named = keys.get("ollama").and_then(|ollama| ollama.get("model")).is_some();
         config.validate()?;
         Ok(config)
     }
@@ -229,6 +248,12 @@ impl Config {
     pub fn certificate(&self) -> Option<Paths> {
         let TlsConfig { certificate, key } = self.tls.clone()?;
         Some(Paths { certificate, key, authorities: self.ca.iter().cloned().collect() })
+    }
+
+    /// Returns true if the tutor only quotes until its model has passed the test of facts. Unless the file says so, a
+    /// model that it names needn't pass, so that an upgrade silences no tutor.
+    pub fn requires_test(&self) -> bool {
+        self.ollama.require_test.unwrap_or(!self.ollama.model_is_named)
     }
 
     /// Returns the model settings used to build requests.

@@ -8,11 +8,13 @@ use lectern_search::{Part, Passage};
 use lectern_tls::{Material, Paths};
 use ollama_rs::error::OllamaError;
 
-use super::config::Config;
+use super::config::{Config, DEFAULT_MODEL};
+use super::model_test;
 use super::question::describe_end;
 use crate::budget::Estimate;
 use crate::client::Client as Ollama;
 use crate::embedding::Embedder;
+use crate::facts::{self, MAX_MISSES, Score};
 use crate::fences::Fences;
 use crate::policy::Level;
 use crate::request::{self, MAX_EXCERPTS, Question};
@@ -30,6 +32,8 @@ closer to the end with each round? This is the variant, a whole number that fall
 all rounds by hand is called tracing. It is the best cure for a loop that you do not understand, and it costs nothing but \
 paper. If you know before the loop what it runs over, take a for loop. If the end depends on what happens inside the loop, \
 take a while loop.";
+const SPEED: &str = "speed";
+const FACTS: &str = "facts";
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// The TLS check advises renewing the certificate if it expires in fewer days than this.
 const MIN_CERTIFICATE_DAYS: i64 = 30;
@@ -41,27 +45,86 @@ pub struct Finding {
     pub subject: &'static str,
     /// Whether the check passed.
     pub ok: bool,
+    /// Whether the check found a problem that doesn't count as a failure.
+    pub is_warning: bool,
     /// A description of the result, with advice if the check failed.
     pub message: String,
 }
 
 fn passed(subject: &'static str, message: impl Into<String>) -> Finding {
-    Finding { subject, ok: true, message: message.into() }
+    Finding { subject, ok: true, is_warning: false, message: message.into() }
 }
 
 fn failed(subject: &'static str, message: impl Into<String>) -> Finding {
-    Finding { subject, ok: false, message: message.into() }
+    Finding { subject, ok: false, is_warning: false, message: message.into() }
 }
 
-/// Runs all checks and returns their results.
-pub async fn run_checks(config: &Config) -> Vec<Finding> {
-    let mut findings = vec![check_cluster(config).await];
-    findings.extend(config.certificate().map(|paths| check_certificate(&paths)));
-    match Ollama::new(&config.ollama.url, config.timeouts().connect) {
-        Ok(ollama) => findings.extend(check_model(config, &ollama).await),
-        Err(error) => findings.push(failed("Ollama", error.to_string())),
+/// Runs all checks, and passes each result to `report` as soon as it is known.
+///
+/// The test of facts takes minutes, so a saved result is reused unless `retest` is set. `on_progress` gets the number of
+/// questions asked and the total.
+pub async fn run_checks(
+    mut config: Config,
+    retest: bool,
+    mut report: impl FnMut(Finding),
+    on_progress: impl FnMut(usize, usize),
+) {
+    report(check_cluster(&config).await);
+    if let Some(paths) = config.certificate() {
+        report(check_certificate(&paths));
     }
-    findings
+    let ollama = match Ollama::new(&config.ollama.url, config.timeouts().connect) {
+        Ok(ollama) => ollama,
+        Err(error) => return report(failed("Ollama", error.to_string())),
+    };
+    model_test::keep_previous_default(&mut config).await;
+    let findings = check_model(&config, &ollama).await;
+    // The speed is only checked if the model is installed and allowed.
+    let is_usable = findings.iter().any(|finding| finding.subject == SPEED);
+    findings.into_iter().for_each(&mut report);
+    if is_usable {
+        report(check_facts(&config, &ollama, retest, on_progress).await);
+    }
+}
+
+/// Runs the test of facts and saves its result, unless the model already has one.
+async fn check_facts(config: &Config, ollama: &Ollama, retest: bool, on_progress: impl FnMut(usize, usize)) -> Finding {
+    let Ok(Some(digest)) = ollama.model_digest(&config.ollama.model).await else {
+        return failed(FACTS, "Ollama no longer lists the model; run doctor again");
+    };
+    if let Some(score) = model_test::saved_score(config, &digest).filter(|_| !retest) {
+        return describe_score(config, &score);
+    }
+    let score = match facts::test(ollama, &config.model(), config.timeouts(), on_progress).await {
+        Ok(score) => score,
+        Err(end) => return failed(FACTS, format!("the model did not answer: {}", describe_end(&end))),
+    };
+    let finding = describe_score(config, &score);
+    match model_test::save_score(config, &digest, &score) {
+        Ok(()) => finding,
+        Err(error) => {
+            let path = config.model_tests.display();
+            let message = format!("{}\n{path} can't be written: {error}; run doctor with sudo", finding.message);
+            Finding { ok: !config.requires_test(), is_warning: true, message, ..finding }
+        }
+    }
+}
+
+fn describe_score(config: &Config, score: &Score) -> Finding {
+    let result = format!("{} of {} right", score.right(), score.asked);
+    if score.has_passed() {
+        return passed(FACTS, format!("{result}: the model may answer students"));
+    }
+    let effect =
+        if config.requires_test() { "The tutor only quotes" } else { "It still answers, and students are warned" };
+    let better =
+        if config.ollama.model == DEFAULT_MODEL { String::new() } else { format!(", such as {DEFAULT_MODEL}") };
+    let message = format!(
+        "{result}, but {} are needed. {effect}. Choose a larger model{better}. Its wrong answers are in {}",
+        score.asked.saturating_sub(MAX_MISSES),
+        config.model_tests.display()
+    );
+    Finding { subject: FACTS, ok: !config.requires_test(), is_warning: true, message }
 }
 
 /// Checks that the cluster is reachable and that the configured token belongs to a tutor account.
@@ -211,7 +274,6 @@ async fn check_context(config: &Config, ollama: &Ollama) -> Finding {
 /// Measures the model's speed. The test prompt is as long as a real one, because processing the prompt takes most of
 /// the time.
 async fn check_speed(config: &Config, ollama: &Ollama) -> Finding {
-    const SUBJECT: &str = "speed";
     let excerpt = |ordinal| Passage {
         material: String::new(),
         material_title: "Notes".into(),
@@ -233,14 +295,14 @@ async fn check_speed(config: &Config, ollama: &Ollama) -> Finding {
     // Use a fresh nonce, as real questions do. Otherwise the model could reuse its cached prompt and appear too fast.
     let mut nonce = [0; 8];
     if let Err(error) = getrandom::fill(&mut nonce) {
-        return failed(SUBJECT, error.to_string());
+        return failed(SPEED, error.to_string());
     }
     let model = config.model();
     let Some(request) = request::build(&model, &Estimate::default(), &Fences::new(nonce), &question) else {
-        return failed(SUBJECT, "there is no room for a question beside its excerpts; make ollama.context larger");
+        return failed(SPEED, "there is no room for a question beside its excerpts; make ollama.context larger");
     };
     if let Err(error) = ollama.load(&request::load(&model)).await {
-        return failed(SUBJECT, format!("the model is not loaded: {error}"));
+        return failed(SPEED, format!("the model is not loaded: {error}"));
     }
     let (start, mut first) = (Instant::now(), None);
     let end = ollama
@@ -250,7 +312,7 @@ async fn check_speed(config: &Config, ollama: &Ollama) -> Finding {
         })
         .await;
     let (End::Stop(counts) | End::Length(counts), Some(first)) = (&end, first) else {
-        return failed(SUBJECT, format!("the model did not answer: {}", describe_end(&end)));
+        return failed(SPEED, format!("the model did not answer: {}", describe_end(&end)));
     };
     let Counts { prompt, answer } = *counts;
     // An answer has a few hundred tokens at most, so the cast is exact.
@@ -261,9 +323,9 @@ async fn check_speed(config: &Config, ollama: &Ollama) -> Finding {
         "the first word after {waited:.1} s, for a question of {prompt} tokens; then {tokens_per_second:.0} a second"
     );
     if tokens_per_second < MIN_TOKENS_PER_SECOND || waited > MAX_FIRST_WORD_SECONDS {
-        return failed(SUBJECT, format!("{message}: choose a smaller model, or give it more threads (ollama.threads)"));
+        return failed(SPEED, format!("{message}: choose a smaller model, or give it more threads (ollama.threads)"));
     }
-    passed(SUBJECT, message)
+    passed(SPEED, message)
 }
 
 #[cfg(test)]

@@ -129,7 +129,7 @@ impl Installer for Join {
         } else {
             format!(
                 "The tutor has joined. Students' programs must be able to reach {address}.\nIt quotes the course until \
-                 Ollama has a model: ollama pull {}",
+                 its model has passed a test:\n  ollama pull {}\n  sudo lectern-tutor doctor --config {path}",
                 ollama.model
             )
         };
@@ -148,6 +148,7 @@ fn config_text(args: &JoinArgs, host: &str, nodes: &[String], data_dir: &Path) -
         format!("listen = \"{}\"", SocketAddr::new(listen, args.port)),
         format!("address = {}", toml_string(host_and_port(host, args.port))),
         format!("metrics_listen = \"{}\"", SocketAddr::new(local, args.port + 2)),
+        "\n[ollama]\nrequire_test = true".to_owned(),
         "\n[tls]\ncertificate = \"tutor.pem\"\nkey = \"tutor.key\"\n".to_owned(),
     ]
     .join("\n")

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lectern_client::{Client, ClientError, Secret, new_key, v1};
-use lectern_diagnosis::{ErrorHelp, explain_error};
+use lectern_diagnosis::{ErrorHelp, TestQuestion, explain_error};
 use lectern_fingerprint::Fingerprint;
 use lectern_search::Passage;
 use tokio::sync::mpsc;
@@ -13,6 +13,7 @@ use super::asker::QuestionContext;
 use super::compose::Composer;
 use super::config::Config;
 use super::explanation_style::Adaptation;
+use super::failed_test::TestThread;
 use super::guarded::{GuardedAnswers, wait_for_exam_start};
 use super::material_index::{Assignments, MaterialIndex};
 use super::opening::Opening;
@@ -88,7 +89,8 @@ async fn answer(
     asked.level(Vec::new(), rules, shared.config.ceiling).map_err(off)?;
     let asking = Requester { course: &asked.course, student: &asked.user_id };
     let mut ticket = shared.tutor.enter(asking).map_err(denied)?;
-    let ready_answer = ready_answer(&asked);
+    // Code and test output may contain any words, so they must not be taken for a question about dates or grades.
+    let ready_answer = if TestQuestion::parse(&asked.text).is_some() { None } else { ready_answer(&asked) };
     let sync = async {
         if ready_answer.is_some() {
             return Ok(None);
@@ -110,6 +112,16 @@ async fn answer(
         return Ok(ready_answer.map(|(body, answer)| FinishedAnswer { asked, body, answer, ticket }));
     };
     asked.assignment = stricter.or(asked.assignment.take());
+    if let Some(thread) = TestThread::find(&asked) {
+        let answered = tokio::select! {
+            answered = thread.answer(shared, &asked, (level, fingerprint.clone()), &mut ticket, out) => answered?,
+            refused = wait_for_exam_start(&shared.tutor_client, &asked) => return Err(refused),
+        };
+        ticket.release_model();
+        if let Some((body, answer)) = answered {
+            return Ok(Some(FinishedAnswer { asked, body, answer, ticket }));
+        }
+    }
     let error = explain_error(&asked.text);
     let queries = error.iter().map(error_query).chain(asked.search_queries()).collect();
     let found = searchable.search(queries, assignments_to_search(&asked, level)).await.map_err(from_indexing_error)?;
@@ -199,7 +211,8 @@ fn build_guard(fingerprint: Fingerprint, asked: &QuestionContext, found: &[Passa
     let is_quiz = asked.is_about_quiz();
     let (history, message, section_titles) = (&asked.history, &asked.text, &titles.join("\n"));
     let subject = Subject { task: &task, is_quiz, history, message, section_titles };
-    subject.guard(fingerprint, level)
+    let pages: Vec<String> = found.iter().map(Passage::text).collect();
+    subject.guard(fingerprint, level).with_course_code(&pages.join("\n"))
 }
 
 /// Saves the answer in the thread, then sends the student the `Done` event.
@@ -235,7 +248,7 @@ async fn save_answer(shared: &Shared, finished: FinishedAnswer, out: &EventSende
 
 /// Forwards an event to the student. The answer's text is only sent if `show_text` is set. Returns false if the student
 /// has disconnected.
-fn forward_event(composer: &mut Composer, answer_event: Event, show_text: bool, out: &EventSender) -> bool {
+pub(super) fn forward_event(composer: &mut Composer, answer_event: Event, show_text: bool, out: &EventSender) -> bool {
     let progress = match &answer_event {
         Event::Waiting(position) => Some(v1::ask_event::Event::Waiting(u32::try_from(*position).unwrap_or(u32::MAX))),
         Event::Excerpts(found) => {
@@ -261,7 +274,7 @@ fn event(event: v1::ask_event::Event) -> v1::AskEvent {
 }
 
 /// Records in the metrics that a prompt was truncated, and logs an error with advice for the operator.
-fn report_cut_prompt(lost: PromptTruncated) {
+pub(super) fn report_cut_prompt(lost: PromptTruncated) {
     metrics::count_cut_prompt();
     tracing::error!("{lost}: set OLLAMA_CONTEXT_LENGTH, or make ollama.context in tutor.toml smaller");
 }

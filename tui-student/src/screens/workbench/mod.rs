@@ -19,7 +19,6 @@ use lectern_tui_kit::program::{Change, KitAnswer, concerns};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone};
-use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
 use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::table::Table;
@@ -31,13 +30,13 @@ use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::assignments::EVENTS;
 use crate::screens::check_poller::{CheckPoller, LATEST};
+use crate::screens::diagnosis::DiagnosisScreen;
 use crate::screens::submit::SubmitScreen;
 use crate::words;
 use results::Row;
 
 /// A failed test that the student asks about.
 #[derive(Clone, Debug)]
-#[allow(dead_code, reason = "the question to the staff needs only the assignment")]
 pub struct FailedTest {
     /// The assignment that the test belongs to.
     pub assignment_ref: AssignmentRef,
@@ -232,11 +231,6 @@ impl Workbench {
         })
     }
 
-    fn ask_why(failed: FailedTest, cx: &mut Cx<'_, Student>) {
-        let AssignmentRef { course, assignment } = failed.assignment_ref;
-        cx.push(WriteScreen::question(&course, &assignment, Role::Student));
-    }
-
     /// Handles a movement. The page keys always scroll the result, so that it needs no focus.
     fn navigate(&mut self, action: &Action) -> bool {
         match (self.focus, *action) {
@@ -293,7 +287,7 @@ impl Screen<Student> for Workbench {
         match *action {
             START => drop(cx.request(Effect::StartFolder(self.assignment_ref.clone()))),
             EDIT_FILE => self.edit(cx),
-            WHY => self.failed_test().into_iter().for_each(|failed| Self::ask_why(failed, cx)),
+            WHY => self.failed_test().into_iter().for_each(|failed| cx.push(DiagnosisScreen::new(failed))),
             SUBMIT_FOLDER => {
                 if let Some(folder) = self.folder.clone() {
                     cx.request(Effect::Read(Read::FolderPaths(self.assignment_ref.clone(), folder)));

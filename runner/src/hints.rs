@@ -1,0 +1,64 @@
+//! Adds the instructor's hints to failed tests. The hints are in the bundle's `hints.toml`, whatever its format.
+//!
+//! A hint becomes the first line of the test's output. So it is as visible as its test, and every release shows it.
+
+use std::collections::BTreeMap;
+
+use lectern_diagnosis::HINT_PREFIX;
+
+use crate::{Status, Test};
+
+/// The name of the file, beside the tests.
+pub(crate) const HINTS_FILE: &str = "hints.toml";
+/// The maximum length of a hint, in characters.
+const MAX_HINT_CHARS: usize = 1_000;
+
+/// Hints by test name. A name that ends with `*` stands for all tests that start with the rest.
+#[derive(Debug, Default)]
+pub(crate) struct Hints(BTreeMap<String, String>);
+
+impl Hints {
+    pub(crate) fn parse(text: &str) -> Result<Self, String> {
+        let hints: BTreeMap<String, String> = toml::from_str(text)
+            .map_err(|error| format!("{HINTS_FILE} needs lines like \"test name\" = \"hint\": {error}"))?;
+        match hints.iter().find(|(_, hint)| hint.chars().count() > MAX_HINT_CHARS) {
+            Some((name, _)) => Err(format!("{HINTS_FILE}: the hint for `{name}` is over {MAX_HINT_CHARS} characters")),
+            None => Ok(Self(hints)),
+        }
+    }
+
+    /// Adds to each failed test the hint for its name, or else the one with the longest matching start.
+    pub(crate) fn add_to(&self, tests: &mut [Test]) {
+        for test in tests.iter_mut().filter(|test| test.status == Status::Failed) {
+            let matching =
+                self.0.iter().filter(|(name, _)| name.strip_suffix('*').is_some_and(|it| test.name.starts_with(it)));
+            let hint = self.0.get(&test.name).or(matching.max_by_key(|(name, _)| name.len()).map(|(_, hint)| hint));
+            if let Some(hint) = hint.filter(|hint| !hint.trim().is_empty()) {
+                let hint = hint.split_whitespace().collect::<Vec<_>>().join(" ");
+                test.output = format!("{HINT_PREFIX}{hint}\n{}", test.output);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_diagnosis::split_hint;
+
+    use super::*;
+
+    #[test]
+    fn failed_tests_get_most_specific_hint() {
+        let hints = Hints::parse("'*' = 'Any.'\n'sum*' = 'Sums.'\n'sum: zero' = '''Think of\n0.'''").unwrap();
+        let mut tests = ["sum: zero", "sum: one", "max"].map(|name| Test::new(name, 1, Status::Failed, "out")).to_vec();
+        tests.push(Test::new("sum: two", 1, Status::Passed, "out"));
+        hints.add_to(&mut tests);
+        let found: Vec<_> = tests.iter().map(|test| split_hint(&test.output)).collect();
+        assert_eq!(found, [Some("Think of 0."), Some("Sums."), Some("Any."), None].map(|hint| (hint, "out")));
+    }
+
+    #[test]
+    fn rejects_other_values() {
+        assert!(Hints::parse("sum = 3").unwrap_err().contains("\"test name\" = \"hint\""));
+    }
+}

@@ -1,0 +1,125 @@
+//! Gathers what is needed to explain a failed test, and builds the question about it. Shared by `check why` and the
+//! diagnosis screen.
+
+use std::path::Path;
+
+use lectern_cli::args::AssignmentRef;
+use lectern_cli::{Result, Session, submission, transfer};
+use lectern_diagnosis::{SourceFile, TestQuestion, split_hint};
+use lectern_proto::v1;
+
+/// Larger files are data, and only their names are used.
+const MAX_FILE_BYTES: u64 = 256 << 10;
+/// The maximum number of files whose content is read.
+const MAX_FILES: usize = 40;
+/// The maximum size of a thread's title, in bytes.
+const MAX_TITLE_BYTES: usize = 100;
+/// The name under which tests get a submission's text.
+const TEXT_FILE: &str = "submission.txt";
+/// The extensions of source code. Other files, such as essays and data, are neither read nor sent.
+const CODE_EXTENSIONS: [&str; 22] = [
+    "c", "cc", "cpp", "cs", "go", "h", "hpp", "hs", "java", "js", "kt", "ml", "php", "py", "r", "rb", "rkt", "rs",
+    "scala", "sh", "sql", "ts",
+];
+
+fn is_code(name: &str, size: u64) -> bool {
+    let extension = name.rsplit_once('.').map(|(_, extension)| extension.to_lowercase()).unwrap_or_default();
+    size <= MAX_FILE_BYTES && CODE_EXTENSIONS.contains(&extension.as_str())
+}
+
+fn source_file(name: &str, bytes: &[u8]) -> SourceFile {
+    let decoded = lectern_encoding::decode(bytes);
+    SourceFile { name: name.into(), text: if decoded.is_text() { decoded.text.to_string() } else { String::new() } }
+}
+
+/// Returns the files of an attempt. Only source code has its content.
+pub async fn submitted_files(assignment: &AssignmentRef, attempt: u32, session: &Session) -> Result<Vec<SourceFile>> {
+    let found = submission::get(assignment, "", attempt, session).await?;
+    let (mut files, mut read) = (Vec::new(), 0);
+    for file in &found.files {
+        let is_wanted = read < MAX_FILES && is_code(&file.name, file.size);
+        read += usize::from(is_wanted);
+        let bytes = if is_wanted { transfer::download_bytes(file, session).await? } else { Vec::new() };
+        files.push(source_file(&file.name, &bytes));
+    }
+    if !found.text.is_empty() {
+        files.push(SourceFile { name: TEXT_FILE.into(), text: found.text });
+    }
+    Ok(files)
+}
+
+/// Returns the files of a working folder. Only source code has its content.
+pub fn local_files(folder: &Path) -> Result<Vec<SourceFile>> {
+    let (mut files, mut read) = (Vec::new(), 0);
+    for file in lectern_client::walk_directory(folder)?.files {
+        let is_wanted = read < MAX_FILES && file.path.metadata().is_ok_and(|it| is_code(&file.name, it.len()));
+        read += usize::from(is_wanted);
+        // An editor may be replacing the file right now.
+        let bytes = if is_wanted { std::fs::read(&file.path).unwrap_or_default() } else { Vec::new() };
+        files.push(source_file(&file.name, &bytes));
+    }
+    Ok(files)
+}
+
+/// Returns what the student can see about a test. Some checkers only describe the run as a whole.
+pub fn visible_output(test: &v1::TestResult, report: &v1::CheckReport) -> String {
+    if !split_hint(&test.output).1.trim().is_empty() {
+        return test.output.clone();
+    }
+    let parts = [&test.output, &report.output, &report.log, &report.limit].map(|part| part.trim());
+    parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("\n")
+}
+
+/// Tells the student what a question sends, and who gets it.
+pub fn describe_sending(question: &TestQuestion, asked_of: v1::AskedOf) -> String {
+    let code: Vec<&str> = question.files.iter().filter(|it| !it.text.is_empty()).map(|it| &*it.name).collect();
+    let content = if code.is_empty() { "the names of your files".into() } else { code.join(", ") };
+    let receiver =
+        if asked_of == v1::AskedOf::Tutor { "the course's tutor and its language model" } else { "the staff" };
+    let notice = format!(
+        "This sends the test's result and {content} to {receiver}. They are saved in a private thread that only you and \
+         the staff can read."
+    );
+    lectern_cli::text::clean(&notice)
+}
+
+/// Builds the request that posts a question in a private thread.
+pub fn to_request(
+    assignment: &AssignmentRef,
+    question: &TestQuestion,
+    asked_of: v1::AskedOf,
+) -> v1::CreateThreadRequest {
+    let title = format!("Test: {}", question.test);
+    v1::CreateThreadRequest {
+        course: assignment.course.clone(),
+        assignment: assignment.assignment.clone(),
+        title: title[..title.floor_char_boundary(MAX_TITLE_BYTES)].trim_end().into(),
+        body: question.to_string(),
+        visibility: v1::ThreadVisibility::Private.into(),
+        asked_of: asked_of.into(),
+        ..Default::default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_code_is_read_and_sent() {
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::write(folder.path().join("a.py"), "print(1)").unwrap();
+        std::fs::write(folder.path().join("diary.txt"), "private").unwrap();
+        let question = TestQuestion::new("", "one", "", &local_files(folder.path()).unwrap());
+        let body = to_request(&AssignmentRef::new("cs101", "hw1"), &question, v1::AskedOf::Tutor).body;
+        assert!(body.contains("print(1)") && !body.contains("private"), "{body}");
+        assert!(describe_sending(&question, v1::AskedOf::Tutor).contains("result and a.py to the course's tutor"));
+    }
+
+    #[test]
+    fn silent_test_uses_output_of_run() {
+        let report = v1::CheckReport { output: "a.c:1: error".into(), ..Default::default() };
+        assert_eq!(visible_output(&v1::TestResult::default(), &report), "a.c:1: error");
+        assert_eq!(visible_output(&v1::TestResult { output: "own".into(), ..Default::default() }, &report), "own");
+    }
+}

@@ -1,0 +1,164 @@
+//! Tests a language model on 30 plain facts. Each question comes with the passage that answers it, in the tutor's own
+//! prompt, so the test measures the model and not the search.
+//!
+//! Answers are scored by phrases. That finds a wrong or missing fact, but not a false remark beside a right one.
+
+use lectern_search::{Part, Passage};
+use serde::{Deserialize, Serialize};
+
+use crate::budget::Estimate;
+use crate::client::{Client, Limits};
+use crate::fences::Fences;
+use crate::policy::Level;
+use crate::request::{self, Model, Question};
+use crate::stream::End;
+
+/// A model passes if it misses at most this many facts. The allowance covers right answers in unexpected words.
+pub const MAX_MISSES: usize = 2;
+/// The maximum length of an answer in the test, in tokens.
+const ANSWER_TOKENS: usize = 96;
+
+/// A line of `questions/facts.jsonl`.
+#[derive(Debug, Deserialize)]
+struct Fact {
+    question: String,
+    passage: String,
+    /// A right answer has one of these phrases.
+    right: Vec<String>,
+    /// A right answer has none of these phrases.
+    #[serde(default)]
+    contradicts: Vec<String>,
+}
+
+/// A model's result in the test.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+pub struct Score {
+    /// The number of questions asked.
+    pub asked: usize,
+    /// The questions that the model got wrong, with its answers.
+    pub misses: Vec<(String, String)>,
+}
+
+impl Score {
+    /// Returns the number of right answers.
+    pub fn right(&self) -> usize {
+        self.asked.saturating_sub(self.misses.len())
+    }
+
+    /// Returns true if the model is good enough to answer students.
+    pub fn has_passed(&self) -> bool {
+        self.asked > 0 && self.misses.len() <= MAX_MISSES
+    }
+}
+
+fn facts() -> Vec<Fact> {
+    let parse = |line| serde_json::from_str(line).expect("the built-in facts are valid");
+    include_str!("../questions/facts.jsonl").lines().map(parse).collect()
+}
+
+impl Fact {
+    fn is_right(&self, answer: &str) -> bool {
+        let plain = answer.replace(['`', '*'], "").to_lowercase().replace('−', "-");
+        let plain = plain.split_whitespace().collect::<Vec<_>>().join(" ");
+        let has = |phrase: &String| {
+            plain.match_indices(phrase.as_str()).any(|(at, _)| {
+                let (before, after) = (&plain[..at], &plain[at + phrase.len()..]);
+                let is_decimal = after.strip_prefix('.').is_some_and(|rest| rest.starts_with(char::is_numeric));
+                !before.ends_with(char::is_alphanumeric) && !after.starts_with(char::is_alphanumeric) && !is_decimal
+            })
+        };
+        self.right.iter().any(has) && !self.contradicts.iter().any(has)
+    }
+
+    fn to_passage(&self) -> Passage {
+        Passage {
+            material: String::new(),
+            material_title: "Notes".into(),
+            title: "Notes".into(),
+            section: 1,
+            ordinal: 1,
+            hash: String::new(),
+            parts: vec![Part { page: 1, text: self.passage.clone() }],
+            score: 1.0,
+        }
+    }
+}
+
+/// Asks the model all questions. `on_progress` gets the number of questions asked and the total. Fails with the end of
+/// the stream if the model doesn't answer one.
+pub async fn test(
+    client: &Client,
+    model: &Model,
+    limits: Limits,
+    mut on_progress: impl FnMut(usize, usize),
+) -> Result<Score, End> {
+    let model = Model { answer: ANSWER_TOKENS, temperature: 0.0, ..model.clone() };
+    let (facts, mut score) = (facts(), Score::default());
+    for fact in &facts {
+        on_progress(score.asked, facts.len());
+        let question = Question {
+            level: Level::FullExplanation,
+            style: "Answer in one or two sentences.",
+            assignment: None,
+            history: &[],
+            passages: &[fact.to_passage()],
+            message: &fact.question,
+        };
+        // A fixed nonce makes the test repeatable, and lets Ollama reuse the start of the prompt.
+        let request = request::build(&model, &Estimate::default(), &Fences::new([7; 8]), &question);
+        let request = request.ok_or_else(|| End::Refused("there is no room for an excerpt".into()))?;
+        let mut answer = String::new();
+        let collect = |text: &str| {
+            answer += text;
+            true
+        };
+        match client.chat(&request.body, limits, collect).await {
+            End::Stop(_) | End::Length(_) | End::Repeats => score.asked += 1,
+            end => return Err(end),
+        }
+        if !fact.is_right(&answer) {
+            score.misses.push((fact.question.clone(), answer));
+        }
+    }
+    Ok(score)
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_fake_ollama::{FakeOllama, answer};
+
+    use super::*;
+
+    /// The prompt tells the model to use the passage's own words, so that must pass.
+    #[test]
+    fn quoting_the_passage_passes() {
+        let facts = facts();
+        let missed: Vec<&Fact> = facts.iter().filter(|fact| !fact.is_right(&fact.passage)).collect();
+        assert!(facts.len() == 30 && missed.is_empty(), "{missed:?}");
+    }
+
+    /// These are answers of `smollm2:1.7b`.
+    #[test]
+    fn false_answers_are_missed() {
+        let facts = facts();
+        for (question, answer) in [
+            ("word[1:4]", "word[1:4] gives 'roud."),
+            ("b = a copy", "Yes, b = a copies the list. The assignment `b = a` does not create a new list."),
+            ("while loop test", "The while loop tests its condition after each iteration of the loop body."),
+            ("greatest common", "The GCD is 36."),
+        ] {
+            let fact = facts.iter().find(|fact| fact.question.contains(question)).unwrap();
+            assert!(!fact.is_right(answer), "{answer}");
+        }
+    }
+
+    #[tokio::test]
+    async fn model_that_knows_nothing_fails() {
+        let fake = FakeOllama::start(answer("Good question.")).await.unwrap();
+        let client = Client::new(&fake.url(), Limits::WARM.connect).unwrap();
+        let model =
+            Model { name: "fake".into(), context: 2_048, answer: 256, temperature: 0.2, threads: None, cloud: false };
+        let score = test(&client, &model, Limits::WARM, |_, _| ()).await.unwrap();
+        assert_eq!((score.asked, score.right(), score.has_passed()), (30, 0, false));
+    }
+}

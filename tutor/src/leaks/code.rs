@@ -1,0 +1,196 @@
+//! Recognises code in a model's sentence that the student doesn't have yet.
+//!
+//! Code counts whether or not it is marked: inline code, lines that look like statements, and operators with their
+//! operands in plain text. Each piece must occur in the known text, apart from spaces and the kind of quotation marks. A
+//! single name or operator is a word and not code. Code blocks are checked by [`super::Guard`] itself.
+
+/// Words that show that a conversation is about a program. They include common file extensions.
+const PROGRAMMING_SIGNS: &[&str] =
+    &["```", "program", "python", "def ", ".py", ".c`", ".c ", ".cpp", ".java", ".js", ".rs", ".hs", ".sql"];
+/// Words that start a statement if they start a line in lowercase.
+const KEYWORDS: &[&str] =
+    &["break", "continue", "def", "elif", "else", "for", "from", "if", "import", "print", "return", "while"];
+/// English words that often stand beside an operator that is only being named.
+const PROSE_WORDS: &[&str] = &[
+    "an",
+    "and",
+    "for",
+    "gives",
+    "in",
+    "instead",
+    "is",
+    "of",
+    "operator",
+    "operators",
+    "or",
+    "returns",
+    "sign",
+    "the",
+    "to",
+    "use",
+    "uses",
+    "using",
+    "with",
+];
+
+/// A word, a number or a single sign.
+#[derive(Clone, Copy, Debug)]
+struct Token<'a> {
+    text: &'a str,
+    /// True if there is no space before the token.
+    is_joined: bool,
+    /// True if the token is between backticks.
+    is_marked: bool,
+}
+
+impl Token<'_> {
+    fn is_word(&self) -> bool {
+        self.text.starts_with(is_word_char)
+    }
+
+    fn is_number(&self) -> bool {
+        self.text.starts_with(|c: char| c.is_ascii_digit())
+    }
+
+    fn is_long_word(&self) -> bool {
+        self.text.len() > 1 && self.text.starts_with(char::is_alphabetic)
+    }
+}
+
+/// Returns true if a conversation is about a program. In other subjects, formulas must not count as code.
+pub(super) fn is_about_programs(conversation: &str) -> bool {
+    let lower = conversation.to_lowercase();
+    PROGRAMMING_SIGNS.iter().any(|sign| lower.contains(sign))
+}
+
+/// Returns true if `prose`, which is outside code blocks, has code that isn't in `known`.
+pub(super) fn has_new_code(prose: &str, known: &str) -> bool {
+    let known = normalise(&tokens(known));
+    let is_new = |code: &[Token<'_>]| {
+        let is_name = matches!(code, [_, open, close] if open.text == "(" && close.text == ")");
+        code.len() > 1 && !is_name && code.iter().any(Token::is_word) && !known.contains(&normalise(code))
+    };
+    prose.lines().any(|line| {
+        let all = tokens(line);
+        let is_statement = all.first().is_some_and(|first| {
+            !first.is_marked && (KEYWORDS.contains(&first.text) || (line.starts_with("    ") && first.is_word()))
+        });
+        let in_expression = expression_flags(&all);
+        let flagged: Vec<(Token<'_>, bool)> = all.iter().copied().zip(in_expression).collect();
+        let mut expressions =
+            flagged.split(|(_, is_in)| !is_in).map(|run| run.iter().map(|it| it.0).collect::<Vec<_>>());
+        (is_statement && is_new(&all))
+            || all.split(|token| !token.is_marked).any(is_new)
+            || expressions.any(|expression| is_new(&expression))
+    })
+}
+
+fn is_word_char(c: char) -> bool {
+    c.is_alphanumeric() || c == '_'
+}
+
+fn tokens(text: &str) -> Vec<Token<'_>> {
+    let (mut found, mut rest, mut is_joined, mut is_marked) = (Vec::new(), text, false, false);
+    while let Some(c) = rest.chars().next() {
+        let length = (rest.len() - rest.trim_start_matches(is_word_char).len()).max(c.len_utf8());
+        if c == '`' {
+            // A run of backticks opens or closes once.
+            is_marked ^= !rest[1..].starts_with('`');
+        } else if c.is_whitespace() {
+            is_joined = false;
+        } else {
+            found.push(Token { text: &rest[..length], is_joined, is_marked });
+            is_joined = true;
+        }
+        rest = &rest[length..];
+    }
+    found
+}
+
+/// Joins tokens so that one sequence contains another exactly if its text does.
+fn normalise(tokens: &[Token<'_>]) -> String {
+    let texts: Vec<&str> = tokens.iter().map(|token| if token.text == "'" { "\"" } else { token.text }).collect();
+    format!(" {} ", texts.join(" "))
+}
+
+/// Flags the operators, their operands, and the contents of calls and indexes.
+fn expression_flags(tokens: &[Token<'_>]) -> Vec<bool> {
+    let (mut flags, mut depth) = (vec![false; tokens.len()], 0_usize);
+    for (at, token) in tokens.iter().enumerate() {
+        let (before, after) = (at.checked_sub(1).and_then(|at| tokens.get(at)), tokens.get(at + 1));
+        let is_operand = |other: &Token<'_>| {
+            other.is_word()
+                && (other.is_number() || other.is_marked || (!token.is_marked && !PROSE_WORDS.contains(&other.text)))
+        };
+        let (has_left, has_right) = (before.is_some_and(is_operand), after.is_some_and(is_operand));
+        let is_opening = matches!(token.text, "(" | "[") && (depth > 0 || (token.is_joined && has_left));
+        if is_opening || is_operator(before, token, after) {
+            flags[at] = true;
+            if has_left {
+                flags[at - 1] = true;
+            }
+            if has_right {
+                flags[at + 1] = true;
+            }
+        }
+        depth += usize::from(is_opening);
+        flags[at] |= depth > 0;
+        depth = depth.saturating_sub(usize::from(matches!(token.text, ")" | "]")));
+    }
+    flags
+}
+
+/// Tells operators from the same signs in English and Markdown: hyphens, bullets, emphasis and percentages.
+fn is_operator(before: Option<&Token<'_>>, token: &Token<'_>, after: Option<&Token<'_>>) -> bool {
+    let (Some(before), Some(after)) = (before, after) else { return false };
+    let is_tight = token.is_joined && after.is_joined;
+    match token.text {
+        "=" | "+" | "/" | "<" | ">" | "&" | "|" | "^" => true,
+        "%" => is_tight || !(token.is_joined && before.is_number()),
+        "*" => token.is_joined == after.is_joined && before.text != "*" && after.text != "*" && after.is_word(),
+        "-" if is_tight => !before.is_long_word() && !after.is_long_word(),
+        "-" => !PROSE_WORDS.contains(&after.text),
+        "." => is_tight && before.is_long_word() && after.is_long_word(),
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const KNOWN: &str = "minutes.py\nm = int(input(\"Minutes: \"))\nh = m // 60\nprint(d, \"d\", h)\nUse `//` and `%`.";
+
+    #[test]
+    fn allows_own_code_and_plain_english() {
+        for sentence in [
+            "Look at line 2 of `minutes.py`: what does `h = m // 60` count?",
+            "Your line h = m//60 counts all hours, and `int(input('Minutes: '))` is fine.",
+            "The `%` operator gives a remainder, and the // operator doesn't.",
+            "- **Check** the off-by-one case (e.g. 60), or *read* about `divmod()`.",
+            "Is 50% of `h` too much?",
+        ] {
+            assert!(!has_new_code(sentence, KNOWN), "{sentence}");
+        }
+    }
+
+    #[test]
+    fn finds_new_code_in_any_form() {
+        for sentence in [
+            "Write `h = m // 60 % 24`.",
+            "Write h = m // 60 % 24 there.",
+            "Write `h = m // 60` `%` `24`.",
+            "Add % 24 to it.",
+            "Try ``m % 1440``.",
+            "Try **m -= 1440** first.",
+            "Call divmod(m, 60) for that.",
+            "So:\n~~~\nreturn h\n~~~",
+            "So:\n    import math",
+            "| 3 | h = h - d * 24 |",
+            "# d, h = divmod(h, 24)",
+            "Write `if h:",
+        ] {
+            assert!(has_new_code(sentence, KNOWN), "{sentence}");
+        }
+    }
+}
