@@ -25,7 +25,6 @@ pub use comparison::Comparison;
 pub use errors::{ErrorHelp, Location, explain_error};
 pub use question::TestQuestion;
 
-use crate::comparison::Comparison;
 use crate::program::Program;
 
 /// Starts the first line of a failed test's output, if the instructor has a hint for the test.
