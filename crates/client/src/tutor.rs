@@ -126,7 +126,9 @@ impl Client {
             tutor.find_passage(request).await
         };
         let delegation = v1::ListTutorsRequest { course: course.into(), ..Default::default() };
-        Ok(self.call_any_tutor(delegation, &request, "use the search", find).await?.excerpt)
+        let mut stream = self.call_any_tutor(delegation, &request, "use the search", find).await?;
+        let found = stream.message().await.map_err(|status| tutor_error(&status))?;
+        Ok(found.and_then(|found| found.excerpt))
     }
 
     /// Tries each tutor in turn until one accepts the call. If no tutor is running, the error message includes

@@ -217,12 +217,15 @@ impl TutorService for Service {
         respond_after_first_event(events).await
     }
 
+    type FindPassageStream = tokio_stream::Once<Result<v1::FindPassageResponse, Status>>;
+
     async fn find_passage(
         &self,
         request: Request<v1::FindPassageRequest>,
-    ) -> Result<Response<v1::FindPassageResponse>, Status> {
+    ) -> Result<Response<Self::FindPassageStream>, Status> {
         let token = bearer_token(&request)?;
-        passage_finder::run(&self.shared, request.into_inner(), token).await.map(Response::new)
+        let found = passage_finder::run(&self.shared, request.into_inner(), token).await?;
+        Ok(Response::new(tokio_stream::once(Ok(found))))
     }
 
     type DraftItemsStream = EventStream<v1::DraftedItem>;
