@@ -1,0 +1,16 @@
+//! Writes mathematics as one line of Unicode text, without changing its meaning.
+//!
+//! [`linear`] writes the parts of a formula on one line, and adds the parentheses that the layout implied. The PDF
+//! extractor calls it directly. [`find`] finds LaTeX formulas in a text, and [`latex_to_unicode`] converts them.
+//!
+//! ```
+//! assert_eq!(lectern_math::latex_to_unicode(r"\frac{n(n+1)}{2} \le 2^n").unwrap(), "n(n + 1)/2 ≤ 2ⁿ");
+//! ```
+
+mod find;
+mod latex;
+mod linear;
+
+pub use find::{Formula, find};
+pub use latex::latex_to_unicode;
+pub use linear::{Part, accented, is_function_name, linear};
