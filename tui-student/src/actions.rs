@@ -441,12 +441,12 @@ pub const GRADES_SCOPE: Scope = Scope { name: "grades", title: "Course: grades",
 /// The screen that explains the course grade.
 pub const COURSE_GRADE_SCOPE: Scope = Scope { name: "course-grade", title: "Course grade", groups: &[&READER_MOVES] };
 /// The syllabus screen.
-pub const SYLLABUS_SCOPE: Scope = Scope { name: "syllabus", title: "Syllabus", groups: &[&READER] };
+pub const SYLLABUS_SCOPE: Scope = Scope { name: "syllabus", title: "Syllabus", groups: &[&material::LINKS, &READER] };
 /// The screen that shows one assignment.
 pub const ASSIGNMENT_SCOPE: Scope = Scope {
     name: "assignment",
     title: "Assignment",
-    groups: &[&ASSIGNMENT, &material::FILES, &PANEL_KEYS, &READER_MOVES],
+    groups: &[&ASSIGNMENT, &material::LINKS, &material::FILES, &PANEL_KEYS, &READER_MOVES],
 };
 /// Opens the form for a room code.
 pub const ATTEND: Action =
@@ -532,6 +532,7 @@ pub const SCOPES: &[Scope] = &[
     COURSE_GRADE_SCOPE,
     SYLLABUS_SCOPE,
     material::READER_SCOPE,
+    material::LINKS_SCOPE,
     ASSIGNMENT_SCOPE,
     MORE_TIME_SCOPE,
     ATTEND_SCOPE,

@@ -130,7 +130,11 @@ pub fn show_pages(response: &v1::ReadPagesResponse, session: &Session) -> Result
     });
     session.show(value, || {
         let pages = response.pages.iter().map(|page| {
-            let body = if page.scanned { "(no text: a scanned page)".into() } else { text::clean_body(&page.text) };
+            let body = if page.scanned {
+                "(no text: a scanned page or a picture)".into()
+            } else {
+                text::clean_body(&page.text)
+            };
             format!("── page {} of {} ──\n{}", page.number, response.total_pages, body.trim_end())
         });
         pages.collect::<Vec<_>>().join("\n\n")

@@ -57,7 +57,8 @@ fn formula_at(text: &str, start: usize) -> Option<Formula> {
         between("\\(", "\\)", false)
     } else if rest.starts_with("\\[") {
         // Markdown also escapes brackets this way, as in `\[1\]`.
-        let is_math = |body: &str| body.starts_with([' ', '\n', '\r']) || body.contains(['^', '=']) || has_command(body);
+        let is_math =
+            |body: &str| body.starts_with([' ', '\n', '\r']) || body.contains(['^', '=']) || has_command(body);
         between("\\[", "\\]", true).filter(|it| is_math(&text[it.body.clone()]))
     } else {
         let name = rest.strip_prefix("\\begin{")?;
@@ -94,7 +95,7 @@ fn is_inline_math(before: &str, body: &str, after: &str) -> bool {
     }
     let is_script = body.starts_with(['^', '_']);
     let suffix = after.split(|c: char| !c.is_ascii_alphabetic()).next().unwrap_or_default();
-    let is_variable = !["", "s", "st", "th"].contains(&suffix) || after.starts_with(['{', '_']);
+    let is_variable = !["", "s", "st", "th"].contains(&suffix) || after.starts_with('{');
     let is_price = before.ends_with(|c: char| c.is_ascii_alphanumeric());
     if (is_variable || is_price) && !is_script && !has_command(body) {
         return false;

@@ -67,6 +67,7 @@ where
     let session = Session::open(global)?;
     let dirs = session.profiles().dirs().clone();
     let Settings { ctx, theme, keymap, mouse } = Settings::load(&dirs, args, P::SCOPES).map_err(Error::usage)?;
+    ctx.graphics.install();
     log_to_file(&dirs, P::NAME);
     let (client, whereabouts) = (session.client().clone(), session.endpoint_tracker());
     let is_configured = !session.identity().endpoints.is_empty();

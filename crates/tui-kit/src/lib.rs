@@ -31,6 +31,7 @@ pub mod confirmed_change;
 pub mod contrast;
 pub mod external_programs;
 pub mod files;
+pub mod graphics;
 mod guest;
 pub mod guide;
 pub mod keymap;

@@ -1,14 +1,29 @@
 //! Drawing support: the render context (theme, glyphs, time zone and current time) and the canvas that screens draw on.
 
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::num::NonZeroU16;
+
 use jiff::tz::TimeZone;
-use ratatui::buffer::Buffer;
+use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
+use ratatui::buffer::{Buffer, CellDiffOption};
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, BorderType, Widget};
 
+use crate::graphics::Graphics;
 use crate::text;
 use crate::theme::{Theme, ThemeName};
+
+/// Terminals ignore a link with a longer address.
+const MAX_ADDRESS_BYTES: usize = 2000;
+
+/// Returns true for the address of a web page or a mailbox. Other schemes could start a program, so they are never
+/// opened.
+pub(crate) fn is_web_address(address: &str) -> bool {
+    let has_scheme = |scheme: &&str| address.get(..scheme.len()).is_some_and(|it| it.eq_ignore_ascii_case(scheme));
+    ["https://", "http://", "mailto:"].iter().any(has_scheme)
+}
 
 /// The symbols used in the UI. There is a Unicode set and an ASCII set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,6 +105,10 @@ pub struct RenderContext {
     pub glyphs: Glyphs,
     /// Whether to draw for screen readers: no borders, ASCII only and a linear layout.
     pub plain: bool,
+    /// The way to show pictures.
+    pub graphics: Graphics,
+    /// Whether to mark web links for the terminal.
+    pub hyperlinks: bool,
     /// The user's time zone.
     pub zone: TimeZone,
     /// The cluster time of this frame, in Unix milliseconds. Views use this instead of reading a clock.
@@ -100,7 +119,8 @@ impl RenderContext {
     /// Creates a context for `theme`, with the time set to the Unix epoch in UTC. Tests use these defaults.
     pub fn new(theme: ThemeName, plain: bool) -> Self {
         let glyphs = if plain { Glyphs::ASCII } else { Glyphs::UNICODE };
-        Self { theme: Theme::named(theme), glyphs, plain, zone: TimeZone::UTC, now_ms: 0 }
+        let graphics = if plain { Graphics::Off } else { Graphics::Blocks };
+        Self { theme: Theme::named(theme), glyphs, plain, graphics, hyperlinks: false, zone: TimeZone::UTC, now_ms: 0 }
     }
 
     /// Formats a time in the user's zone, such as `Tue 1 Dec 23:59`. Adds the year if it isn't the current one.
@@ -233,6 +253,27 @@ impl<'a> Canvas<'a> {
         self.lines(Rect { height: rows, ..area }, lines);
         let used = rows + u16::from(rows > 0 && area.height > 12);
         Rect { y: area.y + used, height: area.height.saturating_sub(used), ..area }
+    }
+
+    /// Turns the text that was drawn in `area` into a link that the terminal can open (OSC 8). Does nothing unless
+    /// `address` is on the web.
+    pub fn hyperlink(&mut self, area: Rect, address: &str) {
+        const ESCAPED: &AsciiSet = &CONTROLS.add(b' ');
+        if !self.ctx.hyperlinks || !is_web_address(address) || address.len() > MAX_ADDRESS_BYTES {
+            return;
+        }
+        // Any cell may be redrawn alone, so each carries the whole link. The id tells the terminal that they are one.
+        let mut hasher = DefaultHasher::new();
+        address.hash(&mut hasher);
+        let start = format!("\x1b]8;id={:x};{}\x1b\\", hasher.finish(), utf8_percent_encode(address, ESCAPED));
+        for at in area.intersection(self.buf.area).positions() {
+            let cell = &mut self.buf[at];
+            let width = u16::try_from(text::width(cell.symbol())).ok().and_then(NonZeroU16::new);
+            if let Some(width) = width.filter(|_| cell.diff_option == CellDiffOption::None) {
+                let symbol = format!("{start}{}\x1b]8;;\x1b\\", cell.symbol());
+                cell.set_symbol(&symbol).set_diff_option(CellDiffOption::ForcedWidth(width));
+            }
+        }
     }
 
     /// Styles a whole area.

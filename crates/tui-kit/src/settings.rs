@@ -8,6 +8,7 @@ use lectern_client::Dirs;
 use serde::Deserialize;
 
 use crate::action::Scope;
+use crate::graphics::Graphics;
 use crate::keymap::Keymap;
 use crate::render_context::RenderContext;
 use crate::theme::ThemeName;
@@ -72,6 +73,11 @@ impl Settings {
         if !plain && !supports_unicode() {
             ctx.glyphs = crate::render_context::Glyphs::ASCII;
         }
+        let variable = |name: &str| std::env::var(name).unwrap_or_default();
+        let has_colours = !plain && theme != Some(ThemeName::Mono) && supports_unicode();
+        ctx.graphics = Graphics::detect(variable, has_colours)?;
+        // The Linux console prints parts of the escape sequence.
+        ctx.hyperlinks = !plain && !variable("TERM").starts_with("linux");
         Ok(Self { ctx, theme, keymap, mouse: file.mouse.unwrap_or(true) })
     }
 }

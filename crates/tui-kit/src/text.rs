@@ -209,7 +209,9 @@ pub fn relative_time_changes_at(ms: i64, now_ms: i64) -> i64 {
 /// Replaces typographic symbols with ASCII, since screen readers read such symbols as noise and plain terminals may be
 /// unable to show them. Letters are unchanged.
 pub fn with_ascii_symbols(line: Line<'_>) -> Line<'_> {
-    const REPLACEMENTS: [(char, &str); 12] = [
+    const REPLACEMENTS: [(char, &str); 14] = [
+        ('⟦', "["),
+        ('⟧', "]"),
         ('…', "..."),
         ('–', "-"),
         ('—', "-"),

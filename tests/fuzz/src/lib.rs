@@ -31,6 +31,7 @@ pub const TARGETS: [(&str, Target); 30] = [
     ("grades", domain::grades),
     ("items", files::items),
     ("join_token", texts::join_token),
+    ("latex", texts::latex),
     ("listing", files::listing),
     ("markdown", texts::markdown),
     ("model_stream", texts::model_stream),

@@ -121,6 +121,23 @@ fn assert_valid_ranges(text: &str, pieces: impl Iterator<Item = Range<usize>>) {
     }
 }
 
+/// Finds and converts formulas. Checks that they don't overlap, and that a conversion drops no operator.
+pub(crate) fn latex(bytes: &[u8]) {
+    let Ok(text) = str::from_utf8(bytes) else { return };
+    let mut previous_end = 0;
+    for formula in lectern_math::find(text, &[]) {
+        assert!(previous_end <= formula.range.start && formula.body.end <= formula.range.end);
+        previous_end = formula.range.end;
+        let source = &text[formula.body];
+        // Labels and the options of arrays and rows are not shown.
+        let is_all_shown = ["\\label", "array", "\\\\["].iter().all(|hidden| !source.contains(hidden));
+        if let Some(converted) = lectern_math::latex_to_unicode(source).filter(|_| is_all_shown) {
+            let plus_signs = |text: &str| text.matches(['+', '⁺', '₊']).count();
+            assert_eq!(plus_signs(&converted), plus_signs(source), "{source} became {converted}");
+        }
+    }
+}
+
 /// Renders Markdown and checks that no line exceeds the terminal width. The input's first byte is the width.
 pub(crate) fn markdown(bytes: &[u8]) {
     let Some((width, text)) = bytes.split_first() else { return };

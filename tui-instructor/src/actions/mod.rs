@@ -135,6 +135,7 @@ pub const SCOPES: &[Scope] = &[
     search::SCOPE,
     notifications::SCOPE,
     material::READER_SCOPE,
+    material::LINKS_SCOPE,
     discussion::THREAD_SCOPE,
     discussion::MODERATION_SCOPE,
     discussion::STAFF_ANNOUNCEMENT_SCOPE,

@@ -12,7 +12,7 @@ use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
 use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
-use lectern_tui_kit::shared::material::Saver;
+use lectern_tui_kit::shared::material::{InlinePictures, LinksScreen, SHOW_LINKS, Saver};
 use lectern_tui_kit::shared::{self, check};
 use lectern_tui_kit::widgets::markdown::MarkdownView;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -72,6 +72,7 @@ pub struct AssignmentScreen {
     attempts: LiveQuery<Attempts>,
     check: CheckPoller,
     description: MarkdownView,
+    pictures: InlinePictures,
     items: Table<Item>,
     /// Whether the list has keyboard focus. If false, the description has it.
     list_focused: bool,
@@ -90,7 +91,8 @@ impl AssignmentScreen {
             assignment: LiveQuery::default(),
             attempts: LiveQuery::default(),
             check: CheckPoller::default(),
-            description: MarkdownView::new(""),
+            description: MarkdownView::with_links(),
+            pictures: InlinePictures::default(),
             items: table(),
             list_focused: false,
             saver: Saver::default(),
@@ -364,6 +366,7 @@ impl Screen<Student> for AssignmentScreen {
                 Some(Item::Attempt { .. }) => Some("This attempt already counts.".into()),
                 _ => Some("Select an attempt in the list.".into()),
             },
+            SHOW_LINKS if !self.description.has_links() => Some("The description has no links.".into()),
             OPEN if self.items.selected().is_none() => Some("There is nothing to open.".into()),
             MORE_TIME => MoreTimeScreen::unavailable(self.assignment.value()),
             FEEDBACK if self.score().is_none() => Some("There is no grade yet.".into()),
@@ -425,6 +428,10 @@ impl Screen<Student> for AssignmentScreen {
             TESTS => cx.push(Workbench::new(self.assignment_ref.clone())),
             START => cx.push(Workbench::starting(self.assignment_ref.clone())),
             _ if panel_index(action).is_some() => self.list_focused = panel_index(action) == Some(1),
+            SHOW_LINKS => {
+                let attachments = self.assignment.value().map(|it| it.attachments.clone()).unwrap_or_default();
+                cx.push(LinksScreen::new(&self.assignment_ref.course, &self.description, attachments));
+            }
             SWITCH_FOCUS => self.list_focused = !self.list_focused,
             OPEN => self.open(cx),
             REFRESH => self.load(cx),
@@ -471,6 +478,9 @@ impl Screen<Student> for AssignmentScreen {
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        if self.pictures.awaits(request) {
+            return self.pictures.received(message, &mut self.description, cx);
+        }
         match message {
             Message::Assignment(answer) => {
                 if let Ok((_, now_ms)) = &answer {
@@ -533,6 +543,7 @@ impl Screen<Student> for AssignmentScreen {
             }
         }
         self.rebuild();
+        self.pictures.load(&self.assignment_ref.course, &self.description, cx);
         // Reload only the stale query. If each response reloaded the other query too, the reloads would never stop.
         if self.assignment.is_stale() {
             self.assignment.load(cx, Effect::Read(Read::Assignment(self.assignment_ref.clone())));

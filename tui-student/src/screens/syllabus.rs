@@ -7,6 +7,7 @@ use lectern_tui_kit::program::{Change, concerns};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::shared::material::{InlinePictures, LinksScreen, SHOW_LINKS};
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::markdown::MarkdownView;
 use lectern_tui_kit::{placeholders, text};
@@ -23,12 +24,18 @@ pub struct SyllabusScreen {
     slug: String,
     course: LiveQuery<v1::Course>,
     syllabus: MarkdownView,
+    pictures: InlinePictures,
 }
 
 impl SyllabusScreen {
     /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
-        Self { slug: course.into(), course: LiveQuery::default(), syllabus: MarkdownView::new("") }
+        Self {
+            slug: course.into(),
+            course: LiveQuery::default(),
+            syllabus: MarkdownView::with_links(),
+            pictures: InlinePictures::default(),
+        }
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
@@ -45,16 +52,21 @@ impl Screen<Student> for SyllabusScreen {
         "syllabus".into()
     }
 
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        (*action == SHOW_LINKS && !self.syllabus.has_links()).then(|| "The syllabus has no links.".into())
+    }
+
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
         self.load(cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
-        if *action == REFRESH {
-            self.load(cx);
-            return true;
+        match *action {
+            REFRESH => self.load(cx),
+            SHOW_LINKS => cx.push(LinksScreen::new(&self.slug, &self.syllabus, Vec::new())),
+            _ => return self.syllabus.act(action),
         }
-        self.syllabus.act(action)
+        true
     }
 
     fn part(&self) -> Option<&dyn Part> {
@@ -66,11 +78,15 @@ impl Screen<Student> for SyllabusScreen {
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        if self.pictures.awaits(request) {
+            return self.pictures.received(message, &mut self.syllabus, cx);
+        }
         let Message::Course(course) = message else { return };
         if self.course.finish(request, course)
             && let Some(course) = self.course.value()
         {
             self.syllabus.set(&course.syllabus);
+            self.pictures.load(&self.slug, &self.syllabus, cx);
         }
         if self.course.is_stale() {
             self.load(cx);

@@ -243,6 +243,7 @@ fn shared_messages(mode: ServerMode, effect: &shared::Effect) -> Vec<Message> {
             material::Effect::Pages { first, count, .. } => {
                 material::Message::Pages(result_for(mode, || pages(*first, *count)))
             }
+            material::Effect::Picture(_) => material::Message::Picture(Err(Failure::local("the page is damaged"))),
             material::Effect::MarkOpened { .. } => material::Message::Opened(result_for(mode, || ())),
             material::Effect::Save { .. } => {
                 material::Message::Saved(result_for(mode, || "/home/zoe/notes.pdf".into()))

@@ -336,10 +336,19 @@ async fn fetch_mastery(
     Ok(all)
 }
 
-/// Fetches all pages of a material, skipping scanned pages that have no text.
-pub(super) async fn fetch_pages(client: &Client, course: &str, material: &str) -> Result<Vec<v1::Page>, ClientError> {
+/// The text of a material, ready to be quoted.
+#[derive(Debug, Default, PartialEq)]
+pub(super) struct MaterialText {
+    pub pages: Vec<v1::Page>,
+    /// True if a node of an earlier release answered. Such a node garbles the formulas of PDFs.
+    pub is_outdated: bool,
+}
+
+/// Fetches all pages of a material, skipping scanned pages that have no text. A formula that has no text is replaced
+/// by a reference to its page.
+pub(super) async fn fetch_pages(client: &Client, course: &str, material: &str) -> Result<MaterialText, ClientError> {
     const PAGES_PER_CALL: u32 = 100;
-    let mut pages = Vec::new();
+    let mut text = MaterialText::default();
     let mut first_page = 1;
     loop {
         let request = v1::ReadPagesRequest {
@@ -350,10 +359,12 @@ pub(super) async fn fetch_pages(client: &Client, course: &str, material: &str) -
         };
         let read = client.call(request).await?;
         // If the pages are long, the cluster returns fewer than requested.
-        let Some(last) = read.pages.last().map(|page| page.number) else { return Ok(pages) };
-        pages.extend(read.pages.into_iter().filter(|page| !page.scanned));
+        let Some(last) = read.pages.last().map(|page| page.number) else { return Ok(text) };
+        text.is_outdated |= read.text_version < u32::from(lectern_extract::TEXT_VERSION);
+        let quotable = |page: v1::Page| v1::Page { text: lectern_extract::quotable(&page.text, page.number), ..page };
+        text.pages.extend(read.pages.into_iter().filter(|page| !page.scanned).map(quotable));
         if last >= read.total_pages {
-            return Ok(pages);
+            return Ok(text);
         }
         first_page = last + 1;
     }

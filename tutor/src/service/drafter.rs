@@ -58,7 +58,7 @@ async fn draft(
     let user = client.call(v1::WhoAmIRequest {}).await.map_err(refused)?.user.unwrap_or_default();
     let get = v1::GetMaterialRequest { course: course.slug.clone(), material: request.material.clone() };
     let material = client.call(get).await.map_err(refused)?.material.unwrap_or_default();
-    let pages = asker::fetch_pages(&client, &course.slug, &material.material_id).await.map_err(refused)?;
+    let pages = asker::fetch_pages(&client, &course.slug, &material.material_id).await.map_err(refused)?.pages;
     let passages = chunks(&material_index::to_search_material(&course.slug, &material, &pages));
     if passages.is_empty() {
         let message = format!("{} has no text for a question", material.slug);

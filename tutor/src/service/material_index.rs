@@ -300,8 +300,8 @@ impl MaterialIndex {
         }
         lock(&self.unreadable).retain(|_, tried| tried.elapsed() < UNREADABLE_RETRY_DELAY);
         for material in materials {
-            let digest = material.file.as_ref().map(|file| file.digest.clone()).unwrap_or_default();
-            let current = IndexedText { course: course.into(), title: material.title.clone(), digest };
+            let digest = versioned_digest(material);
+            let mut current = IndexedText { course: course.into(), title: material.title.clone(), digest };
             let is_known = indexed.get(&material.material_id) == Some(&current)
                 || lock(&self.unreadable).contains_key(&current.digest);
             if is_known {
@@ -310,8 +310,12 @@ impl MaterialIndex {
             let read = asker::fetch_pages(client, course, &material.material_id).await.inspect_err(|error| {
                 tracing::warn!(course, material = material.slug, "its text cannot be read: {error}");
             });
-            if let Some(pages) = classify_read(read)? {
-                changes.push(Change::Put(to_search_material(course, material, &pages)));
+            if let Some(text) = classify_read(read)? {
+                changes.push(Change::Put(to_search_material(course, material, &text.pages)));
+                if text.is_outdated && material.kind() == v1::MaterialKind::Pdf {
+                    // Read the file again later, when the nodes may have been upgraded.
+                    lock(&self.unreadable).insert(std::mem::take(&mut current.digest), Instant::now());
+                }
                 indexed.insert(material.material_id.clone(), current);
                 continue;
             }
@@ -410,10 +414,10 @@ impl Searchable<'_> {
 ///
 /// Returns the pages to index, which are empty if the file is permanently unreadable. Returns `None` if the read should
 /// be retried later.
-fn classify_read(read: Result<Vec<v1::Page>, ClientError>) -> Result<Option<Vec<v1::Page>>, ClientError> {
+fn classify_read(read: Result<asker::MaterialText, ClientError>) -> Result<Option<asker::MaterialText>, ClientError> {
     match read {
-        Ok(pages) => Ok(Some(pages)),
-        Err(error) if error.is_refused_for("UNREADABLE_FILE") => Ok(Some(Vec::new())),
+        Ok(text) => Ok(Some(text)),
+        Err(error) if error.is_refused_for("UNREADABLE_FILE") => Ok(Some(asker::MaterialText::default())),
         Err(ClientError::Refused { .. }) => Ok(None),
         Err(error) => Err(error),
     }
@@ -428,6 +432,14 @@ pub(super) fn to_search_material(course: &str, source: &v1::Material, pages: &[v
         sections::split_plain(&source.title, &pages)
     };
     new_search_material(course, &source.material_id, &source.title, sections)
+}
+
+/// Returns the digest of a material's file. For a PDF, the extractor's version is appended, so that text from an earlier
+/// extractor counts as changed.
+fn versioned_digest(material: &v1::Material) -> Vec<u8> {
+    let mut digest = material.file.as_ref().map(|file| file.digest.clone()).unwrap_or_default();
+    digest.extend((material.kind() == v1::MaterialKind::Pdf).then_some(lectern_extract::TEXT_VERSION));
+    digest
 }
 
 fn new_search_material(course: &str, id: &str, title: &str, sections: Vec<Section>) -> Material {
@@ -552,6 +564,37 @@ mod tests {
         node.allow_reads();
         let found = look_up(&material_index, &client, listing, vec!["loop".into()]).await;
         assert_eq!((found.len(), node.read_count()), (1, 1));
+    }
+
+    #[tokio::test]
+    async fn marked_formula_is_not_quoted() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let index = Arc::new(open(folder.path()));
+        let (node, client) = Node::start("The matrix is ⟦formula⟧.\n⟦picture⟧").await;
+        node.allow_reads();
+        let found = index.look_up(&client, "cs101", fetch_listing(&client).await, vec!["matrix".into()], false).await;
+        let passages = format!("{:?}", found.expect("it is read").passages);
+        assert!(passages.contains("is (formula on page 1).") && !passages.contains('⟦'), "{passages}");
+    }
+
+    #[tokio::test]
+    async fn pdf_from_earlier_extractor_is_read_again() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let index = Arc::new(open(folder.path()));
+        let (node, client) = Node::start("A byte has 28 values.").await;
+        node.allow_reads();
+        // An earlier release indexed the file under its plain digest.
+        let held = IndexedText { course: "cs101".into(), title: String::new(), digest: Vec::new() };
+        lock(&index.indexed).insert("notes".into(), held);
+        let mut listing = fetch_listing(&client).await;
+        listing.materials[0].set_kind(v1::MaterialKind::Pdf);
+        index.sync_course(&client, "cs101", &listing).await.expect("it is read");
+        index.sync_course(&client, "cs101", &listing).await.expect("it is read");
+        assert_eq!(node.read_count(), 1);
+        // The node is of an earlier release too, so the file is read again after the delay.
+        lock(&index.unreadable).clear();
+        index.sync_course(&client, "cs101", &listing).await.expect("it is read");
+        assert_eq!(node.read_count(), 2);
     }
 
     #[tokio::test]

@@ -179,7 +179,8 @@ impl<'a> Parser<'a> {
             (LARGE_OPERATORS, Class::Function),
             (ORDINARY, Class::Ordinary),
         ];
-        if let Some(atom) = tables.into_iter().find_map(|(table, class)| Some(Atom::text(lookup(table, name)?, class))) {
+        if let Some(atom) = tables.into_iter().find_map(|(table, class)| Some(Atom::text(lookup(table, name)?, class)))
+        {
             return Some(vec![atom]);
         }
         let atom = match name {

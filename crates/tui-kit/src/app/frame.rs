@@ -19,7 +19,8 @@ impl<P: Program> App<P> {
     /// Draws a frame into `buf`. Returns the cursor position, or `None` to hide the cursor.
     pub fn view(&self, buf: &mut Buffer) -> Option<Position> {
         let area = buf.area;
-        let ctx = RenderContext { now_ms: self.now_ms(), ..self.ctx.clone() };
+        let graphics = if self.overlay.is_some() { self.ctx.graphics.under_dialog() } else { self.ctx.graphics };
+        let ctx = RenderContext { now_ms: self.now_ms(), graphics, ..self.ctx.clone() };
         let mut canvas = Canvas::new(buf, &ctx);
         self.click_targets.borrow_mut().clear();
         if area.width < MIN_TERMINAL_SIZE.0 || area.height < MIN_TERMINAL_SIZE.1 {

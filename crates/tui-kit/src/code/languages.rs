@@ -37,6 +37,31 @@ pub fn language(file: &str) -> Option<&'static Language> {
     LANGUAGES.iter().find(|language| language.files.iter().any(|it| *it == name || Some(*it) == extension))
 }
 
+/// Returns the language that a Markdown code block names, as in `python`, `c++` or `{r setup}`.
+pub fn language_named(info: &str) -> Option<&'static Language> {
+    let mut words = info.split(|c: char| !c.is_alphanumeric() && !"+#".contains(c)).filter(|word| !word.is_empty());
+    let name = words.next()?.to_lowercase();
+    language(match name.as_str() {
+        "python" | "python3" | "py3" | "pycon" | "ipython" | "ipython3" => "py",
+        "c++" => "cpp",
+        "c#" | "csharp" => "cs",
+        "kotlin" => "kt",
+        "javascript" | "node" => "js",
+        "typescript" => "ts",
+        "rust" => "rs",
+        "golang" => "go",
+        "haskell" => "hs",
+        "ocaml" => "ml",
+        "shell" | "make" => "sh",
+        "julia" => "jl",
+        "ruby" => "rb",
+        "perl" => "pl",
+        "scheme" | "racket" | "clojure" => "scm",
+        "matlab" | "octave" | "latex" | "erlang" | "prolog" => "m",
+        other => other,
+    })
+}
+
 const LANGUAGES: &[Language] = &[
     Language {
         files: &["py", "pyi", "pyw"],

@@ -10,7 +10,7 @@ use std::ops::Range;
 use ratatui::style::Style;
 
 use crate::theme::Theme;
-pub use languages::{Language, language};
+pub use languages::{Language, language, language_named};
 
 /// The kind of a highlighted token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -13,6 +13,7 @@ pub mod graph;
 pub mod line;
 pub mod list;
 pub mod markdown;
+pub mod picture;
 pub mod preview;
 pub mod progress;
 pub mod reader;

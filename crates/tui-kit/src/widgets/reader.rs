@@ -17,10 +17,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use crossterm::event::{KeyEvent, MouseEvent};
+use lectern_extract::{FORMULA_MARK, PICTURE_MARK};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::reading::ink::{Piece, Row, Run, Tone};
+use super::reading::ink::{Piece, Row, Run, TextStyle, Tone};
 use super::reading::{ReadingState, ScrollLimit, Source, wrap};
 use super::{Outcome, Part};
 use crate::action::Action;
@@ -40,13 +41,15 @@ pub struct Page {
     pub number: u32,
     /// The page's text.
     pub text: String,
-    /// True if the page is a scanned image, so `text` may be incomplete.
+    /// True if the page has no text, as with a scan.
     pub scanned: bool,
 }
 
 /// The cleaned content of a loaded page.
 struct LoadedPage {
     text: String,
+    /// The marks of formulas and pictures.
+    marks: Vec<Run>,
     scanned: bool,
 }
 
@@ -106,8 +109,8 @@ impl Source for Book {
         self.loaded_page(section).map_or("", |page| &page.text)
     }
 
-    fn runs(&self, _section: usize) -> &[Run] {
-        &[]
+    fn runs(&self, section: usize) -> &[Run] {
+        self.loaded_page(section).map(|page| page.marks.as_slice()).unwrap_or_default()
     }
 
     fn rows(&self, section: usize, width: usize, plain: bool) -> Vec<Row> {
@@ -124,17 +127,9 @@ impl Source for Book {
             (None, None) => note("Loading this page.", Tone::Dim),
             (Some(page), _) => {
                 match (page.scanned, page.text.is_empty()) {
-                    (true, true) => {
-                        note(
-                            "This page was scanned: it is an image without text. Open the file itself to see it.",
-                            Tone::Dim,
-                        );
-                    }
-                    (true, false) => {
-                        note("This page was scanned. Some of its text may be missing.", Tone::Dim);
-                    }
+                    (true, true) => note("This page has no text. It may be a scan or a drawing.", Tone::Dim),
                     (false, true) => note("This page is empty.", Tone::Dim),
-                    (false, false) => {}
+                    (_, false) => {}
                 }
                 if !page.text.is_empty() {
                     let lines = wrap::ranges(&page.text, width).into_iter();
@@ -147,6 +142,13 @@ impl Source for Book {
         }
         rows
     }
+}
+
+/// Returns the styles of the marks in a page's text.
+fn marks(text: &str) -> Vec<Run> {
+    let mark_at = |at: usize| [FORMULA_MARK, PICTURE_MARK].into_iter().find(|mark| text[at..].starts_with(mark));
+    let ranges = text.match_indices('⟦').filter_map(|(at, _)| Some(at..at + mark_at(at)?.len()));
+    ranges.map(|range| Run { range, style: TextStyle::of(Tone::Code) }).collect()
 }
 
 fn page_rule(number: u32, width: usize, plain: bool) -> String {
@@ -190,7 +192,7 @@ impl Reader {
         }
         let count = self.book.count();
         let text = text::clean_body(&page.text).replace('\t', "    ");
-        let loaded = LoadedPage { text: text.trim_end().to_owned(), scanned: page.scanned };
+        let loaded = LoadedPage { marks: marks(&text), text: text.trim_end().to_owned(), scanned: page.scanned };
         self.book.loaded.insert(page.number, loaded);
         self.book.in_flight.remove(&page.number);
         self.book.failed.remove(&page.number);
@@ -432,7 +434,7 @@ mod tests {
         reader.put(&Page { number: 1, text: " \n".into(), scanned: true });
         reader.put(&page(2, ""));
         let screen = render_reader(&reader, 100, 10);
-        assert!(screen.contains("it is an image without text") && screen.contains("This page is empty."), "{screen}");
+        assert!(screen.contains("This page has no text.") && screen.contains("This page is empty."), "{screen}");
         let mut nothing = Reader::new();
         nothing.set_total(0);
         assert!(render_reader(&nothing, 40, 10).starts_with("This text has no pages."));

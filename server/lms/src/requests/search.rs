@@ -425,7 +425,12 @@ fn material_meta(store: &dyn Store, course_id: &str, id: &str) -> Result<Option<
     let from_ms = it.release_at_ms.max(module_release_ms).unwrap_or(0);
     // Earlier releases indexed Word documents without their text. A different stamp makes the index read them again.
     let file = if it.kind() == MaterialKind::Other { store.record(tables::Files, &key1(&it.file_id))? } else { None };
-    let stamp = if file.is_some_and(|file| is_docx(&file.name)) { format!("{}.docx", it.file_id) } else { it.file_id };
+    let stamp = match it.kind() {
+        // Earlier releases garbled the formulas of PDFs.
+        MaterialKind::Pdf => format!("{}.formulas", it.file_id),
+        _ if file.is_some_and(|file| is_docx(&file.name)) => format!("{}.docx", it.file_id),
+        _ => it.file_id,
+    };
     Ok(Some((it.title, VisibleTo::ByCourse { from_ms }, from_ms, stamp)))
 }
 

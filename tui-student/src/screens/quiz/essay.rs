@@ -3,11 +3,12 @@
 use lectern_cli::quiz::describe_result;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::markdown;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::field::Field;
-use super::question_view::{MAX_TEXT_WIDTH, MIN_FRAMED_HEIGHT, wrap_with_code};
+use super::question_view::{MAX_TEXT_WIDTH, MIN_FRAMED_HEIGHT};
 use super::take::QuizAttemptScreen;
 use lectern_proto::v1;
 
@@ -22,7 +23,7 @@ pub fn view(
     let area = if area.height >= MIN_FRAMED_HEIGHT { canvas.pane(area, title, true) } else { area };
     let area = Rect { width: area.width.min(MAX_TEXT_WIDTH), ..area };
     let theme = canvas.ctx.theme;
-    let mut lines = wrap_with_code(&question.prompt, area.width.into(), theme.text, canvas.ctx);
+    let mut lines = markdown::question(&question.prompt, area.width.into(), theme.text, canvas.ctx);
     lines.extend(text::wrapped(instruction, area.width, theme.dim));
     let Some(editor) = screen.input.as_ref().and_then(Field::editor) else {
         lines.extend(answer_lines(screen, question, area.width, canvas.ctx));

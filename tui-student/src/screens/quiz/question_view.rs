@@ -5,8 +5,8 @@ use lectern_proto::v1::{self, ItemKind};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::line::LineInput;
+use lectern_tui_kit::widgets::markdown;
 use ratatui::layout::Rect;
-use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::sheet::is_typed;
@@ -59,7 +59,7 @@ impl QuestionView<'_> {
         let (theme, options) = (ctx.theme, self.question.options.len());
         let area = Rect { width: area.width.min(MAX_TEXT_WIDTH), ..area };
         let gap = framed.then(Line::default);
-        let mut lines = wrap_with_code(&self.question.prompt, area.width.into(), theme.text, ctx);
+        let mut lines = markdown::question(&self.question.prompt, area.width.into(), theme.text, ctx);
         lines.extend(text::wrapped(&self.instruction, area.width, theme.dim));
         match self.answer_warning() {
             Some(warning) => lines.extend(text::wrapped(warning, area.width, theme.warn)),
@@ -81,7 +81,7 @@ impl QuestionView<'_> {
         if let Some((result_text, right)) = &self.result {
             let style = if *right { theme.good } else { theme.warn };
             lines.extend(gap);
-            lines.extend(result_text.iter().flat_map(|result_text| text::wrapped(result_text, area.width, style)));
+            lines.extend(result_text.iter().flat_map(|it| markdown::question(it, area.width.into(), style, ctx)));
         }
         let is_last = if options == 0 { self.result.is_some() } else { self.cursor > 0 && self.cursor + 1 >= options };
         if is_last || self.input.is_some() {
@@ -114,47 +114,13 @@ impl QuestionView<'_> {
         let prefix = format!("{pointer} {number:>2} {checkbox} ");
         let text_width = usize::from(width).saturating_sub(text::width(&prefix));
         let style = if position.is_some() { theme.accent } else { theme.text };
-        let mut lines = wrap_with_code(&self.question.options[option], text_width.max(1), style, ctx);
+        let mut lines = markdown::question(&self.question.options[option], text_width.max(1), style, ctx);
         let indent = " ".repeat(text::width(&prefix));
         for (at, line) in lines.iter_mut().enumerate() {
             line.spans.insert(0, Span::raw(if at == 0 { prefix.clone() } else { indent.clone() }));
         }
         lines
     }
-}
-
-/// Wraps a question's text and highlights the code between backticks. No other markup is interpreted.
-///
-/// The backticks are removed, with two exceptions. They stay if they are unbalanced, and they stay in plain mode, which
-/// can't show highlighting.
-pub(super) fn wrap_with_code(source: &str, width: usize, style: Style, ctx: &RenderContext) -> Vec<Line<'static>> {
-    let source = text::clean_body(source);
-    let (fences, others): (Vec<&str>, Vec<&str>) = source.lines().partition(|line| is_fence(line));
-    let is_balanced = fences.len() % 2 == 0 && others.iter().all(|line| line.matches('`').count() % 2 == 0);
-    if ctx.plain || !is_balanced {
-        return text::wrap(source.trim_end(), width).into_iter().map(|line| Line::styled(line, style)).collect();
-    }
-    let (mut lines, mut in_block) = (Vec::new(), false);
-    for line in source.trim_end().lines() {
-        if is_fence(line) {
-            in_block = !in_block;
-            continue;
-        }
-        let mut is_code = in_block;
-        for part in text::wrap(line, width) {
-            let mut spans = Vec::new();
-            for (at, piece) in part.split('`').enumerate() {
-                is_code ^= at > 0;
-                spans.push(Span::styled(piece.to_owned(), if is_code { ctx.theme.info } else { style }));
-            }
-            lines.push(Line::from(spans));
-        }
-    }
-    lines
-}
-
-fn is_fence(line: &str) -> bool {
-    line.trim_start().starts_with("```")
 }
 
 /// Returns the instruction that tells the student how to answer this kind of question.
@@ -242,18 +208,5 @@ mod tests {
         assert!(shown(1, None).contains("twice") && !shown(1, None).contains("How often"));
         assert!(shown(2, None).contains("three times"));
         assert!(shown(2, Some((vec!["right".into()], true))).contains("right"));
-    }
-
-    #[test]
-    fn backticks_are_treated_as_markup_only_if_balanced() {
-        let shown = |source: &str, plain| {
-            let ctx = RenderContext::new(ThemeName::Mono, plain);
-            let lines = wrap_with_code(source, 40, Style::new(), &ctx);
-            lines.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
-        };
-        assert_eq!(shown("What is `388 % 200`, or 2*3*4?", false), "What is 388 % 200, or 2*3*4?");
-        assert_eq!(shown("What is `388 % 200`?", true), "What is `388 % 200`?");
-        assert_eq!(shown("The key ` is left of 1.", false), "The key ` is left of 1.");
-        assert_eq!(shown("```\nprint(x)\n```", false), "print(x)");
     }
 }

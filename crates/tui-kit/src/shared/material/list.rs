@@ -165,6 +165,7 @@ pub(super) fn is_word_document(material: &v1::Material) -> bool {
 pub fn kind(material: &v1::Material) -> &'static str {
     match material.kind() {
         _ if is_word_document(material) => "Word",
+        _ if super::pictures::is_picture(material) => "picture",
         v1::MaterialKind::Pdf => "PDF",
         v1::MaterialKind::Text => "text",
         v1::MaterialKind::Markdown => "Markdown",

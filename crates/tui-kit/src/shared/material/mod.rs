@@ -1,9 +1,12 @@
 //! Screens for listing a course's materials by module and reading them page by page. [`Saver`] saves and opens files of
 //! any kind.
 
+mod links;
 mod list;
+mod pictures;
 mod reader;
 mod saver;
+mod target;
 
 use std::path::{Path, PathBuf};
 
@@ -11,7 +14,9 @@ use lectern_cli::{Session, pages, transfer};
 use lectern_client::{ClientError, Progress};
 use lectern_proto::v1;
 
+pub use links::{LINKS, LinksScreen, SHOW_LINKS};
 pub use list::{MaterialsScreen, kind};
+pub use pictures::{InlinePictures, PictureRequest};
 pub use reader::{ReaderScreen, TEXT};
 pub use saver::{FILES, SAVE, Saver, VIEW};
 
@@ -20,12 +25,16 @@ use crate::action::{LIST, READER, Scope};
 use crate::files;
 use crate::program::Reply;
 use crate::remote::Failure;
+use crate::widgets::picture::Picture;
 
 /// The scope of [`MaterialsScreen`] as a standalone screen. A program that shows the list in a tab passes a different
 /// scope.
 pub const MATERIALS_SCOPE: Scope = Scope { name: "materials", title: "Materials", groups: &[&FILES, &LIST] };
 /// The scope of [`ReaderScreen`].
-pub const READER_SCOPE: Scope = Scope { name: "material", title: "Material", groups: &[&TEXT, &FILES, &READER] };
+pub const READER_SCOPE: Scope =
+    Scope { name: "material", title: "Material", groups: &[&TEXT, &LINKS, &FILES, &READER] };
+/// The scope of [`LinksScreen`].
+pub const LINKS_SCOPE: Scope = Scope { name: "links", title: "Links of a text", groups: &[&links::LINK, &LIST] };
 
 /// The effects of the material screens.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,6 +55,8 @@ pub enum Effect {
         /// The number of pages.
         count: u32,
     },
+    /// Load a picture, or the picture of a page.
+    Picture(PictureRequest),
     /// Record that the user opened a material.
     MarkOpened {
         /// Idempotency key.
@@ -103,6 +114,8 @@ pub enum Message {
     Listed(Result<Library, Failure>),
     /// The requested pages of a material.
     Pages(Result<Pages, Failure>),
+    /// The requested picture.
+    Picture(Result<Picture, Failure>),
     /// The result of marking a material as opened.
     Opened(Result<(), Failure>),
     /// The progress of saving a file.
@@ -132,6 +145,7 @@ pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply:
             let pages = call(session, request, reply).await;
             Message::Pages(pages.map(|response| Pages { pages: response.pages, total: response.total_pages }))
         }
+        Effect::Picture(request) => Message::Picture(pictures::load(session, request, reply).await),
         Effect::MarkOpened { key, course, material } => {
             let request = v1::MarkOpenedRequest { course, material };
             Message::Opened(call_with_key(session, &key, request, reply).await.map(|_| ()))

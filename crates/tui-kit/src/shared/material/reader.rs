@@ -1,17 +1,19 @@
 //! The screen for reading a material. PDF and plain text are shown page by page, and Markdown is rendered as one
-//! document.
+//! document. A page of a PDF can also be shown as a picture.
 
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 use std::ops::Range;
 
-use crossterm::event::MouseEvent;
+use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::{Effect, Message, Pages, READER_SCOPE, Saver, VIEW, list};
-use crate::action::{Action, BACK, Group, REFRESH, Scope};
+use super::pictures::{self, InlinePictures, PagePicture};
+use super::{Effect, LinksScreen, Message, Pages, READER_SCOPE, SHOW_LINKS, Saver, VIEW, list};
+use crate::action::{Action, BACK, DOWN, FIND, Group, NEXT_MATCH, PREVIOUS_MATCH, REFRESH, Scope, UP};
+use crate::graphics::Graphics;
 use crate::program::KitAnswer;
 use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
@@ -25,16 +27,32 @@ use crate::widgets::{Outcome, Part};
 use crate::{placeholders, text};
 
 /// Go to a page.
-pub const GO_TO_PAGE: Action = Action::new("page", &["p"], "page …", "Go to a page by its number.").in_bar();
-
+pub const GO_TO_PAGE: Action = Action::new("page", &["#"], "go to page", "Go to a page by its number.");
 /// Go to the next page.
 pub const NEXT_PAGE: Action = Action::new("next-page", &["l", "right"], "next page", "Go to the next page.").in_bar();
 /// Go to the previous page.
-pub const PREVIOUS_PAGE: Action = Action::new("previous-page", &["h", "left"], "page before", "Go to the page before.");
+pub const PREVIOUS_PAGE: Action =
+    Action::new("previous-page", &["h", "left"], "previous page", "Go to the previous page.");
+/// Go to the next heading.
+pub const NEXT_HEADING: Action =
+    Action::new("next-heading", &["}"], "next heading", "Go to the next heading.").in_bar();
+/// Go to the previous heading.
+pub const PREVIOUS_HEADING: Action =
+    Action::new("previous-heading", &["{"], "previous heading", "Go to the previous heading.");
+/// Switch between the text and the picture of a page.
+pub const SHOW_PAGE: Action =
+    Action::new("page-picture", &["z"], "picture/text", "Show the page with its formulas and pictures, or its text.")
+        .in_bar();
+/// Switch between the whole page and the full width.
+pub const ZOOM: Action =
+    Action::new("zoom", &["Z"], "zoom", "Fit the whole picture on the screen, or only its width.").in_bar();
 
-/// The actions for moving between a material's pages.
-pub const TEXT: Group =
-    Group { name: "material", title: "A material", actions: &[GO_TO_PAGE, NEXT_PAGE, PREVIOUS_PAGE] };
+/// The actions for moving through a material.
+pub const TEXT: Group = Group {
+    name: "material",
+    title: "A material",
+    actions: &[SHOW_PAGE, ZOOM, GO_TO_PAGE, NEXT_PAGE, PREVIOUS_PAGE, NEXT_HEADING, PREVIOUS_HEADING],
+};
 
 /// The number of Markdown pages to request at once. This is the maximum that a response can hold.
 const MAX_PAGES_PER_REQUEST: u32 = 100;
@@ -45,7 +63,7 @@ enum Text {
     Paged(Reader),
     /// Markdown, loaded in full and rendered as one document.
     Markdown { view: MarkdownView, pages: BTreeMap<u32, String>, total: Option<u32>, failure: Option<Failure> },
-    /// A file that can't be displayed in the terminal.
+    /// A file without text.
     None,
 }
 
@@ -79,6 +97,11 @@ pub struct ReaderScreen<P> {
     marked_opened: bool,
     /// The page to jump to once the page count is known.
     start_page: Option<u32>,
+    /// The heading to jump to once the text has loaded.
+    start_anchor: String,
+    /// The picture that is shown in place of the text, if any.
+    picture: Option<PagePicture>,
+    inline_pictures: InlinePictures,
     program: PhantomData<fn() -> P>,
 }
 
@@ -89,19 +112,22 @@ impl<P: SharedScreens> ReaderScreen<P> {
             _ if super::list::is_word_document(&material) => Text::Paged(Reader::new()),
             v1::MaterialKind::Pdf | v1::MaterialKind::Text => Text::Paged(Reader::new()),
             v1::MaterialKind::Markdown => {
-                Text::Markdown { view: MarkdownView::new(""), pages: BTreeMap::new(), total: None, failure: None }
+                Text::Markdown { view: MarkdownView::with_links(), pages: BTreeMap::new(), total: None, failure: None }
             }
             v1::MaterialKind::Other | v1::MaterialKind::Unspecified => Text::None,
         };
         Self {
             course: course.into(),
             marked_opened: material.opened,
+            picture: pictures::is_picture(&material).then(|| PagePicture::new(course, &material, 1)),
             material,
             text,
             pending_pages: BTreeMap::new(),
             page_input: None,
             saver: Saver::default(),
             start_page: None,
+            start_anchor: String::new(),
+            inline_pictures: InlinePictures::default(),
             program: PhantomData,
         }
     }
@@ -111,8 +137,27 @@ impl<P: SharedScreens> ReaderScreen<P> {
         Self { start_page: Some(page), ..Self::new(course, material) }
     }
 
-    /// Requests the pages that are needed next.
+    /// Creates a reader that opens where a link's fragment points: at a heading, or at a page as in `page=3`.
+    pub(super) fn at_anchor(course: &str, material: v1::Material, anchor: String) -> Self {
+        let start_page = anchor.strip_prefix("page=").and_then(|page| page.parse().ok());
+        Self { start_page, start_anchor: anchor, ..Self::new(course, material) }
+    }
+
+    /// Switches between the text and the picture of the current page.
+    fn toggle_picture(&mut self) {
+        if let (None, Text::Paged(reader)) = (self.picture.take(), &self.text) {
+            self.picture = Some(PagePicture::new(&self.course, &self.material, reader.current_page()));
+        }
+    }
+
+    /// Requests the pages and the picture that are needed next.
     fn fetch(&mut self, cx: &mut Cx<'_, P>) {
+        if let Some(picture) = &mut self.picture {
+            if let Text::Paged(reader) = &self.text {
+                picture.go_to_page(reader.current_page());
+            }
+            picture.fetch(cx);
+        }
         let wanted = match &mut self.text {
             Text::Paged(reader) => reader.pages_to_fetch().inspect(|pages| reader.mark_requested(pages.clone())),
             Text::Markdown { pages, total, .. } if self.pending_pages.is_empty() => {
@@ -160,7 +205,13 @@ impl<P: SharedScreens> ReaderScreen<P> {
                     requested.take_while(|number| *number <= answer.total).map(|number| (number, String::new())),
                 );
                 pages.extend(answer.pages.into_iter().map(|page| (page.number, page.text)));
-                view.set(&pages.values().map(String::as_str).collect::<Vec<_>>().join("\n"));
+                // A blank line between two pages would tear a formula or a table.
+                let lines = pages.values().map(|page| page.strip_suffix('\n').unwrap_or(page));
+                view.set(&lines.collect::<Vec<_>>().join("\n"));
+                if !self.start_anchor.is_empty() {
+                    view.go_to_anchor(&self.start_anchor);
+                }
+                self.inline_pictures.load(&self.course, view, cx);
             }
             (Text::Markdown { failure, .. }, Err(error)) => *failure = Some(error),
             (Text::None, _) => {}
@@ -197,6 +248,12 @@ impl<P: SharedScreens> ReaderScreen<P> {
 
     fn view_text(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let dim = canvas.ctx.theme.dim;
+        if let Some(picture) = &self.picture {
+            let title = if let Text::Paged(reader) = &self.text { reader.title() } else { "picture".into() };
+            let other_way =
+                if lectern_cli::guest::is_on() { "Save the file to see it." } else { "Press o to open the file." };
+            return picture.view(&title, other_way, area, canvas);
+        }
         match &self.text {
             Text::Paged(reader) => reader.view(area, canvas, true),
             Text::Markdown { view, .. } if !view.is_empty() => view.view(area, canvas, true),
@@ -228,7 +285,24 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
+        let markdown = if let Text::Markdown { view, .. } = &self.text { Some(view) } else { None };
         match (action, &self.text) {
+            (&SHOW_PAGE, _) if self.material.kind() != v1::MaterialKind::Pdf => {
+                return Some("Only the pages of a PDF can be shown as pictures.".into());
+            }
+            (&(SHOW_PAGE | ZOOM), _) if Graphics::current() == Graphics::Off => {
+                return Some("Pictures are not shown in this terminal. Press o to open the file.".into());
+            }
+            (&ZOOM, _) if self.picture.is_none() => return Some("No picture is shown.".into()),
+            (&(FIND | NEXT_MATCH | PREVIOUS_MATCH), _) if self.picture.is_some() => {
+                return Some("A picture can't be searched.".into());
+            }
+            (&SHOW_LINKS, _) if !markdown.is_some_and(MarkdownView::has_links) => {
+                return Some("This text has no links.".into());
+            }
+            (&(NEXT_HEADING | PREVIOUS_HEADING), _) if !markdown.is_some_and(MarkdownView::has_headings) => {
+                return Some("This text has no headings.".into());
+            }
             (&(GO_TO_PAGE | NEXT_PAGE | PREVIOUS_PAGE), Text::Markdown { .. } | Text::None) => {
                 return Some("This text has no pages.".into());
             }
@@ -260,6 +334,27 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
         }
         match *action {
             BACK if self.page_input.is_some() => self.page_input = None,
+            BACK if self.picture.is_none() || matches!(self.text, Text::None) => {
+                return self.text.part_mut().is_some_and(|text| text.act(action));
+            }
+            BACK | SHOW_PAGE => {
+                self.toggle_picture();
+                self.fetch(cx);
+            }
+            ZOOM => {
+                self.picture.iter_mut().for_each(PagePicture::toggle_zoom);
+                self.fetch(cx);
+            }
+            SHOW_LINKS => {
+                if let Text::Markdown { view, .. } = &self.text {
+                    cx.push(LinksScreen::new(&self.course, view, Vec::new()).within(self.material.clone()));
+                }
+            }
+            NEXT_HEADING | PREVIOUS_HEADING => {
+                if let Text::Markdown { view, .. } = &mut self.text {
+                    view.go_to_heading(*action == NEXT_HEADING);
+                }
+            }
             GO_TO_PAGE => self.page_input = Some(LineInput::default()),
             NEXT_PAGE | PREVIOUS_PAGE => {
                 if let Text::Paged(reader) = &mut self.text {
@@ -274,10 +369,14 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
                     Text::Markdown { failure, .. } => *failure = None,
                     Text::None => {}
                 }
+                self.picture.iter_mut().for_each(PagePicture::reload);
                 self.fetch(cx);
             }
             _ => {
-                let handled = self.text.part_mut().is_some_and(|text| text.act(action));
+                let handled = match &mut self.picture {
+                    Some(picture) => picture.scroll(action),
+                    None => self.text.part_mut().is_some_and(|text| text.act(action)),
+                };
                 self.fetch(cx);
                 return handled;
             }
@@ -310,15 +409,32 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
 
     /// Sends mouse events to the text, so that it scrolls even while a prompt below it has the focus.
     fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, P>) {
-        if let Some(text) = self.text.part_mut() {
-            text.mouse(event);
+        match (&mut self.picture, event.kind, self.text.part_mut()) {
+            (Some(picture), MouseEventKind::ScrollDown, _) => _ = picture.scroll(&DOWN),
+            (Some(picture), MouseEventKind::ScrollUp, _) => _ = picture.scroll(&UP),
+            (None, _, Some(text)) => _ = text.mouse(event),
+            _ => {}
         }
         self.fetch(cx);
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
+        if let Text::Markdown { view, .. } = &mut self.text
+            && self.inline_pictures.awaits(request)
+        {
+            return self.inline_pictures.received(message, view, cx);
+        }
         let Some(shared::Message::Material(message)) = P::into_shared(message) else { return };
         match message {
+            Message::Picture(answer) => {
+                if answer.is_ok() {
+                    self.mark_opened(cx);
+                }
+                if let Some(picture) = &mut self.picture {
+                    picture.received(request, answer);
+                }
+                self.fetch(cx);
+            }
             Message::Pages(answer) => {
                 if let Some(requested) = self.pending_pages.remove(&request) {
                     self.on_pages_loaded(requested, answer, cx);

@@ -36,16 +36,17 @@ const STRIPPED_TAGS: [&str; 30] = [
 ];
 
 /// Returns the text shown in place of an image, e.g. `[picture: a meter <https://example.org/meter.png>]`. Omits
-/// `data:` URLs.
-pub fn image_placeholder(alt: &str, address: &str) -> String {
+/// `data:` URLs. Without `with_address`, the address appears only if there is no alt text.
+pub fn image_placeholder(alt: &str, address: &str, with_address: bool) -> String {
+    let show_address = (with_address || alt.is_empty()) && !address.is_empty() && !address.starts_with("data:");
     let alt = if alt.is_empty() { String::new() } else { format!(": {alt}") };
-    let show_address = !address.is_empty() && !address.starts_with("data:");
     let address = if show_address { format!(" <{address}>") } else { String::new() };
     format!("[picture{alt}{address}]")
 }
 
-/// Converts an HTML fragment to plain text. `in_comment` tracks an HTML comment that spans several fragments.
-pub fn to_text(html: &str, in_comment: &mut bool) -> String {
+/// Converts an HTML fragment to plain text. `in_comment` tracks an HTML comment that spans several fragments. The
+/// addresses of pictures are added to `images`.
+pub fn to_text(html: &str, in_comment: &mut bool, with_address: bool, images: &mut Vec<String>) -> String {
     let (mut text, mut rest) = (String::new(), html);
     while !rest.is_empty() {
         if *in_comment {
@@ -61,7 +62,7 @@ pub fn to_text(html: &str, in_comment: &mut bool) -> String {
         }
         let Some(end) = rest.find('>') else { break };
         let (tag, after) = rest.split_at(end + 1);
-        text.push_str(&tag_replacement(tag));
+        text.push_str(&tag_replacement(tag, with_address, images));
         rest = after;
     }
     text.push_str(rest);
@@ -69,13 +70,16 @@ pub fn to_text(html: &str, in_comment: &mut bool) -> String {
 }
 
 /// Returns the text that replaces a tag.
-fn tag_replacement(tag: &str) -> String {
+fn tag_replacement(tag: &str, with_address: bool, images: &mut Vec<String>) -> String {
     let inner = tag.trim_start_matches('<').trim_end_matches('>');
     let name = inner.strip_prefix('/').unwrap_or(inner);
     let name = name.split(|c: char| !c.is_ascii_alphanumeric()).next().unwrap_or_default().to_ascii_lowercase();
     match &*name {
         "br" => "\n".into(),
-        "img" => image_placeholder(&attribute(tag, "alt"), &attribute(tag, "src")),
+        "img" => {
+            images.push(attribute(tag, "src"));
+            image_placeholder(&attribute(tag, "alt"), &attribute(tag, "src"), with_address)
+        }
         "li" if !inner.starts_with('/') => "- ".into(),
         name if STRIPPED_TAGS.contains(&name) => String::new(),
         _ => tag.to_owned(),
@@ -99,7 +103,7 @@ mod tests {
 
     #[test]
     fn strips_only_formatting_tags() {
-        let read = |html: &str| to_text(html, &mut false);
+        let read = |html: &str| to_text(html, &mut false, true, &mut Vec::new());
         assert_eq!(read("<details><summary>If I am ill?</summary>"), "If I am ill?");
         assert_eq!(read("<p align=\"center\">one<br/>two</P>"), "one\ntwo");
         assert_eq!(read("Vec<T> and <a href='x'>"), "Vec<T> and <a href='x'>");
@@ -111,8 +115,10 @@ mod tests {
     #[test]
     fn comment_can_span_fragments() {
         let mut in_comment = false;
-        let read: Vec<String> =
-            ["a<!-- b\n", "c\n", "d --> e"].iter().map(|piece| to_text(piece, &mut in_comment)).collect();
+        let read: Vec<String> = ["a<!-- b\n", "c\n", "d --> e"]
+            .iter()
+            .map(|piece| to_text(piece, &mut in_comment, true, &mut Vec::new()))
+            .collect();
         assert_eq!(read, ["a", "", " e"]);
     }
 }

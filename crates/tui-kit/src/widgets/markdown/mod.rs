@@ -11,67 +11,42 @@
 //! ```
 
 mod html;
+mod math;
 mod parse;
+mod question;
 mod table;
+mod view;
 
-use crossterm::event::{KeyEvent, MouseEvent};
-use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::reading::ink::{Piece, Row, Run, TextStyle, Tone};
-use super::reading::{ReadingState, ScrollLimit, Source, wrap};
-use super::{Outcome, Part};
-use crate::action::Action;
-use crate::render_context::{Canvas, Glyphs, RenderContext};
+use super::reading::ink::{Piece, Row, TextStyle, Tone};
+use super::reading::{MAX_TEXT_WIDTH, wrap};
+use crate::render_context::{Glyphs, RenderContext};
 use crate::text;
-use parse::{Block, Breaks, Kind, Mark};
+use parse::{Block, Kind, Mark, Style};
+pub use question::question;
+pub use view::{Link, MarkdownView};
 
 /// The indentation of code blocks. Wrapped lines show a continuation marker in this space.
 const CODE_INDENT: usize = 2;
 
 /// Renders a Markdown document as lines of at most `width` columns.
 pub fn lines(markdown: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-    render_blocks(&parse::blocks(markdown, Breaks::Spaces), width, ctx)
+    render_blocks(&parse::blocks(markdown, Style::Document), width, ctx)
 }
 
 /// Renders a user's message as lines of at most `width` columns. Unlike `lines`, this keeps line breaks within
 /// paragraphs.
 pub fn message(markdown: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-    render_blocks(&parse::blocks(markdown, Breaks::Lines), width, ctx)
+    render_blocks(&parse::blocks(markdown, Style::Message), width, ctx)
 }
 
 fn render_blocks(blocks: &[Block], width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let render_block = |block: &Block| -> Vec<Line<'static>> {
-        let rows = block_rows(block, width.into(), ctx.plain);
+        let rows = block_rows(block, width.min(MAX_TEXT_WIDTH).into(), ctx.plain);
         rows.iter().map(|row| row.line(&block.text, &block.runs, &[], ctx)).collect()
     };
     if width == 0 { Vec::new() } else { blocks.iter().flat_map(render_block).collect() }
-}
-
-struct Document {
-    blocks: Vec<Block>,
-}
-
-impl Source for Document {
-    fn section_count(&self) -> usize {
-        self.blocks.len()
-    }
-
-    fn searchable(&self) -> impl Iterator<Item = usize> {
-        0..self.blocks.len()
-    }
-
-    fn text(&self, section: usize) -> &str {
-        &self.blocks[section].text
-    }
-
-    fn runs(&self, section: usize) -> &[Run] {
-        &self.blocks[section].runs
-    }
-
-    fn rows(&self, section: usize, width: usize, plain: bool) -> Vec<Row> {
-        block_rows(&self.blocks[section], width, plain)
-    }
 }
 
 fn block_rows(block: &Block, width: usize, plain: bool) -> Vec<Row> {
@@ -171,65 +146,6 @@ impl<'a> Indents<'a> {
             pieces.pop();
         }
         pieces
-    }
-}
-
-/// A scrollable, searchable Markdown document.
-pub struct MarkdownView {
-    document: Document,
-    reading: ReadingState,
-}
-
-impl MarkdownView {
-    /// Creates a view at the top of the document.
-    pub fn new(markdown: &str) -> Self {
-        Self {
-            document: Document { blocks: parse::blocks(markdown, Breaks::Spaces) },
-            reading: ReadingState::new(ScrollLimit::LastRow),
-        }
-    }
-
-    /// Replaces the document and scrolls to the top. Keeps the search query.
-    pub fn set(&mut self, markdown: &str) {
-        self.document = Document { blocks: parse::blocks(markdown, Breaks::Spaces) };
-        self.reading.restart(&self.document);
-    }
-
-    /// Returns true if the document has no content.
-    pub fn is_empty(&self) -> bool {
-        self.document.blocks.is_empty()
-    }
-
-    /// Draws the visible part of the document, and the search bar during a search.
-    pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
-        self.reading.view(&self.document, area, canvas, focused, "");
-    }
-}
-
-impl Part for MarkdownView {
-    /// Handles an action of the `READER` group. Esc ends a search.
-    fn act(&mut self, action: &Action) -> bool {
-        self.reading.act(action, &self.document)
-    }
-
-    /// Returns true while the user is typing a search query.
-    fn text_focus(&self) -> bool {
-        self.reading.text_focus()
-    }
-
-    /// Edits the search query. Enter confirms the query and returns the focus to the document.
-    fn key(&mut self, key: KeyEvent) -> Outcome {
-        self.reading.key(key, &self.document)
-    }
-
-    /// Pastes into the search query.
-    fn paste(&mut self, pasted: &str) {
-        self.reading.paste(pasted, &self.document);
-    }
-
-    /// Scrolls with the mouse wheel.
-    fn mouse(&mut self, event: MouseEvent) -> Outcome {
-        self.reading.mouse(event, &self.document)
     }
 }
 

@@ -1,11 +1,15 @@
 //! Parses Markdown into blocks of styled text. Wrapping happens later, once the width is known.
 
 use std::ops::Range;
+use std::rc::Rc;
 
-use pulldown_cmark::{Alignment, CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
+use lectern_math::Part;
+use pulldown_cmark::{Alignment, BlockQuoteKind, CodeBlockKind, Event, LinkType, Options, Parser, Tag, TagEnd};
 use ratatui::style::Modifier;
 
+use super::math::{Formula, Formulas};
 use super::{html, table};
+use crate::code::{self, Language};
 use crate::text;
 use crate::widgets::reading::ink::{Run, TextStyle, Tone};
 
@@ -14,6 +18,8 @@ const MAX_DEPTH: usize = 12;
 /// The maximum width of a footnote's name. The limit matters because each block of the footnote stores a copy of the
 /// name.
 const MAX_FOOTNOTE_WIDTH: usize = 40;
+/// The indentation of a formula that stands on lines of its own.
+const FORMULA_INDENT: &str = "    ";
 
 /// A block-level element, such as a paragraph, a heading or a table.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,6 +28,8 @@ pub struct Block {
     pub text: String,
     /// The styled ranges of `text`.
     pub runs: Vec<Run>,
+    /// The links and pictures in `text`.
+    pub links: Vec<Link>,
     /// The enclosing quotes and lists, outermost first.
     pub containers: Vec<Container>,
     /// The kind of block.
@@ -29,6 +37,17 @@ pub struct Block {
     /// Set if a blank row precedes the block. The value is the number of containers that enclose both this block and
     /// the previous one.
     pub gap: Option<usize>,
+}
+
+/// A link or a picture in a block.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Link {
+    /// The words of the link, or the mark of the picture.
+    pub range: Range<usize>,
+    /// The address, as it was written.
+    pub target: String,
+    /// True for a picture.
+    pub is_picture: bool,
 }
 
 /// A quote, list item or footnote that contains blocks.
@@ -88,30 +107,40 @@ pub enum Align {
     Right,
 }
 
-/// How to treat a line break within a paragraph.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Breaks {
-    /// Turns the break into a space, as in standard Markdown. Used for documents, which are usually hard-wrapped.
-    Spaces,
-    /// Keeps the line break and the next line's indentation. Used for messages, where line breaks are deliberate and
-    /// may be part of pasted code.
-    Lines,
+/// The kind of text, which decides how line breaks and links are shown.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Style {
+    /// A line break is a space, as in standard Markdown. A link is followed by its address.
+    #[default]
+    Document,
+    /// A document whose links can be followed, so their addresses are hidden.
+    Hypertext,
+    /// A message keeps its line breaks and indentation, since they are deliberate and may be part of pasted code.
+    Message,
 }
 
 /// Parses Markdown into blocks.
-pub fn blocks(markdown: &str, breaks: Breaks) -> Vec<Block> {
+pub fn blocks(markdown: &str, style: Style) -> Vec<Block> {
     let has_huge_table = table::exceeds_limits(markdown);
     // A huge table is drawn as plain text, so keep the line breaks between its rows.
-    let breaks = if has_huge_table { Breaks::Lines } else { breaks };
+    let keeps_breaks = has_huge_table || style == Style::Message;
     let mut options = Options::ENABLE_STRIKETHROUGH
+        | Options::ENABLE_GFM
         | Options::ENABLE_TASKLISTS
         | Options::ENABLE_FOOTNOTES
         | Options::ENABLE_YAML_STYLE_METADATA_BLOCKS;
     options.set(Options::ENABLE_TABLES, !has_huge_table);
-    let mut builder = Builder::default();
-    for (event, range) in Parser::new_ext(markdown, options).into_offset_iter() {
+    let (markdown, formulas) = Formulas::hide(markdown, options);
+    let mut builder = Builder { style, formulas: Rc::new(formulas), ..Builder::default() };
+    for (event, range) in Parser::new_ext(&markdown, options).into_offset_iter() {
         match event {
-            Event::SoftBreak | Event::HardBreak if breaks == Breaks::Lines => builder.next_line(&markdown[range.end..]),
+            Event::SoftBreak | Event::HardBreak if keeps_breaks => builder.next_line(&markdown[range.end..]),
+            Event::Start(Tag::Emphasis) | Event::End(TagEnd::Emphasis) if is_arithmetic(&markdown, &range) => {
+                builder.push("*", Tone::Text);
+            }
+            Event::Start(Tag::Strong) | Event::End(TagEnd::Strong) if is_arithmetic(&markdown, &range) => {
+                builder.push("**", Tone::Text);
+            }
             event => builder.event(event),
         }
     }
@@ -119,8 +148,34 @@ pub fn blocks(markdown: &str, breaks: Breaks) -> Vec<Block> {
     builder.blocks
 }
 
+/// Returns true if the emphasis at `range` has an operand on both sides, as in `2*3*4`. Its stars are then kept.
+fn is_arithmetic(markdown: &str, range: &Range<usize>) -> bool {
+    markdown[..range.start].ends_with(|c: char| c.is_ascii_alphanumeric() || c == ')')
+        && markdown[range.end..].starts_with(|c: char| c.is_ascii_alphanumeric() || c == '(')
+}
+
+/// Returns the colours of `source`, which is written in `language`.
+pub fn syntax_runs(language: &Language, source: &str) -> Vec<Run> {
+    let (mut runs, mut start) = (Vec::new(), 0);
+    for (line, tokens) in source.split('\n').zip(code::tokenize(language, source)) {
+        for (range, kind) in tokens.into_iter().filter(|(range, _)| !range.is_empty()) {
+            runs.push(Run { range: start + range.start..start + range.end, style: TextStyle::of(Tone::Syntax(kind)) });
+        }
+        start += line.len() + 1;
+    }
+    runs
+}
+
 #[derive(Default)]
 struct Builder {
+    style: Style,
+    formulas: Rc<Formulas>,
+    /// True if the last thing added was a formula on lines of its own.
+    after_formula: bool,
+    /// The language that the open code block names.
+    language: String,
+    /// The offset where the text of an open `<sup>` or `<sub>` starts.
+    script_start: Option<usize>,
     blocks: Vec<Block>,
     open: Option<Block>,
     /// The quotes and list items that enclose the next block.
@@ -150,14 +205,7 @@ impl Builder {
             Event::Code(content) | Event::InlineMath(content) | Event::DisplayMath(content) => {
                 self.push(&format!("`{content}`"), Tone::Code);
             }
-            Event::Html(tags) | Event::InlineHtml(tags) => {
-                let content = html::to_text(&tags, &mut self.in_comment);
-                let tone = if *content == *tags { Tone::Dim } else { Tone::Text };
-                let is_inline = self.length() > 0;
-                if is_inline || !content.trim().is_empty() {
-                    self.push(&content, tone);
-                }
-            }
+            Event::Html(tags) | Event::InlineHtml(tags) => self.html(&tags),
             Event::FootnoteReference(name) => self.push(&format!("[{name}]"), Tone::Dim),
             Event::SoftBreak => self.push(" ", Tone::Text),
             Event::HardBreak => self.push("\n", Tone::Text),
@@ -166,6 +214,60 @@ impl Builder {
                 self.close();
             }
             Event::TaskListMarker(done) => self.push(if done { "[x] " } else { "[ ] " }, Tone::Text),
+        }
+    }
+
+    fn html(&mut self, tags: &str) {
+        match tags {
+            "<sup>" | "<sub>" if self.script_start.is_none() => {
+                self.ensure_open();
+                self.script_start = Some(self.length());
+                return;
+            }
+            "</sup>" | "</sub>" if self.script_start.is_some() => return self.end_script(tags == "</sup>"),
+            _ => {}
+        }
+        let mut images = Vec::new();
+        let content = html::to_text(tags, &mut self.in_comment, self.style != Style::Hypertext, &mut images);
+        let tone = if content == tags { Tone::Dim } else { Tone::Text };
+        let start = self.length();
+        if start > 0 || !content.trim().is_empty() {
+            self.push(&content, tone);
+        }
+        for address in images {
+            self.add_link(start, text::clean(&address), true);
+        }
+    }
+
+    /// Raises or lowers the text since `<sup>` or `<sub>`.
+    fn end_script(&mut self, is_above: bool) {
+        let Some(start) = self.script_start.take() else { return };
+        // The offsets of an enclosing or enclosed link must stay valid.
+        let has_link = self.open.as_ref().and_then(|block| block.links.last()).is_some_and(|it| it.range.end > start);
+        let opened_inside = self.links.iter().chain(&self.images).any(|(_, at)| *at > start);
+        if has_link || opened_inside {
+            return;
+        }
+        let script = self.take_from(start);
+        let (below, above) = if is_above { (String::new(), script) } else { (script, String::new()) };
+        self.push(&lectern_math::linear(&[Part::Scripts { below, above }]), Tone::Text);
+    }
+
+    /// Removes the text from `start` on, and returns it.
+    fn take_from(&mut self, start: usize) -> String {
+        let Some(block) = self.open.as_mut().filter(|block| block.text.is_char_boundary(start)) else {
+            return String::new();
+        };
+        block.runs.truncate(block.runs.partition_point(|run| run.range.start < start));
+        block.links.truncate(block.links.partition_point(|link| link.range.end <= start));
+        self.script_start = self.script_start.filter(|at| *at <= start);
+        block.text.split_off(start)
+    }
+
+    /// Records that the text from `start` on leads to `target`.
+    fn add_link(&mut self, start: usize, target: String, is_picture: bool) {
+        if let Some(block) = self.open.as_mut().filter(|_| !target.is_empty() && !target.starts_with("data:")) {
+            block.links.push(Link { range: start..block.text.len(), target, is_picture });
         }
     }
 
@@ -181,10 +283,18 @@ impl Builder {
         match tag {
             Tag::Paragraph | Tag::HtmlBlock => self.begin(Kind::Paragraph),
             Tag::Heading { level, .. } => self.begin(Kind::Heading(level as usize)),
-            Tag::CodeBlock(CodeBlockKind::Indented | CodeBlockKind::Fenced(_)) | Tag::MetadataBlock(_) => {
+            Tag::CodeBlock(CodeBlockKind::Indented) | Tag::MetadataBlock(_) => self.begin(Kind::Code),
+            Tag::CodeBlock(CodeBlockKind::Fenced(language)) => {
                 self.begin(Kind::Code);
+                self.language = language.into_string();
             }
-            Tag::BlockQuote(_) => self.enter(Mark::Quote),
+            Tag::BlockQuote(alert) => {
+                self.enter(Mark::Quote);
+                if let Some(alert) = alert {
+                    self.begin(Kind::Paragraph);
+                    self.push(alert_title(alert), Tone::Title);
+                }
+            }
             Tag::FootnoteDefinition(name) => {
                 self.enter(Mark::Label(format!("[{}]", text::fit(&text::clean(&name), MAX_FOOTNOTE_WIDTH, "..."))));
             }
@@ -209,18 +319,20 @@ impl Builder {
                 self.begin(Kind::Table(Table { alignments, rows: Vec::new() }));
             }
             Tag::TableHead | Tag::TableRow => self.table(|table, _| table.rows.push(Vec::new())),
-            Tag::TableCell => self.cell_start = self.length(),
+            Tag::TableCell => (self.cell_start, self.script_start) = (self.length(), None),
             Tag::Emphasis => self.emphasize(Modifier::ITALIC),
             Tag::Strong => self.emphasize(Modifier::BOLD),
             Tag::Strikethrough => self.emphasize(Modifier::CROSSED_OUT),
-            Tag::Link { dest_url, .. } => {
+            Tag::Link { link_type, dest_url, .. } => {
                 self.ensure_open();
-                self.links.push((text::clean(&dest_url), self.length()));
+                let scheme = if link_type == LinkType::Email { "mailto:" } else { "" };
+                let target = format!("{scheme}{}", self.formulas.restore(&dest_url));
+                self.links.push((text::clean(&target), self.length()));
                 self.emphasize(Modifier::UNDERLINED);
             }
             Tag::Image { dest_url, .. } => {
                 self.ensure_open();
-                self.images.push((text::clean(&dest_url), self.length()));
+                self.images.push((text::clean(&self.formulas.restore(&dest_url)), self.length()));
             }
             Tag::DefinitionList
             | Tag::DefinitionListTitle
@@ -286,23 +398,22 @@ impl Builder {
         };
         let link_text = &block.text[start..];
         let omit_target = target.is_empty() || link_text == target || target.strip_prefix("mailto:") == Some(link_text);
-        if !omit_target {
+        if !omit_target && (self.style != Style::Hypertext || link_text.is_empty()) {
             self.push(&format!(" <{target}>"), Tone::Dim);
         }
+        self.add_link(start, target, false);
     }
 
     /// Replaces the image's alt text with a placeholder. The alt text has already been added to the block.
     fn end_image(&mut self) {
-        let (Some((address, start)), Some(block)) = (self.images.pop(), &mut self.open) else {
-            return;
-        };
+        let Some((address, start)) = self.images.pop() else { return };
         // An image nested in another image contributes only its alt text.
         if !self.images.is_empty() {
             return;
         }
-        let name = block.text.split_off(start);
-        block.runs.truncate(block.runs.partition_point(|run| run.range.start < start));
-        self.push(&html::image_placeholder(&name, &address), Tone::Dim);
+        let name = self.take_from(start);
+        self.push(&html::image_placeholder(&name, &address, self.style != Style::Hypertext), Tone::Dim);
+        self.add_link(start, address, true);
     }
 
     fn enter(&mut self, mark: Mark) {
@@ -339,7 +450,7 @@ impl Builder {
         let before = self.blocks.last().filter(|_| with_gap);
         let gap =
             before.map(|before| containers.iter().zip(&before.containers).take_while(|(a, b)| a.id == b.id).count());
-        self.open = Some(Block { text: String::new(), runs: Vec::new(), containers, kind, gap });
+        self.open = Some(Block { text: String::new(), runs: Vec::new(), links: Vec::new(), containers, kind, gap });
     }
 
     fn close(&mut self) {
@@ -353,6 +464,18 @@ impl Builder {
         if let Some(run) = block.runs.last_mut() {
             run.range.end = run.range.end.min(block.text.len());
         }
+        let language = std::mem::take(&mut self.language);
+        if let Some(language) = code::language_named(&language) {
+            block.runs = syntax_runs(language, &block.text);
+        } else if let Some(formula) =
+            (language == "math").then(|| lectern_math::latex_to_unicode(&block.text)).flatten()
+        {
+            (block.text, block.runs, block.kind) = (indented(&formula), Vec::new(), Kind::Paragraph);
+        }
+        for link in &mut block.links {
+            link.range.end = link.range.end.min(block.text.len());
+        }
+        (self.after_formula, self.script_start) = (false, None);
         self.blocks.push(block);
     }
 
@@ -366,8 +489,41 @@ impl Builder {
         }
     }
 
+    /// Adds text that may contain hidden formulas.
     fn push(&mut self, content: &str, tone: Tone) {
         self.ensure_open();
+        let formulas = Rc::clone(&self.formulas);
+        if tone == Tone::Code || self.open.as_ref().is_some_and(|block| block.kind == Kind::Code) {
+            return self.append(&formulas.restore(content), tone);
+        }
+        for (mut piece, formula) in formulas.split(content) {
+            if self.after_formula {
+                piece = piece.trim_start();
+                // Punctuation after a formula stays on its line.
+                let starts_line =
+                    piece.starts_with(|c: char| !".,;".contains(c)) || (piece.is_empty() && formula.is_some());
+                if starts_line {
+                    self.append("\n", tone);
+                    self.after_formula = false;
+                }
+            }
+            self.append(piece, tone);
+            if let Some(formula) = formula {
+                self.push_formula(formula, tone);
+            }
+        }
+    }
+
+    fn push_formula(&mut self, formula: &Formula, tone: Tone) {
+        let (text, tone) = formula.converted.as_ref().map_or((&formula.typed, Tone::Code), |text| (text, tone));
+        let paragraph = self.open.as_ref().filter(|block| block.kind == Kind::Paragraph && formula.display);
+        let Some(block) = paragraph else { return self.append(&text.replace('\n', " "), tone) };
+        let line_break = if block.text.is_empty() || block.text.ends_with('\n') { "" } else { "\n" };
+        self.append(&format!("{line_break}{}", indented(text)), tone);
+        self.after_formula = true;
+    }
+
+    fn append(&mut self, content: &str, tone: Tone) {
         let Some(block) = &mut self.open else {
             return;
         };
@@ -385,6 +541,20 @@ impl Builder {
         if style != TextStyle::default() && !range.is_empty() {
             block.runs.push(Run { range, style });
         }
+    }
+}
+
+fn indented(formula: &str) -> String {
+    formula.lines().map(|line| format!("{FORMULA_INDENT}{}", line.trim())).collect::<Vec<_>>().join("\n")
+}
+
+fn alert_title(alert: BlockQuoteKind) -> &'static str {
+    match alert {
+        BlockQuoteKind::Note => "Note",
+        BlockQuoteKind::Tip => "Tip",
+        BlockQuoteKind::Important => "Important",
+        BlockQuoteKind::Warning => "Warning",
+        BlockQuoteKind::Caution => "Caution",
     }
 }
 

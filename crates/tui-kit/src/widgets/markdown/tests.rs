@@ -1,8 +1,16 @@
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::Color;
+
 use super::*;
 use crate::action::{BACK, BOTTOM, DOWN, FIND, NEXT_MATCH, PAGE_DOWN, PAGE_UP, PREVIOUS_MATCH, TOP, UP};
 use crate::chord::Chord;
+use crate::graphics::Graphics;
+use crate::render_context::Canvas;
 use crate::testkit::{draw, render};
 use crate::theme::ThemeName;
+use crate::widgets::Part as _;
+use crate::widgets::picture::{Framing, tests::flag};
 
 const SAMPLE: &str = "\
 # Consensus
@@ -277,4 +285,77 @@ fn nested_images_are_shown_as_one_placeholder() {
 fn styles_are_kept_in_a_document_with_many_images() {
     let blocks = parse::blocks(&"*a*![*b*](c)".repeat(100_000), Breaks::Lines);
     assert_eq!(blocks[0].runs.len(), 200_000);
+}
+
+#[test]
+fn markdown_rules_do_not_apply_in_formulas() {
+    assert_eq!(text_lines("Compute $2*3*4$.", 40, false), ["Compute 2 ∗ 3 ∗ 4."]);
+    assert_eq!(text_lines("$$\nn^2\n- 7n\n+ 9\n$$\nEnd", 40, false), ["    n² − 7n + 9", "End"]);
+    assert_eq!(text_lines("> $$\n> a\n> = b\n> $$", 40, true), [">     a = b"]);
+    assert_eq!(text_lines("| f |\n|---|\n| $|x|$ |", 40, true), ["f: |x|"]);
+    assert_eq!(text_lines("```math\nx^2\n```", 40, false), ["    x²"]);
+}
+
+#[test]
+fn unknown_formula_stays_as_typed() {
+    assert_eq!(text_lines(r"Let $\odd{a}_1 *b* \{c\}$.", 40, false), [r"Let $\odd{a}_1 *b* \{c\}$."]);
+    assert_eq!(text_lines("`$a$` costs $5 or $10", 40, false), ["`$a$` costs $5 or $10"]);
+}
+
+#[test]
+fn keeps_arithmetic_outside_formulas() {
+    assert_eq!(text_lines("2*3*4, 2**3**2, *b* and 2<sup>8</sup>", 40, false), ["2*3*4, 2**3**2, b and 2⁸"]);
+}
+
+#[test]
+fn colours_code_blocks() {
+    let ctx = dark();
+    let line = lines("```python\nwhile x:  # go\n```", 40, &ctx).remove(0);
+    let style_of = |word: &str| line.spans.iter().find(|span| span.content == word).map(|span| span.style);
+    assert_eq!((style_of("while"), style_of("# go")), (Some(ctx.theme.key), Some(ctx.theme.dim)));
+}
+
+fn hypertext(markdown: &str) -> MarkdownView {
+    let mut view = MarkdownView::with_links();
+    view.set(markdown);
+    view
+}
+
+fn cells(view: &MarkdownView, width: u16, height: u16) -> Buffer {
+    let ctx = RenderContext { hyperlinks: true, ..dark() };
+    let area = Rect::new(0, 0, width, height);
+    let mut buf = Buffer::empty(area);
+    view.view(area, &mut Canvas::new(&mut buf, &ctx), true);
+    buf
+}
+
+fn row_text(buf: &Buffer, y: u16) -> String {
+    (0..buf.area.width).map(|x| buf[(x, y)].symbol()).collect()
+}
+
+#[test]
+fn only_web_links_are_marked_for_the_terminal() {
+    let buf = cells(&hypertext("- [a](https://x.y/é) [b](file:///etc) c"), 20, 1);
+    assert!(buf[(2, 0)].symbol().ends_with(";https://x.y/%C3%A9\x1b\\a\x1b]8;;\x1b\\"), "{buf:?}");
+    assert_eq!([3, 4, 6].map(|x| buf[(x, 0)].symbol()), [" ", "b", "c"]);
+}
+
+#[test]
+fn wide_view_has_contents_beside_the_text() {
+    let mut view =
+        hypertext(&format!("# One\n\n{}\n\n## Two, too\n\n## Three\n\n{}", "word ".repeat(60), "x\n\n".repeat(9)));
+    let buf = cells(&view, 200, 8);
+    assert_eq!(row_text(&buf, 2).trim_end().split_at(100).1.trim(), "Two, too");
+    assert!(row_text(&buf, 0).contains("Contents") && !row_text(&cells(&view, 80, 8), 0).contains("Contents"));
+    assert!(view.go_to_anchor("two-too") && !view.go_to_anchor("four"));
+    assert!(row_text(&cells(&view, 80, 8), 1).starts_with("Two, too"));
+}
+
+#[test]
+fn picture_appears_below_its_mark() {
+    let mut view = hypertext("![A flag](flag.png)\n\nAfter");
+    view.set_picture("flag.png".into(), flag(16, 16, Framing::Inline, Graphics::Blocks));
+    let buf = cells(&view, 40, 8);
+    assert_eq!([0, 6].map(|y| row_text(&buf, y).trim_end().to_owned()), ["[picture: A flag]", "After"]);
+    assert_eq!((buf[(0, 1)].bg, buf[(0, 4)].bg), (Color::Rgb(255, 0, 0), Color::Rgb(0, 0, 255)));
 }

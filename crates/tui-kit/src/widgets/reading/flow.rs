@@ -1,5 +1,7 @@
 //! Joins the hard-wrapped lines of a PDF page into paragraphs, so that they can be rewrapped for the terminal.
 
+use lectern_extract::PICTURE_MARK;
+
 use crate::text::width;
 
 /// Lines are only joined if the page's longest line is at least this wide. A narrower page is probably a list or a
@@ -32,7 +34,7 @@ fn is_continuation(line: &str) -> bool {
         let rest = line.trim_start_matches(|ch: char| ch.is_ascii_digit());
         rest.len() < line.len() && rest.starts_with(['.', ')'])
     };
-    line.chars().next().is_some_and(|first| !starts_paragraph(first)) && !is_numbered()
+    line.chars().next().is_some_and(|first| !starts_paragraph(first)) && !is_numbered() && line != PICTURE_MARK
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use std::ops::Range;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
 
+use crate::code;
 use crate::render_context::RenderContext;
 
 /// The role of a piece of text. The theme maps each role to a style.
@@ -21,6 +22,8 @@ pub enum Tone {
     Accent,
     /// Inline code.
     Code,
+    /// A token in a code block.
+    Syntax(code::Kind),
     /// An error message.
     Bad,
 }
@@ -51,6 +54,7 @@ impl TextStyle {
             Tone::Title => theme.title,
             Tone::Accent => theme.accent,
             Tone::Code => theme.info,
+            Tone::Syntax(kind) => kind.style(theme),
             Tone::Bad => theme.bad,
         };
         style.add_modifier(self.modifier)

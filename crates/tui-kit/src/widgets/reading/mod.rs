@@ -26,6 +26,21 @@ use crate::text;
 use find::Query;
 use ink::{Highlight, Row, Run};
 
+/// The maximum width of a text. Longer lines are hard to read.
+pub const MAX_TEXT_WIDTH: u16 = 100;
+
+/// A row that was drawn on the screen.
+pub struct DrawnRow {
+    /// The section that the row belongs to.
+    pub section: usize,
+    /// All rows of that section.
+    pub rows: Rc<[Row]>,
+    /// The index of this row in `rows`.
+    pub index: usize,
+    /// The cells that the row was drawn in.
+    pub area: Rect,
+}
+
 /// A text that is split into sections, such as pages or paragraphs.
 pub trait Source {
     /// Returns the number of sections.
@@ -380,15 +395,34 @@ impl ReadingState {
     /// Draws the text and the search bar. `count_suffix` is appended to the match counter. Callers use the suffix to
     /// show that only part of the text was searched.
     pub fn view(&self, source: &impl Source, area: Rect, canvas: &mut Canvas<'_>, focused: bool, count_suffix: &str) {
+        self.view_within(source, area, MAX_TEXT_WIDTH, canvas, focused, count_suffix);
+    }
+
+    /// Returns true if the last row of the view is the search bar.
+    pub fn has_search_bar(&self) -> bool {
+        self.typing || self.has_query()
+    }
+
+    /// Like `view`, but the text takes at most `text_width` columns. Returns the rows that were drawn.
+    pub fn view_within(
+        &self,
+        source: &impl Source,
+        area: Rect,
+        text_width: u16,
+        canvas: &mut Canvas<'_>,
+        focused: bool,
+        count_suffix: &str,
+    ) -> Vec<DrawnRow> {
+        let mut drawn = Vec::new();
         let area = area.intersection(canvas.buf.area);
-        let search_rows = u16::from(self.typing || self.has_query()).min(area.height);
+        let search_rows = u16::from(self.has_search_bar()).min(area.height);
         if search_rows > 0 {
             let line = Rect { y: area.bottom() - search_rows, height: search_rows, ..area };
             self.view_search_bar(line, canvas, focused, count_suffix);
         }
-        let body = Rect { height: area.height - search_rows, ..area };
+        let body = Rect { width: area.width.min(text_width), height: area.height - search_rows, ..area };
         if body.is_empty() || source.section_count() == 0 {
-            return;
+            return drawn;
         }
         self.resize(source, body, canvas.ctx.plain);
         let top = self.top(source);
@@ -400,6 +434,7 @@ impl ReadingState {
                 let (text, runs) = (source.text(position.section), source.runs(position.section));
                 canvas.line(at, row.line(text, runs, &highlights, canvas.ctx));
             }
+            drawn.push(DrawnRow { section: position.section, rows: Rc::clone(&rows), index: position.row, area: at });
             position.row += 1;
             if position.row >= rows.len() {
                 position = RowPosition { section: position.section + 1, row: 0 };
@@ -409,7 +444,9 @@ impl ReadingState {
                 highlights = self.highlights_in(position.section);
             }
         }
-        canvas.scroll_markers(body, top != RowPosition::default(), position.section < source.section_count());
+        let (above, below) = (top != RowPosition::default(), position.section < source.section_count());
+        canvas.scroll_markers(Rect { width: area.width, ..body }, above, below);
+        drawn
     }
 
     fn highlights_in(&self, section: usize) -> Vec<Highlight> {

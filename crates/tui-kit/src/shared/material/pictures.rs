@@ -1,0 +1,222 @@
+//! Loads pictures: those within a Markdown text, and the one that fills the reader.
+
+use std::collections::HashSet;
+
+use lectern_cli::Session;
+use lectern_proto::v1;
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::target::{Target, resolve};
+use super::{Effect, Message};
+use crate::action::{Action, BOTTOM, DOWN, READER_PAGE_DOWN, READER_PAGE_UP, TOP, UP};
+use crate::graphics::Graphics;
+use crate::program::Reply;
+use crate::remote::{Failure, RequestId};
+use crate::render_context::{Canvas, is_web_address};
+use crate::screen::Cx;
+use crate::shared::{self, SharedScreens, call};
+use crate::widgets::markdown::MarkdownView;
+use crate::widgets::picture::{Framing, Picture, Window};
+use crate::{placeholders, text};
+
+/// The maximum number of pictures shown within one text. The others keep their marks, and open from the list of links.
+const MAX_INLINE_PICTURES: usize = 60;
+
+/// A request for a picture, or for the picture of a page.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PictureRequest {
+    /// The course's slug.
+    pub course: String,
+    /// The material's slug.
+    pub material: String,
+    /// The page, counted from 1.
+    pub page: u32,
+    /// The part to show.
+    pub framing: Framing,
+    /// Another part of the same page, if one is loaded. The server is then not asked.
+    pub loaded: Option<Picture>,
+}
+
+/// Fetches a picture, and prepares it for the terminal.
+pub(super) async fn load<P: SharedScreens>(
+    session: &Session,
+    request: PictureRequest,
+    reply: &Reply<P>,
+) -> Result<Picture, Failure> {
+    let PictureRequest { course, material, page, framing, loaded } = request;
+    let window = Window::current();
+    let preparing = if let Some(picture) = loaded {
+        tokio::task::spawn_blocking(move || Ok(picture.reframe(framing, window)))
+    } else {
+        let request = v1::RenderPageRequest { course, material, page, max_width: window.source_width(), max_height: 0 };
+        let png = call(session, request, reply).await?.png;
+        tokio::task::spawn_blocking(move || Picture::decode(&png, framing, window))
+    };
+    preparing.await.map_err(|error| Failure::local(error.to_string()))?.map_err(Failure::local)
+}
+
+/// Returns true if the material is a picture that the server can draw.
+pub(super) fn is_picture(material: &v1::Material) -> bool {
+    material.file.as_ref().is_some_and(|file| lectern_extract::is_picture(&file.name))
+}
+
+/// Loads the pictures of a Markdown text from the course's materials, one after the other. Pictures on the web are never
+/// fetched, since that would tell their site who is reading.
+#[derive(Debug, Default)]
+pub struct InlinePictures {
+    course: String,
+    /// The addresses that were already looked at.
+    known: HashSet<String>,
+    /// The addresses that remain to be loaded, last first.
+    waiting: Vec<String>,
+    materials: Vec<v1::Material>,
+    /// The request in flight, and the address of its picture. The address is empty while the materials are listed.
+    pending: Option<(RequestId, String)>,
+}
+
+impl InlinePictures {
+    /// Starts loading the new pictures of `view`, a text of the course with the slug `course`.
+    pub fn load<P: SharedScreens>(&mut self, course: &str, view: &MarkdownView, cx: &mut Cx<'_, P>) {
+        if Graphics::current() == Graphics::Off {
+            return;
+        }
+        for link in view.links().into_iter().filter(|link| link.is_picture && !is_web_address(&link.target)) {
+            if self.known.len() < MAX_INLINE_PICTURES && self.known.insert(link.target.clone()) {
+                self.waiting.insert(0, link.target);
+            }
+        }
+        if self.pending.is_none() && !self.waiting.is_empty() {
+            course.clone_into(&mut self.course);
+            let list = Effect::List { course: course.into() };
+            self.pending = Some((cx.request_shared(shared::Effect::Material(list)), String::new()));
+        }
+    }
+
+    /// Returns true if `request` is the request in flight.
+    pub fn awaits(&self, request: RequestId) -> bool {
+        self.pending.as_ref().is_some_and(|(pending, _)| *pending == request)
+    }
+
+    /// Handles the answer to the request in flight. A picture that can't be loaded keeps its mark.
+    pub fn received<P: SharedScreens>(&mut self, message: P::Message, view: &mut MarkdownView, cx: &mut Cx<'_, P>) {
+        let Some((_, address)) = self.pending.take() else { return };
+        match P::into_shared(message) {
+            Some(shared::Message::Material(Message::Listed(Ok(library)))) => self.materials = library.materials,
+            Some(shared::Message::Material(Message::Picture(Ok(picture)))) => view.set_picture(address, picture),
+            _ => {}
+        }
+        while let Some(address) = self.waiting.pop() {
+            if let Target::Material(material, _) = resolve(&address, &self.materials, &[])
+                && (is_picture(material) || material.kind() == v1::MaterialKind::Pdf)
+            {
+                let (course, material) = (self.course.clone(), material.slug.clone());
+                let request = PictureRequest { course, material, page: 1, framing: Framing::Inline, loaded: None };
+                self.pending = Some((cx.request_shared(shared::Effect::Material(Effect::Picture(request))), address));
+                return;
+            }
+        }
+    }
+}
+
+/// A page or a picture that fills the reader.
+#[derive(Debug)]
+pub(super) struct PagePicture {
+    /// The page and the part that the user wants to see.
+    wanted: PictureRequest,
+    /// The request in flight, with its page and part. There is at most one, so that a held key doesn't queue work.
+    pending: Option<(RequestId, u32, Framing)>,
+    /// The last answer, with its page and part.
+    shown: Option<(u32, Framing, Result<Picture, Failure>)>,
+}
+
+impl PagePicture {
+    pub fn new(course: &str, material: &v1::Material, page: u32) -> Self {
+        let framing = if is_picture(material) { Framing::Whole } else { Framing::Strip(0) };
+        let wanted =
+            PictureRequest { course: course.into(), material: material.slug.clone(), page, framing, loaded: None };
+        Self { wanted, pending: None, shown: None }
+    }
+
+    pub fn go_to_page(&mut self, page: u32) {
+        if std::mem::replace(&mut self.wanted.page, page) != page && self.wanted.framing != Framing::Whole {
+            self.wanted.framing = Framing::Strip(0);
+        }
+    }
+
+    /// Switches between the whole page and the full width.
+    pub fn toggle_zoom(&mut self) {
+        self.wanted.framing = if self.wanted.framing == Framing::Whole { Framing::Strip(0) } else { Framing::Whole };
+    }
+
+    /// Forgets the picture, so that it is loaded again at the window's current size.
+    pub fn reload(&mut self) {
+        self.shown = None;
+    }
+
+    /// Scrolls within the page. Returns false if `action` is not a movement.
+    pub fn scroll(&mut self, action: &Action) -> bool {
+        let last = self.picture().map_or(0, |picture| picture.strips() - 1);
+        let at = if let Framing::Strip(at) = self.wanted.framing { at } else { 0 };
+        let to = match *action {
+            DOWN => at + 1,
+            READER_PAGE_DOWN => at + 2,
+            UP => at.saturating_sub(1),
+            READER_PAGE_UP => at.saturating_sub(2),
+            TOP => 0,
+            BOTTOM => last,
+            _ => return false,
+        };
+        if self.wanted.framing != Framing::Whole {
+            self.wanted.framing = Framing::Strip(to.min(last));
+        }
+        true
+    }
+
+    /// Returns the loaded picture, if it shows the wanted page.
+    fn picture(&self) -> Option<&Picture> {
+        self.shown.as_ref().filter(|(page, ..)| *page == self.wanted.page)?.2.as_ref().ok()
+    }
+
+    /// Requests the wanted page and part, unless it is shown or a request is in flight.
+    pub fn fetch<P: SharedScreens>(&mut self, cx: &mut Cx<'_, P>) {
+        let (page, framing) = (self.wanted.page, self.wanted.framing);
+        let is_shown = self.shown.as_ref().is_some_and(|shown| (shown.0, shown.1) == (page, framing));
+        if self.pending.is_none() && !is_shown && Graphics::current() != Graphics::Off {
+            let request = PictureRequest { loaded: self.picture().cloned(), ..self.wanted.clone() };
+            self.pending = Some((cx.request_shared(shared::Effect::Material(Effect::Picture(request))), page, framing));
+        }
+    }
+
+    pub fn received(&mut self, request: RequestId, answer: Result<Picture, Failure>) {
+        if let Some((_, page, framing)) = self.pending.take_if(|(pending, ..)| *pending == request) {
+            self.shown = Some((page, framing, answer));
+        }
+    }
+
+    /// Draws the picture below a row that starts with `title`. `other_way` says how else to see it.
+    pub fn view(&self, title: &str, other_way: &str, area: Rect, canvas: &mut Canvas<'_>) {
+        let (theme, graphics) = (canvas.ctx.theme, canvas.ctx.graphics);
+        let mut facts = vec![Line::styled(title.to_owned(), theme.title)];
+        if let (Some(picture), Framing::Strip(at)) = (self.picture(), self.wanted.framing)
+            && picture.strips() > 1
+        {
+            facts.push(Line::styled(format!("part {} of {}", at + 1, picture.strips()), theme.dim));
+        }
+        if Graphics::current() == Graphics::Blocks {
+            facts.push(Line::styled(format!("Rough preview. {other_way}"), theme.dim));
+        }
+        let header = canvas.ctx.facts(facts, area.width).into_iter().next().unwrap_or_default();
+        canvas.line(area, header);
+        let body = Rect { y: area.y + 1, height: area.height.saturating_sub(1), ..area };
+        let note = match (&self.shown, self.picture()) {
+            _ if graphics == Graphics::Off => format!("Pictures are not shown in this terminal. {other_way}"),
+            (_, Some(picture)) => return picture.view(picture.size_within(body.as_size()), 0, body, canvas),
+            (Some((page, _, Err(failure))), _) if *page == self.wanted.page => {
+                format!("Could not show the picture: {}. {other_way}", placeholders::failure_message(failure))
+            }
+            _ => "Loading the picture …".into(),
+        };
+        canvas.lines(body, text::wrapped(&note, body.width, theme.dim));
+    }
+}

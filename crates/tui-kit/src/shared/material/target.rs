@@ -1,0 +1,86 @@
+//! Finds what a link in a course's text leads to.
+//!
+//! Texts are written in a folder or on another site, and link by relative paths. Materials have no folders, so only the
+//! end of a path counts.
+
+use lectern_proto::v1;
+use percent_encoding::percent_decode_str;
+
+use crate::render_context::is_web_address;
+
+/// The destination of a link.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Target<'a> {
+    /// A web page or a mail address.
+    Web,
+    /// A heading of the same text.
+    Heading(String),
+    /// A material, and the fragment of the link, which may be empty.
+    Material(&'a v1::Material, String),
+    /// A file that is attached to the text.
+    Attachment(&'a v1::FileRef),
+    /// The assignment with this slug.
+    Assignment(String),
+    /// Nothing that the user can see.
+    Missing,
+}
+
+/// Resolves the address of a link.
+pub(super) fn resolve<'a>(address: &str, materials: &'a [v1::Material], attachments: &'a [v1::FileRef]) -> Target<'a> {
+    if is_web_address(address) {
+        return Target::Web;
+    }
+    let decode = |text: &str| percent_decode_str(text).decode_utf8_lossy().into_owned();
+    let (path, fragment) = address.split_once('#').unwrap_or((address, ""));
+    if path.is_empty() {
+        return Target::Heading(decode(fragment));
+    }
+    let path = decode(path.split('?').next().unwrap_or_default());
+    if path.contains(':') {
+        return Target::Missing;
+    }
+    let mut segments = path.rsplit('/');
+    let (name, folder) = (segments.next().unwrap_or_default(), segments.next().unwrap_or_default());
+    let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
+    if ["", "task.md"].contains(&name) && !["", ".", ".."].contains(&folder) {
+        let is_assignment = !name.is_empty() || segments.next() == Some("assignments");
+        if is_assignment {
+            return Target::Assignment(folder.into());
+        }
+    }
+    let has_name = |file: &v1::FileRef| file.name.rsplit('/').next() == Some(name);
+    if let Some(file) = attachments.iter().find(|file| has_name(file)) {
+        return Target::Attachment(file);
+    }
+    let with_slug = |slug: &str| materials.iter().find(|material| material.slug.eq_ignore_ascii_case(slug));
+    let of_folder = ["", "index", "README"].contains(&stem).then(|| with_slug(folder)).flatten();
+    let found = of_folder
+        .or_else(|| materials.iter().find(|material| material.file.as_ref().is_some_and(has_name)))
+        .or_else(|| with_slug(name))
+        .or_else(|| with_slug(stem));
+    found.map_or(Target::Missing, |material| Target::Material(material, decode(fragment)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn resolves_relative_paths() {
+        let material = |slug: &str, name: &str| v1::Material {
+            slug: slug.into(),
+            file: Some(v1::FileRef { name: name.into(), ..Default::default() }),
+            ..Default::default()
+        };
+        let all = [material("week1", "index.md"), material("week2", "index.md"), material("fig", "my fig.png")];
+        let found = |address: &str| resolve(address, &all, &[]);
+        assert_eq!(found("img/my%20fig.png"), Target::Material(&all[2], String::new()));
+        assert_eq!(found("../week2/index.md#loops"), Target::Material(&all[1], "loops".into()));
+        assert_eq!(found("week2.html"), Target::Material(&all[1], String::new()));
+        assert_eq!(found("../assignments/hw1/task.md"), Target::Assignment("hw1".into()));
+        assert_eq!(found("#top"), Target::Heading("top".into()));
+        assert_eq!(found("https://example.org/week1"), Target::Web);
+        assert_eq!(found("file:///week1"), Target::Missing);
+        assert_eq!(found("week3.md"), Target::Missing);
+    }
+}
