@@ -572,8 +572,8 @@ mod tests {
         let index = Arc::new(open(folder.path()));
         let (node, client) = Node::start("The matrix is ⟦formula⟧.\n⟦picture⟧").await;
         node.allow_reads();
-        let found = index.look_up(&client, "cs101", fetch_listing(&client).await, vec!["matrix".into()], false).await;
-        let passages = format!("{:?}", found.expect("it is read").passages);
+        let found = look_up(&index, &client, fetch_listing(&client).await, vec!["matrix".into()]).await;
+        let passages = format!("{found:?}");
         assert!(passages.contains("is (formula on page 1).") && !passages.contains('⟦'), "{passages}");
     }
 

@@ -21,7 +21,7 @@ use crate::widgets::{Outcome, Part};
 
 /// List the links and pictures of a text.
 pub const SHOW_LINKS: Action =
-    Action::new("links", &["L"], "links", "List the links and pictures of this text.").in_bar();
+    Action::new("links", &["u"], "links", "List the links and pictures of this text.").in_bar();
 /// The action of a screen that shows a text with links.
 pub const LINKS: Group = Group { name: "links", title: "Links", actions: &[SHOW_LINKS] };
 

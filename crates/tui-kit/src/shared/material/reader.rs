@@ -45,7 +45,7 @@ pub const SHOW_PAGE: Action =
         .in_bar();
 /// Switch between the whole page and the full width.
 pub const ZOOM: Action =
-    Action::new("zoom", &["Z"], "zoom", "Fit the whole picture on the screen, or only its width.").in_bar();
+    Action::new("zoom", &["="], "zoom", "Fit the whole picture on the screen, or only its width.").in_bar();
 
 /// The actions for moving through a material.
 pub const TEXT: Group = Group {
