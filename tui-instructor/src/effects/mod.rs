@@ -269,9 +269,13 @@ impl Effect {
             | Self::LineComment { .. }
             | Self::SaveDrafts { .. }
             | Self::WriteFile { .. } => true,
-            Self::Read(_) | Self::Pause | Self::Cooldown | Self::Follow | Self::Hold(_) | Self::LoadDrafts { .. } => {
-                false
-            }
+            Self::Read(_)
+            | Self::Pause
+            | Self::Poll
+            | Self::Cooldown
+            | Self::Follow
+            | Self::Hold(_)
+            | Self::LoadDrafts { .. } => false,
             Self::Shared(effect) => shared::is_change(effect),
         }
     }
