@@ -79,7 +79,7 @@ impl TestPrompt<'_> {
             code += &text;
         }
         context += &fences.wrap("student's code", &code);
-        // The context starts the first message, so that Ollama can reuse it for a follow-up question's prompt.
+        // The context belongs to the student's first message, which follow-up questions refer to.
         history.push(ChatMessage::user(message));
         history[0].content.insert_str(0, &context);
         history.insert(0, ChatMessage::system(system));

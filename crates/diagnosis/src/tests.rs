@@ -60,6 +60,14 @@ Hint from your instructor: A day has 24 hours.";
 }
 
 #[test]
+fn wrong_later_round_points_at_update() {
+    let code =
+        "rest = int(input())\nfor size in sizes:\n    n = rest // size\n    print(n, 'of', size)\n    rest -= size\n";
+    let diagnosis = explain("a.py", code, "Expected:\n2 of 10\n1 of 5\nActual:\n2 of 10\n3 of 5");
+    assert_eq!(line_numbers(&diagnosis)[..2], [5, 3]);
+}
+
+#[test]
 fn traces_printf_in_c() {
     let code = "int main(void)\n{\n    int m;\n    printf(\"Minutes: \");\n    scanf(\"%d\", &m);\n    int h = m / 6;\n    \
                 printf(\"%d h\\n\", h);\n}\n";

@@ -8,6 +8,9 @@ use crate::{Cause, CodeLine, Diagnosis, clip, quote};
 
 /// The maximum number of functions that are checked for being called.
 const MAX_FUNCTIONS: usize = 100;
+/// The maximum number of statements in a loop, and of names in each, that are checked for being updates.
+const MAX_LOOP_STATEMENTS: usize = 100;
+const MAX_TARGETS: usize = 4;
 
 /// The first pair of lines that differ. A missing line has no tokens.
 struct Difference<'s, 'a> {
@@ -212,7 +215,7 @@ impl<'s, 'a> Difference<'s, 'a> {
         let around = enclosing.iter().copied().filter(|it| it.is_condition() || it.is_loop());
         let exits = enclosing.iter().filter(|it| it.is_loop()).flat_map(|head| self.program.body(head));
         let exits = exits.filter(|it| matches!(it.keyword(), "break" | "return"));
-        let lines = [to_lines(exits), to_lines(around), self.print_line()].concat();
+        let lines = [to_lines(exits), to_lines(around.take(1)), self.loop_updates(), self.print_line()].concat();
         let question = "Follow the program by hand up to that line. Why is it skipped?";
         finding(Cause::MissingLine, "Your program leaves out a line.", lines, question)
     }
@@ -302,7 +305,7 @@ impl<'s, 'a> Difference<'s, 'a> {
                 question,
             ));
         }
-        let lines = [to_lines(self.enclosing()), self.print_line()].concat();
+        let lines = [to_lines(self.enclosing().first().copied()), self.loop_updates(), self.print_line()].concat();
         Some(finding(
             Cause::MissingLine,
             explanation,
@@ -333,7 +336,20 @@ impl<'s, 'a> Difference<'s, 'a> {
         let mut lines = [to_lines(steps), to_lines(reads)].concat();
         let at = if is_calculated_in_print { 0 } else { lines.len() };
         lines.splice(at..at, self.print_line());
-        finding(Cause::Value, explanation, lines, by_hand)
+        finding(Cause::Value, explanation, [self.loop_updates(), lines].concat(), by_hand)
+    }
+
+    /// If a loop's first rounds are right, returns the lines that carry a value from one round to the next.
+    fn loop_updates(&self) -> Vec<CodeLine> {
+        let head = self.enclosing().into_iter().rfind(|it| it.is_loop()).filter(|_| self.follows_right_lines);
+        let Some(head) = head else { return Vec::new() };
+        let is_update = |statement: &&Statement<'a>| {
+            let targets = statement.assignment().map_or("", |(targets, _)| targets.mask);
+            names(targets).take(MAX_TARGETS).any(|name| {
+                self.program.definitions(name, head).first().is_some_and(|definition| definition.line < head.line)
+            })
+        };
+        to_lines(self.program.body(head).into_iter().take(MAX_LOOP_STATEMENTS).filter(is_update))
     }
 
     /// If a loop's first rounds are right, looks for an input variable that the value depends on and the loop never
