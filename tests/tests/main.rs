@@ -3,6 +3,7 @@
 mod backup;
 mod calendar;
 mod checks;
+mod classroom;
 mod clocks;
 mod command_line;
 mod course_life;

@@ -2,6 +2,8 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, ROWS, Scope};
 
+use super::classroom::BY_SECTION;
+
 /// Opens the list of everybody's test results.
 pub const RESULTS: Action = Action::new("results", &["enter"], "results", "Show everybody's test results.").in_bar();
 /// Opens the rerun screen, or starts a rerun there.
@@ -14,7 +16,7 @@ pub const ALL_ATTEMPTS: Action =
 const TEST_RESULTS: Group = Group { name: "test-results", title: "Test results", actions: &[ALL_ATTEMPTS] };
 /// Key bindings for everybody's test results.
 pub const TEST_RESULTS_SCOPE: Scope =
-    Scope { name: "test-results", title: "Test results", groups: &[&TEST_RESULTS, &LIST] };
+    Scope { name: "test-results", title: "Test results", groups: &[&TEST_RESULTS, &BY_SECTION, &LIST] };
 
 /// Applies a finished rerun.
 pub const APPLY_RERUN: Action = Action::new("apply", &["ctrl-s"], "apply", "Use the new results and grades.").in_bar();

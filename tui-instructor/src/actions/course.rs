@@ -114,7 +114,7 @@ pub const OVERRIDES_SCOPE: Scope =
 
 /// Key bindings for a course's assignments tab.
 pub const ASSIGNMENTS_SCOPE: Scope =
-    Scope { name: "assignments", title: "Course: assignments", groups: &[&ASSIGNMENTS, &COURSE, &LIST] };
+    Scope { name: "assignments", title: "Course: assignments", groups: &[&ASSIGNMENTS, &BY_SECTION, &COURSE, &LIST] };
 
 /// Adds a module for materials.
 pub const NEW_MODULE: Action = Action::new("module", &["m"], "new module", "Add a module for materials.").in_bar();
@@ -136,12 +136,12 @@ pub const OPENINGS_SCOPE: Scope =
 
 /// Key bindings for a course's threads tab.
 pub const THREADS_SCOPE: Scope =
-    Scope { name: "threads", title: "Course: threads", groups: &[&discussion::THREADS, &COURSE, &LIST] };
+    Scope { name: "threads", title: "Course: threads", groups: &[&discussion::THREADS, &BY_SECTION, &COURSE, &LIST] };
 /// Key bindings for a course's announcements tab.
 pub const ANNOUNCEMENTS_SCOPE: Scope = Scope {
     name: "announcements",
     title: "Course: announcements",
-    groups: &[&discussion::STAFF_ANNOUNCEMENTS, &COURSE, &LIST],
+    groups: &[&discussion::STAFF_ANNOUNCEMENTS, &BY_SECTION, &COURSE, &LIST],
 };
 
 /// Shows which staff members opened which submissions.

@@ -27,9 +27,6 @@ pub const EXCUSE: Action =
 /// Starts typing scores into the gradebook.
 pub const TYPE_SCORES: Action =
     Action::new("type", &["e"], "type scores", "Type scores into the cells. Enter saves one and moves down.").in_bar();
-/// Filters the gradebook by the next section.
-pub const NEXT_SECTION_FILTER: Action =
-    Action::new("section", &["v"], "section", "Show only the next section, or all students.").in_bar();
 /// Selects the gradebook's first column.
 pub const FIRST_COLUMN: Action = Action::new("first-column", &["0"], "first column", "Go to the first column.");
 /// Selects the gradebook's last column.

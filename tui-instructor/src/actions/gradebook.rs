@@ -4,8 +4,8 @@ use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 
 use super::classroom::BY_SECTION;
 use super::{
-    ADD, COURSE, DELETE, EDIT, EXCUSE, FIRST_COLUMN, LAST_COLUMN, NEXT_SECTION_FILTER, PAGE_LEFT, PAGE_RIGHT,
-    SELECT_ROW, STUDENT_PAGE, TYPE_SCORES,
+    ADD, COURSE, DELETE, EDIT, EXCUSE, FIRST_COLUMN, LAST_COLUMN, PAGE_LEFT, PAGE_RIGHT, SECTION_FILTER, SELECT_ROW,
+    STUDENT_PAGE, TYPE_SCORES,
 };
 
 /// Selects the previous assignment column.
@@ -128,7 +128,7 @@ const GRADEBOOK: Group = Group {
     actions: &[
         TYPE_SCORES,
         STUDENT_PAGE,
-        NEXT_SECTION_FILTER,
+        SECTION_FILTER,
         EXPORT,
         FINAL_GRADES,
         GROUPS,

@@ -38,6 +38,9 @@ pub enum GradebookCommand {
         /// The output file, .csv or .xlsx; by default standard output.
         #[arg(long, short)]
         output: Option<PathBuf>,
+        /// Only this section's students.
+        #[arg(long, value_name = "NAME", conflicts_with = "like")]
+        section: Option<String>,
         /// Fill the scores into this export of Canvas or Moodle. Columns are matched by title.
         #[arg(long, value_name = "FILE")]
         like: Option<PathBuf>,

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use lectern_cli::args::{CourseArg, ForceArg, ScopeArg};
-use lectern_cli::section::SectionArg;
+use lectern_cli::section::{Section, SectionArg};
 use lectern_cli::table::{cut, keep};
 use lectern_cli::{Result, Session, course_grade, format, json, output, text};
 use lectern_client::Destination;
@@ -20,14 +20,18 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
         GradebookCommand::Show { course, section } => show(&course, &section, session).await,
         GradebookCommand::Final { course, section } => final_grades::show(&course, &section, session).await,
         GradebookCommand::Statistics { scope } => statistics(&scope, session).await,
-        GradebookCommand::Export { course, output, like: Some(like), assignment, force } => {
+        GradebookCommand::Export { course, output, like: Some(like), assignment, force, .. } => {
             fill::run(&course, (&like, &assignment.unwrap_or_default()), output.as_deref(), force, session).await
         }
-        GradebookCommand::Export { course, output, force, .. } => {
+        GradebookCommand::Export { course, output, force, section, .. } => {
             session.require_token()?;
             let destination = table_file::destination(output.as_deref(), force)?;
             final_grades::wait(&course, session).await?;
-            let csv = session.client().export_gradebook(&course.to_string()).await?;
+            let section = SectionArg { section }.load(&course.to_string(), session).await?;
+            let mut csv = session.client().export_gradebook(&course.to_string()).await?;
+            if let Some(section) = section {
+                csv = keep_section(&csv, &section)?;
+            }
             final_grades::warn(&course, session).await?;
             write(Export::Gradebook, &csv, destination, output.as_deref(), force, session)
         }
@@ -40,6 +44,20 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
             write(Export::FinalGrades, &csv, destination, output.as_deref(), force, session)
         }
     }
+}
+
+/// Keeps the two header rows of an exported gradebook, and the rows of a section's students.
+fn keep_section(exported: &[u8], section: &Section) -> Result<Vec<u8>> {
+    let mut rows = Vec::new();
+    for record in csv::ReaderBuilder::new().has_headers(false).from_reader(exported).records() {
+        let record =
+            record.map_err(|error| lectern_cli::Error::local_file(format!("the export is damaged: {error}")))?;
+        let student = v1::PersonRef { user_id: record.get(1).unwrap_or_default().into(), ..Default::default() };
+        if rows.len() < 2 || section.contains(Some(&student)) {
+            rows.push(record.iter().map(str::to_owned).collect::<Vec<_>>());
+        }
+    }
+    Ok(lectern_table::to_csv(b',', &rows))
 }
 
 /// Fetches all pages of the gradebook. Starts over if an assignment is published or changed while the pages are being

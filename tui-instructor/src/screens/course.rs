@@ -25,6 +25,7 @@ use super::materials::Materials;
 use super::outages::Outages;
 use super::people::People;
 use super::requests::Requests;
+use super::section_filter::BySection;
 use crate::actions::{self, COURSE_SETTINGS, NEXT_SECTION, OUTAGES, PREVIOUS_SECTION, SECTIONS};
 use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
@@ -111,15 +112,17 @@ impl CourseScreen {
         let slug = self.slug.as_str();
         let id = model.course_id(slug).map(ToOwned::to_owned);
         match section {
-            Section::Assignments => Box::new(ListingScreen::new(Assignments::new(slug))),
+            Section::Assignments => Box::new(ListingScreen::new(BySection::new(Assignments::new(slug), slug))),
             Section::People => Box::new(screen_of(People { course: slug.to_owned() })),
             Section::Materials => Box::new(screen_of(Materials { course: slug.to_owned() })),
-            Section::Threads => {
-                Box::new(ListingScreen::new(Threads::new(slug, id, Role::Staff, &actions::THREADS_SCOPE)))
-            }
-            Section::Announcements => {
-                Box::new(ListingScreen::new(Announcements::new(slug, id, Role::Staff, &actions::ANNOUNCEMENTS_SCOPE)))
-            }
+            Section::Threads => Box::new(ListingScreen::new(BySection::new(
+                Threads::new(slug, id, Role::Staff, &actions::THREADS_SCOPE),
+                slug,
+            ))),
+            Section::Announcements => Box::new(ListingScreen::new(BySection::new(
+                Announcements::new(slug, id, Role::Staff, &actions::ANNOUNCEMENTS_SCOPE),
+                slug,
+            ))),
             Section::Gradebook => Box::new(GradebookSection::new(slug)),
             Section::Requests => Box::new(screen_of(Requests::new(slug))),
             Section::Audit => Box::new(screen_of(Audit { course: slug.to_owned() })),

@@ -31,7 +31,7 @@ use super::student::StudentScreen;
 use super::{assignments, batch, bulk, final_grade, form, overrides, words};
 use crate::actions::{
     self, CHANGES, CURVE, EXCUSE, EXPLAIN_GRADE, EXPLAIN_SCORES, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE,
-    FINAL_GRADES, FORMULAS, GROUPS, IMPORT_GRADES, NEXT_SECTION_FILTER, OVERRIDE, RECALCULATE, REGISTRAR, SELECT_ROW,
+    FINAL_GRADES, FORMULAS, GROUPS, IMPORT_GRADES, OVERRIDE, RECALCULATE, REGISTRAR, SECTION_FILTER, SELECT_ROW,
     STATISTICS, STUDENT_PAGE, TYPE_SCORES,
 };
 use crate::commands::table_file::Export;
@@ -223,7 +223,7 @@ impl Screen<Instructor> for GradebookSection {
             OPEN if self.grid.selected().is_none() => Some("There are no students to grade.".into()),
             RECALCULATE if self.recalculation.is_under_way() => Some("The grades are being recalculated.".into()),
             TYPE_SCORES if self.columns.is_empty() => Some("No assignment is published yet.".into()),
-            NEXT_SECTION_FILTER if self.grid.section().is_none() && !self.grid.has_sections() => {
+            SECTION_FILTER if self.grid.section().is_none() && !self.grid.has_sections() => {
                 Some("All students are in one section.".into())
             }
             OVERRIDE | FINAL_GRADE | EXPLAIN_GRADE | EXPLAIN_SCORES | EXCUSE | SELECT_ROW | STUDENT_PAGE

@@ -19,7 +19,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::charts;
-use crate::actions::{FIRST_COLUMN, LAST_COLUMN, LEFT, NEXT_SECTION_FILTER, PAGE_LEFT, PAGE_RIGHT, RIGHT, SELECT_ROW};
+use crate::actions::{FIRST_COLUMN, LAST_COLUMN, LEFT, PAGE_LEFT, PAGE_RIGHT, RIGHT, SECTION_FILTER, SELECT_ROW};
 
 /// The space between two columns.
 const GAP: u16 = 2;
@@ -597,7 +597,7 @@ impl<R: GridRow> Part for Grid<R> {
             PAGE_RIGHT => self.move_column(self.page_columns()),
             FIRST_COLUMN => self.move_column(isize::MIN),
             LAST_COLUMN => self.move_column(isize::MAX),
-            NEXT_SECTION_FILTER => self.next_section(),
+            SECTION_FILTER => self.next_section(),
             SELECT_ROW => self.toggle_mark(),
             SORT => self.cycle_sort(),
             FILTER => self.filtering = true,

@@ -13,8 +13,8 @@ use lectern_tui_kit::widgets::list::List;
 use ratatui::layout::Rect;
 
 use super::form::FormScreen;
-use super::section_filter::SectionFilter;
-use crate::actions::{ADD, DELETE, EDIT, SECTION_FILTER};
+use super::section_filter::BySection;
+use crate::actions::{ADD, DELETE, EDIT};
 use crate::effects::{Change, Effect, Made, Message};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
@@ -116,15 +116,13 @@ pub trait Listing: Sized + 'static {
 }
 
 /// The screen that displays a `Listing`.
-pub type ListingScreen<L> = listing::ListingScreen<Instructor, ListingAdapter<L>>;
+pub type ListingScreen<L> = listing::ListingScreen<Instructor, BySection<ListingAdapter<L>>>;
 
 /// Creates the screen for a listing. The rows are loaded when the screen opens.
 pub fn screen_of<L: Listing>(listing: L) -> ListingScreen<L> {
-    ListingScreen::new(ListingAdapter {
-        listing,
-        change: ConfirmedChange::default(),
-        section: SectionFilter::default(),
-    })
+    let course = listing.course().unwrap_or_default().to_owned();
+    let adapter = ListingAdapter { listing, change: ConfirmedChange::default() };
+    ListingScreen::new(BySection::with(adapter, &course, L::IS_IN_SECTION))
 }
 
 /// Adapts a `Listing` to the generic list screen in `lectern_tui_kit`. Opens the listing's forms and tracks its pending
@@ -132,7 +130,6 @@ pub fn screen_of<L: Listing>(listing: L) -> ListingScreen<L> {
 pub struct ListingAdapter<L> {
     listing: L,
     change: ConfirmedChange<Change>,
-    section: SectionFilter,
 }
 
 impl<L: Listing> ListingAdapter<L> {
@@ -164,7 +161,7 @@ impl<L: Listing> listing::Listing<Instructor> for ListingAdapter<L> {
     }
 
     fn heading(&self, rows: &Rows<L>) -> String {
-        self.section.heading(&self.listing.heading(rows))
+        self.listing.heading(rows)
     }
 
     fn course_id<'a>(&'a self, model: &'a Model) -> Option<&'a str> {
@@ -182,10 +179,6 @@ impl<L: Listing> listing::Listing<Instructor> for ListingAdapter<L> {
         rows: &mut Rows<L>,
         cx: &mut Cx<'_>,
     ) -> Option<Result<L::Value, Failure>> {
-        if self.section.receive(request, &message, cx) {
-            rows.restrict(self.section.restriction(L::IS_IN_SECTION));
-            return None;
-        }
         let Message::Changed(result) = message else { return L::extract_response(message) };
         if let Some(made) = self.change.finish(request, result, cx) {
             self.listing.change_applied(*made, cx);
@@ -201,11 +194,6 @@ impl<L: Listing> listing::Listing<Instructor> for ListingAdapter<L> {
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<L>, cx: &mut Cx<'_>) -> bool {
-        if *action == SECTION_FILTER {
-            self.section.select_next(self.listing.course().unwrap_or_default(), cx);
-            rows.restrict(self.section.restriction(L::IS_IN_SECTION));
-            return true;
-        }
         if let Some((question, change)) = self.listing.confirmation(action, rows) {
             self.change.ask(question, change, cx);
             return true;

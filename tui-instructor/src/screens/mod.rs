@@ -52,7 +52,7 @@ pub mod regrades;
 mod requests;
 mod rerun;
 pub mod rubric;
-mod section_filter;
+pub mod section_filter;
 mod similar;
 mod staff_submission;
 pub mod statistics;

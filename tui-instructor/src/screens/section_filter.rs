@@ -1,13 +1,21 @@
 //! The key that limits a list to one section after another.
 
-use lectern_cli::section::Section;
-use lectern_tui_kit::remote::RequestId;
-use lectern_tui_kit::screen::Tone;
+use lectern_cli::section::{InSection, Section};
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::listing::{Listing, Rows};
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Tone, Unsaved};
 use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::Restriction;
+use ratatui::layout::Rect;
 
+use crate::actions::SECTION_FILTER;
 use crate::effects::{Effect, Message, Read};
-use crate::program::Cx;
+use crate::model::Model;
+use crate::program::{Cx, Instructor};
 
 /// The section that a list is limited to. The course's people are loaded on first use.
 #[derive(Default)]
@@ -65,11 +73,139 @@ impl SectionFilter {
 
 /// Adds a section's name to a heading.
 pub fn with_section(heading: &str, section: Option<&str>) -> String {
-    section.map_or_else(|| heading.to_owned(), |name| format!("{heading}: only {}", text::clean(name)))
+    match section.map(text::clean) {
+        None => heading.to_owned(),
+        Some(name) if heading.is_empty() => format!("Only {name}"),
+        Some(name) => format!("{heading}: only {name}"),
+    }
 }
 
 /// Returns the first of `names` after `current` in alphabetical order, or `None` after the last. For lists whose rows
 /// name their sections.
 pub fn next_name<'a>(names: impl Iterator<Item = &'a String>, current: Option<&String>) -> Option<String> {
     names.filter(|name| Some(*name) > current).min().cloned()
+}
+
+/// Adds the section filter to a listing. The listing's scope must contain the key.
+pub struct BySection<L: Listing<Instructor>> {
+    listing: L,
+    course: String,
+    filter: SectionFilter,
+    is_in: fn(&L::Row, &Section) -> bool,
+}
+
+impl<L: Listing<Instructor>> BySection<L> {
+    /// Wraps a listing of the course with the given slug.
+    pub fn new(listing: L, course: &str) -> Self
+    where
+        L::Row: InSection,
+    {
+        Self::with(listing, course, <L::Row as InSection>::is_in)
+    }
+
+    /// Wraps a listing. `is_in` decides whether a row concerns a section.
+    pub fn with(listing: L, course: &str, is_in: fn(&L::Row, &Section) -> bool) -> Self {
+        Self { listing, course: course.to_owned(), filter: SectionFilter::default(), is_in }
+    }
+}
+
+impl<L: Listing<Instructor>> Listing<Instructor> for BySection<L> {
+    type Row = L::Row;
+    type Value = L::Value;
+
+    const EVENTS: &'static [v1::EventKind] = L::EVENTS;
+    const ROW_ACTIONS: &'static [Action] = L::ROW_ACTIONS;
+    const MIN_LIST_WIDTH: u16 = L::MIN_LIST_WIDTH;
+    const NO_SELECTION_MESSAGE: &'static str = L::NO_SELECTION_MESSAGE;
+
+    fn heading(&self, rows: &Rows<Instructor, L>) -> String {
+        self.filter.heading(&self.listing.heading(rows))
+    }
+
+    fn received(
+        &mut self,
+        request: RequestId,
+        message: Message,
+        rows: &mut Rows<Instructor, L>,
+        cx: &mut Cx<'_>,
+    ) -> Option<Result<L::Value, Failure>> {
+        if !self.filter.receive(request, &message, cx) {
+            return self.listing.received(request, message, rows, cx);
+        }
+        rows.restrict(self.filter.restriction(self.is_in));
+        None
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut Rows<Instructor, L>, cx: &mut Cx<'_>) -> bool {
+        if *action != SECTION_FILTER {
+            return self.listing.act(action, rows, cx);
+        }
+        self.filter.select_next(&self.course, cx);
+        rows.restrict(self.filter.restriction(self.is_in));
+        true
+    }
+
+    fn scope(&self) -> &'static Scope {
+        self.listing.scope()
+    }
+
+    fn list(&self) -> Rows<Instructor, L> {
+        self.listing.list()
+    }
+
+    fn title(&self) -> String {
+        self.listing.title()
+    }
+
+    fn course_id<'a>(&'a self, model: &'a Model) -> Option<&'a str> {
+        self.listing.course_id(model)
+    }
+
+    fn read(&self) -> Effect {
+        self.listing.read()
+    }
+
+    fn disabled(&self, action: &Action, rows: &Rows<Instructor, L>) -> Option<String> {
+        self.listing.disabled(action, rows)
+    }
+
+    fn cached(&self, model: &Model) -> Option<L::Value> {
+        self.listing.cached(model)
+    }
+
+    fn store_in_cache(&self, value: &L::Value, model: &mut Model) {
+        self.listing.store_in_cache(value, model);
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.listing.opened(cx);
+    }
+
+    fn resumed(&mut self, model: &mut Model) {
+        self.listing.resumed(model);
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        self.listing.confirmed(request, cx);
+    }
+
+    fn unsaved(&self) -> Option<Unsaved> {
+        self.listing.unsaved()
+    }
+
+    fn wakes_at(&self, rows: &Rows<Instructor, L>, now_ms: i64) -> Option<i64> {
+        self.listing.wakes_at(rows, now_ms)
+    }
+
+    fn should_close(&self, model: &Model) -> bool {
+        self.listing.should_close(model)
+    }
+
+    fn preview(&self, row: &L::Row, model: &Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
+        self.listing.preview(row, model, width, ctx)
+    }
+
+    fn view(&self, rows: &Rows<Instructor, L>, area: Rect, canvas: &mut Canvas<'_>) {
+        self.listing.view(rows, area, canvas);
+    }
 }

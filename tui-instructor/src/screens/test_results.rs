@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use crossterm::event::MouseEvent;
+use lectern_cli::section::{InSection, Section};
 use lectern_proto::v1::{self, CheckState};
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::live_query::LiveQuery;
@@ -104,6 +105,7 @@ impl Listing for TestResults {
         &[v1::EventKind::Assignment, v1::EventKind::Submission, v1::EventKind::Grade];
     const ROW_ACTIONS: &'static [Action] = &[OPEN];
     const NO_SELECTION_MESSAGE: &'static str = "No result is selected.";
+    const IS_IN_SECTION: fn(&Row, &Section) -> bool = |row, section| row.check.is_in(section);
 
     fn scope(&self) -> &'static Scope {
         &actions::TEST_RESULTS_SCOPE

@@ -43,6 +43,25 @@ fn section_key_limits_lists() {
 }
 
 #[test]
+fn section_key_limits_assignments() {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = super::settled(&mut fake);
+    program.keys("enter v");
+    settle_altered(&mut program, &mut fake, |message| match message {
+        Message::People(Ok(members)) => members.last_mut().unwrap().more_sections = vec!["Section B".into()],
+        Message::Assignments(Ok(all)) => {
+            let settings = all[0].settings.as_mut().unwrap();
+            (settings.title, settings.sections) = ("Make-up".into(), vec!["Section B".into()]);
+        }
+        _ => {}
+    });
+    program.assert_shows("only Section A");
+    program.assert_hides("Make-up");
+    program.keys("v");
+    program.assert_shows("Make-up");
+}
+
+#[test]
 fn marks_do_not_wait_for_each_other() {
     let (mut program, mut fake) = open(AttendanceScreen::new);
     program.keys("y x");
