@@ -58,6 +58,7 @@ fn require_allowed_command(command: &Command) -> Result<()> {
         | Command::Material(_)
         | Command::Assignment(_)
         | Command::Quiz(_)
+        | Command::Attend { .. }
         | Command::Team(_)
         | Command::Practice(_)
         | Command::Mastery(_)
