@@ -50,9 +50,6 @@ struct Arguments {
     /// The maximum height of the image, in pixels.
     #[arg(long, default_value_t = 1024, value_parser = clap::value_parser!(u16).range(1..))]
     height: u16,
-    /// Print the positions of glyphs and shapes instead.
-    #[arg(long, hide = true)]
-    ink: bool,
     /// The CPU time limit, in seconds.
     #[arg(long, default_value_t = DEFAULT_CPU_SECONDS)]
     cpu_seconds: u64,
@@ -82,9 +79,6 @@ fn main() -> ExitCode {
 
 fn run(arguments: &Arguments) -> Result<(), Failure> {
     let (file, json) = (arguments.file.clone(), arguments.json);
-    if arguments.ink {
-        return layout::print_ink(&file).map_err(|error| output_failure(&error));
-    }
     let Some(page) = arguments.draw else {
         return print_end(&on_large_stack(move || print_pages(&file, json))?, json);
     };

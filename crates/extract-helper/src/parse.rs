@@ -1,14 +1,17 @@
-//! Wraps the PDF parser. This is the only module that calls the parser, and it runs only in the child process.
+//! Wraps the PDF parser. This is the only module that calls the text parser, and it runs only in the child process.
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 
+use hayro::hayro_interpret::InterpreterCache;
+use hayro::hayro_syntax::{self, Pdf};
 use lectern_extract::{Failure, FailureKind, Page};
 use pdf_oxide::PdfDocument;
 use pdf_oxide::error::Error as PdfError;
 
 use crate::accents::{self, Glyph};
+use crate::layout::{self, ParsedChar};
 
 /// PDF readers accept a header anywhere in the first kilobyte.
 const HEADER_SEARCH_BYTES: usize = 1024;
@@ -27,7 +30,7 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
     if !head.windows(5).any(|window| window == b"%PDF-") {
         return Err(failure(FailureKind::NotAPdf, &"no PDF header"));
     }
-    let document = guarded(|| PdfDocument::from_bytes(bytes))?;
+    let document = guarded(|| PdfDocument::from_bytes(bytes.clone()))?;
     // The parser has already tried the empty password. That password opens documents that only restrict printing or
     // copying.
     if !guarded(|| Ok(document.is_authenticated()))? {
@@ -37,13 +40,20 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
     if count > MAX_PAGES {
         return Err(failure(FailureKind::TooLarge, &format!("it claims {count} pages")));
     }
+    // The two parsers may repair a damaged file in different ways, and then disagree about its pages.
+    let drawn = guarded(|| Ok(Pdf::new(bytes).ok())).ok().flatten().filter(|pdf| pdf.pages().len() == count);
+    let cache = InterpreterCache::new();
     let mut first_failure = None;
     let mut pages_read = 0_usize;
     for index in 0..count {
         let text = match guarded(|| document.extract_text(index)) {
             Ok(text) => {
                 pages_read += 1;
-                combine_accents(&document, index, text)
+                let text = combine_accents(&document, index, text);
+                match drawn.as_ref().and_then(|pdf| pdf.pages().get(index)) {
+                    Some(page) => restore_layout(&document, index, page, &cache, text),
+                    None => text,
+                }
             }
             Err(failure) if failure.kind == FailureKind::Encrypted => return Err(failure),
             Err(failure) => {
@@ -58,6 +68,30 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
         Some(failure) if pages_read == 0 => Err(failure),
         _ => Ok(u32::try_from(count).expect("MAX_PAGES fits")),
     }
+}
+
+/// Restores the formulas of a page, and marks its pictures. If that fails, returns the text unchanged.
+fn restore_layout<'a>(
+    document: &PdfDocument,
+    index: usize,
+    page: &hayro_syntax::page::Page<'a>,
+    cache: &InterpreterCache<'a>,
+    text: String,
+) -> String {
+    let restored = guarded(|| {
+        let mut ink = layout::record(page, cache);
+        if layout::needs_parser(&ink) {
+            let parsed = document.extract_chars(index)?.into_iter().map(|it| ParsedChar {
+                letter: it.char,
+                origin: (it.origin_x, it.origin_y),
+                advance: it.advance_width,
+                font: it.font_name,
+            });
+            layout::identify(&mut ink, &parsed.collect::<Vec<_>>());
+        }
+        Ok(layout::page_text(&ink, &text))
+    });
+    restored.unwrap_or(text)
 }
 
 /// Combines separately drawn accents with their letters. If that fails, returns the text unchanged.

@@ -10,11 +10,12 @@ pub const PICTURE_MARK: &str = "⟦picture⟧";
 /// extract it again.
 pub const TEXT_VERSION: u8 = 1;
 
-/// Prepares the text of page `number` for quoting. Drops the marks of pictures, and refers to the page for each
-/// formula that has no text.
+/// Prepares the text of page `number` for quoting. Drops the marks of pictures between lines, and refers to the page in
+/// place of any other mark.
 pub fn quotable(text: &str, number: u32) -> String {
     let lines = text.split_inclusive('\n').filter(|line| line.trim() != PICTURE_MARK);
-    lines.collect::<String>().replace(FORMULA_MARK, &format!("(formula on page {number})"))
+    let text = lines.collect::<String>().replace(FORMULA_MARK, &format!("(formula on page {number})"));
+    text.replace(PICTURE_MARK, &format!("(picture on page {number})"))
 }
 
 #[cfg(test)]

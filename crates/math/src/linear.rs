@@ -146,8 +146,9 @@ fn may_end_fraction(after: &str) -> bool {
 }
 
 /// Returns true if `word` looks like a word of a sentence, and not like a function or a product of variables.
-fn is_prose(word: &str) -> bool {
-    let is_short_word = ["as", "at", "by", "if", "in", "is", "of", "or", "so", "to"].contains(&word);
+pub fn is_prose(word: &str) -> bool {
+    let is_short_word =
+        ["an", "as", "at", "be", "by", "if", "in", "is", "it", "of", "on", "or", "so", "to", "we"].contains(&word);
     is_short_word || (word.len() > 2 && word.contains(['a', 'e', 'i', 'o', 'u']) && !is_function_name(word))
 }
 

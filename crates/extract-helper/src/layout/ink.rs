@@ -21,6 +21,8 @@ const UNITS_PER_EM: f64 = 1000.0;
 #[derive(Debug, Default)]
 pub struct Ink {
     pub page: Rect,
+    /// Converts from the PDF's own coordinates.
+    pub transform: Affine,
     pub glyphs: Vec<Glyph>,
     pub shapes: Vec<Shape>,
 }
@@ -39,6 +41,8 @@ pub struct Glyph {
     pub bounds: Rect,
     /// False for rotated text, such as the label of an axis.
     pub upright: bool,
+    /// False for a glyph of a Type 3 font, whose width and bounds are only guessed.
+    pub has_outline: bool,
 }
 
 /// A path or an image on the page.
@@ -52,6 +56,8 @@ pub struct Shape {
 pub enum ShapeKind {
     /// A path of horizontal and vertical lines, perhaps with rounded corners.
     Straight,
+    /// A single slanted line.
+    Diagonal,
     /// Any other path.
     Drawing,
     Image,
@@ -64,7 +70,7 @@ pub fn record<'a>(page: &Page<'a>, cache: &InterpreterCache<'a>) -> Ink {
     let transform = page.initial_transform(true).to_kurbo();
     let mut context = Context::new(transform, area, cache, page.xref(), InterpreterSettings::default());
     let mut recorder =
-        Recorder { ink: Ink { page: area, ..Ink::default() }, clips: Vec::new(), outlines: HashMap::new() };
+        Recorder { ink: Ink { page: area, transform, ..Ink::default() }, clips: Vec::new(), outlines: HashMap::new() };
     interpret_page(page, &mut context, &mut recorder);
     recorder.ink
 }
@@ -122,6 +128,7 @@ impl<'a> Device<'a> for Recorder {
             size: UNITS_PER_EM * if upright { y_scale.abs() } else { x_scale.hypot(skew) },
             bounds: transform.transform_rect_bbox(outline),
             upright,
+            has_outline: matches!(glyph, FontGlyph::Outline(_)),
         };
         // Text that is both filled and stroked is drawn twice.
         let is_repeat = |last: &Glyph| last.text == glyph.text && last.origin.distance(glyph.origin) < 0.01;
@@ -146,7 +153,12 @@ impl<'a> Device<'a> for Recorder {
             size.min_side() < 0.3 || is_corner
         };
         let has_side = path.segments().any(|segment| matches!(segment, PathSeg::Line(_)));
-        let kind = if has_side && path.segments().all(is_straight) { ShapeKind::Straight } else { ShapeKind::Drawing };
+        let kind = match (has_side, path.segments().count()) {
+            (true, _) if path.segments().all(is_straight) => ShapeKind::Straight,
+            (true, 1) => ShapeKind::Diagonal,
+            (_, 0) => return,
+            _ => ShapeKind::Drawing,
+        };
         self.add_shape(bounds, kind);
     }
 

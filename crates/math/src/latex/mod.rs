@@ -24,6 +24,11 @@ pub fn latex_to_unicode(source: &str) -> Option<String> {
     (parser.rest.is_empty() && !text.is_empty()).then_some(text)
 }
 
+/// Returns the crossed-out form of a relation, such as `≠` for `=`.
+pub fn negated(relation: &str) -> Option<&'static str> {
+    lookup(NEGATIONS, relation)
+}
+
 /// The role of an atom, which decides the spaces around it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Class {
@@ -230,7 +235,7 @@ impl<'a> Parser<'a> {
             "mathbb" | "mathcal" | "mathscr" | "mathfrak" | "mathbf" | "boldsymbol" | "bm" => {
                 ordinary(self.argument()?.chars().map(|letter| styled(name, letter)).collect::<Option<String>>()?)
             }
-            "not" => Atom::text(lookup(NEGATIONS, &self.argument()?)?, Class::Relation),
+            "not" => Atom::text(negated(&self.argument()?)?, Class::Relation),
             "pmod" => ordinary(format!(" (mod {})", self.argument()?)),
             "tag" => ordinary(format!("    ({})", self.text_argument()?)),
             "begin" => ordinary(self.environment()?),

@@ -1,0 +1,75 @@
+//! Identifies the glyphs that the renderer cannot name, with the text parser's help.
+
+use std::collections::HashMap;
+
+use hayro::vello_cpu::kurbo::{Point, Rect};
+
+use super::ink::{Glyph, Ink};
+use super::symbol::is_unknown;
+
+/// Parts of the names of fonts whose character codes are not ASCII. The parser reads TeX's ∑ as `X`, for example.
+const SYMBOL_FONTS: [&str; 10] = ["CMSY", "CMBSY", "CMEX", "CMMI", "MSAM", "MSBM", "MATH", "SYMBOL", "DING", "XSY"];
+/// A smaller font size is the pixel size of a bitmap font, in points.
+const MIN_FONT_SIZE: f64 = 1.5;
+
+/// A character as the text parser read it.
+pub struct ParsedChar {
+    pub letter: char,
+    /// The start of the glyph, in the PDF's own coordinates.
+    pub origin: (f32, f32),
+    pub advance: f32,
+    pub font: String,
+}
+
+/// Returns true if [`identify`] has anything to do.
+pub fn needs_parser(ink: &Ink) -> bool {
+    ink.glyphs.iter().any(is_incomplete)
+}
+
+fn is_incomplete(glyph: &Glyph) -> bool {
+    is_unknown(&glyph.text) || !glyph.has_outline
+}
+
+/// Completes glyphs from the characters that the parser found at the same places.
+pub fn identify(ink: &mut Ink, parsed: &[ParsedChar]) {
+    #[allow(clippy::cast_possible_truncation, reason = "only used as a key, and saturates")]
+    let cell = |point: Point| (point.x.floor() as i32, point.y.floor() as i32);
+    let mut grid: HashMap<(i32, i32), Vec<(Point, &ParsedChar)>> = HashMap::new();
+    for it in parsed.iter().filter(|it| !it.letter.is_whitespace() && !it.letter.is_control()) {
+        let origin = ink.transform * Point::new(it.origin.0.into(), it.origin.1.into());
+        grid.entry(cell(origin)).or_default().push((origin, it));
+    }
+    let mut advances: Vec<f32> = parsed.iter().filter(|it| it.letter.is_lowercase()).map(|it| it.advance).collect();
+    advances.sort_by(f32::total_cmp);
+    // A typical letter is half an em wide.
+    let typical_size =
+        advances.get(advances.len() / 2).map_or(10.0, |advance| 2.0 * f64::from(*advance)).max(MIN_FONT_SIZE);
+    for glyph in ink.glyphs.iter_mut().filter(|glyph| is_incomplete(glyph)) {
+        let corners = [(-0.4, -0.4), (-0.4, 0.4), (0.4, -0.4), (0.4, 0.4)];
+        let near = corners.iter().filter_map(|offset| grid.get(&cell(glyph.origin + *offset))).flatten();
+        let mut found = near.filter(|(origin, _)| origin.distance(glyph.origin) < 0.4).map(|(_, it)| *it);
+        // Overlaid glyphs start at the same place, so the parser's character may be the other one.
+        let found = found.next().filter(|_| glyph.advance > 0.0);
+        if !glyph.has_outline {
+            glyph.size = if glyph.size < MIN_FONT_SIZE { typical_size } else { glyph.size };
+            glyph.advance = found.map_or(glyph.size / 2.0, |it| it.advance.into());
+            let Point { x, y } = glyph.origin;
+            glyph.bounds = Rect::new(x, y - 0.6 * glyph.size, x + glyph.advance, y);
+        }
+        if let Some(letter) = found.filter(|_| is_unknown(&glyph.text)).and_then(|it| trusted(it, &glyph.text)) {
+            glyph.text = letter.to_string();
+        }
+    }
+}
+
+/// Returns the character that `parsed` stands for, if that is certain. `text` is the renderer's name for it.
+fn trusted(parsed: &ParsedChar, text: &str) -> Option<char> {
+    let font = parsed.font.rsplit('+').next().unwrap_or_default().to_uppercase();
+    match parsed.letter {
+        '~' if font.contains("CMMI") => Some('\u{20d7}'),
+        letter if !letter.is_ascii() || !SYMBOL_FONTS.iter().any(|name| font.contains(name)) => Some(letter),
+        // Office moves the Symbol font to private characters. Its digits and most of its signs are in their ASCII places.
+        letter @ '('..='?' if font.starts_with("SYMBOL") && !text.is_empty() => Some(letter),
+        _ => None,
+    }
+}

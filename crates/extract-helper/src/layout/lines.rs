@@ -1,0 +1,106 @@
+//! Splits the symbols of a page into lines. A line includes its scripts, and all rows of a matrix.
+
+use super::symbol::Symbol;
+
+/// The maximum number of symbols that may leave a line before the line goes on.
+const MAX_DETOUR: usize = 40;
+
+/// Splits `symbols`, which are in drawing order, into lines.
+pub fn split(mut symbols: &[Symbol]) -> Vec<&[Symbol]> {
+    let mut lines = Vec::new();
+    while !symbols.is_empty() {
+        let (line, rest) = symbols.split_at(line_length(symbols));
+        lines.push(line);
+        symbols = rest;
+    }
+    lines
+}
+
+/// The part of a line that is already known.
+struct Line<'a> {
+    /// The largest symbol on the baseline.
+    anchor: &'a Symbol,
+    /// The last symbol on the baseline.
+    last: &'a Symbol,
+    right: f64,
+    /// The tallest of the tall brackets.
+    bracket: Option<&'a Symbol>,
+}
+
+/// Returns the number of symbols in the first line.
+fn line_length(symbols: &[Symbol]) -> usize {
+    let mut line = Line { anchor: &symbols[0], last: &symbols[0], right: symbols[0].right, bracket: None };
+    let mut length = 1;
+    while let Some(next) = symbols.get(length) {
+        let before = &symbols[length - 1];
+        if before.is_tall_bracket() && line.bracket.is_none_or(|it| it.bounds.height() < before.bounds.height()) {
+            line.bracket = Some(before);
+        }
+        let count = if next.upright && before.upright {
+            if line.accept(next) { 1 } else { line.detour(&symbols[length..]) }
+        } else {
+            let is_near = next.bounds.center().distance(before.bounds.center()) < 2.0 * next.size;
+            usize::from(next.upright == before.upright && is_near)
+        };
+        if count == 0 {
+            break;
+        }
+        line.right = symbols[length..length + count].iter().fold(line.right, |right, symbol| right.max(symbol.right));
+        length += count;
+    }
+    length
+}
+
+impl<'a> Line<'a> {
+    /// Returns true if `next` belongs to the line.
+    fn accept(&mut self, next: &'a Symbol) -> bool {
+        let (anchor, size) = (self.anchor, self.anchor.size.max(next.size));
+        let (offset, gap) = (next.offset(anchor).abs(), (next.left - self.right) / size);
+        if (next.is_level(anchor) && next.left > self.last.left - size) || (offset < 0.2 && gap > 0.3) {
+            let is_better = next.size > 1.05 * anchor.size || (anchor.centred && next.size > 0.9 * anchor.size);
+            (self.anchor, self.last) = (if is_better { next } else { anchor }, next);
+            return true;
+        }
+        // The line began with a script, such as the number of a footnote or the upper limit of a sum.
+        let is_under_limit = next.is_large_operator()
+            && (gap < 0.0 && next.right > anchor.left)
+            && (-0.2..0.6).contains(&((next.bounds.y0 - anchor.y) / size));
+        if anchor.is_smaller(next) && (is_under_limit || ((-0.3..0.5).contains(&gap) && offset < 0.7)) {
+            (self.anchor, self.last) = (next, next);
+            return true;
+        }
+        let is_enclosed = |bracket: &Symbol| {
+            (bracket.bounds.y0..bracket.bounds.y1).contains(&next.bounds.center().y) && bracket.left < next.left
+        };
+        (gap < 0.5 && self.is_near(next, size) && (next.is_smaller(anchor) || (gap > -0.2 && offset < 0.8)))
+            || (gap < 12.0 && self.bracket.is_some_and(is_enclosed))
+    }
+
+    /// Returns true if `next` is where a script or a limit of the last symbol would be.
+    fn is_near(&self, next: &Symbol, size: f64) -> bool {
+        let last = self.last;
+        let (back, up, down) = if last.is_large_operator() { (3.0, 1.2, 1.2) } else { (0.1, 0.7, 0.6) };
+        let heights = last.bounds.y0.min(last.baseline(size) - 0.5 * size) - up * size
+            ..last.bounds.y1.max(last.baseline(size)) + down * size;
+        next.left > last.left - back * size && heights.contains(&next.bounds.center().y)
+    }
+
+    /// Returns the number of symbols that stand above or below the line before it goes on, as under `lim`. Returns 0 if
+    /// it doesn't go on.
+    fn detour(&self, symbols: &[Symbol]) -> usize {
+        let (size, mut right) = (self.anchor.size, self.right);
+        for (at, symbol) in symbols.iter().enumerate().take(MAX_DETOUR) {
+            if symbol.is_level(self.anchor) {
+                // The next cell of a table is further away.
+                return if (self.right - 0.2 * size..right + 0.45 * size).contains(&symbol.left) { at } else { 0 };
+            }
+            if symbol.offset(self.anchor).abs() > 2.2
+                || !(self.last.left - 6.0 * size..right + size).contains(&symbol.left)
+            {
+                break;
+            }
+            right = right.max(symbol.right);
+        }
+        0
+    }
+}
