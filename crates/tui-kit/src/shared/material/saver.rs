@@ -133,7 +133,7 @@ impl Saver {
                 self.download = None;
                 cx.toast(Tone::Bad, error);
             }
-            Message::Listed(_) | Message::Pages(_) | Message::Opened(_) => {}
+            Message::Listed(_) | Message::Pages(_) | Message::Picture(_) | Message::Opened(_) => {}
         }
     }
 
