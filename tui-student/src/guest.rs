@@ -75,7 +75,6 @@ fn require_allowed_command(command: &Command) -> Result<()> {
         | Command::Announcement(_)
         | Command::Mail(_)
         | Command::Key(_)
-        | Command::Attend { .. }
         | Command::Watch(_) => Ok(()),
     }
 }
