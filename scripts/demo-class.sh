@@ -19,8 +19,6 @@ classmates() { awk -F '\t' -v column="${1:-0}" -v value="${2:-}" 'NR > 1 && (!co
 # Three labs on paper from the past weeks.
 staff_hold_labs() {
   local lab=0 title
-  # The command's note about changed letters means nothing to somebody who is starting the demo.
-  staff scheme policy set "$COURSE" --scheme 'A=90 B=80 C=65 D=50 F=0' 2>/dev/null || { say 'note: the sample course has no letter grades'; return 1; }
   for title in 'The interpreter' 'Names and types' 'Reading error messages'; do
     lab=$((lab + 1))
     staff "lab$lab" assignment create "$COURSE/lab$lab" --title "Lab $lab: $title" --points 5 --type on-paper \
@@ -28,7 +26,6 @@ staff_hold_labs() {
       --due "$(days_ago $((23 - 7 * lab)))" --lock "$(days_ago $((23 - 7 * lab)))" --published true || return
   done
   staff lab-grades grade import "$COURSE" "$FILES/lab-grades.csv" --all-or-nothing &&
-    staff rubric rubric set "$COURSE/hw2" "$FILES/../assignments/hw2/rubric.toml" &&
     staff teams team create "$COURSE" lab-groups &&
     staff draw team draw "$COURSE" lab-groups 3
 }
@@ -121,7 +118,7 @@ class_make_requests() {
       --body 'The task does not mention names with a blank, and my output matches the example.'
 }
 
-# Needs the quiz and the tests of hw1. A course that an older demo has loaded stays as it is.
+# A course that an older demo has loaded stays as it is.
 fill_class() {
   local worker workers=() failed=
   [ -d "$DIR/accounts/class" ] && [ ! -f "$DIR/accounts/class/complete" ] || return 0

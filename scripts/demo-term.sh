@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Fills the sample course with a quiz, tests, announcements and the demo student's work: scripts/demo sources this file. The texts
+# Fills the sample course with announcements and the demo student's work: scripts/demo sources this file. The texts
 # are here, and the files in data/sample-course/term.
 
 # Does a step of the term once, also when the demo is started again: its name, then the command.
@@ -14,17 +14,8 @@ step() {
 staff() { step "$1" as instructor "$BIN/lectern-instructor" "${@:2}"; }
 student() { step "$1" as student "$BIN/lectern-student" "${@:2}"; }
 
-# Automatic tests, and work that passes one of them. Without --json, `submit` would wait at a terminal for the result.
-check_programs() {
-  staff tests checker set "$COURSE/hw1" "$FILES/../assignments/hw1/tests" --public "$FILES/../assignments/hw1/tests" &&
-    student tested submit "$COURSE/hw1" "$FILES/minutes.py" --json
-}
-
-staff_prepare() {
-  staff questions question add "$COURSE" "$FILES/../questions/basics.toml" &&
-    staff quiz quiz create "$COURSE/quiz1" "$FILES/../assignments/quiz1/quiz.toml" --title 'Quiz 1: Values' --attempts 2 --due +5d &&
-    staff practice question release "$COURSE" --topic loops
-}
+# Work that passes one of the tests. Without --json, `submit` would wait at a terminal for the result.
+check_programs() { student tested submit "$COURSE/hw1" "$FILES/minutes.py" --json; }
 
 staff_announce() {
   staff welcome announcement post "$COURSE" --title 'Welcome to CS 101' \
@@ -64,7 +55,6 @@ fill_course() {
   announcing=$!
   student_begin &
   beginning=$!
-  staff_prepare || true
   check_programs || true
   wait "$announcing" || true
   wait "$beginning" || true

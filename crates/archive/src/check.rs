@@ -1,171 +1,361 @@
-//! Validates a course: names must be well-formed and references must resolve. The cluster checks limits and
-//! permissions.
+//! Validates a course without a server. The server checks the remaining limits, and permissions.
 
 use std::collections::BTreeSet;
 
-use lectern_proto::{DEFAULT_SECTION, MAX_FILE_BYTES};
+use lectern_grading::contract::{self, AssignmentInfo};
+use lectern_grading::late_rule::LATE_DAYS;
+use lectern_grading::results::{self, Place, TableError};
+use lectern_proto::v1::{self, ItemKind, LateRule};
+use lectern_proto::{DEFAULT_SECTION, MAX_FILE_BYTES, MAX_FILES};
 use serde_json::Value;
 
 use crate::course::Course;
-use crate::kinds::StoredFile;
-use crate::{Problem, Result};
+use crate::keys::MAX_SLUG_CHARS;
+use crate::kinds::{Assignment, Checker, Item, StoredFile};
+use crate::parts::{Fault, Kind, Part, PartId, Parts};
 
-const MAX_SLUG_CHARS: usize = 40;
 const MAX_FILE_NAME_BYTES: usize = 400;
+const MAX_TITLE_BYTES: usize = 200;
+const MAX_BODY_BYTES: usize = 64 * 1024;
+const MAX_DIFFICULTY: u32 = 5;
 /// Fields that may contain line breaks and tabs.
-const MULTILINE_FIELDS: [&str; 7] = ["syllabus", "description", "body", "prompt", "feedback", "text", "accepted"];
+const MULTILINE_FIELDS: [&str; 10] = [
+    "syllabus",
+    "description",
+    "body",
+    "prompt",
+    "feedback",
+    "right_feedback",
+    "wrong_feedback",
+    "text",
+    "accepted",
+    "formula",
+];
 
-/// Returns an error if the course can't be imported as it is.
-pub fn course(course: &Course) -> Result<()> {
-    for (path, text) in course.to_files()? {
-        let value = serde_json::from_slice(&text).map_err(|error| Problem::new(path, error.to_string()))?;
-        check_strings(path, "", &value)?;
-    }
-    let groups = slugs("groups.json", course.groups.iter().map(|group| &*group.slug))?;
-    let assignments = slugs("assignments.json", course.assignments.iter().map(|assignment| &*assignment.slug))?;
-    let team_sets = slugs("team-sets.json", course.team_sets.iter().map(|set| &*set.name))?;
-    slugs("materials.json", course.materials.iter().map(|material| &*material.slug))?;
-    let sections = course.sections.iter().map(|section| &*section.name);
-    let sections = check_unique("sections.json", sections.chain([DEFAULT_SECTION]))?;
-    check_slug("course.json", &course.about.slug)?;
-    course.about.tutor_mode().map_err(|message| Problem::new("course.json", message))?;
-    let require_known = |location: String, kind: &str, names: &BTreeSet<&str>, name: &str| {
-        if names.contains(name) { Ok(()) } else { Err(Problem::new(location, format!("there is no {kind} `{name}`"))) }
+/// Returns the mistakes in a normalized course.
+pub fn course(course: &Course) -> Vec<Fault> {
+    let parts = match Parts::of(course) {
+        Ok(parts) => parts,
+        Err(fault) => return vec![fault],
     };
-    for group in &course.groups {
-        for never_dropped in &group.never_drop {
-            require_known(format!("groups.json, {}", group.slug), "assignment", &assignments, never_dropped)?;
+    let mut known =
+        BTreeSet::from([PartId::new(Kind::Section, DEFAULT_SECTION), PartId::new(Kind::Allowance, LATE_DAYS)]);
+    let mut faults = Vec::new();
+    for part in &parts.0 {
+        if !known.insert(part.id.clone()) {
+            faults.push(Fault::new(&part.id, "", format!("`{}` occurs twice", part.id.key)));
         }
     }
-    for material in &course.materials {
-        let location = || format!("materials.json, {}", material.slug);
-        if material.module.is_some_and(|module| module == 0 || module > course.modules.len()) {
-            return Err(Problem::new(location(), "there is no such module"));
-        }
-        file(&location(), &material.file)?;
+    let mut check = Check { course, known, faults, part: PartId::single(Kind::Course) };
+    for part in &parts.0 {
+        check.texts(part);
+    }
+    check.settings();
+    check.formulas();
+    for item in &course.items {
+        check.question(item);
     }
     for assignment in &course.assignments {
-        let location = || format!("assignments.json, {}", assignment.slug);
-        if let Some(group) = &assignment.group {
-            require_known(location(), "group", &groups, group)?;
-        }
-        if let Some(team_set) = &assignment.team_set {
-            require_known(location(), "set of teams", &team_sets, team_set)?;
-        }
-        assignment.attachments.iter().try_for_each(|attachment| file(&location(), attachment))?;
-        let dates: Vec<i64> =
-            [assignment.unlock_at, assignment.due_at, assignment.lock_at].into_iter().flatten().collect();
-        if !dates.is_sorted() {
-            return Err(Problem::new(location(), "it must open before it is due, and be due before it closes"));
-        }
-        assignment.settings().map_err(|message| Problem::new(location(), message))?;
+        check.assignment(assignment);
     }
-    for rubric in &course.rubrics {
-        require_known("rubrics.json".into(), "assignment", &assignments, &rubric.assignment)?;
-        rubric.criteria().map_err(|message| Problem::new(format!("rubrics.json, {}", rubric.assignment), message))?;
+    check.assignment_parts();
+    for checker in &course.checkers {
+        check.checker(checker);
     }
-    for extension in &course.overrides {
-        require_known("overrides.json".into(), "assignment", &assignments, &extension.assignment)?;
-        require_known("overrides.json".into(), "section", &sections, &extension.section)?;
-    }
-    for (number, item) in (1..).zip(&course.items) {
-        item.content().map_err(|message| Problem::new(format!("items.json, question {number}"), message))?;
-    }
-    let quizzes = course.assignments.iter().filter(|it| it.submission_types.iter().any(|kind| kind == "quiz"));
-    let quizzes: BTreeSet<&str> = quizzes.map(|it| &*it.slug).collect();
-    for quiz in &course.quizzes {
-        let location = || format!("quizzes.json, {}", quiz.assignment);
-        let settings = quiz.settings().map_err(|message| Problem::new(location(), message))?;
-        if !quizzes.contains(&*quiz.assignment) {
-            return Err(Problem::new(location(), "there is no such quiz"));
-        }
-        let pooled = settings.entries.iter().filter_map(|entry| entry.pool.as_ref()).flat_map(|pool| &pool.items);
-        let single = settings.entries.iter().map(|entry| &entry.item).filter(|item| **item > 0);
-        if let Some(item) = single.chain(pooled).find(|item| **item == 0 || **item as usize > course.items.len()) {
-            return Err(Problem::new(location(), format!("the question bank has no question {item}")));
-        }
-    }
-    Ok(())
+    check.faults
 }
 
-/// Returns true if the text is a BLAKE3 digest: 64 lowercase hexadecimal digits.
-pub fn is_digest(text: &str) -> bool {
-    text.len() == 2 * blake3::OUT_LEN && text.bytes().all(|byte| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte))
+struct Check<'a> {
+    course: &'a Course,
+    known: BTreeSet<PartId>,
+    faults: Vec<Fault>,
+    /// The part that new faults belong to.
+    part: PartId,
 }
 
-fn slugs<'a>(location: &str, slugs: impl Iterator<Item = &'a str>) -> Result<BTreeSet<&'a str>> {
-    let slugs = check_unique(location, slugs)?;
-    slugs.iter().try_for_each(|one| check_slug(location, one))?;
-    Ok(slugs)
-}
+impl Check<'_> {
+    fn report(&mut self, field: &str, message: impl Into<String>) {
+        self.faults.push(Fault::new(&self.part, field, message));
+    }
 
-fn check_unique<'a>(location: &str, names: impl Iterator<Item = &'a str>) -> Result<BTreeSet<&'a str>> {
-    let mut seen = BTreeSet::new();
-    for name in names {
-        if !seen.insert(name) {
-            return Err(Problem::new(location, format!("`{name}` occurs twice")));
+    fn require(&mut self, field: &str, kind: Kind, key: &str) {
+        if !self.known.contains(&PartId::new(kind, key)) {
+            let name = if kind == Kind::TeamSet { "set of teams" } else { kind.name() };
+            self.report(field, format!("there is no {name} `{key}`"));
         }
     }
-    Ok(seen)
-}
 
-fn check_slug(location: &str, text: &str) -> Result<()> {
-    let is_valid = (1..=MAX_SLUG_CHARS).contains(&text.len())
-        && !text.starts_with('-')
-        && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
-    if is_valid {
-        Ok(())
-    } else {
-        Err(Problem::new(location, format!("`{}` is not a short name", text.escape_debug())))
+    fn texts(&mut self, part: &Part) {
+        self.part = part.id.clone();
+        let slug = match part.id.kind {
+            Kind::Course => Some(part.text("slug")),
+            Kind::Section | Kind::Override | Kind::Rubric | Kind::Quiz | Kind::Checker => None,
+            _ => Some(part.id.key.as_str()),
+        };
+        if let Some(slug) = slug.filter(|slug| !is_slug(slug)) {
+            let rule = format!("use up to {MAX_SLUG_CHARS} lower-case letters, digits and hyphens");
+            self.report("slug", format!("`{}` is not a short name; {rule}", slug.escape_debug()));
+        }
+        self.strings("", "name", &part.id.key.as_str().into());
+        for (field, value) in &part.fields {
+            self.strings(field, field, value);
+            let (text, is_title) = (value.as_str().unwrap_or("-"), matches!(field.as_str(), "title" | "name"));
+            let limit = if is_title { MAX_TITLE_BYTES } else { MAX_BODY_BYTES };
+            if text.len() > limit {
+                self.report(field, format!("the {field} has {} bytes, and the limit is {limit}", text.len()));
+            } else if is_title && text.is_empty() {
+                self.report(field, format!("the {field} is empty"));
+            }
+        }
     }
-}
 
-fn file(location: &str, file: &StoredFile) -> Result<()> {
-    let name = &file.name;
-    let bad = |message: &str| Err(Problem::new(location, format!("the file `{}` {message}", name.escape_debug())));
-    let is_valid_component = |part: &str| !matches!(part, "" | "." | "..") && part.trim() == part;
-    if name.len() > MAX_FILE_NAME_BYTES
-        || name.contains('\\')
-        || name.chars().any(is_direction_mark)
-        || !name.split('/').all(is_valid_component)
-    {
-        return bad("has a name that no file can have");
+    /// Reports control characters and bidirectional overrides. They could affect a terminal or disguise the text.
+    fn strings(&mut self, field: &str, name: &str, value: &Value) {
+        match value {
+            Value::String(text) => {
+                let is_allowed = |c: char| MULTILINE_FIELDS.contains(&name) && matches!(c, '\n' | '\r' | '\t');
+                if let Some(c) = text.chars().find(|c| is_unsafe_char(*c) && !is_allowed(*c)) {
+                    self.report(field, format!("`{name}` contains an invisible character ({})", c.escape_unicode()));
+                }
+            }
+            Value::Array(values) => values.iter().for_each(|value| self.strings(field, name, value)),
+            Value::Object(fields) => fields.iter().for_each(|(name, value)| self.strings(field, name, value)),
+            Value::Null | Value::Bool(_) | Value::Number(_) => {}
+        }
     }
-    if !is_digest(&file.digest) {
-        return bad("has no digest");
-    }
-    if file.size > MAX_FILE_BYTES {
-        return bad("is larger than the limit");
-    }
-    Ok(())
-}
 
-/// Recursively rejects strings that contain control characters or bidirectional overrides. Such characters could affect
-/// a terminal or disguise the text.
-fn check_strings(location: &str, field: &str, value: &Value) -> Result<()> {
-    match value {
-        Value::String(text) => {
-            let is_multiline = MULTILINE_FIELDS.contains(&field);
-            let bad = text.chars().find(|c| is_unsafe_char(*c) && !(is_multiline && matches!(c, '\n' | '\r' | '\t')));
-            match bad {
-                None => Ok(()),
-                Some(c) => {
-                    let message = format!("`{field}` contains an invisible character ({})", c.escape_unicode());
-                    Err(Problem::new(location, message))
+    fn settings(&mut self) {
+        let course = self.course;
+        self.part = PartId::single(Kind::Course);
+        if let Err(message) = course.about.tutor_mode() {
+            self.report("tutor_mode", message);
+        }
+        self.part = PartId::single(Kind::Policy);
+        if let Err(error) = contract::scheme(&course.policy.to_message()) {
+            self.report("levels", error.to_string());
+        }
+        self.late_rule(course.policy.late_rule.as_ref());
+        for group in &course.groups {
+            self.part = PartId::new(Kind::Group, &group.slug);
+            self.late_rule(group.late_rule.as_ref());
+            for slug in &group.never_drop {
+                self.require("never_drop", Kind::Assignment, slug);
+            }
+        }
+        for material in &course.materials {
+            self.part = PartId::new(Kind::Material, &material.slug);
+            self.files("file", std::slice::from_ref(&material.file));
+        }
+        for announcement in &course.announcements {
+            self.part = PartId::new(Kind::Announcement, &announcement.key);
+            for section in &announcement.sections {
+                self.require("sections", Kind::Section, section);
+            }
+        }
+    }
+
+    fn late_rule(&mut self, rule: Option<&LateRule>) {
+        let Some(rule) = rule else { return };
+        let names = rule.extensions.iter().map(|it| &it.allowance).chain([&rule.allowance]);
+        for name in names.filter(|name| !name.is_empty()) {
+            self.require("late_rule", Kind::Allowance, name);
+        }
+    }
+
+    fn formulas(&mut self) {
+        let course = self.course;
+        let policy = course.policy.to_message();
+        self.part = PartId::single(Kind::Policy);
+        if let Err(error) = results::check_table(&policy) {
+            let (field, message) = describe_table_error(error);
+            self.report(field, message);
+            return;
+        }
+        // Slugs serve as ids.
+        let (mut groups, mut infos, mut prerequisites) = (Vec::new(), Vec::new(), Vec::new());
+        for it in &course.groups {
+            let (group_id, slug) = (it.slug.clone(), it.slug.clone());
+            groups.push(v1::AssignmentGroup { group_id, slug, settings: Some(it.settings()), revision: 0 });
+        }
+        for it in &course.assignments {
+            let (slug, group_id) = (it.slug.as_str(), it.group.as_deref().unwrap_or_default());
+            infos.push(AssignmentInfo { assignment_id: slug, slug, group_id, possible: it.points });
+            if !it.prerequisite.is_empty() {
+                prerequisites.push((slug, it.prerequisite.as_str()));
+            }
+        }
+        for problem in results::problems(&policy, &groups, &infos, &prerequisites) {
+            let (part, field) = match &problem.place {
+                Place::Column(name) => {
+                    let index = policy.columns.iter().position(|it| it.name == *name).unwrap_or(0);
+                    (PartId::single(Kind::Policy), format!("columns/{index}/formula"))
+                }
+                Place::Row(label) => {
+                    let index = policy.results.iter().position(|it| it.label == *label).unwrap_or(0);
+                    (PartId::single(Kind::Policy), format!("results/{index}"))
+                }
+                Place::Prerequisite(slug) => (PartId::new(Kind::Assignment, slug), "prerequisite".to_owned()),
+            };
+            self.faults.push(Fault::new(&part, &field, format!("in {}: {}", problem.place, problem.error)));
+        }
+    }
+
+    fn question(&mut self, item: &Item) {
+        self.part = PartId::new(Kind::Question, &item.key);
+        let content = match item.content() {
+            Ok(content) => content,
+            Err(message) => return self.report("", message),
+        };
+        let has_right_option = content.options.iter().any(|option| option.right);
+        let message = match content.kind() {
+            _ if content.prompt.is_empty() => "the prompt is empty",
+            _ if !(1..=MAX_DIFFICULTY).contains(&content.difficulty) => "`difficulty` must be from 1 to 5",
+            ItemKind::Choice | ItemKind::Choices | ItemKind::Ordering if content.options.len() < 2 => {
+                "the question needs at least two options"
+            }
+            ItemKind::Choice | ItemKind::Choices if !has_right_option => "no option has `right = true`",
+            ItemKind::Numeric if content.numbers.is_empty() => "a numeric question needs a `number`",
+            ItemKind::ShortText if content.accepted.is_empty() => "a short text question needs `accepted` answers",
+            _ => return,
+        };
+        self.report("", message);
+    }
+
+    fn assignment(&mut self, it: &Assignment) {
+        self.part = PartId::new(Kind::Assignment, &it.slug);
+        let references = [
+            ("group", Kind::Group, it.group.as_ref()),
+            ("team_set", Kind::TeamSet, it.team_set.as_ref()),
+            ("retake", Kind::Allowance, it.retake.as_ref().map(|retake| &retake.allowance)),
+        ];
+        for (field, kind, key) in references {
+            if let Some(key) = key {
+                self.require(field, kind, key);
+            }
+        }
+        for section in &it.sections {
+            self.require("sections", Kind::Section, section);
+        }
+        self.late_rule(it.late_rule.as_ref());
+        self.files("attachments", &it.attachments);
+        if it.attachments.len() > MAX_FILES {
+            self.report("", format!("it has more than {MAX_FILES} starter files; put them into a zip file"));
+        }
+        if ![it.unlock_at, it.due_at, it.lock_at].into_iter().flatten().is_sorted() {
+            self.report("due_at", "it must open before it is due, and be due before it closes");
+        }
+        let takes = |kinds: &[&str]| it.submission_types.iter().any(|kind| kinds.contains(&kind.as_str()));
+        if let Err(message) = it.ceiling() {
+            self.report("tutor_ceiling", message);
+        } else if let Err(message) = it.settings() {
+            self.report("submission_types", message);
+        } else if it.submission_types.len() != 1
+            && (takes(&["on_paper", "none", "quiz"]) || it.submission_types.is_empty())
+        {
+            self.report("submission_types", "use any of text, files and directory, or one of on_paper, none and quiz");
+        } else if !it.allowed_extensions.is_empty() && !takes(&["files", "directory"]) {
+            self.report("allowed_extensions", "extensions need an assignment that takes files");
+        }
+    }
+
+    /// Checks the rubrics, quizzes and extensions.
+    fn assignment_parts(&mut self) {
+        let course = self.course;
+        let is_quiz = |slug: &str| course.assignments.iter().any(|it| it.slug == slug && it.is_quiz());
+        for rubric in &course.rubrics {
+            self.part = PartId::new(Kind::Rubric, &rubric.assignment);
+            self.require("", Kind::Assignment, &rubric.assignment);
+            match rubric.criteria() {
+                Err(message) => self.report("", message),
+                Ok(_) if is_quiz(&rubric.assignment) => self.report("", "a quiz can't have a rubric"),
+                Ok(criteria) if criteria.is_empty() => self.report("", "the rubric has no [[criterion]]"),
+                Ok(_) => {}
+            }
+        }
+        for quiz in &course.quizzes {
+            self.part = PartId::new(Kind::Quiz, &quiz.assignment);
+            match quiz.settings() {
+                Err(message) => self.report("", message),
+                Ok(_) if !is_quiz(&quiz.assignment) => self.report("", "there is no such quiz; its type must be quiz"),
+                Ok(settings) if settings.entries.is_empty() => self.report("", "the quiz has no [[entry]]"),
+                Ok(settings) => {
+                    if let Some(index) = settings.entries.iter().position(|it| it.pool.is_some() && it.points == 0) {
+                        self.report(&format!("entry/{index}"), "an entry that draws questions needs `points`");
+                    }
                 }
             }
         }
-        Value::Array(values) => values.iter().try_for_each(|value| check_strings(location, field, value)),
-        Value::Object(fields) => fields.iter().try_for_each(|(field, value)| check_strings(location, field, value)),
-        Value::Null | Value::Bool(_) | Value::Number(_) => Ok(()),
+        for extension in &course.overrides {
+            self.part = PartId::of_override(&extension.assignment, &extension.section);
+            self.require("", Kind::Assignment, &extension.assignment);
+            self.require("", Kind::Section, &extension.section);
+        }
     }
+
+    fn checker(&mut self, checker: &Checker) {
+        self.part = PartId::new(Kind::Checker, &checker.assignment);
+        self.require("", Kind::Assignment, &checker.assignment);
+        self.files("tests", &checker.tests);
+        self.files("public", &checker.public);
+        if checker.tests.is_empty() {
+            self.report("", "the assignment has a `checker`, but no files in tests/");
+        }
+        if let Err(message) = checker.settings() {
+            self.report("scores", message);
+        } else if (checker.scores == "criteria") == checker.criteria.is_empty() {
+            self.report("scores", "`scores = \"criteria\"` and `criteria` need each other");
+        }
+    }
+
+    fn files(&mut self, field: &str, files: &[StoredFile]) {
+        for file in files {
+            let problem = match &file.name {
+                name if name.len() > MAX_FILE_NAME_BYTES || !is_safe_path(name) => "has a name that no file can have",
+                _ if !is_digest(&file.digest) => "has no digest",
+                _ if file.size > MAX_FILE_BYTES => "is larger than the limit",
+                _ => continue,
+            };
+            self.report(field, format!("the file `{}` {problem}", file.name.escape_debug()));
+        }
+    }
+}
+
+fn describe_table_error(error: TableError) -> (&'static str, String) {
+    match error {
+        TableError::TooMany => {
+            ("columns", format!("the limits are {} columns and {} results", results::MAX_COLUMNS, results::MAX_ROWS))
+        }
+        TableError::ColumnName(name) => ("columns", format!("`{name}` can't be the name of a column")),
+        TableError::DuplicateColumn(name) => ("columns", format!("the column `{name}` occurs twice")),
+        TableError::Label(label) => ("results", format!("the label `{label}` is too long")),
+        TableError::UnknownColumn(label) => ("results", format!("`{label}` names no column")),
+        TableError::NoScheme => ("results", format!("{} needs a `scheme`", results::LETTER)),
+        TableError::Unconditional(label) => {
+            ("results", format!("`{label}` needs a condition, or must be the last row"))
+        }
+        TableError::NoLastRow => ("results", "the last row must have no condition".into()),
+    }
+}
+
+/// Returns true if the text is a BLAKE3 digest: 64 lowercase hexadecimal digits.
+pub(crate) fn is_digest(text: &str) -> bool {
+    text.len() == 2 * blake3::OUT_LEN && text.bytes().all(|byte| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte))
+}
+
+fn is_slug(text: &str) -> bool {
+    (1..=MAX_SLUG_CHARS).contains(&text.len())
+        && !text.starts_with('-')
+        && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
+}
+
+/// Returns true if a relative path stays inside its folder and has no invisible characters.
+pub(crate) fn is_safe_path(path: &str) -> bool {
+    let is_safe =
+        |name: &str| !matches!(name, "" | "." | "..") && !name.eq_ignore_ascii_case(".git") && name.trim() == name;
+    let is_direction_mark = |c: char| matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}');
+    !path.chars().any(|c| c == '\\' || is_unsafe_char(c) || is_direction_mark(c)) && path.split('/').all(is_safe)
 }
 
 fn is_unsafe_char(c: char) -> bool {
     c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
-}
-
-/// Returns true for Unicode direction marks. They are allowed in text, but not in file names.
-fn is_direction_mark(c: char) -> bool {
-    matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}')
 }

@@ -1,16 +1,17 @@
 //! Converts between archive types and API messages. Archives refer to objects by slug, but the API uses ids. The caller
 //! provides the mapping between the two.
 
-use lectern_grading::results;
-use lectern_proto::v1::{self, LateInterval, SubmissionType, TutorCeiling, TutorMode};
+use lectern_grading::{late_rule, results};
+use lectern_proto::v1::{self, CheckScores, LateInterval, SubmissionType, TutorCeiling, TutorMode};
 
 use crate::kinds::{
-    About, Assignment, Column, Group, Item, LatePolicy, Level, Moved, Override, Policy, Quiz, Rubric, StoredFile,
-    TeamSet, Units,
+    About, Assignment, Checker, Column, Group, Item, LatePolicy, Level, Moved, Override, Policy, Quiz, Rubric,
+    StoredFile, TeamSet, Units,
 };
 
 const SUBMISSION_TYPE_PREFIX: &str = "SUBMISSION_TYPE_";
 const TUTOR_CEILING_PREFIX: &str = "TUTOR_CEILING_";
+const CHECK_SCORES_PREFIX: &str = "CHECK_SCORES_";
 const TUTOR_MODE_PREFIX: &str = "TUTOR_MODE_";
 
 impl Group {
@@ -76,20 +77,26 @@ impl Policy {
         }
     }
 
-    /// Returns the grading policy for an API request.
+    /// Returns the grading policy for an API request. Uses the simple late policy if it can express the late rule,
+    /// because servers below feature level 10 have no late rules.
     pub fn to_message(&self) -> v1::GradingPolicy {
         let late = |late: &LatePolicy| v1::LatePolicy {
             deduct: late.deduct,
             interval: if late.every == "hour" { LateInterval::Hour } else { LateInterval::Day }.into(),
             floor: late.floor,
         };
+        let late = match &self.late_rule {
+            Some(rule) => late_rule::simple_policy(&rule.steps),
+            None => self.late.as_ref().map(late),
+        };
+        let simple_rule = late_rule::of_course(&v1::GradingPolicy { late, ..Default::default() });
         v1::GradingPolicy {
             levels: self
                 .levels
                 .iter()
                 .map(|level| v1::GradingLevel { name: level.name.clone(), from: level.from.into() })
                 .collect(),
-            late: self.late.as_ref().map(late),
+            late,
             columns: self
                 .columns
                 .iter()
@@ -99,7 +106,7 @@ impl Policy {
             show_points: self.show_points,
             missing_percent: self.missing,
             late_days: self.late_days,
-            late_rule: self.late_rule.clone(),
+            late_rule: self.late_rule.clone().filter(|rule| *rule != simple_rule),
             allowances: self
                 .allowances
                 .iter()
@@ -112,6 +119,12 @@ impl Policy {
 }
 
 impl StoredFile {
+    /// Describes a file that has this content.
+    pub fn of(name: &str, content: &[u8]) -> Self {
+        let digest = blake3::hash(content).to_hex().to_string();
+        Self { name: name.into(), size: content.len() as u64, digest, executable: false }
+    }
+
     /// Converts an API file reference.
     pub fn new(file: &v1::FileRef) -> Self {
         let digest = blake3::Hash::from_slice(&file.digest).map(|hash| hash.to_hex().to_string()).unwrap_or_default();
@@ -156,7 +169,7 @@ impl Assignment {
         }
     }
 
-    /// Returns the assignment's settings for an API request, without the prerequisite.
+    /// Returns the assignment's settings for an API request.
     pub fn settings(&self) -> Result<v1::AssignmentSettings, String> {
         Ok(v1::AssignmentSettings {
             title: self.title.clone(),
@@ -180,17 +193,16 @@ impl Assignment {
             late_rule: self.late_rule.clone(),
             retake: self.retake.clone().map(|it| v1::Retake { allowance: it.allowance, units: it.units }),
             anonymous_grading: self.anonymous_grading,
-            // A prerequisite can name any assignment or column, so an import sets it last.
-            prerequisite: String::new(),
+            prerequisite: self.prerequisite.clone(),
             regrades_until_ms: self.regrades_until,
             points_for_submitting: self.points_for_submitting,
         })
     }
 
-    fn ceiling(&self) -> Result<TutorCeiling, String> {
+    pub(crate) fn ceiling(&self) -> Result<TutorCeiling, String> {
         let Some(name) = &self.tutor_ceiling else { return Ok(TutorCeiling::Unspecified) };
         TutorCeiling::from_str_name(&format!("{TUTOR_CEILING_PREFIX}{}", name.to_uppercase()))
-            .ok_or_else(|| format!("`{name}` is not a limit for the tutor's help"))
+            .ok_or_else(|| format!("`{name}` is none of off, hint, guiding_question, concept, analogous_example"))
     }
 
     /// Returns true if the assignment is a quiz.
@@ -203,8 +215,9 @@ impl Assignment {
 fn submission_types(assignment: &Assignment) -> Result<Vec<SubmissionType>, String> {
     let read = |name: &String| {
         let kind = SubmissionType::from_str_name(&format!("{SUBMISSION_TYPE_PREFIX}{}", name.to_uppercase()));
-        kind.filter(|kind| *kind != SubmissionType::Unspecified)
-            .ok_or_else(|| format!("`{name}` is not a kind of submission"))
+        kind.filter(|kind| *kind != SubmissionType::Unspecified).ok_or_else(|| {
+            format!("`{name}` is not a kind of submission; use text, files, directory, on_paper, none or quiz")
+        })
     };
     assignment.submission_types.iter().map(read).collect()
 }
@@ -256,6 +269,7 @@ impl Override {
             extra_attempts: settings.extra_attempts,
             extra_seconds: settings.extra_seconds,
             admitted: settings.admitted,
+            excused: settings.excused,
         }
     }
 
@@ -267,7 +281,7 @@ impl Override {
             due: date(&self.due),
             lock: date(&self.lock),
             extra_attempts: self.extra_attempts,
-            excused: false,
+            excused: self.excused,
             admitted: self.admitted,
             extra_seconds: self.extra_seconds,
         }
@@ -286,7 +300,7 @@ impl Item {
             Some(toml::Value::Table(written)) => {
                 // The API sets `archived` on unapproved drafts too. Export those drafts with only `drafted` set.
                 let archived = item.archived && !item.drafted;
-                Ok(Self { archived, drafted: item.drafted, practice: item.practice, item: written })
+                Ok(Self { key: String::new(), archived, drafted: item.drafted, practice: item.practice, item: written })
             }
             _ => Err(format!("question {} can't be written", item.number)),
         }
@@ -298,6 +312,54 @@ impl Item {
         let text = format_toml(&toml::Table::from_iter([("item".to_owned(), items)]))?;
         let read = lectern_items::read_items(&text).map_err(|problem| problem.message)?;
         read.into_iter().next().ok_or_else(|| "it is empty".into())
+    }
+}
+
+impl Checker {
+    /// Converts an API checker, without its files.
+    pub fn new(checker: &v1::Checker) -> Self {
+        let settings = checker.settings.clone().unwrap_or_default();
+        let limits = settings.limits.unwrap_or_default();
+        Self {
+            assignment: checker.assignment_slug.clone(),
+            tests: Vec::new(),
+            public: Vec::new(),
+            scores: short_enum_name(settings.scores().as_str_name(), CHECK_SCORES_PREFIX).unwrap_or("shown".into()),
+            criteria: settings.criteria.into_iter().map(|it| (it.criterion, it.tests)).collect(),
+            total: checker.total,
+            best_counts: settings.best_counts,
+            results_per_day: settings.results_per_day,
+            history: settings.history,
+            cpu_seconds: limits.cpu_seconds,
+            wall_seconds: limits.wall_seconds,
+            memory_mib: limits.memory_mib,
+            processes: limits.processes,
+        }
+    }
+
+    /// Returns the checker's settings for an API request. The caller fills in the fields that depend on the files.
+    pub fn settings(&self) -> Result<v1::CheckerSettings, String> {
+        let scores = CheckScores::from_str_name(&format!("{CHECK_SCORES_PREFIX}{}", self.scores.to_uppercase()))
+            .filter(|scores| *scores != CheckScores::Unspecified)
+            .ok_or_else(|| format!("`{}` is none of grade, shown, criteria", self.scores))?;
+        let limits = v1::CheckLimits {
+            cpu_seconds: self.cpu_seconds,
+            wall_seconds: self.wall_seconds,
+            memory_mib: self.memory_mib,
+            processes: self.processes,
+        };
+        let criteria = self.criteria.clone().into_iter();
+        Ok(v1::CheckerSettings {
+            upload_id: String::new(),
+            limits: Some(limits).filter(|limits| *limits != v1::CheckLimits::default()),
+            scores: scores.into(),
+            criteria: criteria.map(|(criterion, tests)| v1::CriterionTests { criterion, tests }).collect(),
+            results_per_day: self.results_per_day,
+            best_counts: self.best_counts,
+            setup_approved: false,
+            has_setup: false,
+            history: self.history,
+        })
     }
 }
 

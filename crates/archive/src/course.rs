@@ -1,11 +1,10 @@
-//! The `Course` type, and the mapping from its fields to files in the archive.
+//! The `Course` type, and the JSON files that hold its fields in an archive of version 1.
 
-use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::kinds::{
-    About, Announcement, Assignment, Comment, Group, Item, Material, Module, Override, Policy, Quiz, Rubric, Section,
-    StoredFile, TeamSet,
+    About, Announcement, Assignment, Checker, Comment, Group, Item, Material, Module, Override, Policy, Quiz, Rubric,
+    Section, StoredFile, TeamSet,
 };
 use crate::{Problem, Result};
 
@@ -15,22 +14,17 @@ macro_rules! course {
         #[derive(Clone, Debug, Default, PartialEq)]
         pub struct Course {
             $($(#[doc = $doc])* pub $field: $type,)*
+            /// Automatic tests, for the assignments that have them.
+            pub checkers: Vec<Checker>,
         }
 
-        /// The names of the JSON files that make up a course, in the order they are written.
-        pub const KINDS: &[&str] = &[$($file),*];
+        /// The names of the JSON files that make up a course in an archive of version 1.
+        pub(crate) const KINDS: &[&str] = &[$($file),*];
 
         impl Course {
-            /// Serialises each non-empty field as JSON. Returns pairs of file name and content.
-            pub(crate) fn to_files(&self) -> Result<Vec<(&'static str, Vec<u8>)>> {
-                let mut files = Vec::new();
-                $(files.extend(to_json($file, &self.$field)?.map(|text| ($file, text)));)*
-                Ok(files)
-            }
-
             /// Builds a course from its JSON files. `get` returns a file's content, or `None` if it is absent.
             pub(crate) fn from_files(mut get: impl FnMut(&str) -> Result<Option<Vec<u8>>>) -> Result<Self> {
-                Ok(Self { $($field: from_json($file, get($file)?)?,)* })
+                Ok(Self { $($field: from_json($file, get($file)?)?,)* checkers: Vec::new() })
             }
         }
     };
@@ -73,19 +67,10 @@ impl Course {
     pub fn files(&self) -> impl Iterator<Item = &StoredFile> {
         let mut seen = std::collections::BTreeSet::new();
         let attached = self.assignments.iter().flat_map(|assignment| &assignment.attachments);
-        let all = self.materials.iter().map(|material| &material.file).chain(attached);
+        let tests = self.checkers.iter().flat_map(|checker| checker.tests.iter().chain(&checker.public));
+        let all = self.materials.iter().map(|material| &material.file).chain(attached).chain(tests);
         all.filter(move |file| seen.insert((&*file.digest, file.size)))
     }
-}
-
-/// Serialises a value as JSON. Returns `None` for a default value, which needs no file.
-fn to_json<T: Serialize + Default + PartialEq>(path: &str, value: &T) -> Result<Option<Vec<u8>>> {
-    if *value == T::default() {
-        return Ok(None);
-    }
-    let mut text = serde_json::to_vec_pretty(value).map_err(|error| Problem::new(path, error.to_string()))?;
-    text.push(b'\n');
-    Ok(Some(text))
 }
 
 fn from_json<T: DeserializeOwned + Default>(path: &str, text: Option<Vec<u8>>) -> Result<T> {

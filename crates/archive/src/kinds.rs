@@ -1,8 +1,9 @@
-//! The parts of a course, with one struct for each kind. `course.rs` maps them to files.
+//! The parts of a course, with one struct for each kind.
 //!
-//! A new field must have a default value, and must be omitted from the JSON when it has that value. Older archives then
-//! stay readable, and adding the field doesn't change their JSON. Unknown fields are rejected, so that exported data is
-//! never silently lost.
+//! A new field must have a default value, and must be omitted from the JSON when it has that value. Existing bases and
+//! archives then stay valid. The field also needs a line in `folder/schema.rs`.
+
+use std::collections::BTreeMap;
 
 use lectern_proto::v1::LateRule;
 use serde::{Deserialize, Serialize};
@@ -110,7 +111,7 @@ kind! {
         /// Whether totals are shown in points.
         #[serde(default, skip_serializing_if = "is_default")]
         show_points: bool,
-        /// The deduction for late work.
+        /// The deduction for late work. [`normalize`](crate::normalize()) moves it to `late_rule`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         late: Option<LatePolicy>,
         /// The score that missing work gets automatically, in hundredths of a percent.
@@ -119,7 +120,7 @@ kind! {
         /// The number of late days that each student may use.
         #[serde(default, skip_serializing_if = "is_default")]
         late_days: u32,
-        /// The course's late rule, if `late` can't express it.
+        /// The course's late rule.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "crate::late_rule")]
         late_rule: Option<LateRule>,
         /// The allowances besides the late days.
@@ -169,19 +170,22 @@ kind! {
     /// A course module. Modules are listed in course order, and a material refers to its module by position in that
     /// list.
     Module {
+        /// The key in the course's folder. If empty, [`normalize`](crate::normalize()) generates one.
+        #[serde(default, skip_serializing_if = "is_default")]
+        key: String,
         /// The module's name.
         name: String,
         /// When the module is released. `None` means immediately.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         release_at: Option<i64>,
     }
-    /// A file stored in the archive.
+    /// A file of a course, without its content.
     StoredFile {
         /// The original file name.
         name: String,
         /// The size in bytes.
         size: u64,
-        /// The BLAKE3 digest in lowercase hexadecimal. The content is stored at `files/DIGEST`.
+        /// The BLAKE3 digest in lowercase hexadecimal.
         digest: String,
         /// True if the file is a program.
         #[serde(default, skip_serializing_if = "is_default")]
@@ -281,6 +285,46 @@ kind! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         retake: Option<Units>,
     }
+    /// An assignment's automatic tests.
+    Checker {
+        /// The slug of the assignment.
+        assignment: String,
+        /// The files of the tests, unpacked.
+        #[serde(default, skip_serializing_if = "is_default")]
+        tests: Vec<StoredFile>,
+        /// The files of the tests that students can run themselves, unpacked.
+        #[serde(default, skip_serializing_if = "is_default")]
+        public: Vec<StoredFile>,
+        /// How the results are used: `grade`, `shown` or `criteria`.
+        scores: String,
+        /// The tests that score each rubric criterion, by the criterion's key.
+        #[serde(default, skip_serializing_if = "is_default")]
+        criteria: BTreeMap<String, Vec<String>>,
+        /// The score that earns all points, or 0 if it equals the assignment's points.
+        #[serde(default, skip_serializing_if = "is_default", with = "points")]
+        total: i64,
+        /// Whether the attempt with the best result counts.
+        #[serde(default, skip_serializing_if = "is_default")]
+        best_counts: bool,
+        /// The number of results that a student can see in a day, or 0 for no limit.
+        #[serde(default, skip_serializing_if = "is_default")]
+        results_per_day: u32,
+        /// Whether the tests get the git history of pushed work.
+        #[serde(default, skip_serializing_if = "is_default")]
+        history: bool,
+        /// The limit on processor time, or 0 for the runner's default.
+        #[serde(default, skip_serializing_if = "is_default")]
+        cpu_seconds: u32,
+        /// The limit on elapsed time, or 0 for the runner's default.
+        #[serde(default, skip_serializing_if = "is_default")]
+        wall_seconds: u32,
+        /// The limit on memory, or 0 for the runner's default.
+        #[serde(default, skip_serializing_if = "is_default")]
+        memory_mib: u32,
+        /// The limit on processes, or 0 for the runner's default.
+        #[serde(default, skip_serializing_if = "is_default")]
+        processes: u32,
+    }
     /// An assignment's grading criteria.
     Rubric {
         /// The slug of the assignment.
@@ -315,12 +359,18 @@ kind! {
         /// Whether the assignment's prerequisite is waived.
         #[serde(default, skip_serializing_if = "is_default")]
         admitted: bool,
+        /// Whether the section is excused from the assignment.
+        #[serde(default, skip_serializing_if = "is_default")]
+        excused: bool,
         /// Seconds added to a quiz's time limit.
         #[serde(default, skip_serializing_if = "is_default")]
         extra_seconds: u32,
     }
     /// A question in the question bank. Its number is its position in the list.
     Item {
+        /// The key in the course's folder. If empty, [`normalize`](crate::normalize()) generates one.
+        #[serde(default, skip_serializing_if = "is_default")]
+        key: String,
         /// Whether the question is archived. Quizzes don't draw archived questions.
         #[serde(default, skip_serializing_if = "is_default")]
         archived: bool,
@@ -347,6 +397,9 @@ kind! {
     }
     /// An announcement.
     Announcement {
+        /// The key in the course's folder. If empty, [`normalize`](crate::normalize()) generates one.
+        #[serde(default, skip_serializing_if = "is_default")]
+        key: String,
         /// The announcement's title.
         title: String,
         /// The announcement's text, in Markdown.
@@ -355,5 +408,8 @@ kind! {
         /// When the announcement was posted in the exported course.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         posted_at: Option<i64>,
+        /// The names of the sections that get the announcement, or empty for everyone.
+        #[serde(default, skip_serializing_if = "is_default")]
+        sections: Vec<String>,
     }
 }

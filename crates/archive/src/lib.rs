@@ -1,57 +1,62 @@
-//! Exports a course to an archive file, and reads it back for import.
+//! A course as files: a folder that people edit, and an archive of that folder.
 //!
-//! Start with `Course`, which holds an archive's contents. `Writer` writes an archive, `Archive` reads and verifies
-//! one, and `Shift` moves a course's dates to a new term.
+//! Start with [`Course`], which holds a course's contents and rules.
 //!
-//! An archive is a zip file:
+//! * [`folder`] reads and writes a course as a folder. docs/course-folder.md describes the format.
+//! * [`Writer`] and [`Archive`] write and read that folder as a zip file, with a manifest of digests.
+//! * [`Parts`] is a course as a flat list, which [`merge`] compares with another course and with their [`Base`].
+//! * [`Shift`] moves a course's dates to a new term.
 //!
-//! ```text
-//! course.json  groups.json  policy.json  modules.json  …   one file a kind, left out where there are none
-//! files/9f2c…                                              the files themselves, each once, by their BLAKE3 digest
-//! record/…                                                 people, work and grades, kept and never read again
-//! manifest.json                                            format, version, and size and digest of all of them
-//! ```
+//! Output is deterministic. References use keys instead of ids, so a course works in any cluster. Input is untrusted:
+//! reading succeeds only if the course is valid and all of its references resolve.
 //!
-//! * Output is deterministic: an archive doesn't record when or where it was created.
-//! * References use slugs (or positions, for modules) instead of ids, so an archive works in any cluster.
-//! * Input is untrusted. [`Archive::open`] verifies every file against the manifest and the size limits. It only
-//!   succeeds if the [`Course`] is complete and all of its references resolve.
-//! * Files are streamed. Only the course's JSON is held in memory.
-//!
-//! To add a new kind of content, add a struct in `kinds.rs` and a line in `course.rs`. Older releases reject an archive
-//! that contains an unknown kind.
-//!
-//! The caller provides the readers and writers. This crate doesn't use the clock or the network.
+//! This crate doesn't use the clock or the network.
 
+mod base;
 pub mod canvas;
 mod check;
 mod contract;
 mod course;
+pub mod folder;
+mod keys;
 mod kinds;
 mod late_rule;
 mod manifest;
+pub mod merge;
+mod normalize;
+mod parts;
 mod read;
 mod shift;
+#[cfg(test)]
+mod testing;
 mod values;
 mod write;
 
-pub use course::{Course, KINDS};
+pub use base::{Base, Ids};
+pub use check::course as check;
+pub use course::Course;
+pub use keys::{ServerIds, match_keys, slugify};
 pub use kinds::{
-    About, Announcement, Assignment, Column, Comment, Group, Item, LatePolicy, Level, Material, Module, Moved,
+    About, Announcement, Assignment, Checker, Column, Comment, Group, Item, LatePolicy, Level, Material, Module, Moved,
     Override, Policy, Quiz, Rubric, Section, StoredFile, TeamSet, Units,
 };
 pub use manifest::{FORMAT, VERSION};
+pub use normalize::normalize;
+pub use parts::{Fault, Fields, Kind, NEW_ACCESS_CODE, Part, PartId, Parts};
 pub use read::Archive;
 pub use shift::{Shift, first_date};
 pub use write::Writer;
 
-/// An error while reading or writing an archive.
+/// The release date of a module or material that stays hidden: the start of the year 9999.
+pub const NEVER: i64 = 253_370_764_800_000;
+
+/// An error while reading or writing a folder or an archive.
 #[derive(Debug, thiserror::Error)]
 pub enum Problem {
     /// The content is invalid or doesn't match the manifest.
     #[error("{place}: {message}")]
     Bad {
-        /// Where the problem is: a file in the archive, and possibly an entry in that file.
+        /// Where the problem is: a file and possibly a line, or a part of the course.
         place: String,
         /// A description of the problem, with advice if there is any.
         message: String,
@@ -64,6 +69,12 @@ pub enum Problem {
 impl Problem {
     pub(crate) fn new(location: impl Into<String>, message: impl Into<String>) -> Self {
         Self::Bad { place: location.into(), message: message.into() }
+    }
+}
+
+impl From<Fault> for Problem {
+    fn from(fault: Fault) -> Self {
+        Self::new(fault.part.to_string(), fault.message)
     }
 }
 

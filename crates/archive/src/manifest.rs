@@ -5,10 +5,11 @@ use serde::{Deserialize, Serialize};
 /// The format name in every archive's manifest.
 pub const FORMAT: &str = "lectern-course";
 /// The format version that this release writes. Newer versions can't be read.
-pub const VERSION: u32 = 1;
+pub const VERSION: u32 = 2;
 
 pub const MANIFEST: &str = "manifest.json";
-/// The directory for stored files, which are named by their digests.
+/// The directory for the files of records, which are named by their digests. In version 1, it also holds the course's
+/// files.
 pub const FILES_DIR: &str = "files/";
 /// The directory for records of people, work and grades. These records are exported but never imported.
 pub const RECORD_DIR: &str = "record/";
@@ -27,4 +28,6 @@ pub struct Entry {
     pub size: u64,
     /// The BLAKE3 digest in lowercase hexadecimal.
     pub digest: String,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub executable: bool,
 }

@@ -8,9 +8,10 @@ use zip::ZipArchive;
 
 use crate::check;
 use crate::course::{Course, KINDS};
+use crate::folder::{self, Location, Source, Today};
 use crate::kinds::StoredFile;
 use crate::manifest::{Entry, FILES_DIR, FORMAT, MANIFEST, Manifest, RECORD_DIR, VERSION};
-use crate::{Problem, Result};
+use crate::{Problem, Result, normalize};
 
 /// The maximum number of files in an archive.
 const MAX_ENTRIES: usize = 200_000;
@@ -27,6 +28,9 @@ pub struct Archive<R> {
     course: Course,
     digest: blake3::Hash,
     records: BTreeSet<String>,
+    entries: BTreeMap<String, Entry>,
+    /// Where the content of each of the course's files is, by digest.
+    contents: BTreeMap<String, Location>,
 }
 
 impl<R: Read + Seek> Archive<R> {
@@ -45,7 +49,7 @@ impl<R: Read + Seek> Archive<R> {
         }
         let text = read_all(&mut zip, MANIFEST, MAX_JSON_BYTES)?;
         let digest = blake3::hash(&text);
-        let entries = parse_manifest(&text)?;
+        let (version, entries) = parse_manifest(&text)?;
         let names: Vec<String> = file_names(&zip)?;
         if let Some(unlisted) = names.iter().find(|name| *name != MANIFEST && !entries.contains_key(&**name)) {
             return Err(Problem::new(
@@ -57,7 +61,7 @@ impl<R: Read + Seek> Archive<R> {
         let (mut done, mut texts) = (0, BTreeMap::new());
         for entry in entries.values() {
             let mut text = Vec::new();
-            let is_course_json = KINDS.contains(&&*entry.path);
+            let is_course_json = version == 1 && KINDS.contains(&&*entry.path);
             let mut on_chunk = |bytes: &[u8]| {
                 if is_course_json {
                     text.extend_from_slice(bytes);
@@ -71,18 +75,15 @@ impl<R: Read + Seek> Archive<R> {
                 texts.insert(entry.path.clone(), text);
             }
         }
-        let course = Course::from_files(|path| Ok(texts.remove(path)))?;
-        check::course(&course)?;
-        for file in course.files() {
-            match entries.get(&format!("{FILES_DIR}{}", file.digest)) {
-                Some(entry) if entry.size == file.size => {}
-                _ => {
-                    return Err(Problem::new(&file.name, "the archive lacks this file; export the course again"));
-                }
-            }
-        }
+        let (course, contents) = if version == 1 {
+            read_version_1(texts, &entries)?
+        } else {
+            let folder = folder::read(&mut Zipped { zip: &mut zip, entries: &entries }, &Today::default());
+            let folder = folder.map_err(|mut problems| problems.remove(0))?;
+            (folder.course, folder.contents)
+        };
         let records = entries.keys().filter_map(|path| record_kind(path)).collect();
-        Ok(Self { zip, course, digest, records })
+        Ok(Self { zip, course, digest, records, entries, contents })
     }
 
     /// Returns the course in the archive.
@@ -103,14 +104,64 @@ impl<R: Read + Seek> Archive<R> {
 
     /// Writes one of the course's files to `writer`, verifying its digest again.
     pub fn extract(&mut self, file: &StoredFile, mut writer: impl Write) -> Result<()> {
-        let entry = Entry { path: format!("{FILES_DIR}{}", file.digest), size: file.size, digest: file.digest.clone() };
-        stream_verified(&mut self.zip, &entry, &mut |bytes| writer.write_all(bytes))?;
+        let found = self.contents.get(&file.digest).and_then(|it| Some((self.entries.get(&it.path)?, it.offset)));
+        let (entry, mut to_skip) = found.ok_or_else(|| missing_file(file))?;
+        stream_verified(&mut self.zip, entry, &mut |bytes| {
+            let skipped = to_skip.min(bytes.len());
+            to_skip -= skipped;
+            writer.write_all(&bytes[skipped..])
+        })?;
         Ok(writer.flush()?)
     }
 }
 
-/// Parses and validates the manifest. Returns its entries by path.
-fn parse_manifest(text: &[u8]) -> Result<BTreeMap<String, Entry>> {
+/// The course folder in an archive.
+struct Zipped<'a, R> {
+    zip: &'a mut ZipArchive<R>,
+    entries: &'a BTreeMap<String, Entry>,
+}
+
+impl<R: Read + Seek> Source for Zipped<'_, R> {
+    fn paths(&self) -> Vec<String> {
+        self.entries.keys().cloned().collect()
+    }
+
+    fn read(&mut self, path: &str) -> std::io::Result<Vec<u8>> {
+        read_all(self.zip, path, MAX_FILE_BYTES).map_err(std::io::Error::other)
+    }
+
+    fn is_executable(&self, path: &str) -> bool {
+        self.entries.get(path).is_some_and(|entry| entry.executable)
+    }
+}
+
+/// Builds a course from the JSON files of version 1. Also returns where its files are.
+fn read_version_1(
+    mut texts: BTreeMap<String, Vec<u8>>,
+    entries: &BTreeMap<String, Entry>,
+) -> Result<(Course, BTreeMap<String, Location>)> {
+    let mut course = Course::from_files(|path| Ok(texts.remove(path)))?;
+    normalize(&mut course);
+    if let Some(fault) = check::course(&course).into_iter().next() {
+        return Err(fault.into());
+    }
+    let mut contents = BTreeMap::new();
+    for file in course.files() {
+        let path = format!("{FILES_DIR}{}", file.digest);
+        if entries.get(&path).is_none_or(|entry| entry.size != file.size) {
+            return Err(missing_file(file));
+        }
+        contents.insert(file.digest.clone(), Location { path, offset: 0 });
+    }
+    Ok((course, contents))
+}
+
+fn missing_file(file: &StoredFile) -> Problem {
+    Problem::new(&file.name, "the archive lacks this file; export the course again")
+}
+
+/// Parses and validates the manifest. Returns the archive's version, and its entries by path.
+fn parse_manifest(text: &[u8]) -> Result<(u32, BTreeMap<String, Entry>)> {
     let bad = |message: String| Problem::new(MANIFEST, message);
     let manifest: Manifest = serde_json::from_slice(text).map_err(|error| bad(error.to_string()))?;
     if manifest.format != FORMAT {
@@ -124,7 +175,7 @@ fn parse_manifest(text: &[u8]) -> Result<BTreeMap<String, Entry>> {
     }
     let (mut entries, mut total) = (BTreeMap::new(), 0_u64);
     for entry in manifest.entries {
-        let limit = size_limit(&entry.path)
+        let limit = size_limit(manifest.version, &entry.path)
             .ok_or_else(|| bad(format!("this release does not know `{}`; update Lectern", escape_name(&entry.path))))?;
         total = total.saturating_add(entry.size);
         if entry.size > limit || total > MAX_BYTES {
@@ -141,13 +192,16 @@ fn parse_manifest(text: &[u8]) -> Result<BTreeMap<String, Entry>> {
             return Err(bad(format!("`{}` occurs twice", escape_name(&duplicate.path))));
         }
     }
-    Ok(entries)
+    Ok((manifest.version, entries))
 }
 
 /// Returns the maximum size of the file at `path`, or `None` if the path isn't allowed in an archive.
-fn size_limit(path: &str) -> Option<u64> {
-    if KINDS.contains(&path) {
+fn size_limit(version: u32, path: &str) -> Option<u64> {
+    if version == 1 && KINDS.contains(&path) {
         return Some(MAX_JSON_BYTES);
+    }
+    if version != 1 && folder::is_course_path(path) {
+        return Some(MAX_FILE_BYTES);
     }
     if let Some(digest) = path.strip_prefix(FILES_DIR) {
         return check::is_digest(digest).then_some(MAX_FILE_BYTES);

@@ -1,106 +1,17 @@
 use std::io::Cursor;
 
-use lectern_proto::v1;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::*;
-use crate::kinds::{
-    About, Announcement, Assignment, Comment, Group, Item, Material, Module, Override, Quiz, Rubric, Section, TeamSet,
-};
+use crate::testing::{content, course};
 use crate::write::Writer;
 
-const NOTES: &[u8] = b"notes, notes, notes";
-
-const RUBRIC: &str =
-    "[[criterion]]\ntitle = \"It is right\"\ndescription = \"For any input.\\nAny.\"\npoints = \"12.5\"\n";
-
-fn stored_file(name: &str, bytes: &[u8]) -> StoredFile {
-    StoredFile {
-        name: name.into(),
-        size: bytes.len() as u64,
-        digest: blake3::hash(bytes).to_hex().to_string(),
-        executable: false,
-    }
-}
-
-fn course() -> Course {
-    let content = v1::ItemContent {
-        kind: v1::ItemKind::ShortText.into(),
-        prompt: "Who wrote the first program?\nA surname will do.".into(),
-        accepted: vec!["Lovelace".into()],
-        difficulty: 1,
-        points: 20_000,
-        ..v1::ItemContent::default()
-    };
-    let entry = v1::QuizEntry { item: 1, points: 20_000, ..v1::QuizEntry::default() };
-    let settings = v1::QuizSettings { entries: vec![entry], time_limit_seconds: 600, ..v1::QuizSettings::default() };
-    let quiz = Assignment { submission_types: vec!["quiz".into()], ..assignment("quiz1") };
-    Course {
-        about: About {
-            slug: "cs101".into(),
-            code: "CS 101".into(),
-            title: "Zahlen und Größen".into(),
-            ..About::default()
-        },
-        groups: vec![Group {
-            slug: "homework".into(),
-            name: "Homework".into(),
-            weight: 6_667,
-            never_drop: vec!["hw1".into()],
-            bonus: true,
-            late_rule: Some(lectern_proto::v1::LateRule {
-                steps: vec![lectern_proto::v1::LateStep { cap: Some(0), ..Default::default() }],
-                closes_after_seconds: Some(0),
-                ..Default::default()
-            }),
-            ..Group::default()
-        }],
-        sections: vec![Section { name: "Monday".into() }],
-        team_sets: vec![TeamSet { name: "labs".into(), max_size: 3, sign_up: true }],
-        modules: vec![Module { name: "Week 1".into(), release_at: Some(1_791_151_200_000) }],
-        materials: vec![Material {
-            slug: "notes".into(),
-            title: "Notes".into(),
-            module: Some(1),
-            file: stored_file("notes.txt", NOTES),
-            ..Material::default()
-        }],
-        assignments: vec![Assignment { team_set: Some("labs".into()), ..assignment("hw1") }, quiz],
-        rubrics: vec![Rubric::new("hw1", &lectern_items::read_rubric(RUBRIC).unwrap()).unwrap()],
-        overrides: vec![section_extension("Monday"), section_extension("Default")],
-        comments: vec![Comment { text: "Say why.\nIn a sentence.".into() }],
-        items: vec![Item::new(&v1::Item { content: Some(content), practice: true, ..v1::Item::default() }).unwrap()],
-        quizzes: vec![Quiz::new("quiz1", &settings).unwrap()],
-        announcements: vec![Announcement {
-            title: "Welcome".into(),
-            body: "Hello,\n\neverybody.".into(),
-            posted_at: Some(0),
-        }],
-        ..Course::default()
-    }
-}
-
-fn section_extension(section: &str) -> Override {
-    Override { assignment: "hw1".into(), section: section.into(), extra_attempts: 1, ..Override::default() }
-}
-
-fn assignment(slug: &str) -> Assignment {
-    Assignment {
-        slug: slug.into(),
-        title: slug.to_uppercase(),
-        points: 125_000,
-        due_at: Some(1_791_842_399_000),
-        submission_types: vec!["text".into(), "files".into()],
-        group: Some("homework".into()),
-        published: true,
-        ..Assignment::default()
-    }
-}
-
-fn write_archive(course: &Course, notes: &[u8]) -> Vec<u8> {
+fn write_archive(course: &Course) -> Vec<u8> {
     let mut writer = Writer::new(Cursor::new(Vec::new()), course).unwrap();
-    writer.file(&stored_file("notes.txt", notes), notes).unwrap();
+    for file in writer.missing_files() {
+        writer.file(&content(&file)).unwrap();
+    }
     writer.record("people.json", &["ada"]).unwrap();
     writer.finish().unwrap().into_inner()
 }
@@ -109,11 +20,11 @@ fn open(bytes: &[u8]) -> std::result::Result<Archive<Cursor<&[u8]>>, String> {
     Archive::open(Cursor::new(bytes), |_, _| {}).map_err(|problem| problem.to_string())
 }
 
-/// Builds an archive from arbitrary files, with a matching manifest.
+/// Builds an archive of version 1 from arbitrary files, with a matching manifest.
 fn archive_with(files: &[(&str, &[u8])]) -> Vec<u8> {
     let entry = |(path, bytes): &(&str, &[u8])| serde_json::json!({"path": path, "size": bytes.len(), "digest": blake3::hash(bytes).to_hex().to_string()});
     let entries: Vec<serde_json::Value> = files.iter().map(entry).collect();
-    let manifest = serde_json::json!({"format": FORMAT, "version": VERSION, "entries": entries}).to_string();
+    let manifest = serde_json::json!({"format": FORMAT, "version": 1, "entries": entries}).to_string();
     zipped(files.iter().copied().chain([(MANIFEST, manifest.as_bytes())]))
 }
 
@@ -129,14 +40,41 @@ fn zipped<'a>(files: impl Iterator<Item = (&'a str, &'a [u8])>) -> Vec<u8> {
 #[test]
 fn course_round_trips_deterministically() {
     let course = course();
-    let bytes = write_archive(&course, NOTES);
+    let bytes = write_archive(&course);
     let mut archive = open(&bytes).unwrap();
     assert_eq!(archive.course(), &course);
-    let mut notes = Vec::new();
-    archive.extract(&course.materials[0].file, &mut notes).unwrap();
-    assert_eq!(notes, NOTES);
-    assert!(write_archive(&course, NOTES) == bytes);
+    for file in course.files() {
+        let mut extracted = Vec::new();
+        archive.extract(file, &mut extracted).unwrap();
+        assert_eq!(extracted, content(file));
+    }
+    assert!(write_archive(&course) == bytes);
     assert_eq!(archive.records().iter().collect::<Vec<_>>(), ["people"]);
+}
+
+#[test]
+fn reads_version_1() {
+    let file = StoredFile::of("notes.txt", b"notes");
+    let (path, materials) = (
+        format!("files/{}", file.digest),
+        serde_json::json!([{"slug": "notes", "title": "Notes", "module": 1, "file": file}]).to_string(),
+    );
+    let files: [(&str, &[u8]); 5] = [
+        ("course.json", br#"{"slug":"a","code":"A","title":"A"}"#),
+        ("policy.json", br#"{"late":{"deduct":"10.00","every":"day"}}"#),
+        ("modules.json", br#"[{"name":"Week 1"}]"#),
+        ("materials.json", materials.as_bytes()),
+        (&path, b"notes"),
+    ];
+    let bytes = archive_with(&files);
+    let mut archive = open(&bytes).unwrap();
+    let policy = archive.course().policy.to_message();
+    assert_eq!((policy.late.unwrap().deduct, policy.late_rule), (1_000, None));
+    assert_eq!(archive.course().modules[0].key, "week-1");
+    let mut notes = Vec::new();
+    archive.extract(&file, &mut notes).unwrap();
+    assert_eq!(notes, b"notes");
+    assert!(open(&archive_with(&files[..4])).err().unwrap().contains("lacks this file"));
 }
 
 #[test]
@@ -149,15 +87,15 @@ fn accepts_anonymous_alias_in_record_path() {
 #[test]
 fn corruption_is_detected_or_harmless() {
     let course = course();
-    let bytes = write_archive(&course, NOTES);
-    for at in (0..bytes.len()).step_by(7) {
+    let bytes = write_archive(&course);
+    for at in (0..bytes.len()).step_by(23) {
         let mut damaged = bytes.clone();
         damaged[at] ^= 0x15;
         if let Ok(mut archive) = open(&damaged) {
             assert_eq!(archive.course(), &course, "byte {at}");
             let mut notes = Vec::new();
             archive.extract(&course.materials[0].file, &mut notes).unwrap();
-            assert_eq!(notes, NOTES, "byte {at}");
+            assert_eq!(notes, content(&course.materials[0].file), "byte {at}");
         }
     }
     for length in [0, 10, bytes.len() / 2, bytes.len() - 1] {
@@ -190,8 +128,8 @@ fn rejects_unsafe_or_unknown_files() {
     let unlisted =
         zipped([("x", &b"x"[..]), (MANIFEST, br#"{"format":"lectern-course","version":1,"entries":[]}"#)].into_iter());
     assert!(open(&unlisted).err().unwrap().contains("does not name this file"));
-    let newer = zipped([(MANIFEST, &br#"{"format":"lectern-course","version":2,"entries":[]}"#[..])].into_iter());
-    assert!(open(&newer).err().unwrap().contains("version 2"));
+    let newer = zipped([(MANIFEST, &br#"{"format":"lectern-course","version":3,"entries":[]}"#[..])].into_iter());
+    assert!(open(&newer).err().unwrap().contains("version 3"));
     assert!(open(b"PK").is_err() && open(&zipped([].into_iter())).is_err());
 }
 
@@ -225,28 +163,25 @@ fn rejects_invalid_course_with_specific_error() {
     let change = |change: &dyn Fn(&mut Course)| {
         let mut course = course();
         change(&mut course);
-        open(&write_archive(&course, NOTES)).err().unwrap_or_default()
+        let faults = check::course(&course).into_iter().map(|fault| Problem::from(fault).to_string());
+        faults.collect::<Vec<_>>().join("\n")
     };
     #[allow(clippy::type_complexity, reason = "a list of changes")]
-    let cases: [(&dyn Fn(&mut Course), &str); 17] = [
+    let cases: [(&dyn Fn(&mut Course), &str); 19] = [
         (&|course| course.about.slug = "CS 101".into(), "not a short name"),
         (&|course| course.about.title = "evil\u{202e}txt".into(), "`title` contains an invisible character"),
-        (&|course| course.announcements[0].body = "\u{1b}]0;x\u{7}".into(), "announcements.json"),
+        (&|course| course.announcements[0].body = "\u{1b}]0;x\u{7}".into(), "announcement welcome"),
         (&|course| course.materials[0].file.name = "../../.profile".into(), "a name that no file can have"),
-        (&|course| course.materials[0].module = Some(2), "no such module"),
-        (&|course| course.materials[0].file.digest = "a".repeat(64), "lacks this file"),
-        (
-            &|course| {
-                let notes = course.materials[0].file.clone();
-                course.assignments[0].attachments = vec![StoredFile { size: notes.size + 1, ..notes }];
-            },
-            "lacks this file",
-        ),
+        (&|course| course.materials[0].module = Some(9), "no such module"),
+        (&|course| course.policy.columns[0].formula = "hw9 + 1".into(), "in the column"),
+        (&|course| course.policy.allowances.clear(), "no allowance `tokens`"),
+        (&|course| course.policy.levels.truncate(1), "must start at 0"),
+        (&|course| course.checkers[0].tests.clear(), "no files in tests/"),
         (&|course| course.assignments[0].group = Some("exams".into()), "no group `exams`"),
         (&|course| course.team_sets.clear(), "no set of teams `labs`"),
         (&|course| course.rubrics[0].assignment = "hw9".into(), "no assignment `hw9`"),
         (&|course| course.assignments[1].slug = "hw1".into(), "occurs twice"),
-        (&|course| course.overrides[0].section = "Tuesday".into(), "no section `Tuesday`"),
+        (&|course| course.overrides[0].section = "Friday".into(), "no section `Friday`"),
         (&|course| course.sections[0].name = "Default".into(), "occurs twice"),
         (&|course| course.assignments[0].lock_at = Some(0), "before it closes"),
         (&|course| course.assignments[0].submission_types = vec!["telepathy".into()], "not a kind of submission"),

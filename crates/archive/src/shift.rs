@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 
 use crate::course::Course;
-use crate::{Problem, Result};
+use crate::{NEVER, Problem, Result};
 
 /// A shift of dates by a number of days in a time zone.
 #[derive(Clone, Debug)]
@@ -63,7 +63,9 @@ fn map_dates(course: &mut Course, change: &mut dyn FnMut(i64) -> Result<i64>) ->
     let moved = course.overrides.iter_mut().flat_map(|it| [&mut it.unlock, &mut it.due, &mut it.lock]);
     let moved = moved.flatten().map(|moved| &mut moved.at);
     for date in modules.chain(materials).chain(assignments).chain(moved).flatten() {
-        *date = change(*date)?;
+        if *date != NEVER {
+            *date = change(*date)?;
+        }
     }
     Ok(())
 }

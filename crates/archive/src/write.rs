@@ -1,19 +1,21 @@
 //! Writes an archive, one file at a time.
 
-use std::collections::BTreeSet;
-use std::io::{Read, Seek, Write};
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{Seek, Write};
 
 use serde::Serialize;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, DateTime, ZipWriter};
 
 use crate::course::Course;
+use crate::folder::{self, Content};
 use crate::kinds::StoredFile;
 use crate::manifest::{Entry, FILES_DIR, FORMAT, MANIFEST, Manifest, RECORD_DIR, VERSION};
 use crate::{Problem, Result};
 
 /// The Unix permissions of files in the archive: readable by everyone.
 const FILE_MODE: u32 = 0o644;
+const PROGRAM_MODE: u32 = 0o755;
 /// Files of at least this size need ZIP64 headers.
 const ZIP64_THRESHOLD: u64 = u32::MAX as u64;
 
@@ -22,72 +24,87 @@ pub struct Writer<W: Write + Seek> {
     zip: ZipWriter<W>,
     entries: Vec<Entry>,
     paths: BTreeSet<String>,
+    /// The files that wait for their content, by digest.
+    missing: BTreeMap<String, Vec<Missing>>,
+}
+
+struct Missing {
+    path: String,
+    prefix: String,
+    file: StoredFile,
 }
 
 impl<W: Write + Seek> Writer<W> {
-    /// Starts an archive and writes the course's JSON files. The caller must then add the stored files.
+    /// Starts an archive and writes the text files of the course's folder. The caller must then add the files that
+    /// [`Self::missing_files`] returns.
     pub fn new(output: W, course: &Course) -> Result<Self> {
-        let mut writer = Self { zip: ZipWriter::new(output), entries: Vec::new(), paths: BTreeSet::new() };
-        for (path, text) in course.to_files()? {
-            writer.add(path.to_owned(), text.len() as u64, &*text)?;
+        let mut writer =
+            Self { zip: ZipWriter::new(output), entries: Vec::new(), paths: BTreeSet::new(), missing: BTreeMap::new() };
+        for (path, content) in folder::write(course)? {
+            match content {
+                Content::Text(text) => writer.add(path, text.as_bytes(), false)?,
+                Content::Stored { prefix, file } => {
+                    writer.missing.entry(file.digest.clone()).or_default().push(Missing { path, prefix, file });
+                }
+                Content::Removed => {}
+            }
         }
         Ok(writer)
     }
 
-    /// Adds one of the course's stored files, unless it was already added. Fails if the content from `reader` doesn't
-    /// match the digest or size in `file`.
-    pub fn file(&mut self, file: &StoredFile, reader: impl Read) -> Result<()> {
-        let path = format!("{FILES_DIR}{}", file.digest);
-        if self.paths.contains(&path) {
-            return Ok(());
-        }
-        let written = self.add(path, file.size, reader)?;
-        if written.digest == file.digest && written.size == file.size {
-            return Ok(());
-        }
-        Err(Problem::new(&file.name, "it does not match its digest"))
+    /// Returns the course's files whose content the archive still needs.
+    pub fn missing_files(&self) -> Vec<StoredFile> {
+        self.missing.values().filter_map(|uses| uses.first()).map(|first| first.file.clone()).collect()
     }
 
-    /// Returns true if a file with this digest was already added.
-    pub fn has_file(&self, digest: &str) -> bool {
+    /// Adds the content of one of the course's files, wherever the course uses it.
+    pub fn file(&mut self, content: &[u8]) -> Result<()> {
+        let digest = blake3::hash(content).to_hex();
+        for Missing { path, prefix, file } in self.missing.remove(digest.as_str()).unwrap_or_default() {
+            self.add(path, &[prefix.as_bytes(), content].concat(), file.executable)?;
+        }
+        Ok(())
+    }
+
+    /// Returns true if a record's file with this digest was already added.
+    pub fn has_record_file(&self, digest: &str) -> bool {
         self.paths.contains(&format!("{FILES_DIR}{digest}"))
+    }
+
+    /// Adds a file that a record refers to, such as a submitted file.
+    pub fn record_file(&mut self, content: &[u8]) -> Result<()> {
+        self.add(format!("{FILES_DIR}{}", blake3::hash(content).to_hex()), content, false)
     }
 
     /// Adds a JSON file under `record/`. Records are for reference only and are never imported.
     pub fn record(&mut self, path: &str, value: &impl Serialize) -> Result<()> {
         let mut text = serde_json::to_vec_pretty(value).map_err(|error| Problem::new(path, error.to_string()))?;
         text.push(b'\n');
-        self.add(format!("{RECORD_DIR}{path}"), text.len() as u64, &*text).map(|_| ())
+        self.add(format!("{RECORD_DIR}{path}"), &text, false)
     }
 
-    fn add(&mut self, path: String, size: u64, mut reader: impl Read) -> Result<Entry> {
+    fn add(&mut self, path: String, content: &[u8], executable: bool) -> Result<()> {
+        let size = content.len() as u64;
         let options = SimpleFileOptions::default()
             .compression_method(CompressionMethod::Deflated)
             .last_modified_time(DateTime::default())
-            .unix_permissions(FILE_MODE)
+            .unix_permissions(if executable { PROGRAM_MODE } else { FILE_MODE })
             .large_file(size >= ZIP64_THRESHOLD);
         self.zip.start_file(&*path, options).map_err(std::io::Error::from)?;
-        let (mut hasher, mut size, mut buffer) = (blake3::Hasher::new(), 0, vec![0; 256 * 1024]);
-        loop {
-            let read = reader.read(&mut buffer)?;
-            if read == 0 {
-                break;
-            }
-            hasher.update(&buffer[..read]);
-            self.zip.write_all(&buffer[..read])?;
-            size += read as u64;
-        }
-        let entry = Entry { path, size, digest: hasher.finalize().to_hex().to_string() };
-        self.paths.insert(entry.path.clone());
-        self.entries.push(entry.clone());
-        Ok(entry)
+        self.zip.write_all(content)?;
+        self.paths.insert(path.clone());
+        self.entries.push(Entry { path, size, digest: blake3::hash(content).to_hex().to_string(), executable });
+        Ok(())
     }
 
     /// Writes the manifest and returns the underlying writer. The archive is invalid until this is called.
     pub fn finish(mut self) -> Result<W> {
+        if let Some(file) = self.missing_files().pop() {
+            return Err(Problem::new(file.name, "its content was not added to the archive"));
+        }
         let manifest = Manifest { format: FORMAT.into(), version: VERSION, entries: std::mem::take(&mut self.entries) };
         let text = serde_json::to_vec_pretty(&manifest).map_err(|error| Problem::new(MANIFEST, error.to_string()))?;
-        self.add(MANIFEST.to_owned(), text.len() as u64, &*text)?;
+        self.add(MANIFEST.to_owned(), &text, false)?;
         Ok(self.zip.finish().map_err(std::io::Error::from)?)
     }
 }

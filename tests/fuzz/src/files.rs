@@ -5,7 +5,7 @@ use std::io::{Cursor, Write as _};
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use lectern_archive::{Archive, FORMAT, VERSION, Writer};
+use lectern_archive::{Archive, FORMAT, Parts, VERSION, Writer};
 use lectern_cli::archive::tree;
 use lectern_cli::zip_file::decode_entry_name;
 use lectern_extract::Notebook;
@@ -181,7 +181,8 @@ pub(crate) fn course(bytes: &[u8]) {
         json!({"path": name, "size": bytes.len(), "digest": digest})
     };
     let entries: Vec<_> = files.iter().map(entry).collect();
-    let manifest = json!({"format": FORMAT, "version": VERSION, "entries": entries}).to_string();
+    let version = if files.iter().any(|(name, _)| *name == "course.json") { 1 } else { VERSION };
+    let manifest = json!({"format": FORMAT, "version": version, "entries": entries}).to_string();
     files.push(("manifest.json", manifest.as_bytes()));
     if let Some(archive) = zipped(&files) {
         assert_course_round_trip(&archive);
@@ -218,14 +219,16 @@ fn assert_course_round_trip(archive: &[u8]) {
     let Ok(mut archive) = open(archive) else { return };
     let course = archive.course().clone();
     let mut writer = Writer::new(Cursor::new(Vec::new()), &course).expect("what was read can be written");
-    for file in course.files() {
+    for file in writer.missing_files() {
         let mut content = Vec::new();
-        archive.extract(file, &mut content).expect("it was looked at before");
-        writer.file(file, &*content).expect("it was compared with its digest");
+        archive.extract(&file, &mut content).expect("it was looked at before");
+        writer.file(&content).expect("memory takes everything");
     }
     let written = writer.finish().expect("memory takes everything").into_inner();
     let again = open(&written).unwrap_or_else(|error| panic!("{error}"));
-    assert_eq!(again.course(), &course);
+    // A folder has its own order for some kinds of parts.
+    let [before, after] = [&course, again.course()].map(|course| Parts::of(course).expect("it is valid"));
+    assert_eq!(after.by_id(), before.by_id());
 }
 
 /// Lists the files in a submitted archive. Gzipping a tar file must not change the listing. File names must not put

@@ -94,10 +94,30 @@ pub enum CourseCommand {
         /// The course, such as `cs101`.
         course: CourseArg,
     },
+    /// Write a small example of a course folder.
+    Init {
+        /// The new folder. Its name becomes the course's short name.
+        dir: PathBuf,
+    },
+    /// Check a course folder for mistakes, without a server.
+    Check {
+        /// The folder.
+        #[arg(default_value = ".")]
+        dir: PathBuf,
+    },
+    /// Show what `course apply` would change, including whose grades.
+    Plan(super::PlanCourseArgs),
+    /// Create or update a course from its folder.
+    ///
+    /// Shows the plan and asks first. Changes made on the server stay. If the command is interrupted, run it again.
+    Apply(super::ApplyCourseArgs),
+    /// Write a course's changes into its folder, or into a new folder.
+    ///
+    /// Your comments and your own edits stay.
+    Pull(super::PullCourseArgs),
     /// Export a course to a file.
     ///
-    /// The file contains settings, sections, materials, assignments and rubrics, the question bank, quizzes, shared
-    /// comments and announcements.
+    /// The file is the course's folder as a zip file, with its rules, quizzes and tests.
     Export(ExportCourseArgs),
     /// Create a course from an exported file.
     ///
@@ -109,9 +129,9 @@ pub enum CourseCommand {
     Copy(CopyCourseArgs),
     /// Show or change how long students' work is kept after a course is completed. Grades are kept.
     Retention(RetentionArgs),
-    /// Create a course from a folder with a `course.toml`.
+    /// Create and publish a course from a folder, and enrol its people.
     ///
-    /// Existing content is not changed.
+    /// Existing content is not changed. To update a course, use `course apply`.
     Load {
         /// The folder.
         dir: PathBuf,

@@ -11,6 +11,7 @@ mod checker;
 mod comment;
 mod consent;
 mod course;
+mod course_folder;
 mod extension;
 mod feedback;
 mod formulas;
@@ -61,6 +62,7 @@ pub use course::{
     CopyCourseArgs, CourseCommand, CreateCourseArgs, ExportCourseArgs, ImportCourseArgs, RetentionArgs,
     UpdateCourseArgs,
 };
+pub use course_folder::{ApplyCourseArgs, FolderArgs, PlanCourseArgs, PullCourseArgs};
 pub use extension::ExtensionCommand;
 pub use feedback::{FeedbackCommand, NbgraderArg, UploadFeedbackArgs};
 pub use formulas::{AdmissionCommand, ColumnCommand, FormulaChangeArgs, ResultCommand};

@@ -2,15 +2,17 @@
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use lectern_archive::{Course, Shift, first_date};
-use lectern_cli::args::CourseArg;
+use lectern_archive::{Course, Parts, Shift, first_date, normalize};
 use lectern_cli::table::{cut, keep};
 use lectern_cli::{Error, Result, Session, json, text};
-use lectern_client::{OnProgress, new_key};
+use lectern_client::OnProgress;
 use serde_json::{Value, json};
 
-use super::make::{self, CreateOptions, CreatedSummary, Listener};
-use super::read::{self, FetchedCourse};
+use super::create::{self, CreateOptions, IfExisting, Outcome};
+use super::engine::Wanted;
+use super::files::Files;
+use super::live::Live;
+use super::{Listener, invalid};
 use crate::cli::CopyCourseArgs;
 use crate::commands::dates;
 
@@ -68,12 +70,23 @@ pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
 }
 
 /// Works out the new due dates, and which parts of the course a copy would create. Changes nothing.
-async fn dry_run(options: &CopyOptions, session: &Session) -> Result<(Vec<DueDateChange>, TimeZone, CreatedSummary)> {
-    let found = read::course(&CourseArg::new(&options.from), session).await?;
-    let (after, zone) = apply_options(options, found.course.clone())?;
-    let (seed, quiet) = (seed(&found, options), Listener { note: &|_| {}, progress: &|_| {} });
-    let made = make::preview(&make_options(options, &seed, quiet), session, &after).await?;
-    Ok((due_dates(&found.course, &after), zone, made))
+async fn dry_run(options: &CopyOptions, session: &Session) -> Result<(Vec<DueDateChange>, TimeZone, Outcome)> {
+    let (source, wanted, zone) = prepare(options, session).await?;
+    let (seed, quiet) = (seed(&source, options), Listener { note: &|_| {}, progress: &|_| {} });
+    let made = create::preview(&create_options(options, &seed, quiet), &wanted, session).await?;
+    Ok((due_dates(&source.course, &wanted.course), zone, made))
+}
+
+/// Reads the course to copy. Also returns the copy, and its time zone.
+async fn prepare(options: &CopyOptions, session: &Session) -> Result<(Live, Wanted, TimeZone)> {
+    let source = Box::pin(Live::read(&options.from, &Course::default(), true, session)).await?;
+    // Parts hold no access codes, so the copy gets new ones. Last term's students know the old ones.
+    let (mut course, zone) = apply_options(options, source.parts.to_course().map_err(invalid)?)?;
+    normalize(&mut course);
+    let mut original = source.course.clone();
+    original.about.slug.clone_from(&options.to);
+    let original = Some(Parts::of(&original).map_err(invalid)?);
+    Ok((source, Wanted { course, original, ..Wanted::default() }, zone))
 }
 
 /// Returns each assignment's slug with a description of its new and old due dates, without changing anything.
@@ -102,34 +115,24 @@ async fn copy_with_listener(
     options: &CopyOptions,
     listener: Listener<'_>,
     session: &Session,
-) -> Result<(Vec<DueDateChange>, TimeZone, CreatedSummary)> {
-    let found = read::course(&CourseArg::new(&options.from), session).await?;
-    let seed = seed(&found, options);
-    let (before, mut files) = found.into_parts();
-    let (mut after, zone) = apply_options(options, before.clone())?;
-    if renew_access_codes(&mut after) {
-        (listener.note)("copied exams have new access codes; `quiz file` shows them");
-    }
-    let how = make_options(options, &seed, listener);
-    let existing = make::create_course(&how, session, &after).await?;
-    let made = make::create_contents(&how, existing, &after, &mut files, session).await?;
-    Ok((due_dates(&before, &after), zone, made))
+) -> Result<(Vec<DueDateChange>, TimeZone, Outcome)> {
+    let (source, wanted, zone) = prepare(options, session).await?;
+    let (seed, mut files) = (seed(&source, options), Files::new(source.places.clone())?);
+    let how = create_options(options, &seed, listener);
+    let before = create::course(&how, &wanted.course, session).await?;
+    let made = Box::pin(create::contents(&how, before, &wanted, &mut files, session)).await?;
+    Ok((due_dates(&source.course, &wanted.course), zone, made))
 }
 
 /// Returns a string that identifies this copy, so that an interrupted run can be resumed. The string includes the start
 /// date and the shift, because these two options determined the dates of the parts already created.
-fn seed(found: &FetchedCourse, options: &CopyOptions) -> String {
-    format!("copy of {}, {:?}, {:?}", found.raw_course.course_id, options.start, options.shift)
+fn seed(source: &Live, options: &CopyOptions) -> String {
+    format!("copy of {}, {:?}, {:?}", source.course_id, options.start, options.shift)
 }
 
-fn make_options<'a>(options: &'a CopyOptions, seed: &'a str, listener: Listener<'a>) -> CreateOptions<'a> {
-    CreateOptions {
-        slug: &options.to,
-        instructor: &options.instructor,
-        add: options.add,
-        seed: seed.as_bytes(),
-        listener,
-    }
+fn create_options<'a>(options: &'a CopyOptions, seed: &'a str, listener: Listener<'a>) -> CreateOptions<'a> {
+    let existing = if options.add { IfExisting::Add } else { IfExisting::Refuse };
+    CreateOptions { instructor: &options.instructor, existing, seed: seed.as_bytes(), listener }
 }
 
 /// Shifts the course's dates and applies the other options. Returns the changed course and its time zone.
@@ -160,20 +163,6 @@ fn apply_options(options: &CopyOptions, mut course: Course) -> Result<(Course, T
         course.announcements.clear();
     }
     Ok((course, zone))
-}
-
-/// Replaces the exams' access codes, because last term's students know the old codes. Returns true if any code was
-/// replaced.
-fn renew_access_codes(course: &mut Course) -> bool {
-    let mut renewed = false;
-    for code in course.quizzes.iter_mut().filter_map(|quiz| quiz.quiz.get_mut("access_code")) {
-        if code.as_str().is_some_and(|code| !code.is_empty()) {
-            // Use the last 8 characters of a new key. They are random, and short enough to write on a classroom board.
-            *code = new_key().split_off(18).into();
-            renewed = true;
-        }
-    }
-    renewed
 }
 
 /// Parses a shift such as `26w`, `182d` or `-7d` into a number of days.
@@ -211,12 +200,13 @@ fn show(
     args: &CopyCourseArgs,
     due: &[DueDateChange],
     zone: &TimeZone,
-    made: &CreatedSummary,
+    outcome: &Outcome,
     session: &Session,
 ) -> Result<()> {
     let date = |due: &DueDateChange| json!({"assignment": due.assignment, "due_at_before": json::time(due.before), "due_at": json::time(due.after)});
     let value = json!({
-        "from": args.from.to_string(), "course": args.to, "preview": args.preview, "made": made,
+        "from": args.from.to_string(), "course": args.to, "preview": args.preview, "made": outcome.made,
+        "differences": outcome.differences_json,
         "assignments": due.iter().map(date).collect::<Value>(),
     });
     session.show(value, || {
@@ -225,15 +215,15 @@ fn show(
         });
         let columns = [keep("assignment"), cut("title"), keep("was due"), keep("is due")];
         let table = text::table(&columns, rows, "The course has no assignments.");
-        let (to, made) = (&args.to, made.join(", "));
+        let (to, made) = (&args.to, outcome.made.join(", "));
         let end = match (made.is_empty(), args.preview) {
-            (true, _) => format!("{to}: nothing to copy. It has everything already."),
+            (true, _) => format!("{to}: nothing to copy."),
             (false, true) => format!("Nothing was created yet. The copy would have {made}."),
             (false, false) => {
                 format!("{to}: created {made}. Check it, then show it to students: course publish {to}")
             }
         };
-        format!("{table}\n\n{end}")
+        format!("{table}\n\n{end}{}", outcome.differences_text())
     })
 }
 

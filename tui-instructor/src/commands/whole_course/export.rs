@@ -4,16 +4,17 @@ use std::fs::File;
 use std::io::BufWriter;
 use std::path::{Path, PathBuf};
 
-use lectern_archive::{StoredFile, Writer};
+use lectern_archive::{Course, StoredFile, Writer};
 use lectern_cli::args::{AssignmentRef, CourseArg};
-use lectern_cli::scratch::Scratch;
-use lectern_cli::{Error, Result, Session, json, pages, text};
+use lectern_cli::{Error, Result, Session, json, pages, text, transfer};
 use lectern_client::Destination;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use super::files::Files;
-use super::read::{self, FetchedCourse};
+use super::invalid;
+use super::live::Live;
+use super::pull::warn_about_secrets;
 use crate::cli::ExportCourseArgs;
 use crate::commands::{gradebook, submission};
 
@@ -23,7 +24,7 @@ pub async fn run(args: &ExportCourseArgs, session: &Session) -> Result<()> {
     let path = args.output.clone().unwrap_or_else(|| PathBuf::from(format!("{}.zip", args.course)));
     let destination = Destination::at(&path)?;
     destination.require_free(args.force.force)?;
-    let found = read::course(&args.course, session).await?;
+    let found = Box::pin(Live::read(&args.course.to_string(), &Course::default(), true, session)).await?;
     let temp_path = destination.temp_path();
     let written = Box::pin(write(args, &found, &temp_path, session))
         .await
@@ -35,8 +36,9 @@ pub async fn run(args: &ExportCourseArgs, session: &Session) -> Result<()> {
     written?;
     let size = std::fs::metadata(&path).map_err(|error| Error::io(&path, error))?.len();
     let course = &found.course;
+    warn_about_secrets(course, "file", session);
     let value = json!({
-        "course": args.course.to_string(), "path": path.display().to_string(), "size": size, "files": found.files.len(),
+        "course": args.course.to_string(), "path": path.display().to_string(), "size": size, "files": found.places.len(),
         "materials": course.materials.len(), "assignments": course.assignments.len(), "items": course.items.len(),
     });
     session.show(value, || {
@@ -62,62 +64,37 @@ fn create_private(path: &Path) -> Result<File> {
     options.open(path).map_err(|error| Error::io(path, error))
 }
 
-#[allow(clippy::needless_pass_by_value, reason = "as `map_err` hands it over")]
-fn archive_error(archive_error: lectern_archive::Problem) -> Error {
-    Error::local_file(archive_error.to_string())
-}
-
-async fn write(args: &ExportCourseArgs, found: &FetchedCourse, path: &Path, session: &Session) -> Result<()> {
-    let mut archive = Writer::new(BufWriter::new(create_private(path)?), &found.course).map_err(archive_error)?;
-    let mut files = Files::Cluster(found.files.clone());
-    let scratch = Scratch::new()?;
-    for file in found.course.files() {
-        add_file(&mut archive, file, &mut files, &scratch, session).await?;
+async fn write(args: &ExportCourseArgs, found: &Live, path: &Path, session: &Session) -> Result<()> {
+    let mut archive = Writer::new(BufWriter::new(create_private(path)?), &found.course).map_err(invalid)?;
+    let mut files = Files::new(found.places.clone())?;
+    for file in archive.missing_files() {
+        archive.file(&files.read(&file, session).await?).map_err(invalid)?;
     }
     if args.people || args.work {
-        let people = read::people(&args.course, session).await?;
-        archive
-            .record("people.json", &people.iter().map(json::enrollment).collect::<Value>())
-            .map_err(archive_error)?;
+        let people: Vec<v1::Enrollment> = pages::all(session, |page_token| v1::ListEnrollmentsRequest {
+            course: args.course.to_string(),
+            page_size: 500,
+            page_token,
+            ..Default::default()
+        })
+        .await?;
+        archive.record("people.json", &people.iter().map(json::enrollment).collect::<Value>()).map_err(invalid)?;
     }
     if args.work {
         let book = gradebook::fetch_all(&args.course, session).await?;
         let rows: Value = book.rows.iter().map(|row| json::gradebook_row(row, &book.columns)).collect();
-        archive.record("grades.json", &rows).map_err(archive_error)?;
-        for assignment in &found.assignments {
-            add_submissions(&mut archive, &args.course, &assignment.slug, &scratch, session).await?;
+        archive.record("grades.json", &rows).map_err(invalid)?;
+        for assignment in &found.course.assignments {
+            add_submissions(&mut archive, &args.course, &assignment.slug, session).await?;
         }
     }
-    let file =
-        archive.finish().map_err(archive_error)?.into_inner().map_err(|error| Error::io(path, error.into_error()))?;
+    let file = archive.finish().map_err(invalid)?.into_inner().map_err(|error| Error::io(path, error.into_error()))?;
     file.sync_all().map_err(|error| Error::io(path, error))
-}
-
-async fn add_file(
-    archive: &mut Archive,
-    file: &StoredFile,
-    files: &mut Files,
-    scratch: &Scratch,
-    session: &Session,
-) -> Result<()> {
-    if archive.has_file(&file.digest) {
-        return Ok(());
-    }
-    let local = files.fetch(file, scratch, session).await?;
-    let from = File::open(&local.path).map_err(|error| Error::io(&local.path, error))?;
-    archive.file(file, from).map_err(archive_error)?;
-    files.clean_up(&local)
 }
 
 /// Writes all attempts at an assignment, and their files, to the archive. Each student gets a separate JSON file, so
 /// that no file grows with the size of the course.
-async fn add_submissions(
-    archive: &mut Archive,
-    course: &CourseArg,
-    slug: &str,
-    scratch: &Scratch,
-    session: &Session,
-) -> Result<()> {
+async fn add_submissions(archive: &mut Archive, course: &CourseArg, slug: &str, session: &Session) -> Result<()> {
     let name = AssignmentRef { course: course.to_string(), assignment: slug.into() };
     let rows = submission::summaries(&name, false, session).await?;
     // Work on paper has a grade but no attempt.
@@ -134,16 +111,16 @@ async fn add_submissions(
         let feedback_files = row.grade.iter().flat_map(|grade| &grade.feedback_files);
         let stored: Vec<&v1::FileRef> =
             attempts.iter().flat_map(|attempt| &attempt.files).chain(feedback_files).collect();
-        let by_digest = stored.iter().map(|file| (StoredFile::new(file).digest, (*file).clone()));
-        let mut files = Files::Cluster(by_digest.collect());
         for file in stored {
-            add_file(archive, &StoredFile::new(file), &mut files, scratch, session).await?;
+            if !archive.has_record_file(&StoredFile::new(file).digest) {
+                archive.record_file(&transfer::download_bytes(file, session).await?).map_err(invalid)?;
+            }
         }
         let value = json!({
             "student": json::person(Some(&student)), "grade": json::grade(row.grade.as_ref()),
             "attempts": attempts.iter().map(json::submission).collect::<Value>(),
         });
-        archive.record(&format!("work/{slug}/{}.json", student.username), &value).map_err(archive_error)?;
+        archive.record(&format!("work/{slug}/{}.json", student.username), &value).map_err(invalid)?;
     }
     Ok(())
 }

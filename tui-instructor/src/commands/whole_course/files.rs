@@ -1,56 +1,105 @@
 //! Fetches the contents of a course's files from a folder, an archive or the server.
 
 use std::collections::BTreeMap;
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::BufReader;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use lectern_archive::{Archive, StoredFile};
+use lectern_cli::bundle::Bundle;
 use lectern_cli::scratch::Scratch;
-use lectern_cli::{Error, Result, Session};
-use lectern_client::{Destination, LocalFile};
+use lectern_cli::{Error, Result, Session, transfer};
 use lectern_proto::v1;
 
-/// The source of a course's files. Files are looked up by digest.
-pub enum Files {
-    Folder(BTreeMap<String, PathBuf>),
-    Archive(Box<Archive<BufReader<File>>>),
-    Cluster(BTreeMap<String, v1::FileRef>),
+use super::{bundles, invalid};
+
+/// The place of a file's content.
+#[derive(Clone, Debug)]
+pub enum Place {
+    /// A local file, and the number of bytes before the content.
+    Local(PathBuf, usize),
+    /// A file on the server.
+    Stored(v1::FileRef),
+    /// A file inside a zip file on the server.
+    Zipped(v1::FileRef),
+}
+
+/// The places of files, by digest.
+pub type Places = BTreeMap<String, Place>;
+
+/// The source of a course's files.
+pub struct Files {
+    places: Places,
+    /// Has the files that have no place.
+    archive: Option<Box<Archive<BufReader<File>>>>,
+    scratch: Scratch,
 }
 
 impl Files {
-    /// Returns a local copy of `file`, extracting or downloading it into `scratch` if necessary. The result keeps the
-    /// file's original name for uploading.
-    pub async fn fetch(&mut self, file: &StoredFile, scratch: &Scratch, session: &Session) -> Result<LocalFile> {
-        let missing = || Error::local_file(format!("{} no longer exists; start again", file.name));
-        // The same content can occur with both modes.
-        let path = scratch.path().join(format!("{}{}", file.digest, if file.executable { "x" } else { "" }));
-        let path = match self {
-            Self::Folder(paths) => paths.get(&file.digest).cloned().ok_or_else(missing)?,
-            Self::Archive(archive) => {
-                let to = File::create(&path).map_err(|error| Error::io(&path, error))?;
-                archive.extract(file, to).map_err(|problem| Error::local_file(problem.to_string()))?;
-                path
-            }
-            Self::Cluster(files) => {
-                let stored = files.get(&file.digest).ok_or_else(missing)?;
-                lectern_client::save(session.client(), stored, &Destination::at(&path)?, false, &|_| {}).await?;
-                path
-            }
-        };
-        if file.executable && !matches!(self, Self::Folder(_)) {
-            lectern_client::make_executable(&path)?;
-        }
-        Ok(LocalFile { path, name: file.name.clone() })
+    pub fn new(places: Places) -> Result<Self> {
+        Ok(Self { places, archive: None, scratch: Scratch::new()? })
     }
 
-    /// Deletes the temporary copy that [`Self::fetch`] made, if it made one.
-    pub fn clean_up(&self, file: &LocalFile) -> Result<()> {
-        match self {
-            Self::Folder(_) => Ok(()),
-            Self::Archive(_) | Self::Cluster(_) => {
-                std::fs::remove_file(&file.path).map_err(|error| Error::io(&file.path, error))
+    pub fn of_archive(archive: Archive<BufReader<File>>) -> Result<Self> {
+        Ok(Self { archive: Some(Box::new(archive)), ..Self::new(Places::new())? })
+    }
+
+    /// Adds places for the files that have none yet.
+    pub fn add(&mut self, places: &Places) {
+        for (digest, place) in places {
+            self.places.entry(digest.clone()).or_insert_with(|| place.clone());
+        }
+    }
+
+    /// Returns a file's content. Fails if it doesn't match the file's digest.
+    pub async fn read(&mut self, file: &StoredFile, session: &Session) -> Result<Vec<u8>> {
+        let read_local = |path: &Path| fs::read(path).map_err(|error| Error::io(path, error));
+        let mut content: Vec<u8> = Vec::new();
+        match self.places.get(&file.digest).cloned() {
+            Some(Place::Local(path, offset)) => content.extend(read_local(&path)?.get(offset..).unwrap_or_default()),
+            Some(Place::Stored(stored)) => content = transfer::download_bytes(&stored, session).await?,
+            Some(Place::Zipped(zip)) => {
+                let bytes = transfer::download_bytes(&zip, session).await?;
+                self.unpack(&bytes).map_err(|error| Error::io(&zip.name, error))?;
+                content = read_local(&self.scratch.path().join(&file.digest))?;
+            }
+            None => {
+                if let Some(archive) = &mut self.archive {
+                    archive.extract(file, &mut content).map_err(invalid)?;
+                }
             }
         }
+        if StoredFile::of("", &content).digest != file.digest {
+            return Err(Error::local_file(format!("{} has changed meanwhile; run the command again", file.name)));
+        }
+        Ok(content)
+    }
+
+    /// Keeps all files of a zip file, so that it is downloaded only once.
+    fn unpack(&mut self, zip: &[u8]) -> std::io::Result<()> {
+        bundles::unpack(zip, |file, content| {
+            let path = self.scratch.path().join(&file.digest);
+            fs::write(&path, content)?;
+            self.places.insert(file.digest, Place::Local(path, 0));
+            Ok(())
+        })
+    }
+
+    /// Writes a file's content to a new file at `path`.
+    pub async fn copy(&mut self, file: &StoredFile, path: &Path, session: &Session) -> Result<()> {
+        let content = self.read(file, session).await?;
+        fs::write(path, content).map_err(|error| Error::io(path, error))
+    }
+
+    /// Writes a zip file with an assignment's tests to `path`. Fails if runners can't run them.
+    pub async fn bundle(&mut self, tests: &[StoredFile], path: &Path, session: &Session) -> Result<Bundle> {
+        let mut contents = Vec::new();
+        for file in tests {
+            contents.push((file.clone(), self.read(file, session).await?));
+        }
+        bundles::pack(&contents, path).map_err(|error| Error::io(path, error))?;
+        // The temporary path would mean nothing to the user.
+        let shown = path.display().to_string();
+        Bundle::open(path).map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))
     }
 }

@@ -4,13 +4,14 @@
 use std::fs::File;
 use std::io::BufReader;
 
-use lectern_archive::Archive;
+use lectern_archive::{Archive, Parts};
 use lectern_cli::{Error, Result, Session};
 use serde_json::json;
 
-use super::diff::describe_contents;
+use super::create::{self, CreateOptions, IfExisting};
+use super::engine::Wanted;
 use super::files::Files;
-use super::make::{self, CreateOptions};
+use super::{invalid, report};
 use crate::cli::ImportCourseArgs;
 
 pub async fn run(args: &ImportCourseArgs, session: &Session) -> Result<()> {
@@ -28,27 +29,33 @@ pub async fn run(args: &ImportCourseArgs, session: &Session) -> Result<()> {
         records => format!("\nImports leave out {records}, which the file also contains."),
     };
     if args.check {
-        let (file, about, contents) = (args.file.display(), &course.about, describe_contents(&course));
+        let contents = report::contents(&Parts::of(&course).map_err(invalid)?);
+        let (file, about) = (args.file.display(), &course.about);
         return session.show(json!({"course": about.slug, "holds": contents, "keeps": records}), || {
             format!("{file} is valid: {}, {}.\nIt contains {}.{left_out}", about.slug, about.title, contents.join(", "))
         });
     }
-    let slug = args.slug.as_deref().unwrap_or(&course.about.slug);
-    let seed = archive.digest();
-    let mut files = Files::Archive(Box::new(archive));
-    let made = super::with_terminal_listener(session, async |listener| {
-        let instructor = args.instructor.as_str();
-        let how = CreateOptions { slug, instructor, add: args.add, seed: &seed, listener };
-        let existing = make::create_course(&how, session, &course).await?;
-        make::create_contents(&how, existing, &course, &mut files, session).await
+    if let Some(slug) = &args.slug {
+        course.about.slug.clone_from(slug);
+    }
+    let (seed, wanted) = (archive.digest(), Wanted { course, ..Wanted::default() });
+    let mut files = Files::of_archive(archive)?;
+    let outcome = super::with_terminal_listener(session, async |listener| {
+        let existing = if args.add { IfExisting::Add } else { IfExisting::Refuse };
+        let options = CreateOptions { instructor: args.instructor.as_str(), existing, seed: &seed, listener };
+        let before = create::course(&options, &wanted.course, session).await?;
+        create::contents(&options, before, &wanted, &mut files, session).await
     })
     .await?;
-    session.show(json!({"course": slug, "made": made, "left_out": records}), || {
-        let made = if made.is_empty() {
-            "nothing to import, it has everything already".into()
+    let slug = &wanted.course.about.slug;
+    let value =
+        json!({"course": slug, "made": outcome.made, "left_out": records, "differences": outcome.differences_json});
+    session.show(value, || {
+        let made = if outcome.made.is_empty() {
+            "nothing to import".into()
         } else {
-            format!("created {}", made.join(", "))
+            format!("created {}", outcome.made.join(", "))
         };
-        format!("{slug}: {made}. To show it to students: course publish {slug}{left_out}")
+        format!("{slug}: {made}. To show it to students: course publish {slug}{left_out}{}", outcome.differences_text())
     })
 }

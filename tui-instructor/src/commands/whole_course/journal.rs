@@ -8,6 +8,8 @@ use lectern_client::private_file;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
+use super::live::find;
+
 /// A local file that records the idempotency key and course id of an attempt to create a course.
 pub struct Journal {
     path: PathBuf,
@@ -82,6 +84,11 @@ impl Journal {
         }
     }
 
+    /// Forgets the course, so that later runs treat it like any other.
+    pub fn finish(&self) -> Result<()> {
+        self.write("", "")
+    }
+
     /// Returns the idempotency key and course id that the last run saved, if that run had the same seed.
     fn read(&self) -> Result<(Option<String>, Option<String>)> {
         let Some(text) = private_file::read(&self.path)? else { return Ok((None, None)) };
@@ -106,14 +113,6 @@ fn was_created_by_us(result: Result<v1::CreateCourseResponse>, existing: &v1::Co
     match result {
         Ok(created) => Ok(created.course.is_some_and(|created| created.course_id == existing.course_id)),
         Err(error) if error.is_permanent_refusal() => Ok(false),
-        Err(error) => Err(error),
-    }
-}
-
-async fn find(slug: &str, session: &Session) -> Result<Option<v1::Course>> {
-    match session.call(v1::GetCourseRequest { course: slug.into() }).await {
-        Ok(response) => Ok(response.course),
-        Err(error) if error.is_refused_for("NOT_FOUND") => Ok(None),
         Err(error) => Err(error),
     }
 }

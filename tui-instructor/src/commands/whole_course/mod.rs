@@ -1,34 +1,52 @@
-//! Creates a whole course from a folder, an archive or another course, and exports a course to an archive.
+//! The subcommands that read or write a whole course.
 //!
 //! ```text
-//! course load DIR       load.rs  ─┐
-//! course import FILE    import.rs ─┼─► lectern_archive::Course and Files ─► make.rs ─► the cluster
-//! course copy A B       copy.rs  ─┘               ▲
-//! course export A       export.rs ◄── read.rs ────┘
+//! folder, archive ──► wanted ─┐
+//! or other course             ├─► engine.rs ─► steps/ ─► send.rs ─► the cluster   (apply, load, import, copy)
+//! the cluster ──► live.rs ────┘       └──────► lectern_archive::folder            (pull)
 //! ```
 //!
-//! All sources share the same code for creating a course. This code creates missing parts and leaves existing ones
-//! alone, so running an interrupted command again continues where it stopped. A command only resumes automatically if
-//! it created the course itself (see [`journal`]).
+//! `engine.rs` compares the wanted course, the live course and their base. Each subcommand then chooses the differences
+//! in which the wanted course wins: `apply` takes the folder's edits, and `create.rs` takes only new parts. The result
+//! is made with ordinary calls, so an interrupted run can be repeated.
 
+mod apply;
+mod bundles;
 mod copy;
-mod diff;
+mod create;
+mod directory;
+mod engine;
 mod export;
 mod files;
+mod git;
 mod import;
+mod init;
 mod journal;
+mod live;
 mod load;
-mod make;
-mod read;
+mod pull;
+mod report;
+mod send;
+mod steps;
 
 use lectern_cli::progress::Bar;
-use lectern_cli::{Result, Session, output};
-use make::Listener;
+use lectern_cli::{Error, Result, Session, output};
+use lectern_client::OnProgress;
 
+pub use apply::{apply, check, plan};
 pub use copy::{CopyOptions, copy, preview as preview_copy, run as copy_command};
 pub use export::run as export;
 pub use import::run as import;
+pub use init::run as init;
 pub use load::run as load;
+pub use pull::run as pull;
+
+/// Receives notes and the progress of uploads.
+#[derive(Clone, Copy)]
+struct Listener<'a> {
+    note: &'a (dyn Fn(&str) + Send + Sync),
+    progress: OnProgress<'a>,
+}
 
 /// Runs `work` with a listener that prints notes and upload progress to the terminal.
 async fn with_terminal_listener<T>(session: &Session, work: impl AsyncFnOnce(Listener<'_>) -> Result<T>) -> Result<T> {
@@ -36,4 +54,10 @@ async fn with_terminal_listener<T>(session: &Session, work: impl AsyncFnOnce(Lis
     let result = work(Listener { note: &output::note, progress: &|progress| bar.update(progress) }).await;
     bar.finish();
     result
+}
+
+/// Converts a problem with a course's content to an error.
+fn invalid(problem: impl Into<lectern_archive::Problem>) -> Error {
+    let problem: lectern_archive::Problem = problem.into();
+    Error::local_file(problem.to_string())
 }

@@ -1,0 +1,168 @@
+//! The base of a course folder: a digest of each field as it was last applied. The cluster stores it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lectern_proto::v1::{BaseEntry, BaseField};
+use serde_json::Value;
+
+use crate::parts::{Kind, Part, PartId, Parts};
+
+/// The name of the entry whose id is the git commit that was last applied. It can't clash with a part's name.
+const COMMIT: &str = "commit";
+const DIGEST_BYTES: usize = 16;
+
+/// The server's ids of a course's parts. A rubric, quiz, checker or extension has the id of its assignment.
+pub type Ids = BTreeMap<PartId, String>;
+
+/// The base of a course.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Base {
+    entries: BTreeMap<String, BaseEntry>,
+}
+
+/// Returns the digest of a field's value, or `None` if the field is absent.
+pub(crate) fn digest(value: &Value) -> Option<Vec<u8>> {
+    let mut value = value.clone();
+    value.sort_all_objects();
+    (!value.is_null()).then(|| blake3::hash(value.to_string().as_bytes()).as_bytes()[..DIGEST_BYTES].to_vec())
+}
+
+/// Returns the digest that an entry has for a field.
+pub(crate) fn recorded(entry: &BaseEntry, field: &str) -> Option<Vec<u8>> {
+    entry.fields.iter().find(|it| it.name == field).map(|it| it.digest.clone())
+}
+
+/// Returns the names of the fields that either part has.
+pub(crate) fn field_names<'a>(a: &'a Part, b: &'a Part) -> BTreeSet<&'a str> {
+    a.fields.keys().chain(b.fields.keys()).map(String::as_str).collect()
+}
+
+fn entry_of(part: &Part) -> BaseEntry {
+    let field = |(name, value): (&String, &Value)| Some(BaseField { name: name.clone(), digest: digest(value)? });
+    let mut fields: Vec<BaseField> = part.fields.iter().filter_map(field).collect();
+    fields.sort_by(|a, b| a.name.cmp(&b.name));
+    BaseEntry { name: part.id.name(), fields, ..BaseEntry::default() }
+}
+
+/// Returns each part with its position. Only the positions of modules and materials matter.
+fn with_positions(parts: &Parts) -> impl Iterator<Item = (&Part, u32)> {
+    let mut counts: BTreeMap<Kind, u32> = BTreeMap::new();
+    parts.0.iter().map(move |part| {
+        let count = counts.entry(part.id.kind).or_default();
+        *count += u32::from(matches!(part.id.kind, Kind::Module | Kind::Material));
+        (part, *count)
+    })
+}
+
+impl Base {
+    /// Creates a base from the server's entries.
+    pub fn new(entries: Vec<BaseEntry>) -> Self {
+        Self { entries: entries.into_iter().map(|entry| (entry.name.clone(), entry)).collect() }
+    }
+
+    pub(crate) fn get(&self, id: &PartId) -> Option<&BaseEntry> {
+        self.entries.get(&id.name())
+    }
+
+    /// Returns the key and the server's id of each part of one kind.
+    pub(crate) fn ids(&self, kind: Kind) -> impl Iterator<Item = (&str, &str)> {
+        self.entries.values().filter_map(move |entry| {
+            let key = entry.name.strip_prefix(kind.name())?.strip_prefix(':')?;
+            Some((key, entry.id.as_str()))
+        })
+    }
+
+    /// Returns true if a run began to create the part, and didn't finish.
+    pub fn is_pending(&self, id: &PartId) -> bool {
+        self.get(id).is_some_and(|entry| entry.pending)
+    }
+
+    /// Returns the git commit that was last applied.
+    pub fn commit(&self) -> Option<&str> {
+        self.entries.get(COMMIT).map(|entry| entry.id.as_str())
+    }
+
+    /// Records the git commit that is being applied.
+    pub fn set_commit(&mut self, commit: &str) {
+        self.entries
+            .insert(COMMIT.into(), BaseEntry { name: COMMIT.into(), id: commit.into(), ..BaseEntry::default() });
+    }
+
+    /// Forgets the parts that somebody deleted and then created again under the same key.
+    pub fn forget_replaced(&mut self, ids: &Ids) {
+        for (part, id) in ids {
+            if self.get(part).is_some_and(|entry| !entry.id.is_empty() && entry.id != *id) {
+                self.entries.remove(&part.name());
+            }
+        }
+    }
+
+    /// Records that the parts of `target` that `live` lacks are about to be created. If the run is interrupted, the
+    /// next run then knows that it may finish them.
+    pub fn begin(&mut self, target: &Parts, live: &Parts) {
+        let live = live.by_id();
+        for (part, position) in with_positions(target) {
+            if !live.contains_key(&part.id) && !part.id.kind.is_single() {
+                self.entries.insert(part.id.name(), BaseEntry { position, pending: true, ..entry_of(part) });
+            }
+        }
+    }
+
+    /// Records the result of applying `folder`. `live` is the course afterwards. `target` is the course that the run
+    /// set out to make, or `None` if the run failed.
+    ///
+    /// A field gets the folder's value as its base if the course has that value, or if the run has written it. Other
+    /// fields keep their base.
+    pub fn record(&mut self, folder: &Parts, target: Option<&Parts>, live: &Parts, ids: &Ids) {
+        let (live, written) = (live.by_id(), target.map(Parts::by_id).unwrap_or_default());
+        for (part, position) in with_positions(folder) {
+            let Some(current) = live.get(&part.id) else { continue };
+            let (old, written) = (self.get(&part.id), written.get(&part.id));
+            let mut names = field_names(part, current);
+            names.extend(old.iter().flat_map(|old| &old.fields).map(|field| field.name.as_str()));
+            let field = |name: &str| {
+                let value = part.get(name);
+                let digest = match old {
+                    _ if current.get(name) == value || written.is_some_and(|it| it.get(name) == value) => digest(value),
+                    Some(old) => recorded(old, name),
+                    None if part.id.kind.is_single() => None,
+                    // No value has an empty digest, so the field stays in conflict.
+                    None => Some(Vec::new()),
+                };
+                Some(BaseField { name: name.into(), digest: digest? })
+            };
+            let unfinished = old.filter(|_| target.is_none());
+            let entry = BaseEntry {
+                name: part.id.name(),
+                id: ids.get(&part.id).cloned().unwrap_or_default(),
+                fields: names.into_iter().filter_map(field).collect(),
+                position: unfinished.map_or(position, |old| old.position),
+                pending: unfinished.is_some_and(|old| old.pending),
+            };
+            self.entries.insert(entry.name.clone(), entry);
+        }
+        let known: BTreeSet<String> =
+            folder.0.iter().map(|part| &part.id).chain(live.keys().copied()).map(PartId::name).collect();
+        self.entries.retain(|name, _| name == COMMIT || known.contains(name));
+    }
+
+    /// Records the result of a pull: the parts of `folder` that have no base get the server's values as their base.
+    ///
+    /// Existing entries stay. Otherwise a colleague's older checkout would look like an edit.
+    pub fn adopt(&mut self, folder: &Parts, live: &Parts, ids: &Ids) {
+        let live = live.by_id();
+        for (part, position) in with_positions(folder) {
+            if let Some(current) = live.get(&part.id) {
+                let id = ids.get(&part.id).cloned().unwrap_or_default();
+                self.entries.entry(part.id.name()).or_insert_with(|| BaseEntry { id, position, ..entry_of(current) });
+            }
+        }
+    }
+
+    /// Returns the entries to write and the names to remove, to turn `old` into this base.
+    pub fn changes_since(&self, old: &Self) -> (Vec<BaseEntry>, Vec<String>) {
+        let changed = self.entries.values().filter(|entry| old.entries.get(&entry.name) != Some(*entry));
+        let removed = old.entries.keys().filter(|name| !self.entries.contains_key(*name));
+        (changed.cloned().collect(), removed.cloned().collect())
+    }
+}

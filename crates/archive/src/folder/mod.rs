@@ -1,0 +1,217 @@
+//! Reads and writes a course as a folder of text files. docs/course-folder.md describes the format.
+//!
+//! ```text
+//! files ─► document.rs ─► schema.rs ─► read.rs ─► Parts ─► Course
+//! files ◄─ document.rs ◄─ schema.rs ◄─ write.rs ◄─ Parts
+//! ```
+//!
+//! Writing a new folder and updating an existing one are the same operation. The writer renders the course before and
+//! after, and edits only the settings that differ. Comments and layout survive that way.
+
+mod document;
+mod legacy;
+mod links;
+mod pages;
+mod read;
+mod save;
+mod schema;
+mod write;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+
+use jiff::tz::TimeZone;
+use serde::Deserialize;
+
+use crate::check::is_safe_path;
+use crate::course::Course;
+use crate::kinds::StoredFile;
+use crate::parts::PartId;
+
+pub use read::read;
+pub use save::save;
+pub use schema::{describe_value, setting_name};
+pub use write::{update, write};
+
+/// The file that makes a directory a course folder.
+pub const COURSE_FILE: &str = "course.toml";
+/// The value of `format` in [`COURSE_FILE`].
+const FORMAT: u64 = 2;
+const SYLLABUS: &str = "syllabus.md";
+const MATERIALS: &str = "materials/";
+const ASSIGNMENTS: &str = "assignments/";
+const QUESTIONS: &str = "questions/";
+const ANNOUNCEMENTS: &str = "announcements/";
+// The following are in an assignment's directory.
+const TASK: &str = "task.md";
+const RUBRIC: &str = "rubric.toml";
+const QUIZ: &str = "quiz.toml";
+const STARTER: &str = "starter/";
+const TESTS: &str = "tests/";
+const PUBLIC_TESTS: &str = "public-tests/";
+
+/// The files of a course folder. Paths are relative, and `/` separates their parts.
+pub trait Source {
+    /// Returns the paths of all files.
+    fn paths(&self) -> Vec<String>;
+
+    /// Returns a file's content.
+    fn read(&mut self, path: &str) -> io::Result<Vec<u8>>;
+
+    /// Returns true if a file is a program.
+    fn is_executable(&self, path: &str) -> bool;
+}
+
+/// A folder in memory, without programs.
+impl Source for BTreeMap<String, Vec<u8>> {
+    fn paths(&self) -> Vec<String> {
+        self.keys().cloned().collect()
+    }
+
+    fn read(&mut self, path: &str) -> io::Result<Vec<u8>> {
+        self.get(path).cloned().ok_or_else(|| io::ErrorKind::NotFound.into())
+    }
+
+    fn is_executable(&self, _path: &str) -> bool {
+        false
+    }
+}
+
+/// The time that relative dates such as `due_in_days` count from.
+#[derive(Clone, Debug)]
+pub struct Today {
+    /// The current time.
+    pub now_ms: i64,
+    /// The user's time zone. It applies only to a folder of the first format that names no zone.
+    pub zone: TimeZone,
+}
+
+impl Default for Today {
+    fn default() -> Self {
+        Self { now_ms: 0, zone: TimeZone::UTC }
+    }
+}
+
+/// A course folder that has been read and validated.
+#[derive(Clone, Debug, Default)]
+pub struct Folder {
+    /// The normalized course.
+    pub course: Course,
+    /// Where the content of each of the course's files is, by digest.
+    pub contents: BTreeMap<String, Location>,
+    /// The dates that are relative to today. They count only when their part is created.
+    pub relative_dates: BTreeSet<(PartId, String)>,
+    /// The people that `course load` enrols.
+    pub people: People,
+    /// Likely mistakes that don't make the course invalid.
+    pub warnings: Vec<String>,
+    /// True if the folder has the first format, which has no `format` setting. Such a folder can't be updated.
+    pub is_legacy: bool,
+    layout: Layout,
+}
+
+/// The place of a file's content.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Location {
+    /// The path in the folder.
+    pub path: String,
+    /// The number of bytes before the content, which are a page's front matter.
+    pub offset: usize,
+}
+
+/// The table `[people]` of [`COURSE_FILE`].
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct People {
+    /// The path of a file with accounts.
+    pub users: Option<String>,
+    /// The path of a file with enrolments.
+    pub enrollments: Option<String>,
+    /// The instructor's username. Empty for the caller.
+    pub instructor: String,
+    /// The student that the demo signs in as.
+    pub demo_student: Option<String>,
+}
+
+/// The choices that a folder's author made, and that an update keeps.
+#[derive(Clone, Debug, Default)]
+struct Layout {
+    /// All paths, in lower case, because some file systems ignore case.
+    taken: BTreeSet<String>,
+    /// The file of each material, question and announcement, and the directory of each assignment.
+    paths: BTreeMap<PartId, String>,
+    /// The text files and pages, by path.
+    originals: BTreeMap<String, Original>,
+    /// The slugs of the materials that [`COURSE_FILE`] has a table for, in order.
+    listed_materials: Vec<String>,
+    /// The title that each material has if none is set, by slug.
+    default_titles: BTreeMap<String, String>,
+}
+
+/// A file as its author wrote it.
+#[derive(Clone, Debug, Default)]
+struct Original {
+    /// The TOML: the whole file, or its front matter.
+    settings: Option<String>,
+    /// The names of the top-level settings.
+    stated: BTreeSet<String>,
+    /// A page's YAML front matter, with its delimiters.
+    yaml: String,
+    /// The Markdown of a task or announcement.
+    body: String,
+}
+
+/// The files to write into a folder, by path.
+pub type Files = BTreeMap<String, Content>;
+
+/// The new content of a file.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Content {
+    /// A text.
+    Text(String),
+    /// One of the course's files.
+    Stored {
+        /// The front matter that goes before the file's content.
+        prefix: String,
+        /// The file.
+        file: StoredFile,
+    },
+    /// The file is removed.
+    Removed,
+}
+
+/// Returns true if the format gives a meaning to the file at this path.
+pub fn is_course_path(path: &str) -> bool {
+    let is_in = |directory: &&str| path.starts_with(*directory);
+    let is_known =
+        path == COURSE_FILE || path == SYLLABUS || [MATERIALS, ASSIGNMENTS, QUESTIONS, ANNOUNCEMENTS].iter().any(is_in);
+    is_known && is_safe_path(path)
+}
+
+/// Returns true for the files that editors, interpreters and file managers leave behind.
+pub fn is_junk(path: &str) -> bool {
+    path.split('/').any(|name| {
+        matches!(name, ".git" | "__pycache__" | "__MACOSX" | ".DS_Store" | "Thumbs.db" | ".ipynb_checkpoints")
+            || name.starts_with("._")
+            || name.ends_with('~')
+            || (name.starts_with('.') && extension(name) == "swp")
+    })
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+/// Returns a file's name without its extension.
+fn stem(path: &str) -> &str {
+    let name = file_name(path);
+    name.rsplit_once('.').map_or(name, |(stem, _)| stem)
+}
+
+/// Returns a file's extension in lower case.
+fn extension(path: &str) -> String {
+    file_name(path).rsplit_once('.').map(|(_, extension)| extension.to_lowercase()).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,391 @@
+//! The settings of each kind of part: their names in a folder, and how their values are written.
+//!
+//! The reader, the writer and the plan all use these tables. Questions, quizzes and rubrics have the formats of
+//! `lectern_items` instead.
+
+use jiff::Timestamp;
+use jiff::civil::{Date, DateTime, Time};
+use jiff::tz::TimeZone;
+use lectern_grading::late_rule::LATE_DAYS;
+use lectern_grading::{Percent, late_text, points};
+use lectern_proto::v1::LateRule;
+use serde_json::{Value, json};
+
+use super::document::{self, as_date};
+use crate::NEVER;
+use crate::parts::{Fields, Kind};
+
+/// A setting's name in a folder, the field that stores it, and its type.
+type Setting = (&'static str, &'static str, Type);
+
+/// The time that a day without a time stands for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Edge {
+    Start,
+    End,
+}
+
+#[derive(Clone, Copy)]
+enum Type {
+    Text,
+    Texts,
+    Flag,
+    Count,
+    Bytes,
+    Points,
+    Percentage,
+    Moment(Edge),
+    /// A date of an extension, which can be `"none"`.
+    Moved(Edge),
+    /// The options of a late rule. The text is the allowance that it spends by default.
+    Late(&'static str),
+    Scheme,
+    Weekdays,
+    Days,
+    /// A table whose values are lists of texts.
+    Lists,
+    Table(&'static [Setting]),
+    Tables(&'static [Setting]),
+}
+
+const COURSE: &[Setting] = &[
+    ("slug", "slug", Type::Text),
+    ("code", "code", Type::Text),
+    ("title", "title", Type::Text),
+    ("term", "term", Type::Text),
+    ("time_zone", "time_zone", Type::Text),
+    ("grace_seconds", "grace_seconds", Type::Count),
+    ("tutor", "tutor_mode", Type::Text),
+    ("student_quota_bytes", "student_quota_bytes", Type::Bytes),
+    ("course_quota_bytes", "course_quota_bytes", Type::Bytes),
+];
+const COLUMN: &[Setting] = &[("name", "name", Type::Text), ("formula", "formula", Type::Text)];
+const POLICY: &[Setting] = &[
+    ("scheme", "levels", Type::Scheme),
+    ("show_points", "show_points", Type::Flag),
+    ("missing", "missing", Type::Percentage),
+    ("late_days", "late_days", Type::Count),
+    ("late", "late_rule", Type::Late(LATE_DAYS)),
+    ("weekend", "weekend", Type::Weekdays),
+    ("holidays", "holidays", Type::Days),
+    ("results", "results", Type::Texts),
+    ("column", "columns", Type::Tables(COLUMN)),
+];
+const ALLOWANCE: &[Setting] = &[("units", "units", Type::Count)];
+const TEAM_SET: &[Setting] = &[("max_size", "max_size", Type::Count), ("sign_up", "sign_up", Type::Flag)];
+const GROUP: &[Setting] = &[
+    ("name", "name", Type::Text),
+    ("weight", "weight", Type::Percentage),
+    ("drop_lowest", "drop_lowest", Type::Count),
+    ("drop_highest", "drop_highest", Type::Count),
+    ("never_drop", "never_drop", Type::Texts),
+    ("bonus", "bonus", Type::Flag),
+    ("late", "late_rule", Type::Late("")),
+];
+const MODULE: &[Setting] = &[("name", "name", Type::Text), ("release", "release_at", Type::Moment(Edge::Start))];
+const MATERIAL: &[Setting] = &[("title", "title", Type::Text), ("release", "release_at", Type::Moment(Edge::Start))];
+const RETAKE: &[Setting] = &[("allowance", "allowance", Type::Text), ("units", "units", Type::Count)];
+const ASSIGNMENT: &[Setting] = &[
+    ("title", "title", Type::Text),
+    ("points", "points", Type::Points),
+    ("group", "group", Type::Text),
+    ("opens", "unlock_at", Type::Moment(Edge::Start)),
+    ("due", "due_at", Type::Moment(Edge::End)),
+    ("closes", "lock_at", Type::Moment(Edge::End)),
+    ("regrades_until", "regrades_until", Type::Moment(Edge::End)),
+    ("published", "published", Type::Flag),
+    ("sections", "sections", Type::Texts),
+    ("types", "submission_types", Type::Texts),
+    ("extensions", "allowed_extensions", Type::Texts),
+    ("attempts", "allowed_attempts", Type::Count),
+    ("max_file_bytes", "max_file_bytes", Type::Bytes),
+    ("max_text_bytes", "max_text_bytes", Type::Bytes),
+    ("teams", "team_set", Type::Text),
+    ("post_manually", "post_manually", Type::Flag),
+    ("anonymous", "anonymous_grading", Type::Flag),
+    ("points_for_submitting", "points_for_submitting", Type::Flag),
+    ("prerequisite", "prerequisite", Type::Text),
+    ("late", "late_rule", Type::Late("")),
+    ("retake", "retake", Type::Table(RETAKE)),
+    ("topics", "topics", Type::Texts),
+    ("tutor", "tutor_ceiling", Type::Text),
+];
+const CHECKER: &[Setting] = &[
+    ("scores", "scores", Type::Text),
+    ("criteria", "criteria", Type::Lists),
+    ("total", "total", Type::Points),
+    ("best_counts", "best_counts", Type::Flag),
+    ("results_per_day", "results_per_day", Type::Count),
+    ("history", "history", Type::Flag),
+    ("cpu_seconds", "cpu_seconds", Type::Count),
+    ("wall_seconds", "wall_seconds", Type::Count),
+    ("memory_mib", "memory_mib", Type::Count),
+    ("processes", "processes", Type::Count),
+];
+const OVERRIDE: &[Setting] = &[
+    ("opens", "unlock", Type::Moved(Edge::Start)),
+    ("due", "due", Type::Moved(Edge::End)),
+    ("closes", "lock", Type::Moved(Edge::End)),
+    ("extra_attempts", "extra_attempts", Type::Count),
+    ("extra_seconds", "extra_seconds", Type::Count),
+    ("admitted", "admitted", Type::Flag),
+    ("excused", "excused", Type::Flag),
+];
+const ANNOUNCEMENT: &[Setting] = &[
+    ("title", "title", Type::Text),
+    ("sections", "sections", Type::Texts),
+    ("posted", "posted_at", Type::Moment(Edge::Start)),
+];
+const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+
+fn settings(kind: Kind) -> &'static [Setting] {
+    match kind {
+        Kind::Course => COURSE,
+        Kind::Policy => POLICY,
+        Kind::Allowance => ALLOWANCE,
+        Kind::TeamSet => TEAM_SET,
+        Kind::Group => GROUP,
+        Kind::Module => MODULE,
+        Kind::Material => MATERIAL,
+        Kind::Assignment => ASSIGNMENT,
+        Kind::Checker => CHECKER,
+        Kind::Override => OVERRIDE,
+        Kind::Announcement => ANNOUNCEMENT,
+        Kind::Section | Kind::Question | Kind::Rubric | Kind::Quiz | Kind::Comment => &[],
+    }
+}
+
+/// Returns the name that a folder has for a part's field.
+pub fn setting_name(kind: Kind, field: &str) -> &str {
+    match (settings(kind).iter().find(|setting| setting.1 == field), field) {
+        (Some(setting), _) => setting.0,
+        (None, "description" | "body") => "text",
+        (None, "attachments") => "starter",
+        (None, other) => other,
+    }
+}
+
+/// Formats a field's value on one line, as a folder has it.
+pub fn describe_value(kind: Kind, field: &str, value: &Value, zone: &TimeZone) -> String {
+    let written = match settings(kind).iter().find(|setting| setting.1 == field) {
+        Some((.., Type::Flag)) if value.is_null() => Value::Bool(false),
+        Some((.., kind)) if !value.is_null() => write_value(*kind, value, zone),
+        _ => value.clone(),
+    };
+    if written.is_null() {
+        return "none".into();
+    }
+    document::to_value(&written).to_string().split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Returns the fields that a part has if its folder doesn't set them. For an assignment, `variant` says whether it has
+/// a `quiz.toml`. For a checker, it says whether it has criteria.
+pub(super) fn defaults(kind: Kind, variant: bool) -> Fields {
+    let defaults = match (kind, variant) {
+        (Kind::Assignment, true) => json!({"published": true, "submission_types": ["quiz"]}),
+        (Kind::Assignment, false) => {
+            json!({"published": true, "submission_types": ["text", "files"], "post_manually": true})
+        }
+        (Kind::Checker, true) => json!({"scores": "criteria"}),
+        (Kind::Checker, false) => json!({"scores": "grade"}),
+        _ => json!({}),
+    };
+    defaults.as_object().cloned().unwrap_or_default()
+}
+
+/// Returns the name and field of each date that can be relative to today, such as `due` for `due_in_days`.
+pub(super) fn dates(kind: Kind) -> impl Iterator<Item = (&'static str, &'static str)> {
+    settings(kind).iter().filter(|setting| matches!(setting.2, Type::Moment(_))).map(|setting| (setting.0, setting.1))
+}
+
+/// Converts a part's settings to its fields. The caller reads the settings in `others`. An error is the name of a
+/// setting and a message.
+pub(super) fn read(kind: Kind, table: &Fields, others: &[&str], zone: &TimeZone) -> Result<Fields, (String, String)> {
+    read_table(settings(kind), table, others, zone)
+}
+
+fn read_table(
+    settings: &[Setting],
+    table: &Fields,
+    others: &[&str],
+    zone: &TimeZone,
+) -> Result<Fields, (String, String)> {
+    let mut fields = Fields::new();
+    for (name, value) in table.iter().filter(|(name, _)| !others.contains(&name.as_str())) {
+        let Some((_, field, kind)) = settings.iter().find(|setting| setting.0 == name.as_str()) else {
+            let known: Vec<&str> = settings.iter().map(|setting| setting.0).chain(others.iter().copied()).collect();
+            return Err((name.clone(), format!("there is no setting `{name}` here; use {}", known.join(", "))));
+        };
+        let value = read_value(*kind, value, zone).map_err(|message| (name.clone(), format!("`{name}`: {message}")))?;
+        fields.insert((*field).into(), value);
+    }
+    Ok(fields)
+}
+
+fn read_value(kind: Type, value: &Value, zone: &TimeZone) -> Result<Value, String> {
+    let expect =
+        |is_right: bool, wanted: &str| if is_right { Ok(value.clone()) } else { Err(format!("write {wanted}")) };
+    let is_texts = |value: &Value| value.as_array().is_some_and(|values| values.iter().all(Value::is_string));
+    let table = || value.as_object().filter(|_| as_date(value).is_none()).ok_or("write a table, such as { a = 1 }");
+    let list = || value.as_array().ok_or("write a list in square brackets");
+    match kind {
+        Type::Text => expect(value.is_string(), "a text in quotes"),
+        Type::Texts => expect(is_texts(value), "a list of texts, such as [\"a\", \"b\"]"),
+        Type::Flag => expect(value.is_boolean(), "true or false"),
+        Type::Count => expect(value.as_u64().is_some_and(|count| u32::try_from(count).is_ok()), "a whole number"),
+        Type::Bytes => expect(value.is_u64(), "a number of bytes"),
+        Type::Lists => expect(table()?.values().all(is_texts), "a list of tests for each criterion"),
+        Type::Points => Ok(points::format(points::parse(&plain(value)).map_err(|error| error.to_string())?).into()),
+        Type::Percentage => Ok(read_percentage(value)?.to_string().into()),
+        Type::Moment(edge) => read_moment(value, edge, zone),
+        Type::Moved(_) if value.as_str() == Some("none") => Ok(json!({"at": null})),
+        Type::Moved(edge) => Ok(json!({"at": read_moment(value, edge, zone)?})),
+        Type::Late(allowance) => {
+            let mut options: Fields =
+                table()?.iter().map(|(name, value)| (name.clone(), plain(value).into())).collect();
+            options.entry("allowance").or_insert(allowance.into());
+            for (name, value) in &options {
+                if !late_text::OPTIONS.contains(&name.as_str()) {
+                    return Err(format!("a late rule has no option `{name}`; use {}", late_text::OPTIONS.join(", ")));
+                }
+                late_text::set_option(&mut LateRule::default(), name, &plain(value))?;
+            }
+            Ok(Value::Object(options))
+        }
+        Type::Scheme => {
+            let mut levels = Vec::new();
+            for (name, from) in table().map_err(|_| "write a table, such as { A = 90, B = 80, F = 0 }")? {
+                levels.push((read_percentage(from)?, name));
+            }
+            levels.sort_by_key(|(from, _)| std::cmp::Reverse(from.0));
+            Ok(levels.into_iter().map(|(from, name)| json!({"name": name, "from": from.to_string()})).collect())
+        }
+        Type::Weekdays => list()?.iter().map(read_weekday).collect(),
+        Type::Days => list()?.iter().map(read_day).collect(),
+        Type::Table(settings) => read_table(settings, table()?, &[], zone).map(Value::Object).map_err(|error| error.1),
+        Type::Tables(settings) => list()?.iter().map(|value| read_value(Type::Table(settings), value, zone)).collect(),
+    }
+}
+
+/// Returns a scalar as text, so that `10` and `"10"` are the same.
+fn plain(value: &Value) -> String {
+    value.as_str().or_else(|| as_date(value)).map_or_else(|| value.to_string(), str::to_owned)
+}
+
+fn read_percentage(value: &Value) -> Result<Percent, String> {
+    let percent = Percent::parse(&plain(value)).ok().filter(|percent| u32::try_from(percent.0).is_ok());
+    percent.ok_or_else(|| "write a percentage with at most two decimals, such as 40 or 12.5".into())
+}
+
+fn read_weekday(value: &Value) -> Result<Value, String> {
+    let name = plain(value).to_lowercase();
+    let index = WEEKDAYS.iter().position(|day| *day == name);
+    index.map(|index| Value::from(index + 1)).ok_or_else(|| format!("`{name}` is not a day, such as \"saturday\""))
+}
+
+fn read_day(value: &Value) -> Result<Value, String> {
+    let text = plain(value);
+    let day = text.parse::<Date>().map_err(|_| format!("`{text}` is not a day; write it as 2027-01-26"))?;
+    Ok(day.to_string().into())
+}
+
+fn read_moment(value: &Value, edge: Edge, zone: &TimeZone) -> Result<Value, String> {
+    let text = plain(value);
+    let time = if text == "never" && edge == Edge::Start {
+        Timestamp::from_millisecond(NEVER).ok()
+    } else if let Ok(time) = text.parse::<Timestamp>() {
+        Some(time)
+    } else if text.contains(':') {
+        text.parse::<DateTime>().ok().and_then(|local| in_zone(local, zone))
+    } else {
+        text.parse::<Date>().ok().and_then(|day| on_day(day, edge, zone))
+    };
+    let time = time.filter(|time| time.as_millisecond() > 0);
+    let time = time.ok_or_else(|| format!("`{text}` is not a date; write it as 2027-01-26 or 2027-01-26T18:00:00"))?;
+    Ok(time.to_string().into())
+}
+
+/// Returns the start or the last second of a day.
+pub(super) fn on_day(day: Date, edge: Edge, zone: &TimeZone) -> Option<Timestamp> {
+    let time = if edge == Edge::Start { Time::midnight() } else { Time::constant(23, 59, 59, 0) };
+    in_zone(day.to_datetime(time), zone)
+}
+
+fn in_zone(local: DateTime, zone: &TimeZone) -> Option<Timestamp> {
+    Some(zone.to_ambiguous_zoned_datetime(local).compatible().ok()?.timestamp())
+}
+
+/// Converts a part's fields to its settings. Leaves out the fields that have the value in `defaults`.
+pub(super) fn write(kind: Kind, fields: &Fields, defaults: &Fields, zone: &TimeZone) -> Fields {
+    write_table(settings(kind), fields, defaults, zone)
+}
+
+fn write_table(settings: &[Setting], fields: &Fields, defaults: &Fields, zone: &TimeZone) -> Fields {
+    let mut table = Fields::new();
+    for (name, field, kind) in settings {
+        match (fields.get(*field), defaults.get(*field)) {
+            (value, default) if value == default => {}
+            (Some(value), _) => drop(table.insert((*name).into(), write_value(*kind, value, zone))),
+            // An absent flag is false.
+            (None, _) if matches!(kind, Type::Flag) => drop(table.insert((*name).into(), false.into())),
+            (None, _) => {}
+        }
+    }
+    table
+}
+
+fn write_value(kind: Type, value: &Value, zone: &TimeZone) -> Value {
+    let (list, table) = (value.as_array().into_iter().flatten(), value.as_object().cloned().unwrap_or_default());
+    match kind {
+        Type::Text | Type::Texts | Type::Flag | Type::Count | Type::Bytes | Type::Lists => value.clone(),
+        Type::Points | Type::Percentage => write_number(value),
+        Type::Moment(edge) => write_moment(value, edge, zone),
+        Type::Moved(_) if value["at"].is_null() => "none".into(),
+        Type::Moved(edge) => write_moment(&value["at"], edge, zone),
+        Type::Late(allowance) => {
+            let mut options = Fields::new();
+            for name in late_text::OPTIONS {
+                let written = match table.get(name).map(plain) {
+                    None if name == "allowance" && !allowance.is_empty() => Value::from("none"),
+                    Some(text) if name != "allowance" => serde_json::from_str(&text).unwrap_or(Value::String(text)),
+                    Some(text) if text != allowance => Value::String(text),
+                    _ => continue,
+                };
+                options.insert(name.into(), written);
+            }
+            Value::Object(options)
+        }
+        Type::Scheme => {
+            Value::Object(list.map(|level| (plain(&level["name"]), write_number(&level["from"]))).collect())
+        }
+        Type::Weekdays => {
+            list.filter_map(|day| WEEKDAYS.get(usize::try_from(day.as_u64()?).ok()?.checked_sub(1)?).copied()).collect()
+        }
+        Type::Days => list.map(|day| document::date(&plain(day))).collect(),
+        Type::Table(settings) => Value::Object(write_table(settings, &table, &Fields::new(), zone)),
+        Type::Tables(settings) => list.map(|value| write_value(Type::Table(settings), value, zone)).collect(),
+    }
+}
+
+/// Converts a decimal string to a number, such as `"60.00"` to `60`.
+fn write_number(value: &Value) -> Value {
+    let text = plain(value);
+    let short = if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { text.as_str() };
+    serde_json::from_str(short).unwrap_or_else(|_| value.clone())
+}
+
+/// Writes a time in the shortest form that means the same.
+fn write_moment(value: &Value, edge: Edge, zone: &TimeZone) -> Value {
+    let Ok(time) = plain(value).parse::<Timestamp>() else { return value.clone() };
+    let local = time.to_zoned_datetime(zone.clone()).datetime();
+    if time.as_millisecond() == NEVER && edge == Edge::Start {
+        "never".into()
+    } else if on_day(local.date(), edge, zone) == Some(time) {
+        document::date(&local.date().to_string())
+    } else if in_zone(local, zone) == Some(time) {
+        document::date(&local.to_string())
+    } else {
+        // The clocks went back, so the local time occurs twice.
+        document::date(&time.to_string())
+    }
+}

@@ -1,0 +1,161 @@
+//! Finds keys for modules, questions and announcements, which have no slugs on the server.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use unicode_normalization::UnicodeNormalization as _;
+use unicode_normalization::char::is_combining_mark;
+
+use crate::base::Base;
+use crate::course::Course;
+use crate::parts::{Kind, PartId};
+
+/// The maximum length of a slug or key.
+pub(crate) const MAX_SLUG_CHARS: usize = 40;
+/// The maximum length of a generated key, which leaves room for a number.
+const MAX_GENERATED_CHARS: usize = 32;
+const KINDS: [Kind; 3] = [Kind::Module, Kind::Question, Kind::Announcement];
+
+/// Converts a text to a slug. For example, `Übung 1: Loops` becomes `ubung-1-loops`. The result may be empty.
+pub fn slugify(text: &str) -> String {
+    shortened_slug(text, MAX_SLUG_CHARS)
+}
+
+fn shortened_slug(text: &str, max_chars: usize) -> String {
+    let plain: String = text.nfkd().filter(|c| !is_combining_mark(*c)).collect();
+    let plain = plain.to_lowercase().replace('ß', "ss");
+    let words: Vec<&str> = plain.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    let slug: String = words.join("-").chars().take(max_chars).collect();
+    slug.trim_end_matches('-').into()
+}
+
+/// The server's ids of a course's modules, questions and announcements, in the order of the [`Course`].
+pub type ServerIds = BTreeMap<Kind, Vec<String>>;
+
+/// A module, question or announcement.
+struct Keyed<'a> {
+    key: &'a mut String,
+    /// The name, prompt or title.
+    label: String,
+    /// Everything that identifies the part if it has no base.
+    content: String,
+}
+
+fn keyed(course: &mut Course, kind: Kind) -> Vec<Keyed<'_>> {
+    let mut all = Vec::new();
+    match kind {
+        Kind::Module => {
+            for it in &mut course.modules {
+                all.push(Keyed { key: &mut it.key, label: it.name.clone(), content: it.name.clone() });
+            }
+        }
+        Kind::Question => {
+            for it in &mut course.items {
+                let label = it.item.get("prompt").and_then(toml::Value::as_str).unwrap_or_default().to_owned();
+                all.push(Keyed { key: &mut it.key, label, content: format!("{:?}", it.item) });
+            }
+        }
+        _ => {
+            for it in &mut course.announcements {
+                let content = format!("{}\n{}", it.title, it.body);
+                all.push(Keyed { key: &mut it.key, label: it.title.clone(), content });
+            }
+        }
+    }
+    all
+}
+
+/// Generates the keys that are empty.
+pub(crate) fn generate(course: &mut Course) {
+    for kind in KINDS {
+        fill(kind, keyed(course, kind), BTreeSet::new());
+    }
+}
+
+fn fill(kind: Kind, parts: Vec<Keyed<'_>>, mut taken: BTreeSet<String>) {
+    taken.extend(parts.iter().map(|part| part.key.clone()));
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for part in parts.into_iter().filter(|part| part.key.is_empty()) {
+        let stem = Some(shortened_slug(&part.label, MAX_GENERATED_CHARS)).filter(|stem| !stem.is_empty());
+        let stem = stem.unwrap_or_else(|| kind.name().into());
+        let count = counts.entry(stem.clone()).or_default();
+        loop {
+            *count += 1;
+            *part.key = if *count == 1 { stem.clone() } else { format!("{stem}-{count}") };
+            if taken.insert(part.key.clone()) {
+                break;
+            }
+        }
+    }
+}
+
+/// Gives the modules, questions and announcements of `live` the keys that they have in `folder`. Both courses must be
+/// normalized.
+///
+/// A part is found by the id in its base, and otherwise by its content. Parts that the folder lacks get unused keys.
+pub fn match_keys(live: &mut Course, ids: &ServerIds, folder: &Course, base: &Base) {
+    let mut folder = folder.clone();
+    for kind in KINDS {
+        let (mut parts, wanted) = (keyed(live, kind), keyed(&mut folder, kind));
+        let keys_by_id: BTreeMap<&str, &str> = base.ids(kind).map(|(key, id)| (id, key)).collect();
+        for (part, id) in parts.iter_mut().zip(ids.get(&kind).into_iter().flatten()) {
+            *part.key = keys_by_id.get(id.as_str()).copied().unwrap_or_default().to_owned();
+        }
+        let mut taken: BTreeSet<String> = parts.iter().map(|part| part.key.clone()).collect();
+        // The server may have rewritten the content of a part that an interrupted run created, so its label is enough.
+        for by_label in [false, true] {
+            for it in &wanted {
+                if taken.contains(it.key.as_str())
+                    || (by_label && !base.is_pending(&PartId::new(kind, it.key.as_str())))
+                {
+                    continue;
+                }
+                let is_same =
+                    |part: &Keyed<'_>| if by_label { part.label == it.label } else { part.content == it.content };
+                if let Some(part) = parts.iter_mut().find(|part| part.key.is_empty() && is_same(part)) {
+                    it.key.as_str().clone_into(part.key);
+                    taken.insert(it.key.clone());
+                }
+            }
+        }
+        taken.extend(wanted.iter().map(|it| it.key.clone()));
+        taken.extend(base.ids(kind).map(|(key, _)| key.to_owned()));
+        fill(kind, parts, taken);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::kinds::Module;
+
+    fn modules(modules: &[(&str, &str)]) -> Course {
+        let module = |&(key, name): &(&str, &str)| Module { key: key.into(), name: name.into(), release_at: None };
+        Course { modules: modules.iter().map(module).collect(), ..Course::default() }
+    }
+
+    fn keys(course: &Course) -> Vec<&str> {
+        course.modules.iter().map(|module| module.key.as_str()).collect()
+    }
+
+    #[test]
+    fn slugifies_text() {
+        assert_eq!(["Übung 1: Größe", "--", "第一週"].map(slugify), ["ubung-1-grosse", "", ""]);
+        assert_eq!(slugify(&"a ".repeat(50)).len(), MAX_SLUG_CHARS - 1);
+    }
+
+    #[test]
+    fn generates_unique_keys() {
+        let mut course = modules(&[("", "Week"), ("week-2", "Other"), ("", "Week"), ("", "第一週")]);
+        generate(&mut course);
+        assert_eq!(keys(&course), ["week", "week-2", "week-3", "module"]);
+    }
+
+    #[test]
+    fn matches_by_id_before_content() {
+        let entry = lectern_proto::v1::BaseEntry { name: "module:a".into(), id: "2".into(), ..Default::default() };
+        let ids = ServerIds::from([(Kind::Module, vec!["1".into(), "2".into(), "3".into()])]);
+        let mut live = modules(&[("", "A"), ("", "Renamed"), ("", "B")]);
+        match_keys(&mut live, &ids, &modules(&[("a", "A"), ("second", "B")]), &Base::new(vec![entry]));
+        assert_eq!(keys(&live), ["a-2", "a", "second"]);
+    }
+}

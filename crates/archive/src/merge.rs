@@ -1,0 +1,317 @@
+//! Compares a folder and a live course with their base, and merges them field by field.
+//!
+//! [`compare`] lists the differences, and says which side made each. [`merge`] builds the course that has the folder's
+//! value for some of them, and the server's value for the rest. Applying and pulling differ only in that choice.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lectern_proto::v1::BaseEntry;
+use serde_json::Value;
+
+use crate::base::{Base, digest, field_names, recorded};
+use crate::parts::{Kind, Part, PartId, Parts};
+
+/// The field of the course that stands for the order of its modules.
+pub const MODULE_ORDER: &str = "module order";
+/// The field of a module that stands for the order of its materials. The course has it for the remaining materials.
+pub const MATERIAL_ORDER: &str = "material order";
+
+/// The field of an announcement that the server sets.
+const POSTED_AT: &str = "posted_at";
+
+/// The side that has changed since the base.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Side {
+    /// Only the folder has changed.
+    Folder,
+    /// Only the course on the server has changed.
+    Server,
+    /// Both have changed, or there is no base. This is a conflict.
+    Both,
+}
+
+/// How the folder and the live course differ in a part.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Detail {
+    /// The server lacks the part.
+    OnlyInFolder,
+    /// The folder lacks the part.
+    OnlyOnServer,
+    /// The folder has dropped a question, and the server has archived it. Questions can't be deleted.
+    Archived,
+    /// A field has different values.
+    Field {
+        /// The field's name.
+        name: String,
+        /// The value in the folder, or null.
+        folder: Value,
+        /// The value on the server, or null.
+        server: Value,
+    },
+}
+
+/// A difference between the folder and the live course.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Difference {
+    /// The part that differs.
+    pub part: PartId,
+    /// How it differs.
+    pub detail: Detail,
+    /// The side that made the difference.
+    pub side: Side,
+}
+
+impl Difference {
+    /// Returns the name of the field that differs, or `None` if one side lacks the whole part.
+    pub fn field(&self) -> Option<&str> {
+        match &self.detail {
+            Detail::Field { name, .. } => Some(name.as_str()),
+            _ => None,
+        }
+    }
+}
+
+/// Everything that a comparison needs besides the two courses.
+#[derive(Clone, Copy)]
+pub struct History<'a> {
+    /// The state that was last applied.
+    pub base: &'a Base,
+    /// The [`fingerprints`] of the course when this folder last pulled it. Editing a pulled value is no conflict.
+    pub pulled: &'a BTreeSet<String>,
+    /// The fields that count only when their part is created.
+    pub initial: &'a BTreeSet<(PartId, String)>,
+}
+
+impl History<'_> {
+    /// Returns true if the part has its base value in each field.
+    fn is_unchanged(&self, part: &Part, entry: &BaseEntry) -> bool {
+        let mut names = part.fields.keys().chain(entry.fields.iter().map(|field| &field.name));
+        names.all(|name| {
+            digest(part.get(name)) == recorded(entry, name)
+                || name == POSTED_AT
+                || self.initial.contains(&(part.id.clone(), name.clone()))
+        })
+    }
+
+    fn side_of_field(&self, id: &PartId, name: &str, folder: &Value, server: &Value) -> Side {
+        let base = match self.base.get(id) {
+            Some(entry) if entry.pending && is_set_after_creation(id.kind, name) => return Side::Folder,
+            Some(entry) => recorded(entry, name),
+            // Every course starts with empty settings and an empty policy.
+            None if id.kind.is_single() => None,
+            None => return Side::Both,
+        };
+        if digest(folder) == base {
+            Side::Server
+        } else if digest(server) == base || self.pulled.contains(&fingerprint(id, name, server)) {
+            Side::Folder
+        } else {
+            Side::Both
+        }
+    }
+
+    /// Compares the order of the parts that both lists have.
+    fn compare_order(&self, order: &Order<'_>, server: &[&str]) -> Option<Difference> {
+        let (ours, theirs) = (common(&order.keys, server), common(server, &order.keys));
+        if ours == theirs {
+            return None;
+        }
+        let position =
+            |key: &str| Some(self.base.get(&PartId::new(order.kind, key)).filter(|it| !it.pending)?.position);
+        let is_as_applied = |keys: &[&str]| keys.iter().filter_map(|key| position(key)).is_sorted();
+        let side = if is_as_applied(&theirs) {
+            Side::Folder
+        } else if is_as_applied(&ours) {
+            Side::Server
+        } else if self.pulled.contains(&fingerprint(&order.owner, order.field, &server.into())) {
+            Side::Folder
+        } else {
+            Side::Both
+        };
+        let detail = Detail::Field { name: order.field.into(), folder: ours.into(), server: theirs.into() };
+        Some(Difference { part: order.owner.clone(), detail, side })
+    }
+}
+
+/// Returns true if a new part gets this field in a later call than the one that creates the part.
+pub fn is_set_after_creation(kind: Kind, field: &str) -> bool {
+    matches!(
+        (kind, field),
+        (Kind::Assignment, "published" | "prerequisite" | "points")
+            | (Kind::Group, "never_drop")
+            | (Kind::Question, "archived" | "practice")
+    )
+}
+
+fn common<'a>(keys: &[&'a str], others: &[&str]) -> Vec<&'a str> {
+    let others: BTreeSet<&str> = others.iter().copied().collect();
+    keys.iter().copied().filter(|key| others.contains(*key)).collect()
+}
+
+/// An ordered list of modules or materials.
+struct Order<'a> {
+    owner: PartId,
+    field: &'static str,
+    kind: Kind,
+    keys: Vec<&'a str>,
+}
+
+fn orders(parts: &Parts) -> Vec<Order<'_>> {
+    let course = PartId::single(Kind::Course);
+    let materials = |owner, module: &str| Order {
+        owner,
+        field: MATERIAL_ORDER,
+        kind: Kind::Material,
+        keys: parts.materials_in(module),
+    };
+    let modules =
+        Order { owner: course.clone(), field: MODULE_ORDER, kind: Kind::Module, keys: parts.keys(Kind::Module) };
+    let mut orders = vec![modules, materials(course, "")];
+    orders.extend(parts.of_kind(Kind::Module).map(|module| materials(module.id.clone(), &module.id.key)));
+    orders
+}
+
+/// Returns the keys of the list in `orders` that corresponds to `order`.
+fn same_list<'a>(orders: &[Order<'a>], order: &Order<'_>) -> Vec<&'a str> {
+    let found = orders.iter().find(|it| it.owner == order.owner && it.field == order.field);
+    found.map(|it| it.keys.clone()).unwrap_or_default()
+}
+
+fn fingerprint(id: &PartId, field: &str, value: &Value) -> String {
+    let text = format!("{}\n{field}\n{:?}", id.name(), digest(value));
+    blake3::hash(text.as_bytes()).to_hex()[..32].to_owned()
+}
+
+/// Returns a fingerprint of each value of a live course that differs from the base.
+pub fn fingerprints(live: &Parts, base: &Base) -> BTreeSet<String> {
+    let mut all: BTreeSet<String> =
+        orders(live).into_iter().map(|it| fingerprint(&it.owner, it.field, &it.keys.into())).collect();
+    for part in &live.0 {
+        let Some(entry) = base.get(&part.id) else { continue };
+        for name in part.fields.keys().chain(entry.fields.iter().map(|field| &field.name)) {
+            if digest(part.get(name)) != recorded(entry, name) {
+                all.insert(fingerprint(&part.id, name, part.get(name)));
+            }
+        }
+    }
+    all
+}
+
+/// Gives the fields that count only at creation the values that they have in `live`, if their part exists there.
+pub fn settle(folder: &mut Parts, live: &Parts, initial: &BTreeSet<(PartId, String)>) {
+    let live = live.by_id();
+    for part in &mut folder.0 {
+        let Some(current) = live.get(&part.id) else { continue };
+        part.set(POSTED_AT, current.get(POSTED_AT).clone());
+        let id = part.id.clone();
+        for (_, field) in initial.range((id.clone(), String::new())..).take_while(|(other, _)| *other == id) {
+            part.set(field, current.get(field).clone());
+        }
+    }
+}
+
+/// Lists the differences between a folder and a live course, sorted by kind.
+pub fn compare(folder: &Parts, live: &Parts, history: History<'_>) -> Vec<Difference> {
+    let (in_folder, on_server) = (folder.by_id(), live.by_id());
+    let mut differences = Vec::new();
+    for part in &folder.0 {
+        let Some(current) = on_server.get(&part.id) else {
+            let side = match history.base.get(&part.id).filter(|entry| !entry.pending) {
+                None => Side::Folder,
+                Some(entry) if history.is_unchanged(part, entry) => Side::Server,
+                Some(_) => Side::Both,
+            };
+            differences.push(Difference { part: part.id.clone(), detail: Detail::OnlyInFolder, side });
+            continue;
+        };
+        for name in field_names(part, current) {
+            let (ours, theirs) = (part.get(name), current.get(name));
+            if ours != theirs {
+                let side = history.side_of_field(&part.id, name, ours, theirs);
+                let detail = Detail::Field { name: name.into(), folder: ours.clone(), server: theirs.clone() };
+                differences.push(Difference { part: part.id.clone(), detail, side });
+            }
+        }
+    }
+    for part in live.0.iter().filter(|part| !in_folder.contains_key(&part.id)) {
+        let (detail, side) = match history.base.get(&part.id) {
+            None => (Detail::OnlyOnServer, Side::Server),
+            Some(_) if part.get("archived").as_bool() == Some(true) => (Detail::Archived, Side::Folder),
+            Some(entry) if entry.pending || is_known(part, entry, history) => (Detail::OnlyOnServer, Side::Folder),
+            Some(_) => (Detail::OnlyOnServer, Side::Both),
+        };
+        differences.push(Difference { part: part.id.clone(), detail, side });
+    }
+    let live_orders = orders(live);
+    differences.extend(orders(folder).iter().filter_map(|it| history.compare_order(it, &same_list(&live_orders, it))));
+    differences.sort_by_key(|difference| difference.part.kind);
+    differences
+}
+
+/// Returns true if each field of a live part has its base value, or a value that the folder has pulled.
+fn is_known(part: &Part, entry: &BaseEntry, history: History<'_>) -> bool {
+    part.fields.keys().chain(entry.fields.iter().map(|field| &field.name)).all(|name| {
+        let value = part.get(name);
+        name == POSTED_AT
+            || digest(value) == recorded(entry, name)
+            || history.pulled.contains(&fingerprint(&part.id, name, value))
+    })
+}
+
+/// Returns the live course, changed to agree with the folder in the given differences.
+pub fn merge(folder: &Parts, live: &Parts, from_folder: &[&Difference]) -> Parts {
+    let in_folder = folder.by_id();
+    let mut parts: BTreeMap<PartId, Part> = live.0.iter().map(|part| (part.id.clone(), part.clone())).collect();
+    let mut reordered = BTreeSet::new();
+    for Difference { part: id, detail, .. } in from_folder.iter().copied() {
+        match detail {
+            Detail::OnlyInFolder => parts.extend(in_folder.get(id).map(|part| (id.clone(), Part::clone(part)))),
+            Detail::OnlyOnServer | Detail::Archived => drop(parts.remove(id)),
+            Detail::Field { name, .. } if name == MODULE_ORDER || name == MATERIAL_ORDER => {
+                reordered.insert((id, name.as_str()));
+            }
+            Detail::Field { name, folder, .. } => {
+                if let Some(part) = parts.get_mut(id) {
+                    part.set(name, folder.clone());
+                }
+            }
+        }
+    }
+
+    let mut merged = Vec::new();
+    let (folder_orders, live_orders) = (orders(folder), orders(live));
+    for order in folder_orders.iter().chain(&live_orders) {
+        let (ours, theirs) = (same_list(&folder_orders, order), same_list(&live_orders, order));
+        let is_reordered = reordered.contains(&(&order.owner, order.field));
+        let module = if order.owner.kind == Kind::Module { order.owner.key.as_str() } else { "" };
+        for key in if is_reordered { weave(&ours, &theirs) } else { weave(&theirs, &ours) } {
+            let id = PartId::new(order.kind, key);
+            if parts.get(&id).is_some_and(|part| part.text("module") == module) {
+                merged.extend(parts.remove(&id));
+            }
+        }
+    }
+    merged.extend(folder.0.iter().chain(&live.0).filter_map(|part| parts.remove(&part.id)));
+    merged.sort_by_key(|part| part.id.kind);
+    Parts(merged)
+}
+
+/// Returns `primary` with the additional keys of `secondary`. Each goes after its predecessor in `secondary`.
+fn weave<'a>(primary: &[&'a str], secondary: &[&'a str]) -> Vec<&'a str> {
+    let mut keys = primary.to_vec();
+    let position = |keys: &[&str], key: &str| keys.iter().position(|it| *it == key);
+    let mut next = secondary.iter().find_map(|key| position(&keys, key)).unwrap_or(keys.len());
+    for key in secondary {
+        if let Some(index) = position(&keys, key) {
+            next = index;
+        } else {
+            keys.insert(next, *key);
+        }
+        next += 1;
+    }
+    keys
+}
+
+#[cfg(test)]
+#[path = "merge_tests.rs"]
+mod tests;

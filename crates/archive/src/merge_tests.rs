@@ -1,0 +1,151 @@
+use super::*;
+use crate::base::Ids;
+use crate::course::Course;
+use crate::kinds::Module;
+use crate::testing::{course, file};
+
+type Edit = fn(&mut Course, u32);
+
+/// An edit for each kind of part that has fields. Different numbers give different results.
+const EDITS: [(Kind, Edit); 14] = [
+    (Kind::Course, |it, n| it.about.title = format!("Title {n}")),
+    (Kind::Policy, |it, n| it.policy.late_days = 10 + n),
+    (Kind::Allowance, |it, n| it.policy.allowances[0].units = 10 + n),
+    (Kind::TeamSet, |it, n| it.team_sets[0].max_size = 10 + n),
+    (Kind::Group, |it, n| it.groups[0].weight = n),
+    (Kind::Module, |it, n| it.modules[0].name = format!("Name {n}")),
+    (Kind::Material, |it, n| it.materials[0].file = file(&format!("{n}.md"))),
+    (Kind::Question, |it, n| drop(it.items[0].item.insert("prompt".into(), format!("{n}?").into()))),
+    (Kind::Assignment, |it, n| it.assignments[0].allowed_attempts = 10 + n),
+    (Kind::Rubric, |it, n| it.rubrics[0].rubric["criterion"][0]["title"] = format!("Title {n}").into()),
+    (Kind::Quiz, |it, n| it.quizzes[0].quiz["time_limit"] = format!("{n}m").into()),
+    (Kind::Checker, |it, n| it.checkers[0].tests.push(file(&format!("z{n}")))),
+    (Kind::Override, |it, n| it.overrides[0].extra_attempts = 10 + n),
+    (Kind::Announcement, |it, n| it.announcements[0].body = format!("Text {n}")),
+];
+
+fn edited(edit: impl FnOnce(&mut Course)) -> Parts {
+    let mut course = course();
+    edit(&mut course);
+    Parts::of(&course).unwrap()
+}
+
+fn original() -> Parts {
+    edited(|_| {})
+}
+
+/// Returns the base after the original course was applied.
+fn applied() -> Base {
+    let (mut base, parts) = (Base::default(), original());
+    base.record(&parts, Some(&parts), &parts, &Ids::new());
+    base
+}
+
+fn differences(folder: &Parts, live: &Parts, base: &Base) -> Vec<Difference> {
+    compare(folder, live, History { base, pulled: &BTreeSet::new(), initial: &BTreeSet::new() })
+}
+
+fn sides(folder: &Parts, live: &Parts, base: &Base) -> Vec<(Kind, Side)> {
+    differences(folder, live, base).iter().map(|it| (it.part.kind, it.side)).collect()
+}
+
+/// Merges the changes of both sides.
+fn merged(folder: &Parts, live: &Parts) -> Parts {
+    let differences = differences(folder, live, &applied());
+    merge(folder, live, &differences.iter().filter(|it| it.side == Side::Folder).collect::<Vec<_>>())
+}
+
+#[test]
+fn finds_the_side_for_every_kind() {
+    let (original, base) = (original(), applied());
+    for (kind, edit) in EDITS {
+        let [one, two] = [1, 2].map(|number| edited(|course| edit(course, number)));
+        assert_eq!(sides(&one, &original, &base), [(kind, Side::Folder)]);
+        assert_eq!(sides(&original, &one, &base), [(kind, Side::Server)]);
+        assert_eq!(sides(&one, &two, &base), [(kind, Side::Both)]);
+        assert_eq!(sides(&one, &two, &Base::default()), [(kind, Side::Both)]);
+        assert!(sides(&one, &one, &base).is_empty());
+    }
+}
+
+#[test]
+fn merges_different_fields_of_one_part() {
+    let (title, due): (fn(&mut Course), fn(&mut Course)) =
+        (|it| it.assignments[0].title = "New".into(), |it| it.assignments[0].due_at = None);
+    let both = edited(|it| {
+        title(it);
+        due(it);
+    });
+    assert_eq!(merged(&edited(title), &edited(due)), both);
+}
+
+#[test]
+fn tells_additions_from_removals() {
+    let (original, base) = (original(), applied());
+    let without = edited(|it| it.announcements.clear());
+    let changed = edited(|it| it.announcements[0].title = "Changed".into());
+    let side = |folder, live, base: &Base| sides(folder, live, base)[0].1;
+    assert_eq!(side(&original, &without, &Base::default()), Side::Folder);
+    assert_eq!(side(&without, &original, &Base::default()), Side::Server);
+    assert_eq!(side(&without, &original, &base), Side::Folder);
+    assert_eq!(side(&original, &without, &base), Side::Server);
+    assert_eq!(side(&without, &changed, &base), Side::Both);
+    assert_eq!(side(&changed, &without, &base), Side::Both);
+}
+
+#[test]
+fn merges_order_of_materials() {
+    let swapped = edited(|it| it.materials.swap(2, 3));
+    let added = edited(|it| {
+        let new = crate::kinds::Material { slug: "new".into(), ..it.materials[2].clone() };
+        it.materials.insert(3, new);
+    });
+    assert_eq!(merged(&swapped, &added).materials_in("week-1"), ["notes", "slides", "new", "card"]);
+    assert_eq!(merged(&added, &swapped).materials_in("week-1"), ["notes", "slides", "new", "card"]);
+    assert_eq!(sides(&swapped, &edited(|it| it.materials.swap(3, 4)), &applied()), [(Kind::Module, Side::Both)]);
+}
+
+#[test]
+fn new_module_keeps_its_place() {
+    let folder = edited(|it| it.modules.insert(1, Module { key: "new".into(), name: "New".into(), release_at: None }));
+    assert_eq!(merged(&folder, &original()).keys(Kind::Module), ["week-1", "new", "hidden"]);
+}
+
+/// An interrupted run leaves a new assignment unpublished. That must not look like the staff hid it.
+#[test]
+fn finishes_pending_parts() {
+    let (folder, mut base) = (original(), Base::default());
+    let live = edited(|it| it.assignments[0].published = false);
+    base.begin(&folder, &Parts::default());
+    assert_eq!(sides(&folder, &live, &base), [(Kind::Assignment, Side::Folder)]);
+    base.record(&folder, None, &live, &Ids::new());
+    assert_eq!(sides(&folder, &live, &base), [(Kind::Assignment, Side::Folder)]);
+    base.record(&folder, Some(&folder), &folder, &Ids::new());
+    assert_eq!(sides(&folder, &live, &base), [(Kind::Assignment, Side::Server)]);
+}
+
+#[test]
+fn server_change_survives_repeated_applies() {
+    let (folder, live, mut base) = (original(), edited(|it| it.assignments[0].due_at = None), applied());
+    base.record(&folder, Some(&live), &live, &Ids::new());
+    assert_eq!(sides(&folder, &live, &base), [(Kind::Assignment, Side::Server)]);
+}
+
+#[test]
+fn editing_pulled_value_is_no_conflict() {
+    let [live, folder] = [1, 2].map(|number| edited(|it| it.groups[0].weight = number));
+    let (base, initial) = (applied(), BTreeSet::new());
+    let history = History { base: &base, pulled: &fingerprints(&live, &base), initial: &initial };
+    assert_eq!(compare(&folder, &live, history)[0].side, Side::Folder);
+    // A checkout from before the pull still leaves the server's value alone.
+    assert_eq!(compare(&original(), &live, history)[0].side, Side::Server);
+}
+
+#[test]
+fn recreated_part_loses_its_base() {
+    let (parts, mut base) = (original(), Base::default());
+    let ids = |id: &str| Ids::from([(PartId::new(Kind::Group, "homework"), id.to_owned())]);
+    base.record(&parts, Some(&parts), &parts, &ids("first"));
+    base.forget_replaced(&ids("second"));
+    assert_eq!(sides(&edited(|it| it.groups[0].weight = 1), &parts, &base), [(Kind::Group, Side::Both)]);
+}

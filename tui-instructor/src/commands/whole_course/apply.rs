@@ -1,0 +1,292 @@
+//! The subcommands `course check`, `course plan` and `course apply`.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use lectern_archive::merge::{Detail, Difference, Side};
+use lectern_archive::{Base, Kind, Parts};
+use lectern_cli::{Error, Result, Session, input, output, text};
+use lectern_client::Code;
+use lectern_proto::v1::rule_change::Request;
+use serde_json::{Value, json};
+
+use super::directory::{Directory, Pulled};
+use super::engine::{self, Comparison, Plan, Wanted};
+use super::files::Files;
+use super::git::Checkout;
+use super::live::{self, Live};
+use super::report::{self, Direction, Reporter};
+use super::steps::{Options, Step};
+use super::{create, invalid};
+use crate::cli::{ApplyCourseArgs, FolderArgs, PlanCourseArgs};
+use crate::rule_change::{self, Impact};
+
+/// The most writes and new questions that fit into one preview.
+const MAX_PREVIEWED: usize = 1_000;
+/// The value of `--overwrite` that covers every conflict.
+const ALL: &str = "all";
+
+/// Validates a folder without a server.
+pub async fn check(dir: &Path, session: &Session) -> Result<()> {
+    let directory = Directory::open(dir)?;
+    let course = &directory.folder.course;
+    let slugs: BTreeSet<String> = course.checkers.iter().map(|checker| checker.assignment.clone()).collect();
+    engine::check_tests(course, &slugs, &mut directory.files()?, session).await?;
+    directory.warn(session);
+    let (slug, contents) = (&course.about.slug, report::contents(&Parts::of(course).map_err(invalid)?));
+    session.show(json!({"course": slug, "holds": contents, "warnings": directory.folder.warnings}), || {
+        let contents = if contents.is_empty() { "no content".into() } else { contents.join(", ") };
+        format!("{} is valid: {slug} has {contents}.", dir.display())
+    })
+}
+
+/// Shows what `apply` would do.
+pub async fn plan(args: &PlanCourseArgs, session: &Session) -> Result<()> {
+    let directory = Directory::open(&args.folder.dir)?;
+    directory.warn(session);
+    let review = Box::pin(Review::new(args, &directory, &mut directory.files()?, session)).await?;
+    session.show(review.to_json(args, false), || review.describe(args))
+}
+
+/// Shows the plan, asks, and changes the course.
+pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
+    let (folder, directory) = (&args.plan.folder, Directory::open(&args.plan.folder.dir)?);
+    directory.warn(session);
+    let mut files = directory.files()?;
+    let mut review = Box::pin(Review::new(&args.plan, &directory, &mut files, session)).await?;
+    let (shown, slug) = (review.describe(&args.plan), review.wanted.course.about.slug.clone());
+    let (mut value, has_changes) = (review.to_json(&args.plan, true), review.has_changes());
+    if !session.is_json() && (has_changes || review.has_conflicts(folder)) {
+        output::verbatim(&format!("{shown}\n"));
+    }
+    require_no_conflicts(&review.sorted(folder).conflicts)?;
+    if let Some(reason) = review.outdated.as_ref().filter(|_| has_changes && !args.force) {
+        let message = format!("{reason}, so it may undo newer edits. Get them with git, or apply anyway with --force");
+        return Err(Error::refused(Code::FailedPrecondition, "OLD_CHECKOUT", message));
+    }
+    if has_changes && !args.yes && !input::confirm(&format!("Apply these changes to {slug}?"))? {
+        value["applied"] = false.into();
+        return session.show(value, || "Nothing was changed.".into());
+    }
+
+    let is_new = review.is_new;
+    if is_new {
+        session.call(create::request(&review.wanted.course, "")).await?;
+        review = Box::pin(Review::new(&args.plan, &directory, &mut files, session)).await?;
+        require_no_conflicts(&review.sorted(folder).conflicts)?;
+    }
+    if let Some(state) = review.checkout.as_ref().and_then(Checkout::state)
+        && (review.outdated.is_none() || args.force)
+    {
+        review.comparison.base.set_commit(&state);
+    }
+    super::with_terminal_listener(session, async |listener| {
+        Box::pin(review.comparison.run(&review.wanted, &review.plan, &mut files, listener, session)).await
+    })
+    .await?;
+    if !review.wanted.pulled.is_empty() {
+        // The base now has the pulled values.
+        Pulled::new(&folder.dir, &review.comparison.live.course_id, session).write(BTreeSet::new())?;
+    }
+    session.show(value, || match (is_new, has_changes) {
+        (true, _) => format!("Created {slug}. To show it to students: course publish {slug}"),
+        (false, true) => format!("Applied to {slug}."),
+        (false, false) => shown,
+    })
+}
+
+/// Fails if there are conflicts, and says how to decide them.
+pub(super) fn require_no_conflicts(conflicts: &[&Difference]) -> Result<()> {
+    let keys: BTreeSet<&str> = conflicts.iter().map(|conflict| conflict.part.key.as_str()).collect();
+    let Some(first) = keys.first() else { return Ok(()) };
+    let message = format!(
+        "the folder and the server have both changed {}, so nothing was changed. `course apply --overwrite {first}` \
+         keeps the folder's version, and `course pull --overwrite {first}` keeps the server's",
+        keys.iter().copied().collect::<Vec<_>>().join(", ")
+    );
+    Err(Error::refused(Code::Aborted, "CONFLICT", message))
+}
+
+/// Returns true if `--overwrite` covers a difference.
+pub(super) fn is_overwritten(difference: &Difference, args: &FolderArgs) -> bool {
+    args.overwrite.iter().any(|key| difference.part.is_named(key) || (key == ALL && difference.side == Side::Both))
+}
+
+/// Fails if `--overwrite` names something that neither side has.
+pub(super) fn check_overwrite(comparison: &Comparison, args: &FolderArgs) -> Result<()> {
+    let is_known = |key: &str| comparison.parts.0.iter().chain(&comparison.live.parts.0).any(|it| it.id.is_named(key));
+    match args.overwrite.iter().find(|key| key.as_str() != ALL && !is_known(key)) {
+        Some(key) => {
+            Err(Error::usage(format!("--overwrite: nothing has the key `{key}`; `course plan` shows the keys")))
+        }
+        None => Ok(()),
+    }
+}
+
+/// The differences, by what `apply` does with them.
+#[derive(Default)]
+struct Sorted<'a> {
+    changes: Vec<&'a Difference>,
+    /// The parts that the folder has removed, if `--delete` is missing.
+    undeleted: Vec<&'a Difference>,
+    /// The changes on the server.
+    kept: Vec<&'a Difference>,
+    conflicts: Vec<&'a Difference>,
+}
+
+fn sort<'a>(differences: &'a [Difference], args: &FolderArgs) -> Sorted<'a> {
+    let mut sorted = Sorted::default();
+    for difference in differences {
+        let side = if is_overwritten(difference, args) { Side::Folder } else { difference.side };
+        let list = match (&difference.detail, side) {
+            (Detail::Archived, _) => continue,
+            (_, Side::Server) => &mut sorted.kept,
+            (Detail::OnlyOnServer, _) if !args.delete => &mut sorted.undeleted,
+            (_, Side::Folder) => &mut sorted.changes,
+            (_, Side::Both) => &mut sorted.conflicts,
+        };
+        list.push(difference);
+    }
+    sorted
+}
+
+/// A plan, and what it does to grades.
+struct Review {
+    wanted: Wanted,
+    comparison: Comparison,
+    plan: Plan,
+    /// True if the course doesn't exist yet.
+    is_new: bool,
+    checkout: Option<Checkout>,
+    /// Why the checkout may be older than the course.
+    outdated: Option<String>,
+    /// `None` if there was no preview.
+    impact: Option<Impact>,
+    /// The impact that `--lower` would have, if the plan freezes grades.
+    lowered: Option<Impact>,
+}
+
+impl Review {
+    async fn new(args: &PlanCourseArgs, directory: &Directory, files: &mut Files, session: &Session) -> Result<Self> {
+        let mut wanted = directory.wanted(args.folder.course.as_deref());
+        let slug = wanted.course.about.slug.clone();
+        let is_new = live::find(&slug, session).await?.is_none();
+        create::check_rights(&wanted.course, "", !is_new, session).await?;
+        let live = if is_new {
+            Live::empty(&wanted.course)?
+        } else {
+            Live::read(&slug, &wanted.course, true, session).await?
+        };
+        wanted.pulled = Pulled::new(&args.folder.dir, &live.course_id, session).read()?;
+        let base = live.base.clone().unwrap_or_default();
+        let comparison = Comparison::new(&wanted, live, base)?;
+        check_overwrite(&comparison, &args.folder)?;
+
+        let sorted = sort(&comparison.differences, &args.folder);
+        let options = Options { lower: args.lower, reason: "applied from the course's folder" };
+        // Conflicts stop `apply`. A plan without them could be refused for reasons that deciding them would remove.
+        let chosen = if sorted.conflicts.is_empty() { sorted.changes } else { Vec::new() };
+        let plan = comparison.plan(&wanted, &chosen, options)?;
+        engine::check_tests(&wanted.course, &plan.uploaded_tests(), files, session).await?;
+
+        let writes: Vec<Request> = plan.steps.iter().filter_map(Step::to_rule_change).collect();
+        let size = |write: &Request| if let Request::CreateItems(it) = write { it.items.len() } else { 1 };
+        let (mut impact, mut lowered) = (None, None);
+        if comparison.live.base.is_some() && writes.iter().map(size).sum::<usize>() <= MAX_PREVIEWED {
+            impact = rule_change::preview(&writes, args.lower, session).await?;
+            if !args.lower && impact.as_ref().is_some_and(|impact| impact.frozen > 0) {
+                lowered = rule_change::preview(&writes, true, session).await?;
+            }
+        }
+        let checkout = Checkout::open(&args.folder.dir);
+        let applied = comparison.base.commit().filter(|commit| !wanted.pulled.contains(*commit));
+        let outdated = applied.zip(checkout.as_ref()).and_then(|(applied, checkout)| checkout.lacks(applied));
+        Ok(Self { wanted, comparison, plan, is_new, checkout, outdated, impact, lowered })
+    }
+
+    fn sorted(&self, args: &FolderArgs) -> Sorted<'_> {
+        sort(&self.comparison.differences, args)
+    }
+
+    fn has_changes(&self) -> bool {
+        self.is_new || !self.plan.steps.is_empty()
+    }
+
+    fn has_conflicts(&self, args: &FolderArgs) -> bool {
+        !self.sorted(args).conflicts.is_empty()
+    }
+
+    fn to_json(&self, args: &PlanCourseArgs, applied: bool) -> Value {
+        let (about, sorted) = (&self.wanted.course.about, self.sorted(&args.folder));
+        let reporter = Reporter::new(&about.time_zone);
+        json!({
+            "course": about.slug, "new_course": self.is_new, "applied": applied,
+            "changes": reporter.to_json(&sorted.changes, Direction::FromFolder),
+            "not_deleted": reporter.to_json(&sorted.undeleted, Direction::FromFolder),
+            "changed_on_server": reporter.to_json(&sorted.kept, Direction::FromServer),
+            "conflicts": reporter.to_json(&sorted.conflicts, Direction::Undecided),
+            "old_checkout": self.outdated,
+            "impact": self.impact.as_ref().map(Impact::to_json), "with_lower": self.lowered.as_ref().map(Impact::to_json),
+        })
+    }
+
+    fn describe(&self, args: &PlanCourseArgs) -> String {
+        let (about, sorted) = (&self.wanted.course.about, self.sorted(&args.folder));
+        let (slug, dir, reporter) = (&about.slug, args.folder.dir.display(), Reporter::new(&about.time_zone));
+        let heading = if self.is_new { format!("{slug} is a new course:") } else { format!("Changes to {slug}:") };
+        let nothing = match (self.is_new, sorted.conflicts.is_empty()) {
+            (true, _) => Some(format!("{slug} is a new course.")),
+            (false, true) => Some(format!("{slug} has everything that the folder has.")),
+            (false, false) => None,
+        };
+        let kept = format!("Changed on the server, and kept. To get these: course pull {dir}");
+        let undeleted = "Removed from the folder, and kept. To do these, add --delete:";
+        let sections = [
+            reporter.section(&heading, &sorted.changes, Direction::FromFolder).or(nothing),
+            reporter.section(undeleted, &sorted.undeleted, Direction::FromFolder),
+            reporter.section(&kept, &sorted.kept, Direction::FromServer),
+            reporter.section("Conflicts. Decide each with --overwrite KEY:", &sorted.conflicts, Direction::Undecided),
+            Some(self.hints(&sorted).join("\n")).filter(|hints| !hints.is_empty()),
+            self.describe_grades(),
+        ];
+        sections.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+    }
+
+    fn hints(&self, sorted: &Sorted<'_>) -> Vec<String> {
+        let Comparison { parts, live, base, differences } = &self.comparison;
+        let mut hints = report::renames(differences, parts, &live.parts);
+        if sorted.changes.iter().any(|it| it.part.kind == Kind::Announcement && it.detail == Detail::OnlyInFolder) {
+            hints.push("New announcements are posted at once.".into());
+        }
+        if !sorted.conflicts.is_empty() && live.base.is_none() {
+            hints.push("Before version 0.3, the server can't tell which side has changed.".into());
+        } else if !sorted.conflicts.is_empty() && *base == Base::default() {
+            hints.push("No folder was applied to this course yet, so every difference is a conflict.".into());
+        }
+        if self.has_changes() {
+            hints.extend(self.outdated.as_ref().map(|reason| format!("Careful: {reason}.")));
+            if base.commit().is_some() && self.checkout.is_none() {
+                hints.push("Careful: the course was applied from git, and this folder is no checkout.".into());
+            }
+        }
+        hints
+    }
+
+    fn describe_grades(&self) -> Option<String> {
+        if self.is_new || self.plan.steps.is_empty() {
+            return None;
+        }
+        let Some(impact) = &self.impact else {
+            return Some("The server can't preview what these changes do to grades.".into());
+        };
+        let mut lines =
+            vec![if impact.is_empty() { "No grades change.".to_owned() } else { impact.describe(usize::MAX) }];
+        lines.extend(self.lowered.as_ref().map(|lowered| format!("With --lower: {}.", lowered.summary())));
+        if impact.typed_scores > 0 {
+            let scores =
+                text::count(impact.typed_scores, "typed score keeps its number", "typed scores keep their numbers");
+            lines.push(format!("{scores}. To scale them afterwards: grade curve --scale-from POINTS"));
+        }
+        Some(lines.join("\n"))
+    }
+}

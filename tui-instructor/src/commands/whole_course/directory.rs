@@ -1,0 +1,146 @@
+//! Reads a course folder from disk, and remembers what it has pulled.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+
+use lectern_archive::Problem;
+use lectern_archive::folder::{self, COURSE_FILE, Folder, Source, Today, is_course_path, is_junk};
+use lectern_cli::{Error, Result, Session, output, text, zone};
+use lectern_client::{private_file, read_regular, walk_directory};
+use lectern_proto::MAX_FILE_BYTES;
+
+use super::engine::Wanted;
+use super::files::{Files, Place};
+
+/// The most problems that an error lists.
+const MAX_PROBLEMS: usize = 50;
+
+/// A course folder on disk.
+pub struct Directory {
+    pub folder: Folder,
+    paths: Paths,
+}
+
+/// The files of a directory, without those that git ignores.
+struct Paths {
+    root: PathBuf,
+    /// Names are in Unicode's composed form, and paths are as the file system has them.
+    by_name: BTreeMap<String, PathBuf>,
+}
+
+impl Paths {
+    fn get(&self, name: &str) -> PathBuf {
+        self.by_name.get(name).cloned().unwrap_or_else(|| self.root.join(name))
+    }
+}
+
+impl Source for Paths {
+    fn paths(&self) -> Vec<String> {
+        self.by_name.keys().cloned().collect()
+    }
+
+    fn read(&mut self, path: &str) -> io::Result<Vec<u8>> {
+        read_regular(&self.get(path), MAX_FILE_BYTES).map_err(|error| match error {
+            Error::Io { source, .. } => source,
+            other => io::Error::other(other.to_string()),
+        })
+    }
+
+    fn is_executable(&self, path: &str) -> bool {
+        self.get(path).metadata().is_ok_and(|metadata| metadata.permissions().mode() & 0o100 != 0)
+    }
+}
+
+impl Directory {
+    /// Reads and validates a folder. The error lists every problem with its file and line.
+    pub fn open(dir: &Path) -> Result<Self> {
+        if !dir.join(COURSE_FILE).exists() {
+            let dir = dir.display();
+            return Err(Error::local_file(format!("{dir} has no {COURSE_FILE}. To start a folder: course init {dir}")));
+        }
+        let (walk, root) = (walk_directory(dir)?, dir.canonicalize().map_err(|error| Error::io(dir, error))?);
+        let mut paths = Paths { by_name: walk.files.into_iter().map(|file| (file.name, file.path)).collect(), root };
+        let today = Today { now_ms: text::now_ms(), zone: zone::current() };
+        let mut folder = folder::read(&mut paths, &today).map_err(|problems| invalid_folder(dir, &problems))?;
+        if folder.is_legacy {
+            return Ok(Self { folder, paths });
+        }
+        let matters = |name: &str| {
+            let name = name.trim_end_matches('/');
+            !is_junk(name)
+                && !name.contains("/solution")
+                && (is_course_path(name) || is_course_path(&format!("{name}/x")))
+        };
+        for skipped in &walk.skipped {
+            let name = skipped.path.strip_prefix(&paths.root).unwrap_or(&skipped.path).to_string_lossy();
+            if matters(&name) {
+                return Err(Error::local_file(format!("{name} is {}; replace it with a copy", skipped.reason)));
+            }
+        }
+        for name in walk.ignored.iter().map(|ignored| &ignored.name).filter(|name| matters(name)) {
+            folder
+                .warnings
+                .push(format!("{name} is left out, because git ignores it. To include it, add !{name} to .ignore"));
+        }
+        Ok(Self { folder, paths })
+    }
+
+    /// Prints the folder's warnings, unless the output is JSON.
+    pub fn warn(&self, session: &Session) {
+        for warning in self.folder.warnings.iter().filter(|_| !session.is_json()) {
+            output::note(&format!("warning: {warning}"));
+        }
+    }
+
+    /// Returns true if the folder was read with this file.
+    pub fn has(&self, name: &str) -> bool {
+        self.paths.by_name.contains_key(name)
+    }
+
+    /// Returns the source of the course's files.
+    pub fn files(&self) -> Result<Files> {
+        let mut places = BTreeMap::new();
+        for (digest, location) in &self.folder.contents {
+            places.insert(digest.clone(), Place::Local(self.paths.get(&location.path), location.offset));
+        }
+        Files::new(places)
+    }
+
+    /// Returns the folder's course, under another slug if one is given.
+    pub fn wanted(&self, slug: Option<&str>) -> Wanted {
+        let (mut course, relative_dates) = (self.folder.course.clone(), self.folder.relative_dates.clone());
+        if let Some(slug) = slug {
+            slug.clone_into(&mut course.about.slug);
+        }
+        Wanted { course, relative_dates, ..Wanted::default() }
+    }
+}
+
+fn invalid_folder(dir: &Path, problems: &[Problem]) -> Error {
+    let mut lines = vec![format!("{} has {}:", dir.display(), text::count(problems.len(), "mistake", "mistakes"))];
+    lines.extend(problems.iter().take(MAX_PROBLEMS).map(ToString::to_string));
+    Error::local_file(lines.join("\n"))
+}
+
+/// The values that one folder has pulled from one course since it was last applied.
+///
+/// This is local, because it is true of only this checkout. Without it, editing a pulled value is a conflict.
+pub struct Pulled(PathBuf);
+
+impl Pulled {
+    pub fn new(dir: &Path, course_id: &str, session: &Session) -> Self {
+        let dir = dir.canonicalize().unwrap_or_else(|_| dir.into());
+        let name = blake3::hash(format!("{course_id}\n{}", dir.display()).as_bytes()).to_hex();
+        Self(session.profiles().dirs().state.join("pulled").join(&name[..32]))
+    }
+
+    pub fn read(&self) -> Result<BTreeSet<String>> {
+        Ok(private_file::read(&self.0)?.unwrap_or_default().lines().map(str::to_owned).collect())
+    }
+
+    pub fn write(&self, fingerprints: BTreeSet<String>) -> Result<()> {
+        private_file::replace(&self.0, &Vec::from_iter(fingerprints).join("\n"))
+    }
+}

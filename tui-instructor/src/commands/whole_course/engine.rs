@@ -1,0 +1,169 @@
+//! Compares a wanted course with a live one, and changes the live one in the chosen differences.
+
+use std::collections::BTreeSet;
+
+use lectern_archive::merge::{self, Difference, History};
+use lectern_archive::{Base, Course, Fault, Kind, PartId, Parts, normalize};
+use lectern_cli::scratch::Scratch;
+use lectern_cli::{Error, Result, Session};
+
+use super::files::Files;
+use super::live::{Live, save_base};
+use super::steps::{self, Options, Step};
+use super::{Listener, invalid, send};
+
+/// A course from a folder, an archive or another course.
+#[derive(Clone, Default)]
+pub struct Wanted {
+    /// The normalized course. Its slug is that of the course to change.
+    pub course: Course,
+    /// The dates that count only when their part is created.
+    pub relative_dates: BTreeSet<(PartId, String)>,
+    /// The fingerprints of the values that the folder has pulled.
+    pub pulled: BTreeSet<String>,
+    /// The course that the base should describe instead. A copy records its original, so that the original's folder can
+    /// pull the new dates.
+    pub original: Option<Parts>,
+}
+
+/// The differences between a wanted and a live course.
+pub struct Comparison {
+    /// The wanted course, with the live values of its relative dates.
+    pub parts: Parts,
+    pub live: Live,
+    pub base: Base,
+    pub differences: Vec<Difference>,
+}
+
+/// The calls that make some of the differences go away.
+pub struct Plan {
+    target: Parts,
+    pub steps: Vec<Step>,
+}
+
+impl Comparison {
+    /// Compares two courses. `base` is the live course's base, or a substitute for it.
+    pub fn new(wanted: &Wanted, live: Live, mut base: Base) -> Result<Self> {
+        let mut parts = Parts::of(&wanted.course).map_err(invalid)?;
+        merge::settle(&mut parts, &live.parts, &wanted.relative_dates);
+        base.forget_replaced(&live.ids);
+        let history = History { base: &base, pulled: &wanted.pulled, initial: &wanted.relative_dates };
+        let differences = merge::compare(&parts, &live.parts, history);
+        Ok(Self { parts, live, base, differences })
+    }
+
+    /// Returns the live course with the wanted values in the `chosen` differences. Fails if that is no valid course.
+    pub fn merge(&self, chosen: &[&Difference]) -> Result<(Course, Parts)> {
+        let clash = |fault: Fault| {
+            let key = &fault.part.key;
+            Error::local_file(format!(
+                "the changes in the folder and on the server don't fit together, so nothing was changed. In {}, {}. \
+                 Correct it on either side, or choose one side with --overwrite {key}",
+                fault.part, fault.message
+            ))
+        };
+        let mut course = merge::merge(&self.parts, &self.live.parts, chosen).to_course().map_err(clash)?;
+        normalize(&mut course);
+        let mut faults = lectern_archive::check(&course);
+        if !faults.is_empty() {
+            let known = lectern_archive::check(&self.live.course);
+            faults.retain(|fault| !known.contains(fault));
+        }
+        if let Some(fault) = faults.into_iter().next() {
+            return Err(clash(fault));
+        }
+        let parts = Parts::of(&course).map_err(clash)?;
+        Ok((course, parts))
+    }
+
+    /// Works out the calls that give the live course the wanted values in the `chosen` differences.
+    pub fn plan(&self, wanted: &Wanted, chosen: &[&Difference], options: Options) -> Result<Plan> {
+        let (mut course, target) = self.merge(chosen)?;
+        // Only archives of version 1 hold access codes. Merging drops them.
+        for quiz in &mut course.quizzes {
+            let source = wanted.course.quizzes.iter().find(|it| it.assignment == quiz.assignment);
+            if let (Some(code), Some(given)) =
+                (quiz.quiz.get_mut("access_code"), source.and_then(|it| it.quiz.get("access_code")))
+                && code.as_str() != Some("")
+                && given.as_str() != Some("")
+            {
+                code.clone_from(given);
+            }
+        }
+        Ok(Plan { steps: steps::plan(&course, &target, &self.live, options)?, target })
+    }
+
+    /// Makes the plan's calls, and records the new base if the live course has one.
+    pub async fn run(
+        &self,
+        wanted: &Wanted,
+        plan: &Plan,
+        files: &mut Files,
+        listener: Listener<'_>,
+        session: &Session,
+    ) -> Result<()> {
+        files.add(&self.live.places);
+        let Some(stored) = &self.live.base else {
+            return send::run(&plan.steps, &self.live, files, listener, session).await;
+        };
+        let (slug, mut begun) = (&wanted.course.about.slug, self.base.clone());
+        begun.begin(&plan.target, &self.live.parts);
+        save_base(slug, &begun, stored, session).await?;
+        let result = send::run(&plan.steps, &self.live, files, listener, session).await;
+        if result.as_ref().is_err_and(Error::is_transient) {
+            return result;
+        }
+        let recorded = self.record(wanted, plan, result.is_ok(), &begun, session).await;
+        result.and(recorded)
+    }
+
+    async fn record(
+        &self,
+        wanted: &Wanted,
+        plan: &Plan,
+        is_complete: bool,
+        begun: &Base,
+        session: &Session,
+    ) -> Result<()> {
+        let slug = &wanted.course.about.slug;
+        let reread = if plan.steps.is_empty() {
+            None
+        } else {
+            Some(Box::pin(Live::read(slug, &wanted.course, true, session)).await?)
+        };
+        let (live, mut base) = (reread.as_ref().unwrap_or(&self.live), begun.clone());
+        match &wanted.original {
+            Some(original) if is_complete => base.record(original, Some(original), &live.parts, &live.ids),
+            _ => base.record(&self.parts, is_complete.then_some(&plan.target), &live.parts, &live.ids),
+        }
+        save_base(slug, &base, begun, session).await
+    }
+}
+
+/// Fails if runners can't run the tests of one of these assignments.
+pub async fn check_tests(
+    course: &Course,
+    slugs: &BTreeSet<String>,
+    files: &mut Files,
+    session: &Session,
+) -> Result<()> {
+    let scratch = Scratch::new()?;
+    let path = scratch.path().join("tests.zip");
+    for checker in &course.checkers {
+        for (name, tests) in [("tests", &checker.tests), ("public tests", &checker.public)] {
+            if slugs.contains(&checker.assignment) && !tests.is_empty() {
+                let bundle = files.bundle(tests, &path, session).await;
+                bundle.map_err(|error| Error::local_file(format!("the {name} of {}: {error}", checker.assignment)))?;
+            }
+        }
+    }
+    Ok(())
+}
+
+impl Plan {
+    /// Returns the slugs of the assignments whose tests the plan uploads.
+    pub fn uploaded_tests(&self) -> BTreeSet<String> {
+        let uploads = self.steps.iter().filter(|step| step.part.kind == Kind::Checker && step.files.is_some());
+        uploads.map(|step| step.part.key.clone()).collect()
+    }
+}

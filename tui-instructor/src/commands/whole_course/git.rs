@@ -1,0 +1,101 @@
+//! Asks git about the checkout that a course folder is in.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use lectern_archive::folder::is_course_path;
+
+/// Ends the recorded id of a commit that was applied with uncommitted changes.
+const DIRTY: char = '+';
+
+/// A course folder in a git checkout.
+pub struct Checkout {
+    dir: PathBuf,
+    /// The current commit. `None` before the first.
+    head: Option<String>,
+    /// The paths of the course's files that have uncommitted changes or are not tracked.
+    pub uncommitted: BTreeSet<String>,
+}
+
+/// Runs git. Returns `None` if it is missing or fails.
+fn git(dir: &Path, args: &[&str]) -> Option<String> {
+    let output = Command::new("git").arg("-C").arg(dir).args(args).stdin(Stdio::null()).output().ok()?;
+    output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
+}
+
+impl Checkout {
+    /// Returns `None` if the folder isn't in a checkout.
+    pub fn open(dir: &Path) -> Option<Self> {
+        let prefix = git(dir, &["rev-parse", "--show-prefix"])?;
+        let status = git(dir, &["status", "--porcelain", "-z", "--no-renames", "--untracked-files=all", "--", "."])?;
+        // An entry is two letters, a space, and a path from the top of the checkout.
+        let paths = status.split('\0').filter_map(|entry| entry.get(3..)?.strip_prefix(prefix.trim_end_matches('\n')));
+        Some(Self {
+            dir: dir.into(),
+            head: git(dir, &["rev-parse", "--verify", "HEAD"]).map(|id| id.trim().to_owned()),
+            uncommitted: paths.filter(|path| is_course_path(path)).map(str::to_owned).collect(),
+        })
+    }
+
+    /// Returns the text that the base records for this checkout.
+    pub fn state(&self) -> Option<String> {
+        let head = self.head.clone()?;
+        Some(if self.uncommitted.is_empty() { head } else { format!("{head}{DIRTY}") })
+    }
+
+    /// Returns why this checkout may lack what was applied in the state `applied`, or `None` if it has everything.
+    pub fn lacks(&self, applied: &str) -> Option<String> {
+        let commit = applied.trim_end_matches(DIRTY);
+        if !commit.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+            return None;
+        }
+        let short = &commit[..commit.len().min(12)];
+        if git(&self.dir, &["merge-base", "--is-ancestor", commit, "HEAD"]).is_none() {
+            Some(format!("this checkout lacks commit {short}, which was applied last"))
+        } else if commit != applied && self.state().as_deref() == Some(commit) {
+            Some(format!("commit {short} was applied with uncommitted changes, which this checkout lacks"))
+        } else {
+            None
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use lectern_cli::scratch::Scratch;
+
+    use super::*;
+
+    #[test]
+    fn detects_old_checkout() {
+        let scratch = Scratch::new().unwrap();
+        let (top, dir) = (scratch.path(), scratch.path().join("course"));
+        fs::create_dir(&dir).unwrap();
+        let run = |args: &[&str]| {
+            git(top, &[&["-c", "user.name=T", "-c", "user.email=t@example.org"][..], args].concat()).unwrap()
+        };
+        let edit = |text: &str| fs::write(dir.join("course.toml"), text).unwrap();
+        let commit = || {
+            run(&["add", "."]);
+            run(&["commit", "--no-gpg-sign", "-m", "Edit"]);
+            Checkout::open(&dir).unwrap().state().unwrap()
+        };
+        run(&["init"]);
+        edit("first");
+        let first = commit();
+        edit("second");
+        let dirty = Checkout::open(&dir).unwrap();
+        assert_eq!(Vec::from_iter(&dirty.uncommitted), ["course.toml"]);
+        let second = commit();
+        let new = Checkout::open(&dir).unwrap();
+        assert_eq!((new.lacks(&first), new.lacks(&dirty.state().unwrap())), (None, None));
+
+        run(&["checkout", &first]);
+        let old = Checkout::open(&dir).unwrap();
+        assert!(old.lacks(&second).unwrap().contains("lacks commit"));
+        assert!(old.lacks(&dirty.state().unwrap()).unwrap().contains("uncommitted changes"));
+    }
+}

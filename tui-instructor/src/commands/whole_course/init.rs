@@ -1,0 +1,77 @@
+//! The `course init` subcommand, which writes a small example of a course folder.
+
+use std::path::Path;
+
+use jiff::tz::TimeZone;
+use jiff::{Span, Timestamp};
+use lectern_archive::folder::{self, Content};
+use lectern_archive::slugify;
+use lectern_cli::{Error, Result, Session, text, zone};
+use serde_json::json;
+
+use super::invalid;
+
+/// The example's files. `{slug}`, `{zone}` and `{due}` are filled in.
+const EXAMPLE: [(&str, &str); 9] = [
+    ("course.toml", include_str!("example/course.toml")),
+    ("syllabus.md", include_str!("example/syllabus.md")),
+    ("materials/welcome.md", include_str!("example/materials/welcome.md")),
+    ("assignments/hw1/task.md", include_str!("example/assignments/hw1/task.md")),
+    ("assignments/hw1/starter/double.py", include_str!("example/assignments/hw1/starter/double.py")),
+    ("assignments/hw1/tests/autograding.json", include_str!("example/assignments/hw1/tests/autograding.json")),
+    ("assignments/quiz1/task.md", include_str!("example/assignments/quiz1/task.md")),
+    ("assignments/quiz1/quiz.toml", include_str!("example/assignments/quiz1/quiz.toml")),
+    ("questions/basics.toml", include_str!("example/questions/basics.toml")),
+];
+/// The example's work is due this many days from today.
+const DUE_IN_DAYS: i64 = 14;
+
+pub fn run(dir: &Path, session: &Session) -> Result<()> {
+    if let Some(path) = EXAMPLE.iter().map(|(name, _)| dir.join(name)).find(|path| path.exists()) {
+        return Err(Error::local_file(format!("{} exists already; choose a new folder", path.display())));
+    }
+    let absolute = dir.canonicalize().unwrap_or_else(|_| dir.into());
+    let slug = absolute.file_name().map(|name| slugify(&name.to_string_lossy())).filter(|slug| !slug.is_empty());
+    let slug = slug.unwrap_or_else(|| "cs101".into());
+    let files = example(&slug, &zone::current(), text::now_ms());
+    folder::save(dir, &files, |_| Ok(Vec::new())).map_err(invalid)?;
+    session.show(json!({"course": slug, "files": files.keys().collect::<Vec<_>>()}), || {
+        let dir = dir.display();
+        format!("Wrote an example course to {dir}. Edit it, then run: course apply {dir}\nIt will hold answers and hidden tests, so keep it from students.")
+    })
+}
+
+fn example(slug: &str, zone: &TimeZone, now_ms: i64) -> folder::Files {
+    let today = Timestamp::from_millisecond(now_ms).unwrap_or_default().to_zoned_datetime(zone.clone()).date();
+    let due = Span::new().try_days(DUE_IN_DAYS).and_then(|span| today.checked_add(span)).unwrap_or(today).to_string();
+    let zone = zone.iana_name().unwrap_or("UTC");
+    let fill = |text: &str| text.replace("{slug}", slug).replace("{zone}", zone).replace("{due}", &due);
+    EXAMPLE.into_iter().map(|(name, text)| (name.to_owned(), Content::Text(fill(text)))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use lectern_archive::folder::Today;
+
+    use super::*;
+
+    /// The example must also be valid once the user has removed the `# ` before each suggested setting.
+    #[test]
+    fn example_is_valid() {
+        for with_suggestions in [false, true] {
+            let mut source: BTreeMap<String, Vec<u8>> = BTreeMap::new();
+            for (name, content) in example("cs1", &TimeZone::UTC, 1_800_000_000_000) {
+                let Content::Text(text) = content else { panic!("{name} is no text") };
+                let is_setting = |line: &&str| with_suggestions && line.split(' ').nth(1) == Some("=");
+                let lines: Vec<&str> =
+                    text.lines().map(|line| line.strip_prefix("# ").filter(is_setting).unwrap_or(line)).collect();
+                source.insert(name, lines.join("\n").into_bytes());
+            }
+            let folder = folder::read(&mut source, &Today::default()).unwrap();
+            assert_eq!(folder.warnings, [""; 0]);
+            assert_eq!((folder.course.assignments.len(), folder.course.checkers.len()), (2, 1));
+        }
+    }
+}

@@ -1,0 +1,337 @@
+//! Reads a course and its base from the cluster, and writes the base.
+
+use std::collections::BTreeMap;
+
+use futures_util::future::try_join_all;
+use lectern_archive::{
+    About, Announcement, Assignment, Base, Checker, Comment, Course, Group, Ids, Item, Kind, Material, Module,
+    Override, PartId, Parts, Policy, Quiz, Rubric, Section, ServerIds, StoredFile, TeamSet, match_keys, normalize,
+};
+use lectern_cli::args::CourseArg;
+use lectern_cli::zip_file::is_zip;
+use lectern_cli::{Error, Result, Session, course, pages, quiz};
+use lectern_proto::{PUBLIC_TESTS, v1};
+
+use super::files::{Place, Places};
+use super::{bundles, invalid};
+
+/// The feature level from which the cluster stores bases.
+const BASE_LEVEL: u32 = 10;
+/// The largest page of a list, and the most entries of a base that one call can write.
+const PAGE_SIZE: u32 = 500;
+/// The number of assignments whose details are read at the same time.
+const CONCURRENT_READS: usize = 16;
+
+/// A course as it is on the server.
+#[derive(Clone, Default)]
+pub struct Live {
+    /// The normalized course.
+    pub course: Course,
+    pub parts: Parts,
+    pub course_id: String,
+    /// The stored base. `None` if the server is too old for bases, or if the caller didn't ask for it.
+    pub base: Option<Base>,
+    pub ids: Ids,
+    /// The revision that an update of a part must name. An assignment without a rubric can have one for its rubric.
+    pub revisions: BTreeMap<PartId, u64>,
+    /// The positions of modules and materials, and the numbers of questions.
+    pub numbers: BTreeMap<PartId, u32>,
+    /// The checkers' settings, by the assignment's slug.
+    pub checkers: BTreeMap<String, v1::CheckerSettings>,
+    pub places: Places,
+}
+
+/// What the server keeps beside an assignment.
+struct Details {
+    rubric: Option<v1::Rubric>,
+    quiz: Option<v1::Quiz>,
+    overrides: Vec<v1::Override>,
+    checker: Option<v1::Checker>,
+    /// The content of each of the checker's files that is a zip file, by the file's name.
+    zipped: BTreeMap<String, Vec<StoredFile>>,
+}
+
+impl Live {
+    /// Returns the course that creating `wanted` would give, before anything is added to it.
+    pub fn empty(wanted: &Course) -> Result<Self> {
+        let course = Course { about: wanted.about.clone(), ..Course::default() };
+        Ok(Self { parts: Parts::of(&course).map_err(invalid)?, course, ..Self::default() })
+    }
+
+    /// Reads everything that staff can see of a course, except for people and their work. Modules, questions and
+    /// announcements get the keys that they have in the base or in `wanted`.
+    pub async fn read(slug: &str, wanted: &Course, with_base: bool, session: &Session) -> Result<Self> {
+        let found = course::get(&CourseArg::new(slug), session).await?;
+        let mut live = Self { course_id: found.course_id.clone(), ..Self::default() };
+        live.course.about = About::new(&found);
+        live.revisions.insert(PartId::single(Kind::Course), found.revision);
+        live.read_lists(session).await?;
+        live.read_assignments(session).await?;
+        let modules = live.read_materials(session).await?;
+        let items = live.read_questions(session).await?;
+        let announcements = live.read_announcements(session).await?;
+        if with_base && session.client().status().await?.feature_level >= BASE_LEVEL {
+            let request =
+                |page_token| v1::ListCourseBaseRequest { course: slug.into(), page_size: PAGE_SIZE, page_token };
+            live.base = Some(Base::new(pages::all(session, request).await?));
+        }
+
+        normalize(&mut live.course);
+        let ids = ServerIds::from([
+            (Kind::Module, modules.iter().map(|it| it.module_id.clone()).collect()),
+            (Kind::Question, items.iter().map(|it| it.item_id.clone()).collect()),
+            (Kind::Announcement, announcements.iter().map(|it| it.announcement_id.clone()).collect()),
+        ]);
+        match_keys(&mut live.course, &ids, wanted, live.base.as_ref().unwrap_or(&Base::default()));
+        live.parts = Parts::of(&live.course).map_err(invalid)?;
+        let part_ids = |kind: Kind| live.parts.of_kind(kind).map(|part| part.id.clone()).collect::<Vec<_>>();
+        let [module_ids, question_ids, announcement_ids] =
+            [Kind::Module, Kind::Question, Kind::Announcement].map(part_ids);
+        for (part, it) in module_ids.into_iter().zip(modules) {
+            live.numbers.insert(part.clone(), it.position);
+            live.identify(part, &it.module_id, it.revision);
+        }
+        for (part, it) in question_ids.into_iter().zip(items) {
+            live.numbers.insert(part.clone(), it.number);
+            live.identify(part, &it.item_id, it.version.into());
+        }
+        for (part, it) in announcement_ids.into_iter().zip(announcements) {
+            live.identify(part, &it.announcement_id, it.revision.into());
+        }
+        Ok(live)
+    }
+
+    fn identify(&mut self, part: PartId, id: &str, revision: u64) {
+        self.ids.insert(part.clone(), id.into());
+        self.revisions.insert(part, revision);
+    }
+
+    fn add_file(&mut self, file: &v1::FileRef) -> StoredFile {
+        let stored = StoredFile::new(file);
+        self.places.insert(stored.digest.clone(), Place::Stored(file.clone()));
+        stored
+    }
+
+    /// Reads the sections, team sets and shared comments.
+    async fn read_lists(&mut self, session: &Session) -> Result<()> {
+        let course = self.course_id.clone();
+        // Every course has the default section.
+        for it in session.call(v1::ListSectionsRequest { course: course.clone() }).await?.sections {
+            if !it.usual {
+                self.identify(PartId::new(Kind::Section, &it.name), &it.section_id, 0);
+                self.course.sections.push(Section { name: it.name });
+            }
+        }
+        for it in session.call(v1::ListTeamSetsRequest { course: course.clone() }).await?.team_sets {
+            self.identify(PartId::new(Kind::TeamSet, &it.name), &it.set_id, 0);
+            self.course.team_sets.push(TeamSet::new(&it));
+        }
+        for it in session.call(v1::ListCommentsRequest { course }).await?.comments {
+            if it.shared {
+                self.identify(PartId::of_comment(&it.text), &it.comment_id, 0);
+                self.course.comments.push(Comment { text: it.text });
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads the policy, the groups and the assignments.
+    async fn read_assignments(&mut self, session: &Session) -> Result<()> {
+        let course = self.course_id.clone();
+        let policy = session.call(v1::GetGradingPolicyRequest { course: course.clone() }).await?;
+        let request =
+            |page_token| v1::ListAssignmentsRequest { course: course.clone(), page_size: PAGE_SIZE, page_token };
+        let assignments: Vec<v1::Assignment> = pages::all(session, request).await?;
+        let mut details = Vec::new();
+        for chunk in assignments.chunks(CONCURRENT_READS) {
+            let mut reads = Vec::new();
+            for assignment in chunk {
+                reads.push(read_details(assignment, session));
+            }
+            details.extend(try_join_all(reads).await?);
+        }
+
+        self.course.policy = Policy::new(&policy.policy.clone().unwrap_or_default());
+        self.revisions.insert(PartId::single(Kind::Policy), policy.revision);
+        let slug_of = |id: &str| assignments.iter().find(|it| it.assignment_id == id).map(|it| it.slug.clone());
+        for group in &policy.groups {
+            self.identify(PartId::new(Kind::Group, &group.slug), &group.group_id, group.revision);
+            self.course.groups.push(Group::new(group, slug_of));
+        }
+        for (assignment, details) in assignments.iter().zip(details) {
+            let group_id = assignment.settings.as_ref().map_or("", |settings| settings.group.as_str());
+            let group = policy.groups.iter().find(|group| group.group_id == group_id).map(|group| group.slug.clone());
+            self.course.assignments.push(Assignment::new(assignment, group));
+            self.add_details(assignment, details).map_err(Error::local_file)?;
+        }
+        Ok(())
+    }
+
+    fn add_details(&mut self, assignment: &v1::Assignment, mut details: Details) -> std::result::Result<(), String> {
+        let (slug, id) = (&assignment.slug, &assignment.assignment_id);
+        self.identify(PartId::new(Kind::Assignment, slug), id, assignment.revision);
+        for file in &assignment.attachments {
+            self.add_file(file);
+        }
+        if let Some(rubric) = details.rubric {
+            self.identify(PartId::new(Kind::Rubric, slug), id, rubric.revision);
+            if !rubric.criteria.is_empty() {
+                self.course.rubrics.push(Rubric::new(slug, &rubric.criteria)?);
+            }
+        }
+        if let Some(quiz) = details.quiz.filter(|quiz| quiz.revision > 0) {
+            self.identify(PartId::new(Kind::Quiz, slug), id, quiz.revision);
+            self.course.quizzes.push(Quiz::new(slug, &quiz.settings.unwrap_or_default())?);
+        }
+        for it in details.overrides.iter().filter(|it| it.student.is_none()) {
+            self.identify(PartId::of_override(slug, &it.section), id, it.revision);
+            self.course.overrides.push(Override::new(it));
+        }
+        let Some(found) = details.checker else { return Ok(()) };
+        let mut checker = Checker::new(&found);
+        for file in &found.files {
+            let files = if file.name == PUBLIC_TESTS { &mut checker.public } else { &mut checker.tests };
+            let Some(inside) = details.zipped.remove(&file.name) else {
+                files.push(self.add_file(file));
+                continue;
+            };
+            self.places.extend(inside.iter().map(|it| (it.digest.clone(), Place::Zipped(file.clone()))));
+            files.extend(inside);
+        }
+        self.identify(PartId::new(Kind::Checker, slug), id, found.version.into());
+        self.checkers.insert(slug.clone(), found.settings.unwrap_or_default());
+        self.course.checkers.push(checker);
+        Ok(())
+    }
+
+    /// Reads the modules and materials. Returns the modules.
+    async fn read_materials(&mut self, session: &Session) -> Result<Vec<v1::Module>> {
+        let course = self.course_id.clone();
+        let request = |page_token| v1::ListModulesRequest { course: course.clone(), page_size: PAGE_SIZE, page_token };
+        let modules: Vec<v1::Module> = pages::all(session, request).await?;
+        let materials: Vec<v1::Material> = pages::all(session, |page_token| v1::ListMaterialsRequest {
+            course: course.clone(),
+            page_size: PAGE_SIZE,
+            page_token,
+            ..Default::default()
+        })
+        .await?;
+        for it in &modules {
+            self.course.modules.push(Module {
+                key: String::new(),
+                name: it.name.clone(),
+                release_at: it.release_at_ms,
+            });
+        }
+        for it in materials {
+            let part = PartId::new(Kind::Material, &it.slug);
+            self.numbers.insert(part.clone(), it.position);
+            self.identify(part, &it.material_id, it.revision);
+            let module = modules.iter().position(|module| module.module_id == it.module_id).map(|index| index + 1);
+            let file = self.add_file(&it.file.unwrap_or_default());
+            let material = Material { slug: it.slug, title: it.title, module, release_at: it.release_at_ms, file };
+            self.course.materials.push(material);
+        }
+        Ok(modules)
+    }
+
+    /// Reads the whole question bank, including archived questions and drafts. Returns it sorted by number.
+    async fn read_questions(&mut self, session: &Session) -> Result<Vec<v1::Item>> {
+        let (course, mut items) = (self.course_id.clone(), Vec::<v1::Item>::new());
+        for (archived, drafted) in [(false, false), (true, false), (false, true)] {
+            let part = pages::all(session, |page_token| v1::ListItemsRequest {
+                course: course.clone(),
+                archived,
+                drafted,
+                page_size: PAGE_SIZE,
+                page_token,
+                ..Default::default()
+            });
+            items.append(&mut part.await?);
+        }
+        items.sort_by_key(|item| item.number);
+        items.dedup_by_key(|item| item.number);
+        for item in &items {
+            self.course.items.push(Item::new(item).map_err(Error::local_file)?);
+        }
+        Ok(items)
+    }
+
+    /// Reads the announcements. Returns them with the oldest first.
+    async fn read_announcements(&mut self, session: &Session) -> Result<Vec<v1::Announcement>> {
+        let course = self.course_id.clone();
+        let mut listed: Vec<v1::Announcement> = pages::all(session, |page_token| v1::ListAnnouncementsRequest {
+            course: course.clone(),
+            page_token,
+            ..Default::default()
+        })
+        .await?;
+        listed.sort_by(|one, other| one.announcement_id.cmp(&other.announcement_id));
+        for it in listed.clone() {
+            self.course.announcements.push(Announcement {
+                key: String::new(),
+                title: it.title,
+                body: it.body,
+                posted_at: Some(it.created_at_ms),
+                sections: it.sections,
+            });
+        }
+        Ok(listed)
+    }
+}
+
+async fn read_details(found: &v1::Assignment, session: &Session) -> Result<Details> {
+    let names = || (found.course_id.clone(), found.assignment_id.clone());
+    let overrides = pages::all(session, |page_token| v1::ListOverridesRequest {
+        course: found.course_id.clone(),
+        assignment: found.assignment_id.clone(),
+        page_size: PAGE_SIZE,
+        page_token,
+    });
+    let mut details =
+        Details { rubric: None, quiz: None, overrides: overrides.await?, checker: None, zipped: BTreeMap::new() };
+    let (course, assignment) = names();
+    if quiz::is_quiz(found) {
+        details.quiz = session.call(v1::GetQuizRequest { course, assignment }).await?.quiz;
+    } else {
+        details.rubric = session.call(v1::GetRubricRequest { course, assignment }).await?.rubric;
+    }
+    let (course, assignment) = names();
+    if found.has_checker {
+        details.checker = session.call(v1::GetCheckerRequest { course, assignment }).await?.checker;
+    }
+    let files = details.checker.as_ref().map(|checker| checker.files.clone()).unwrap_or_default();
+    let is_one_file = files.iter().filter(|file| file.name != PUBLIC_TESTS).count() == 1;
+    for file in files {
+        if file.name == PUBLIC_TESTS || (is_one_file && is_zip(&file.name)) {
+            let inside = bundles::list(&file, session).await?;
+            details.zipped.insert(file.name, inside);
+        }
+    }
+    Ok(details)
+}
+
+/// Writes the entries of `base` that differ from those of `stored`.
+pub async fn save_base(course: &str, base: &Base, stored: &Base, session: &Session) -> Result<()> {
+    let (entries, names) = base.changes_since(stored);
+    for entries in entries.chunks(PAGE_SIZE as usize) {
+        let request =
+            v1::UpdateCourseBaseRequest { course: course.into(), entries: entries.to_vec(), remove: Vec::new() };
+        session.call(request).await?;
+    }
+    for names in names.chunks(PAGE_SIZE as usize) {
+        let request =
+            v1::UpdateCourseBaseRequest { course: course.into(), entries: Vec::new(), remove: names.to_vec() };
+        session.call(request).await?;
+    }
+    Ok(())
+}
+
+/// Returns a course, or `None` if the caller can see none with this slug.
+pub async fn find(slug: &str, session: &Session) -> Result<Option<v1::Course>> {
+    match session.call(v1::GetCourseRequest { course: slug.into() }).await {
+        Ok(response) => Ok(response.course),
+        Err(error) if error.is_refused_for("NOT_FOUND") => Ok(None),
+        Err(error) => Err(error),
+    }
+}

@@ -1,0 +1,200 @@
+//! The `course pull` subcommand, which writes the server's changes into a folder, or creates the folder.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use lectern_archive::folder::{self, COURSE_FILE, Content};
+use lectern_archive::merge::{self, Detail, Difference, Side};
+use lectern_archive::{Base, Course, Kind, Parts};
+use lectern_cli::scratch::Scratch;
+use lectern_cli::{Error, Result, Session, output, text};
+use serde_json::json;
+
+use super::apply::{check_overwrite, is_overwritten, require_no_conflicts};
+use super::directory::{Directory, Pulled};
+use super::engine::Comparison;
+use super::files::Files;
+use super::git::Checkout;
+use super::invalid;
+use super::live::{Live, save_base};
+use super::report::{self, Direction, Reporter};
+use crate::cli::{FolderArgs, PullCourseArgs};
+
+pub async fn run(args: &PullCourseArgs, session: &Session) -> Result<()> {
+    let dir = &args.folder.dir;
+    if dir.join(COURSE_FILE).exists() {
+        return Box::pin(update(args, session)).await;
+    }
+    let Some(slug) = &args.folder.course else {
+        let dir = dir.display();
+        return Err(Error::usage(format!(
+            "{dir} has no course yet; name one, as in: course pull {dir} --course cs101"
+        )));
+    };
+    Box::pin(create(dir, slug, session)).await
+}
+
+async fn create(dir: &Path, slug: &str, session: &Session) -> Result<()> {
+    let live = Live::read(slug, &Course::default(), true, session).await?;
+    let changes = folder::write(&live.course).map_err(invalid)?;
+    if let Some(path) = changes.keys().map(|name| dir.join(name)).find(|path| path.exists()) {
+        return Err(Error::local_file(format!("{} exists already; pull into a new folder", path.display())));
+    }
+    save(dir, &changes, &mut Files::new(live.places.clone())?, session).await?;
+    let mut base = live.base.clone().unwrap_or_default();
+    base.forget_replaced(&live.ids);
+    // The new folder has everything that the last commit had.
+    let seen = base.commit().map(str::to_owned).into_iter().collect();
+    record(dir, &live.parts, &live, base, seen, session).await?;
+    warn_about_secrets(&live.course, "folder", session);
+    let (slug, contents) = (&live.course.about.slug, report::contents(&live.parts));
+    let value = json!({"course": slug, "holds": contents, "files": changes.keys().collect::<Vec<_>>()});
+    session.show(value, || {
+        format!("Pulled {slug} into {}: {}.", dir.display(), text::count(changes.len(), "file", "files"))
+    })
+}
+
+/// The differences, by what `pull` does with them.
+#[derive(Default)]
+struct Sorted<'a> {
+    changes: Vec<&'a Difference>,
+    /// The parts that the server has deleted, if `--delete` is missing.
+    undeleted: Vec<&'a Difference>,
+    /// The changes in the folder.
+    kept: Vec<&'a Difference>,
+    conflicts: Vec<&'a Difference>,
+}
+
+fn sort<'a>(differences: &'a [Difference], args: &FolderArgs) -> Sorted<'a> {
+    let mut sorted = Sorted::default();
+    for difference in differences {
+        let side = if is_overwritten(difference, args) { Side::Server } else { difference.side };
+        let list = match (&difference.detail, side) {
+            (_, Side::Folder) => &mut sorted.kept,
+            (Detail::OnlyInFolder, _) if !args.delete => &mut sorted.undeleted,
+            (_, Side::Server) => &mut sorted.changes,
+            (_, Side::Both) => &mut sorted.conflicts,
+        };
+        list.push(difference);
+    }
+    sorted
+}
+
+async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
+    let (dir, directory) = (&args.folder.dir, Directory::open(&args.folder.dir)?);
+    let mut wanted = directory.wanted(args.folder.course.as_deref());
+    let (slug, old_slug) = (wanted.course.about.slug.clone(), &directory.folder.course.about.slug);
+    if directory.folder.is_legacy {
+        return Err(Error::usage(format!(
+            "{} has the first format, which can't hold every change. Pull into a new folder: course pull NEW --course {slug}",
+            dir.display()
+        )));
+    }
+    let live = Live::read(&slug, &wanted.course, true, session).await?;
+    wanted.pulled = Pulled::new(dir, &live.course_id, session).read()?;
+    let base = live.base.clone().unwrap_or_default();
+    let comparison = Comparison::new(&wanted, live, base)?;
+    check_overwrite(&comparison, &args.folder)?;
+    let (sorted, reporter) =
+        (sort(&comparison.differences, &args.folder), Reporter::new(&wanted.course.about.time_zone));
+    if let Some(conflicts) =
+        reporter.section("Conflicts:", &sorted.conflicts, Direction::Undecided).filter(|_| !session.is_json())
+    {
+        output::verbatim(&format!("{conflicts}\n"));
+    }
+    require_no_conflicts(&sorted.conflicts)?;
+
+    let (_, target) = comparison.merge(&[sorted.kept.as_slice(), sorted.undeleted.as_slice()].concat())?;
+    let mut old = comparison.parts.clone();
+    old.0
+        .iter_mut()
+        .filter(|part| part.id.kind == Kind::Course)
+        .for_each(|part| part.set("slug", old_slug.as_str().into()));
+    let changes = folder::update(&directory.folder, &old, &target).map_err(invalid)?;
+    if !args.force {
+        require_committed(dir, &directory, &changes)?;
+    }
+    let mut files = directory.files()?;
+    files.add(&comparison.live.places);
+    save(dir, &changes, &mut files, session).await?;
+    record(dir, &target, &comparison.live, comparison.base.clone(), wanted.pulled, session).await?;
+    verify(dir, &target)?;
+
+    let value = json!({
+        "course": slug, "files": changes.keys().collect::<Vec<_>>(),
+        "changes": reporter.to_json(&sorted.changes, Direction::FromServer),
+        "not_deleted": reporter.to_json(&sorted.undeleted, Direction::FromServer),
+    });
+    session.show(value, || {
+        let nothing = format!("The folder has everything that {slug} has.");
+        let pulled = reporter.section(&format!("Pulled from {slug}:"), &sorted.changes, Direction::FromServer);
+        let heading = "Deleted on the server, and kept. To remove these, add --delete:";
+        let undeleted = reporter.section(heading, &sorted.undeleted, Direction::FromServer);
+        [pulled.or(Some(nothing)), undeleted].into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+    })
+}
+
+/// Fails if the changes would replace something that git couldn't bring back.
+fn require_committed(dir: &Path, directory: &Directory, changes: &folder::Files) -> Result<()> {
+    let uncommitted = Checkout::open(dir).map(|checkout| checkout.uncommitted).unwrap_or_default();
+    let is_at_risk = |name: &&str| dir.join(name).is_file() && (uncommitted.contains(*name) || !directory.has(name));
+    let names: Vec<&str> = changes.keys().map(String::as_str).filter(is_at_risk).collect();
+    if names.is_empty() {
+        return Ok(());
+    }
+    let names = names.join(", ");
+    Err(Error::local_file(format!(
+        "the pull would change files that are not committed: {names}. Commit them, or add --force"
+    )))
+}
+
+/// Writes the changes. Everything is downloaded first, so that a lost connection leaves the folder as it was.
+async fn save(dir: &Path, changes: &folder::Files, files: &mut Files, session: &Session) -> Result<()> {
+    let scratch = Scratch::new()?;
+    for content in changes.values() {
+        if let Content::Stored { file, .. } = content {
+            files.copy(file, &scratch.path().join(&file.digest), session).await?;
+        }
+    }
+    folder::save(dir, changes, |file| fs::read(scratch.path().join(&file.digest))).map_err(invalid)
+}
+
+/// Records a base for the parts that have none, and remembers the pulled values.
+async fn record(
+    dir: &Path,
+    pulled: &Parts,
+    live: &Live,
+    mut base: Base,
+    mut seen: BTreeSet<String>,
+    session: &Session,
+) -> Result<()> {
+    let Some(stored) = &live.base else { return Ok(()) };
+    base.adopt(pulled, &live.parts, &live.ids);
+    seen.extend(merge::fingerprints(&live.parts, &base));
+    Pulled::new(dir, &live.course_id, session).write(seen)?;
+    match save_base(&live.course_id, &base, stored, session).await {
+        // A completed course can't be changed, so it needs no base.
+        Err(error) if error.is_permanent_refusal() => Ok(()),
+        result => result,
+    }
+}
+
+/// Reads the folder again, and warns if it doesn't hold what was written. An ignore rule can cause that.
+fn verify(dir: &Path, target: &Parts) -> Result<()> {
+    let folder = Directory::open(dir)?.folder;
+    let mut parts = Parts::of(&folder.course).map_err(invalid)?;
+    merge::settle(&mut parts, target, &folder.relative_dates);
+    let parts = parts.by_id();
+    for part in target.0.iter().filter(|part| parts.get(&part.id) != Some(part)) {
+        output::note(&format!("warning: {} reads differently from the folder; `course plan` shows how", part.id));
+    }
+    Ok(())
+}
+
+/// Warns if a folder or file now holds what students must not see.
+pub(super) fn warn_about_secrets(course: &Course, holder: &str, session: &Session) {
+    if !session.is_json() && (!course.items.is_empty() || !course.checkers.is_empty()) {
+        output::note(&format!("The {holder} contains answers or hidden tests. Keep it from students."));
+    }
+}

@@ -1,0 +1,214 @@
+//! Describes the differences between a folder and a live course.
+
+use std::collections::BTreeMap;
+
+use jiff::tz::TimeZone;
+use lectern_archive::folder::{describe_value, setting_name};
+use lectern_archive::merge::{Detail, Difference};
+use lectern_archive::{Kind, Part, PartId, Parts};
+use lectern_cli::text;
+use serde_json::{Value, json};
+
+/// Longer values are left out of a line.
+const MAX_VALUE_CHARS: usize = 60;
+/// The most file names that a line lists.
+const MAX_FILE_NAMES: usize = 3;
+
+/// The side whose values are new.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Direction {
+    FromFolder,
+    FromServer,
+    /// Neither, because the differences are conflicts.
+    Undecided,
+}
+
+/// Describes differences, with dates in the course's time zone.
+pub struct Reporter {
+    zone: TimeZone,
+}
+
+/// Groups differences by part, and keeps their order.
+fn by_part<'a>(differences: &[&'a Difference]) -> Vec<Vec<&'a Difference>> {
+    let (mut groups, mut indexes): (Vec<Vec<&Difference>>, BTreeMap<&PartId, usize>) = (Vec::new(), BTreeMap::new());
+    for &difference in differences {
+        let index = *indexes.entry(&difference.part).or_insert(groups.len());
+        if index == groups.len() {
+            groups.push(Vec::new());
+        }
+        groups[index].push(difference);
+    }
+    groups
+}
+
+fn action(difference: &Difference, direction: Direction) -> &'static str {
+    match (&difference.detail, direction) {
+        (_, Direction::Undecided) => "conflict",
+        (Detail::Field { .. }, _) => "update",
+        (Detail::OnlyInFolder, Direction::FromFolder)
+        | (Detail::OnlyOnServer | Detail::Archived, Direction::FromServer) => "create",
+        (_, Direction::FromFolder) if difference.part.kind == Kind::Question => "archive",
+        _ => "delete",
+    }
+}
+
+impl Reporter {
+    pub fn new(time_zone: &str) -> Self {
+        Self { zone: TimeZone::get(time_zone).unwrap_or(TimeZone::UTC) }
+    }
+
+    /// Returns a heading, followed by a line for each part. Returns nothing if there are no differences.
+    pub fn section(&self, heading: &str, differences: &[&Difference], direction: Direction) -> Option<String> {
+        let mut lines = vec![heading.to_owned()];
+        for group in by_part(differences) {
+            let details: Vec<String> = group.iter().filter_map(|it| self.detail(it, direction)).collect();
+            let details = if details.is_empty() { String::new() } else { format!(": {}", details.join("; ")) };
+            let line = match direction {
+                Direction::Undecided => format!("{}{details}", group[0].part),
+                _ => format!("{:<7} {}{details}", action(group[0], direction), group[0].part),
+            };
+            lines.push(format!("  {}", text::clean(&line)));
+        }
+        (lines.len() > 1).then(|| lines.join("\n"))
+    }
+
+    fn detail(&self, difference: &Difference, direction: Direction) -> Option<String> {
+        let (field, folder, server) = match &difference.detail {
+            Detail::Field { name, folder, server } => (name.as_str(), folder, server),
+            _ if direction != Direction::Undecided => return None,
+            Detail::OnlyInFolder => return Some("deleted on the server, and changed in the folder".into()),
+            Detail::OnlyOnServer | Detail::Archived => {
+                return Some("removed from the folder, and changed on the server".into());
+            }
+        };
+        let name = setting_name(difference.part.kind, field);
+        if matches!(field, "attachments" | "tests" | "public") {
+            return Some(format!("{name} ({})", changed_files(folder, server)));
+        }
+        let [folder, server] =
+            [folder, server].map(|value| describe_value(difference.part.kind, field, value, &self.zone));
+        let is_long = |text: &String| text.chars().count() > MAX_VALUE_CHARS;
+        Some(match direction {
+            _ if is_long(&folder) || is_long(&server) || folder == server => name.to_owned(),
+            Direction::FromFolder => format!("{name} {server} becomes {folder}"),
+            Direction::FromServer => format!("{name} {folder} becomes {server}"),
+            Direction::Undecided => format!("{name} is {folder} in the folder, and {server} on the server"),
+        })
+    }
+
+    /// Returns an object for each part.
+    pub fn to_json(&self, differences: &[&Difference], direction: Direction) -> Value {
+        let setting = |difference: &&Difference| {
+            let Detail::Field { name, folder, server } = &difference.detail else { return None };
+            let kind = difference.part.kind;
+            let describe = |value: &Value| describe_value(kind, name, value, &self.zone);
+            Some(json!({"name": setting_name(kind, name), "folder": describe(folder), "server": describe(server)}))
+        };
+        let mut parts = Vec::new();
+        for group in by_part(differences) {
+            let (part, settings) = (&group[0].part, group.iter().filter_map(setting).collect::<Value>());
+            let action = action(group[0], direction);
+            parts.push(json!({"kind": part.kind.name(), "key": part.key, "action": action, "settings": settings}));
+        }
+        Value::Array(parts)
+    }
+}
+
+/// Names the files that only one of two lists has, or that differ.
+fn changed_files(a: &Value, b: &Value) -> String {
+    let [a, b] = [a, b].map(|files| files.as_array().map_or(&[][..], Vec::as_slice));
+    let changed = a.iter().filter(|file| !b.contains(file)).chain(b.iter().filter(|file| !a.contains(file)));
+    let mut names: Vec<&str> = changed.filter_map(|file| file["name"].as_str()).collect();
+    names.sort_unstable();
+    names.dedup();
+    if names.len() > MAX_FILE_NAMES { text::count(names.len(), "file", "files") } else { names.join(", ") }
+}
+
+/// Returns a hint for each new part that looks like a removed one under another key.
+pub fn renames(differences: &[Difference], folder: &Parts, live: &Parts) -> Vec<String> {
+    let (in_folder, on_server) = (folder.by_id(), live.by_id());
+    let is_same = |a: &Part, b: &Part| {
+        let has_same = |field: &&str| !a.get(field).is_null() && a.get(field) == b.get(field);
+        let has_same_file = !a.get("file").is_null() && a.get("file")["digest"] == b.get("file")["digest"];
+        a.id.kind == b.id.kind && (has_same_file || ["title", "name", "prompt", "description"].iter().any(has_same))
+    };
+    let only = |detail: Detail| differences.iter().filter(move |it| it.detail == detail).map(|it| &it.part);
+    let removed: Vec<&Part> = only(Detail::OnlyOnServer).filter_map(|part| on_server.get(part).copied()).collect();
+    let mut hints = Vec::new();
+    for new in only(Detail::OnlyInFolder).filter_map(|part| in_folder.get(part).copied()) {
+        if let Some(old) = removed.iter().copied().find(|&old| is_same(new, old)) {
+            let key = &old.id.key;
+            hints.push(format!("{} looks like {key}. If it is the same, give it `key = \"{key}\"`.", new.id));
+        }
+    }
+    hints
+}
+
+/// Counts parts by kind, such as `2 modules`. Leaves out the kinds that don't occur.
+pub fn count(kinds: &[Kind]) -> Vec<String> {
+    let names = [
+        (Kind::Section, "section", "sections"),
+        (Kind::TeamSet, "set of teams", "sets of teams"),
+        (Kind::Group, "group", "groups"),
+        (Kind::Policy, "grading policy", "grading policies"),
+        (Kind::Allowance, "allowance", "allowances"),
+        (Kind::Module, "module", "modules"),
+        (Kind::Material, "material", "materials"),
+        (Kind::Question, "question", "questions"),
+        (Kind::Assignment, "assignment", "assignments"),
+        (Kind::Rubric, "rubric", "rubrics"),
+        (Kind::Checker, "set of tests", "sets of tests"),
+        (Kind::Override, "extension", "extensions"),
+        (Kind::Comment, "saved comment", "saved comments"),
+        (Kind::Announcement, "announcement", "announcements"),
+    ];
+    let counts = names.map(|(kind, one, many)| (kinds.iter().filter(|it| **it == kind).count(), one, many));
+    counts
+        .into_iter()
+        .filter(|(count, ..)| *count > 0)
+        .map(|(count, one, many)| text::count(count, one, many))
+        .collect()
+}
+
+/// Counts the parts of a course by kind.
+pub fn contents(parts: &Parts) -> Vec<String> {
+    let present = parts.0.iter().filter(|part| part.id.kind != Kind::Policy || !part.fields.is_empty());
+    count(&present.map(|part| part.id.kind).collect::<Vec<_>>())
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_archive::merge::Side;
+
+    use super::*;
+
+    fn field(name: &str, folder: Value, server: Value) -> Difference {
+        let detail = Detail::Field { name: name.into(), folder, server };
+        Difference { part: PartId::new(Kind::Assignment, "hw1"), detail, side: Side::Folder }
+    }
+
+    #[test]
+    fn describes_settings_as_the_folder_has_them() {
+        let due = field("due_at", json!("2027-01-26T22:59:59Z"), Value::Null);
+        let text = field("description", json!("long ".repeat(20)), json!("short"));
+        let starter = field("attachments", json!([{"name": "a.py", "size": 1}]), json!([{"name": "a.py", "size": 2}]));
+        let reporter = Reporter::new("Europe/Berlin");
+        assert_eq!(
+            reporter.section("Changes:", &[&due, &text, &starter], Direction::FromFolder).unwrap(),
+            "Changes:\n  update  assignment hw1: due none becomes 2027-01-26; text; starter (a.py)"
+        );
+        assert_eq!(reporter.section("Changes:", &[], Direction::FromFolder), None);
+    }
+
+    #[test]
+    fn points_out_likely_rename() {
+        let part = |key: &str| Part {
+            id: PartId::new(Kind::Assignment, key),
+            fields: json!({"title": "Loops"}).as_object().unwrap().clone(),
+        };
+        let only = |key: &str, detail| Difference { part: part(key).id, detail, side: Side::Folder };
+        let differences = [only("loops", Detail::OnlyInFolder), only("hw1", Detail::OnlyOnServer)];
+        let hints = renames(&differences, &Parts(vec![part("loops")]), &Parts(vec![part("hw1")]));
+        assert_eq!(hints, ["assignment loops looks like hw1. If it is the same, give it `key = \"hw1\"`."]);
+    }
+}

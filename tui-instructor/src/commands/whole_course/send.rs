@@ -1,0 +1,170 @@
+//! Makes the calls of a plan, and uploads the files that they need.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use lectern_archive::{Kind, StoredFile};
+use lectern_cli::scratch::Scratch;
+use lectern_cli::{Error, Result, Session};
+use lectern_client::{Code, LocalFile, upload_declared};
+use lectern_proto::{PUBLIC_TESTS, v1};
+
+use super::files::Files;
+use super::live::Live;
+use super::steps::{Step, Write};
+use super::{Listener, bundles};
+
+/// Runs the steps in order, and stops at the first that fails.
+pub async fn run(
+    steps: &[Step],
+    live: &Live,
+    files: &mut Files,
+    listener: Listener<'_>,
+    session: &Session,
+) -> Result<()> {
+    let mut module_ids = BTreeMap::new();
+    for (part, id) in &live.ids {
+        if part.kind == Kind::Module {
+            module_ids.insert(part.key.clone(), id.clone());
+        }
+    }
+    let mut sender = Sender { course: live.course.about.slug.clone(), module_ids, files, listener, session };
+    for step in steps {
+        if let Err(mut error) = Box::pin(sender.step(step)).await {
+            if let Error::Refused { message, .. } | Error::LocalFile { message } = &mut error {
+                *message = format!("{}: {message}", step.part);
+            }
+            return Err(error);
+        }
+        if let Some(note) = &step.note {
+            (listener.note)(note);
+        }
+    }
+    Ok(())
+}
+
+struct Sender<'a> {
+    course: String,
+    /// The ids of the modules, by key.
+    module_ids: BTreeMap<String, String>,
+    files: &'a mut Files,
+    listener: Listener<'a>,
+    session: &'a Session,
+}
+
+impl Sender<'_> {
+    async fn step(&mut self, step: &Step) -> Result<()> {
+        let mut write = step.write.clone();
+        let module_id = step.module.as_ref().and_then(|key| self.module_ids.get(key)).cloned().unwrap_or_default();
+        let upload_id = match (&mut write, &step.files) {
+            (Write::SetChecker(request), Some(tests)) => {
+                self.upload_tests(request, tests, &step.public).await?;
+                None
+            }
+            (_, Some(files)) => Some(self.upload_files(files).await?),
+            (_, None) => None,
+        };
+        match &mut write {
+            Write::CreateAssignment(it) => it.attachments_upload_id = upload_id.unwrap_or_default(),
+            Write::UpdateAssignment(it) => it.attachments_upload_id = upload_id,
+            Write::CreateMaterial(it) => (it.module_id, it.upload_id) = (module_id, upload_id.unwrap_or_default()),
+            Write::UpdateMaterial(it) => (it.module_id, it.upload_id) = (Some(module_id), upload_id),
+            Write::UpdateModule(it) => it.module_id = module_id,
+            _ => {}
+        }
+        self.send(step, write).await
+    }
+
+    async fn send(&mut self, step: &Step, write: Write) -> Result<()> {
+        let (session, note) = (self.session, self.listener.note);
+        match write {
+            Write::CreateModule(request) => {
+                let module = session.call(request).await?.module.unwrap_or_default();
+                self.module_ids.insert(step.part.key.clone(), module.module_id);
+            }
+            Write::CreateItems(request) => {
+                if session.call(request).await?.first_number != step.first_number {
+                    let message = "somebody else has just added questions; run the command again";
+                    return Err(Error::refused(Code::Aborted, "STALE_REVISION", message));
+                }
+            }
+            Write::UpdateItem(request) => {
+                let number = request.number;
+                for quiz in session.call(request).await?.old_key_quizzes {
+                    note(&format!(
+                        "Attempts in {quiz} were scored by the old answer key. To regrade them: quiz regrade {}/{quiz} \
+                         {number} --new-key --reason TEXT",
+                        self.course
+                    ));
+                }
+            }
+            Write::SetQuotas(request) => match session.call(request).await {
+                Err(error) if error.is_refused_for("WRONG_ROLE") => {
+                    note("the course keeps its storage for files; only an administrator can increase it");
+                }
+                other => drop(other?),
+            },
+            other => other.send(session).await?,
+        }
+        Ok(())
+    }
+
+    /// Uploads a material's file or an assignment's starter files. Returns an empty id if there are none.
+    async fn upload_files(&mut self, files: &[StoredFile]) -> Result<String> {
+        if files.is_empty() {
+            return Ok(String::new());
+        }
+        let (scratch, mut local) = (Scratch::new()?, Vec::new());
+        for file in files {
+            let path = scratch.path().join(local.len().to_string());
+            self.files.copy(file, &path, self.session).await?;
+            local.push(LocalFile::named(path, &file.name));
+        }
+        self.upload(&local, files).await
+    }
+
+    async fn upload_tests(
+        &mut self,
+        request: &mut v1::SetCheckerRequest,
+        tests: &[StoredFile],
+        public: &[StoredFile],
+    ) -> Result<()> {
+        let (scratch, mut local, mut zips) = (Scratch::new()?, Vec::new(), Vec::new());
+        let target = format!("{}/{}", self.course, request.assignment);
+        let settings = request.settings.get_or_insert_default();
+        for (name, files) in [("tests.zip", tests), (PUBLIC_TESTS, public)] {
+            if files.is_empty() {
+                continue;
+            }
+            let path = scratch.path().join(local.len().to_string());
+            let bundle = self.files.bundle(files, &path, self.session).await?;
+            if name != PUBLIC_TESTS {
+                settings.has_setup = bundle.has_setup;
+                for warning in bundle.warnings(settings) {
+                    (self.listener.note)(&format!("{target}: {}", warning.replace("COURSE/ASSIGNMENT", &target)));
+                }
+            }
+            let zip = describe(name, &path)?;
+            bundles::remember(&zip.digest, files, self.session);
+            zips.push(zip);
+            local.push(LocalFile::named(path, name));
+        }
+        settings.upload_id = self.upload(&local, &zips).await?;
+        Ok(())
+    }
+
+    async fn upload(&mut self, local: &[LocalFile], files: &[StoredFile]) -> Result<String> {
+        let declarations: Vec<v1::FileDeclaration> = files.iter().map(declaration).collect();
+        upload_declared(self.session.client(), &self.course, local, declarations, self.listener.progress).await
+    }
+}
+
+fn describe(name: &str, path: &Path) -> Result<StoredFile> {
+    Ok(StoredFile::of(name, &fs::read(path).map_err(|error| Error::io(path, error))?))
+}
+
+fn declaration(file: &StoredFile) -> v1::FileDeclaration {
+    let digest = blake3::Hash::from_hex(&file.digest).map(|hash| hash.as_bytes().to_vec()).unwrap_or_default();
+    v1::FileDeclaration { name: file.name.clone(), size: file.size, digest, executable: file.executable }
+}

@@ -1,0 +1,240 @@
+//! The steps for assignments, with their rubrics, quizzes, checkers and extensions.
+
+use lectern_archive::{Assignment, Checker, Kind, NEW_ACCESS_CODE, PartId, Quiz};
+use lectern_proto::v1;
+
+use super::{Planned, Planner, Write};
+
+/// The length of a generated access code. It is short enough to write on a board.
+const ACCESS_CODE_CHARS: usize = 8;
+
+impl Planner<'_> {
+    /// Creates and updates assignments, but publishes none. `numbers` has the server's number of each question.
+    pub(super) fn assignments(&mut self, numbers: &[u32]) -> Planned {
+        let (target, live) = (self.target, self.live);
+        for assignment in &live.course.assignments {
+            self.settings.insert(assignment.slug.clone(), assignment.settings()?);
+        }
+        self.remove_details();
+        for assignment in &target.assignments {
+            self.create_or_update(assignment)?;
+        }
+        for rubric in &target.rubrics {
+            if self.differs(&PartId::new(Kind::Rubric, &rubric.assignment)) {
+                self.set_rubric(&rubric.assignment, rubric.criteria()?);
+            }
+        }
+        for quiz in &target.quizzes {
+            self.set_quiz(quiz, numbers)?;
+        }
+        for checker in &target.checkers {
+            self.set_checker(checker)?;
+        }
+        Ok(())
+    }
+
+    /// Sets the extensions, and then the prerequisites and whether assignments are published.
+    pub(super) fn finish_assignments(&mut self) -> Planned {
+        let target = self.target;
+        for extension in &target.overrides {
+            let part = PartId::of_override(&extension.assignment, &extension.section);
+            if self.differs(&part) {
+                self.set_override(&part, extension.settings());
+            }
+        }
+        for assignment in &target.assignments {
+            self.update(assignment, assignment.settings()?, false);
+        }
+        Ok(())
+    }
+
+    /// Removes rubrics, checkers and extensions. They could stand in the way of their assignment's new settings.
+    fn remove_details(&mut self) {
+        for part in self.removed(Kind::Override) {
+            self.set_override(&part, v1::OverrideSettings::default());
+        }
+        for part in self.removed(Kind::Checker) {
+            let request = self.checker_request(&part);
+            self.push(&part, Write::SetChecker(request));
+        }
+        for part in self.removed(Kind::Rubric) {
+            self.set_rubric(&part.key, Vec::new());
+        }
+    }
+
+    /// Sets the settings that depend on nothing that comes later.
+    fn create_or_update(&mut self, assignment: &Assignment) -> Planned {
+        let (slug, mut settings) = (&assignment.slug, assignment.settings()?);
+        let current = self.settings.get(slug).cloned();
+        let before = current.clone().unwrap_or_default();
+        if assignment.is_quiz() {
+            let was_quiz = before.submission_types().any(|kind| kind == v1::SubmissionType::Quiz);
+            settings.points_possible = if was_quiz { before.points_possible } else { 0 };
+        } else if current.is_some() && self.wanted.contains_key(&PartId::new(Kind::Rubric, slug)) {
+            settings.points_possible = before.points_possible;
+        }
+        settings.published &= before.published;
+        if settings.prerequisite != before.prerequisite {
+            // The new prerequisite may name what doesn't exist yet, and the old one may name a column that is removed.
+            let keeps = |name: &String| self.target.policy.columns.iter().any(|column| column.name == *name);
+            let keeps_columns = self.policy.columns.iter().all(|column| keeps(&column.name));
+            settings.prerequisite = if keeps_columns { before.prerequisite } else { String::new() };
+        }
+        let part = PartId::new(Kind::Assignment, slug);
+        let has_new_files = self.differs_in(&part, "attachments");
+        if current.is_some() {
+            self.update(assignment, settings, has_new_files);
+            return Ok(());
+        }
+        self.settings.insert(slug.clone(), settings.clone());
+        self.next_revision(&part);
+        let request = v1::CreateAssignmentRequest {
+            course: self.course.clone(),
+            slug: slug.clone(),
+            settings: Some(settings),
+            attachments_upload_id: String::new(),
+        };
+        self.push(&part, Write::CreateAssignment(request)).files =
+            has_new_files.then(|| assignment.attachments.clone());
+        Ok(())
+    }
+
+    fn update(&mut self, assignment: &Assignment, settings: v1::AssignmentSettings, has_new_files: bool) {
+        let before = self.settings.insert(assignment.slug.clone(), settings.clone());
+        if before.as_ref() == Some(&settings) && !has_new_files {
+            return;
+        }
+        let part = PartId::new(Kind::Assignment, &assignment.slug);
+        let request = v1::UpdateAssignmentRequest {
+            course: self.course.clone(),
+            assignment: assignment.slug.clone(),
+            settings: Some(settings),
+            reason: self.options.reason.into(),
+            revision: self.next_revision(&part),
+            lower: self.options.lower,
+            ..Default::default()
+        };
+        self.push(&part, Write::UpdateAssignment(request)).files =
+            has_new_files.then(|| assignment.attachments.clone());
+    }
+
+    /// Returns an assignment's points in the target.
+    fn target_points(&self, slug: &str) -> i64 {
+        self.target.assignments.iter().find(|it| it.slug == slug).map_or(0, |it| it.points)
+    }
+
+    /// Notes that a rubric or quiz gives its assignment the target's points. Returns true if they change.
+    fn derive_points(&mut self, slug: &str) -> bool {
+        let points = self.target_points(slug);
+        let settings = self.settings.entry(slug.into()).or_default();
+        std::mem::replace(&mut settings.points_possible, points) != points
+    }
+
+    /// Sets a rubric, or removes it if there are no criteria.
+    fn set_rubric(&mut self, slug: &str, criteria: Vec<v1::Criterion>) {
+        let part = PartId::new(Kind::Rubric, slug);
+        // The server counts a revision of the assignment if it gains or loses its rubric, or if its points change.
+        if criteria.is_empty() || self.derive_points(slug) || self.is_new(&part) {
+            self.next_revision(&PartId::new(Kind::Assignment, slug));
+        }
+        let request = v1::SetRubricRequest {
+            course: self.course.clone(),
+            assignment: slug.into(),
+            criteria,
+            base_revision: self.next_revision(&part),
+            reason: self.options.reason.into(),
+            lower: self.options.lower,
+        };
+        self.push(&part, Write::SetRubric(request));
+    }
+
+    fn set_quiz(&mut self, quiz: &Quiz, numbers: &[u32]) -> Planned {
+        let (slug, part) = (&quiz.assignment, PartId::new(Kind::Quiz, &quiz.assignment));
+        if !self.differs(&part) {
+            return Ok(());
+        }
+        let mut settings = quiz.settings()?;
+        for entry in &mut settings.entries {
+            let pooled = entry.pool.iter_mut().flat_map(|pool| &mut pool.items);
+            for item in pooled.chain([&mut entry.item]).filter(|item| **item > 0) {
+                *item = numbers[*item as usize - 1];
+            }
+        }
+        let mut note = None;
+        if settings.access_code == NEW_ACCESS_CODE {
+            let current = self.live.course.quizzes.iter().find(|it| it.assignment == *slug);
+            settings.access_code = current.map(Quiz::settings).transpose()?.unwrap_or_default().access_code;
+            if settings.access_code.is_empty() {
+                // The end of a key is random.
+                let mut key = lectern_client::new_key();
+                settings.access_code = key.split_off(key.len() - ACCESS_CODE_CHARS);
+                note = Some(format!("{slug} has a new access code. To see it: quiz file {}/{slug}", self.course));
+            }
+        }
+        if self.derive_points(slug) {
+            self.next_revision(&PartId::new(Kind::Assignment, slug));
+        }
+        let request = v1::SetQuizRequest {
+            course: self.course.clone(),
+            assignment: slug.clone(),
+            settings: Some(settings),
+            base_revision: self.next_revision(&part),
+            reason: self.options.reason.into(),
+            lower: self.options.lower,
+        };
+        self.push(&part, Write::SetQuiz(request)).note = note;
+        Ok(())
+    }
+
+    /// Returns the request that removes a checker.
+    fn checker_request(&mut self, part: &PartId) -> v1::SetCheckerRequest {
+        v1::SetCheckerRequest {
+            course: self.course.clone(),
+            assignment: part.key.clone(),
+            base_version: u32::try_from(self.next_revision(part)).unwrap_or(u32::MAX),
+            reason: self.options.reason.into(),
+            ..Default::default()
+        }
+    }
+
+    fn set_checker(&mut self, checker: &Checker) -> Planned {
+        let (slug, part) = (&checker.assignment, PartId::new(Kind::Checker, &checker.assignment));
+        if !self.differs(&part) {
+            return Ok(());
+        }
+        let (has_new_tests, mut settings) = (self.differs_in(&part, "tests"), checker.settings()?);
+        // An administrator's approval of the setup script covers only the files that were reviewed.
+        if let Some(current) = self.live.checkers.get(slug).filter(|_| !has_new_tests) {
+            (settings.has_setup, settings.setup_approved) = (current.has_setup, current.setup_approved);
+        }
+        let total = match checker.total {
+            0 => Some(self.target_points(slug)).filter(|points| *points > 0 && self.differs_in(&part, "total")),
+            total => Some(total),
+        };
+        let note = format!("Earlier results of {slug} stay. To update them: checker rerun {}/{slug}", self.course);
+        let note = (has_new_tests && !self.is_new(&part)).then_some(note);
+        let needs_upload = has_new_tests || self.differs_in(&part, "public");
+        let request = v1::SetCheckerRequest { settings: Some(settings), total, ..self.checker_request(&part) };
+        let step = self.push(&part, Write::SetChecker(request));
+        step.note = note;
+        if needs_upload {
+            (step.files, step.public) = (Some(checker.tests.clone()), checker.public.clone());
+        }
+        Ok(())
+    }
+
+    fn set_override(&mut self, part: &PartId, settings: v1::OverrideSettings) {
+        let (assignment, section) = part.key.split_once('/').unwrap_or_default();
+        let request = v1::SetOverrideRequest {
+            course: self.course.clone(),
+            assignment: assignment.into(),
+            section: section.into(),
+            settings: Some(settings),
+            base_revision: self.next_revision(part),
+            reason: self.options.reason.into(),
+            lower: self.options.lower,
+            ..Default::default()
+        };
+        self.push(part, Write::SetOverride(request));
+    }
+}

@@ -1,0 +1,398 @@
+//! Works out the calls that turn a live course into a target course. Nothing here talks to the server.
+//!
+//! The order of the calls follows what the server requires. Parts exist before anything refers to them, and are deleted
+//! after the last reference is gone. Students see an assignment only once it is complete.
+
+mod assignments;
+mod content;
+mod questions;
+
+use std::collections::BTreeMap;
+
+use lectern_archive::{Course, Kind, Part, PartId, Parts, Policy, StoredFile};
+use lectern_cli::{Error, Result, Session};
+use lectern_proto::v1::{self, rule_change::Request};
+use lectern_proto::{DEFAULT_COURSE_QUOTA, DEFAULT_GRACE_SECONDS, DEFAULT_STUDENT_QUOTA};
+
+use super::live::Live;
+
+/// Declares [`Write`]. An entry has the name of a variant and the type of its request. The server can preview the
+/// writes under `rules`.
+macro_rules! writes {
+    (rules { $($rule:ident, $rule_request:ident;)* } others { $($other:ident, $other_request:ident;)* }) => {
+        /// A call that changes the course.
+        #[derive(Clone, Debug, PartialEq)]
+        #[allow(clippy::large_enum_variant, reason = "a plan is short-lived")]
+        pub enum Write {
+            $($rule(v1::$rule_request),)*
+            $($other(v1::$other_request),)*
+        }
+
+        impl Write {
+            fn to_rule_change(&self) -> Option<Request> {
+                match self {
+                    $(Self::$rule(request) => Some(Request::$rule(request.clone())),)*
+                    _ => None,
+                }
+            }
+
+            /// Makes the call, and discards the response.
+            pub async fn send(self, session: &Session) -> Result<()> {
+                match self {
+                    $(Self::$rule(request) => Box::pin(session.call(request)).await.map(drop),)*
+                    $(Self::$other(request) => Box::pin(session.call(request)).await.map(drop),)*
+                }
+            }
+        }
+    };
+}
+
+writes! {
+    rules {
+        ArchiveItem, ArchiveItemRequest;
+        CreateAssignment, CreateAssignmentRequest;
+        CreateAssignmentGroup, CreateAssignmentGroupRequest;
+        CreateItems, CreateItemsRequest;
+        CreateSection, CreateSectionRequest;
+        CreateTeamSet, CreateTeamSetRequest;
+        DeleteAssignment, DeleteAssignmentRequest;
+        DeleteAssignmentGroup, DeleteAssignmentGroupRequest;
+        SetChecker, SetCheckerRequest;
+        SetOverride, SetOverrideRequest;
+        SetQuiz, SetQuizRequest;
+        SetRubric, SetRubricRequest;
+        UpdateAssignment, UpdateAssignmentRequest;
+        UpdateAssignmentGroup, UpdateAssignmentGroupRequest;
+        UpdateCourse, UpdateCourseRequest;
+        UpdateGradingPolicy, UpdateGradingPolicyRequest;
+        UpdateItem, UpdateItemRequest;
+    }
+    others {
+        CreateAnnouncement, CreateAnnouncementRequest;
+        CreateMaterial, CreateMaterialRequest;
+        CreateModule, CreateModuleRequest;
+        DeleteAnnouncement, DeleteAnnouncementRequest;
+        DeleteComment, DeleteCommentRequest;
+        DeleteMaterial, DeleteMaterialRequest;
+        DeleteModule, DeleteModuleRequest;
+        DeleteSection, DeleteSectionRequest;
+        DeleteTeamSet, DeleteTeamSetRequest;
+        ReleaseItems, ReleaseItemsRequest;
+        SaveComment, SaveCommentRequest;
+        SetQuotas, UpdateCourseRequest;
+        UpdateAnnouncement, UpdateAnnouncementRequest;
+        UpdateMaterial, UpdateMaterialRequest;
+        UpdateModule, UpdateModuleRequest;
+        UpdateTeamSet, UpdateTeamSetRequest;
+    }
+}
+
+/// One call, and what has to be filled into its request when it is made.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Step {
+    /// The part that the call changes.
+    pub part: PartId,
+    pub write: Write,
+    /// The files to upload. For a checker, these are its tests.
+    pub files: Option<Vec<StoredFile>>,
+    /// A checker's public tests.
+    pub public: Vec<StoredFile>,
+    /// The key of the module whose id the request needs.
+    pub module: Option<String>,
+    /// The number that the first new question must get, because later steps refer to it.
+    pub first_number: u32,
+    /// A note for the user, once the call is made.
+    pub note: Option<String>,
+}
+
+impl Step {
+    /// Returns the step as part of a preview, or `None` if it has no effect on grades or on later steps.
+    pub fn to_rule_change(&self) -> Option<Request> {
+        let mut request = self.write.to_rule_change()?;
+        let settings = match &mut request {
+            // The tests aren't uploaded yet.
+            Request::SetChecker(it) if it.base_version == 0 => return None,
+            Request::CreateAssignment(it) => it.settings.as_mut(),
+            Request::UpdateAssignment(it) => it.settings.as_mut(),
+            _ => None,
+        };
+        // The texts of a whole course might not fit into one request.
+        if let Some(settings) = settings {
+            settings.description.clear();
+        }
+        Some(request)
+    }
+}
+
+/// How to make the changes.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Options {
+    /// Whether posted grades may fall.
+    pub lower: bool,
+    /// The reason for the audit trail.
+    pub reason: &'static str,
+}
+
+/// Returns the steps from `live` to `target`, whose parts are `parts`.
+pub fn plan(target: &Course, parts: &Parts, live: &Live, options: Options) -> Result<Vec<Step>> {
+    let mut planner = Planner {
+        course: target.about.slug.clone(),
+        target,
+        live,
+        wanted: parts.by_id(),
+        current: live.parts.by_id(),
+        options,
+        revisions: live.revisions.clone(),
+        policy: live.course.policy.clone(),
+        settings: BTreeMap::new(),
+        steps: Vec::new(),
+    };
+    planner.run().map_err(Error::local_file)?;
+    Ok(planner.steps)
+}
+
+/// The result of a planner's method. The error says what is wrong with the target.
+type Planned<T = ()> = std::result::Result<T, String>;
+
+struct Planner<'a> {
+    course: String,
+    target: &'a Course,
+    live: &'a Live,
+    wanted: BTreeMap<&'a PartId, &'a Part>,
+    current: BTreeMap<&'a PartId, &'a Part>,
+    options: Options,
+    // The following describe the course after the steps so far.
+    revisions: BTreeMap<PartId, u64>,
+    policy: Policy,
+    /// The assignments' settings, by slug.
+    settings: BTreeMap<String, v1::AssignmentSettings>,
+    steps: Vec<Step>,
+}
+
+impl Planner<'_> {
+    fn run(&mut self) -> Planned {
+        self.about()?;
+        self.sections_and_team_sets();
+        let policy = Policy { allowances: self.all_allowances(), ..self.target.policy.clone() };
+        if policy.allowances.len() > self.policy.allowances.len() {
+            self.set_policy(Policy { allowances: policy.allowances.clone(), ..self.policy.clone() });
+        }
+        self.create_groups();
+        self.modules();
+        self.materials();
+        let numbers = self.questions()?;
+        self.assignments(&numbers)?;
+        self.update_groups();
+        self.set_policy(policy.clone());
+        self.archive_and_release(&numbers);
+        self.finish_assignments()?;
+        self.deletions();
+        let mut allowances = policy.allowances.clone();
+        allowances.retain(|it| self.wanted.contains_key(&PartId::new(Kind::Allowance, &it.allowance)));
+        self.set_policy(Policy { allowances, ..policy });
+        self.comments_and_announcements();
+        Ok(())
+    }
+
+    fn push(&mut self, part: &PartId, write: Write) -> &mut Step {
+        let (index, part) = (self.steps.len(), part.clone());
+        self.steps.push(Step {
+            part,
+            write,
+            files: None,
+            public: Vec::new(),
+            module: None,
+            first_number: 0,
+            note: None,
+        });
+        &mut self.steps[index]
+    }
+
+    fn is_new(&self, part: &PartId) -> bool {
+        !self.current.contains_key(part)
+    }
+
+    fn differs(&self, part: &PartId) -> bool {
+        self.wanted.get(part) != self.current.get(part)
+    }
+
+    /// Returns true if a field of a part has to change. That includes every field that a new part has.
+    fn differs_in(&self, part: &PartId, field: &str) -> bool {
+        self.wanted.get(part).and_then(|it| it.fields.get(field))
+            != self.current.get(part).and_then(|it| it.fields.get(field))
+    }
+
+    /// Returns the parts of one kind that only the live course has.
+    fn removed(&self, kind: Kind) -> Vec<PartId> {
+        self.live.parts.of_kind(kind).filter(|it| !self.wanted.contains_key(&it.id)).map(|it| it.id.clone()).collect()
+    }
+
+    fn id(&self, part: &PartId) -> String {
+        self.live.ids.get(part).cloned().unwrap_or_default()
+    }
+
+    /// Returns the revision that the next update of a part must name, and counts that update.
+    fn next_revision(&mut self, part: &PartId) -> u64 {
+        let revision = self.revisions.entry(part.clone()).or_default();
+        *revision += 1;
+        *revision - 1
+    }
+
+    fn about(&mut self) -> Planned {
+        let (part, target) = (PartId::single(Kind::Course), self.target);
+        let about = &target.about;
+        let changed = |field: &str| self.differs_in(&part, field);
+        let tutor_mode = about.tutor_mode()?.unwrap_or(v1::TutorMode::On);
+        let unchanged = v1::UpdateCourseRequest { course: self.course.clone(), ..Default::default() };
+        let mut settings = v1::UpdateCourseRequest {
+            code: changed("code").then(|| about.code.clone()),
+            title: changed("title").then(|| about.title.clone()),
+            term: changed("term").then(|| about.term.clone()),
+            time_zone: changed("time_zone").then(|| about.time_zone.clone()),
+            syllabus: changed("syllabus").then(|| about.syllabus.clone()),
+            grace_seconds: changed("grace_seconds").then_some(about.grace_seconds.unwrap_or(DEFAULT_GRACE_SECONDS)),
+            tutor_mode: changed("tutor_mode").then_some(tutor_mode.into()),
+            ..unchanged.clone()
+        };
+        // The quotas have their own call, because an instructor may be refused them.
+        let (student, course) = (about.student_quota_bytes, about.course_quota_bytes);
+        let quotas = v1::UpdateCourseRequest {
+            student_quota_bytes: changed("student_quota_bytes").then_some(student.unwrap_or(DEFAULT_STUDENT_QUOTA)),
+            course_quota_bytes: changed("course_quota_bytes").then_some(course.unwrap_or(DEFAULT_COURSE_QUOTA)),
+            ..unchanged.clone()
+        };
+        if settings != unchanged {
+            (settings.base_revision, settings.lower) = (Some(self.next_revision(&part)), self.options.lower);
+            self.push(&part, Write::UpdateCourse(settings));
+        }
+        if quotas != unchanged {
+            self.push(&part, Write::SetQuotas(quotas));
+        }
+        Ok(())
+    }
+
+    fn sections_and_team_sets(&mut self) {
+        let target = self.target;
+        for section in &target.sections {
+            let part = PartId::new(Kind::Section, &section.name);
+            if self.is_new(&part) {
+                let request = v1::CreateSectionRequest { course: self.course.clone(), name: section.name.clone() };
+                self.push(&part, Write::CreateSection(request));
+            }
+        }
+        for set in &target.team_sets {
+            let (part, course, name) = (PartId::new(Kind::TeamSet, &set.name), self.course.clone(), set.name.clone());
+            if self.is_new(&part) {
+                let request =
+                    v1::CreateTeamSetRequest { course, name, max_size: set.max_size, self_sign_up: set.sign_up };
+                self.push(&part, Write::CreateTeamSet(request));
+            } else if self.differs(&part) {
+                let (max_size, self_sign_up) = (Some(set.max_size), Some(set.sign_up));
+                let request = v1::UpdateTeamSetRequest { course, team_set: name, max_size, self_sign_up };
+                self.push(&part, Write::UpdateTeamSet(request));
+            }
+        }
+    }
+
+    /// Returns the target's allowances and those that it removes. Existing ones keep their order.
+    fn all_allowances(&self) -> Vec<lectern_archive::Units> {
+        let mut all = self.policy.allowances.clone();
+        for wanted in &self.target.policy.allowances {
+            match all.iter_mut().find(|it| it.allowance == wanted.allowance) {
+                Some(existing) => existing.units = wanted.units,
+                None => all.push(wanted.clone()),
+            }
+        }
+        all
+    }
+
+    fn set_policy(&mut self, policy: Policy) {
+        if policy == self.policy {
+            return;
+        }
+        let part = PartId::single(Kind::Policy);
+        let request = v1::UpdateGradingPolicyRequest {
+            course: self.course.clone(),
+            policy: Some(policy.to_message()),
+            revision: self.next_revision(&part),
+            reason: self.options.reason.into(),
+            lower: self.options.lower,
+        };
+        self.push(&part, Write::UpdateGradingPolicy(request));
+        self.policy = policy;
+    }
+
+    /// Creates the new groups. Their never-drop lists follow when the assignments exist.
+    fn create_groups(&mut self) {
+        let target = self.target;
+        for group in &target.groups {
+            let part = PartId::new(Kind::Group, &group.slug);
+            if self.is_new(&part) {
+                let settings = Some(v1::AssignmentGroupSettings { never_drop: Vec::new(), ..group.settings() });
+                let request = v1::CreateAssignmentGroupRequest {
+                    course: self.course.clone(),
+                    slug: group.slug.clone(),
+                    settings,
+                };
+                self.push(&part, Write::CreateAssignmentGroup(request));
+                self.next_revision(&part);
+            }
+        }
+    }
+
+    fn update_groups(&mut self) {
+        let target = self.target;
+        for group in &target.groups {
+            let part = PartId::new(Kind::Group, &group.slug);
+            let needs_update = if self.is_new(&part) { !group.never_drop.is_empty() } else { self.differs(&part) };
+            if needs_update {
+                let request = v1::UpdateAssignmentGroupRequest {
+                    course: self.course.clone(),
+                    group: group.slug.clone(),
+                    settings: Some(group.settings()),
+                    revision: self.next_revision(&part),
+                    reason: self.options.reason.into(),
+                    lower: self.options.lower,
+                };
+                self.push(&part, Write::UpdateAssignmentGroup(request));
+            }
+        }
+    }
+
+    fn deletions(&mut self) {
+        let kinds = [
+            Kind::Announcement,
+            Kind::Comment,
+            Kind::Assignment,
+            Kind::Material,
+            Kind::Module,
+            Kind::Group,
+            Kind::TeamSet,
+            Kind::Section,
+        ];
+        let removed: Vec<PartId> = kinds.into_iter().flat_map(|kind| self.removed(kind)).collect();
+        for part in removed {
+            let (course, id, reason) = (self.course.clone(), self.id(&part), self.options.reason.to_owned());
+            let write = match part.kind {
+                Kind::Announcement => {
+                    Write::DeleteAnnouncement(v1::DeleteAnnouncementRequest { course, announcement_id: id })
+                }
+                Kind::Comment => Write::DeleteComment(v1::DeleteCommentRequest { course, comment_id: id }),
+                Kind::Assignment => {
+                    Write::DeleteAssignment(v1::DeleteAssignmentRequest { course, assignment: id, reason })
+                }
+                Kind::Material => Write::DeleteMaterial(v1::DeleteMaterialRequest { course, material: id }),
+                Kind::Module => Write::DeleteModule(v1::DeleteModuleRequest { course, module_id: id }),
+                Kind::Group => {
+                    Write::DeleteAssignmentGroup(v1::DeleteAssignmentGroupRequest { course, group: id, reason })
+                }
+                Kind::TeamSet => Write::DeleteTeamSet(v1::DeleteTeamSetRequest { course, team_set: id }),
+                _ => Write::DeleteSection(v1::DeleteSectionRequest { course, section: id }),
+            };
+            self.push(&part, write);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

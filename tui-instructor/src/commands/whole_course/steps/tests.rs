@@ -1,0 +1,109 @@
+use lectern_archive::folder::{self, Today};
+
+use super::*;
+
+const COURSE: &str = "format = 2\nslug = 'cs1'\ntitle = 'One'\ntime_zone = 'UTC'\n";
+const QUESTION: &str = "[[item]]\nkey = 'why'\nkind = 'essay'\nprompt = 'Why?'\n";
+const TASK: &str = "+++\ntitle = 'A'\n+++\n";
+
+fn course(settings: &str, files: &[(&str, &str)]) -> Course {
+    let mut source: BTreeMap<String, Vec<u8>> =
+        files.iter().map(|(path, text)| ((*path).to_owned(), text.as_bytes().to_vec())).collect();
+    source.insert("course.toml".into(), format!("{COURSE}{settings}").into_bytes());
+    folder::read(&mut source, &Today::default()).unwrap().course
+}
+
+fn live(course: Course) -> Live {
+    Live { parts: Parts::of(&course).unwrap(), course, ..Live::default() }
+}
+
+fn steps(target: &Course, live: &Live) -> Vec<Step> {
+    plan(target, &Parts::of(target).unwrap(), live, Options::default()).unwrap()
+}
+
+/// Returns the names of the writes.
+fn names(steps: &[Step]) -> Vec<String> {
+    steps.iter().map(|step| format!("{:?}", step.write).split('(').next().unwrap().to_owned()).collect()
+}
+
+#[test]
+fn publishes_quiz_last() {
+    let quiz = "access_code = true\n[[entry]]\nitem = 'why'\n";
+    let target = course(
+        "",
+        &[("questions/a.toml", QUESTION), ("assignments/a/task.md", TASK), ("assignments/a/quiz.toml", quiz)],
+    );
+    let mut live = live(course("", &[]));
+    live.numbers.insert(PartId::new(Kind::Question, "older"), 7);
+    let steps = steps(&target, &live);
+    let writes: Vec<&Write> = steps.iter().map(|step| &step.write).collect();
+    let [
+        Write::CreateItems(_),
+        Write::CreateAssignment(create),
+        Write::SetQuiz(quiz),
+        Write::UpdateAssignment(publish),
+    ] = writes[..]
+    else {
+        panic!("{:?}", names(&steps));
+    };
+    assert!(!create.settings.as_ref().unwrap().published && publish.settings.as_ref().unwrap().published);
+    // Setting the questions changes the points, which counts as a revision.
+    assert_eq!(publish.revision, 2);
+    let quiz = quiz.settings.as_ref().unwrap();
+    assert_eq!((quiz.entries[0].item, steps[0].first_number, quiz.access_code.len()), (8, 8, 8));
+}
+
+#[test]
+fn uploads_only_changed_files() {
+    let with = |task: &str, test: &str| {
+        let task = format!("+++\ntitle = 'A'\npoints = 1\n{task}\n+++\n");
+        let files =
+            [("assignments/a/task.md", &*task), ("assignments/a/starter/a.py", ""), ("assignments/a/tests/t", test)];
+        course("", &files)
+    };
+    let live = live(with("", "1"));
+    assert!(steps(&live.course, &live).is_empty());
+    let settings = steps(&with("attempts = 2\nchecker.best_counts = true", "1"), &live);
+    assert_eq!(names(&settings), ["UpdateAssignment", "SetChecker"]);
+    assert!(settings.iter().all(|step| step.files.is_none()));
+    let tests = steps(&with("", "2"), &live);
+    assert!(tests.len() == 1 && tests[0].files.is_some());
+}
+
+/// A formula can name only what exists, and what a formula names can't be deleted.
+#[test]
+fn changes_policy_between_creations_and_deletions() {
+    let with = |slug: &str| {
+        let policy =
+            format!("[[policy.column]]\nname = 'sum1'\nformula = '{slug}'\n[[allowance]]\nkey = '{slug}'\nunits = 1\n");
+        course(
+            &policy,
+            &[(&format!("assignments/{slug}/task.md"), "+++\ntitle = 'A'\npoints = 1\npublished = false\n+++\n")],
+        )
+    };
+    assert_eq!(
+        names(&steps(&with("new"), &live(with("old")))),
+        ["UpdateGradingPolicy", "CreateAssignment", "UpdateGradingPolicy", "DeleteAssignment", "UpdateGradingPolicy"]
+    );
+}
+
+#[test]
+fn renumbers_only_if_order_changes() {
+    let with = |keys: &[&str]| {
+        course(&keys.iter().map(|key| ["[[module]]\nkey = '", *key, "'\n"].concat()).collect::<String>(), &[])
+    };
+    let mut live = live(with(&["a", "b"]));
+    live.numbers.extend([(PartId::new(Kind::Module, "a"), 1), (PartId::new(Kind::Module, "b"), 5)]);
+    assert_eq!(names(&steps(&with(&["a", "b", "c"]), &live)), ["CreateModule"]);
+    assert_eq!(names(&steps(&with(&["a", "c", "b"]), &live)), ["CreateModule", "UpdateModule", "UpdateModule"]);
+}
+
+#[test]
+fn batches_new_questions() {
+    let question = |number: usize| {
+        format!("[[item]]\nkey = 'q{number}'\nkind = 'essay'\nprompt = 'Why?'\ndrafted = {}\n", number == 0)
+    };
+    let target = course("", &[("questions/a.toml", &(0..52).map(question).collect::<String>())]);
+    let numbers: Vec<u32> = steps(&target, &live(course("", &[]))).iter().map(|step| step.first_number).collect();
+    assert_eq!(numbers, [1, 2, 52]);
+}
