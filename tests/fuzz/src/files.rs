@@ -203,10 +203,12 @@ pub(crate) fn canvas(bytes: &[u8]) {
         export
     };
     let Ok(mut converted) = lectern_archive::canvas::convert(Cursor::new(export)) else { return };
-    for file in converted.course.files() {
-        let content = converted.contents.read(file).expect("it was read before");
-        assert_eq!(blake3::hash(&content).to_hex().as_str(), file.digest);
+    let mut writer = Writer::new(Cursor::new(Vec::new()), &converted.course).expect("it can be written");
+    for file in writer.missing_files() {
+        writer.file(&converted.contents.read(&file).expect("it was read before")).expect("memory takes everything");
     }
+    let written = writer.finish().expect("all files were added").into_inner();
+    open(&written).unwrap_or_else(|error| panic!("{error}"));
 }
 
 fn open(archive: &[u8]) -> lectern_archive::Result<Archive<Cursor<&[u8]>>> {

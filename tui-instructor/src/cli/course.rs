@@ -127,6 +127,11 @@ pub enum CourseCommand {
     ///
     /// Students see the copy after `course publish`.
     Copy(CopyCourseArgs),
+    /// Write a course folder from a Canvas export, and list what was left out.
+    ///
+    /// It converts modules, pages, files, assignments, groups, rubrics and quizzes. Whatever Canvas hid stays hidden.
+    /// It needs no server. Create the course with `course apply`.
+    Convert(ConvertCourseArgs),
     /// Show or change how long students' work is kept after a course is completed. Grades are kept.
     Retention(RetentionArgs),
     /// Create and publish a course from a folder, and enrol its people.
@@ -209,6 +214,21 @@ pub struct UpdateCourseArgs {
     /// Whether to preview the change, and whether posted grades may fall.
     #[command(flatten)]
     pub consent: super::ConsentArgs,
+}
+
+/// The arguments of `course convert`.
+#[derive(Args, Debug)]
+pub struct ConvertCourseArgs {
+    /// The .imscc file, from Settings → Export Course Content in Canvas, or from Canvas Commons.
+    pub file: PathBuf,
+    /// The folder to create.
+    pub dir: PathBuf,
+    /// The course's short name; by default made from its code.
+    #[arg(long = "as", value_name = "SLUG")]
+    pub slug: Option<String>,
+    /// The time zone of the course's dates; by default the export's, or else your own.
+    #[arg(long)]
+    pub time_zone: Option<String>,
 }
 
 /// The arguments of `course retention`.

@@ -59,8 +59,8 @@ pub use checker::{CheckerArgs, CheckerCommand, CriterionArg, ScoresArg, TestsArg
 pub use comment::CommentCommand;
 pub use consent::{ConsentArgs, ImportArgs, PreviewArgs};
 pub use course::{
-    CopyCourseArgs, CourseCommand, CreateCourseArgs, ExportCourseArgs, ImportCourseArgs, RetentionArgs,
-    UpdateCourseArgs,
+    ConvertCourseArgs, CopyCourseArgs, CourseCommand, CreateCourseArgs, ExportCourseArgs, ImportCourseArgs,
+    RetentionArgs, UpdateCourseArgs,
 };
 pub use course_folder::{ApplyCourseArgs, FolderArgs, PlanCourseArgs, PullCourseArgs};
 pub use extension::ExtensionCommand;

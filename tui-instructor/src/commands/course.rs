@@ -5,7 +5,7 @@ use lectern_cli::{Result, Session, course, input, json, output, text};
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::{final_grades, retention, rule_change, time_zone, whole_course};
+use super::{convert, final_grades, retention, rule_change, time_zone, whole_course};
 use crate::cli::{CourseCommand, CreateCourseArgs, UpdateCourseArgs};
 
 pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
@@ -22,6 +22,7 @@ pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
         CourseCommand::Delete { course, with_work, preview, yes } => {
             delete(&course, DeleteOptions { with_work, preview, yes }, session).await
         }
+        CourseCommand::Convert(args) => convert::run(&args, session),
         CourseCommand::Retention(args) => retention::run(args, session).await,
         CourseCommand::List { all, term } => course::list(all, term, session).await,
         CourseCommand::Accept { course } => course::answer_invitation(&course, true, session).await,

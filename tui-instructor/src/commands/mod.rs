@@ -10,6 +10,7 @@ pub mod bulk;
 pub mod checker;
 pub mod codes;
 mod comment;
+mod convert;
 mod course;
 pub mod criteria;
 mod curve;

@@ -65,3 +65,5 @@ pub mod topics;
 pub mod waiting;
 pub mod words;
 mod writing;
+
+pub use course_form::check_slug;

@@ -8,12 +8,12 @@ use std::io::{Read, Seek};
 
 use lectern_items::Element;
 
+use super::Converter;
 use super::cartridge::Resource;
 use super::links::{Source, Target};
 use super::materials::with_attachments;
 use super::values::{self, flag};
-use super::{Converter, HIDDEN};
-use crate::{Assignment, Group, Result, TeamSet};
+use crate::{Assignment, Group, NEVER, Result, TeamSet};
 
 /// The settings that Lectern has no equivalent for.
 const UNSUPPORTED: [(&str, &str); 4] = [
@@ -32,7 +32,7 @@ pub(super) struct Task {
     pub kind: TaskKind,
     /// The earliest release of the modules that list it.
     module_release: Option<i64>,
-    /// When students see it: 0 for now, or [`HIDDEN`]. Set when it is converted.
+    /// When students see it: 0 for now, or [`NEVER`]. Set when it is converted.
     pub release: i64,
     /// The files with the questions that it asks.
     pub question_files: Vec<String>,
@@ -48,7 +48,7 @@ pub(super) enum TaskKind {
 impl Task {
     pub(super) fn new(settings: Element, html: String, kind: TaskKind) -> Self {
         let (slug, question_files) = (String::new(), Vec::new());
-        Self { slug, settings, html, kind, module_release: None, release: HIDDEN, question_files }
+        Self { slug, settings, html, kind, module_release: None, release: NEVER, question_files }
     }
 
     pub(super) fn add_module(&mut self, release: i64) {
@@ -110,7 +110,7 @@ impl<R: Read + Seek> Converter<R> {
             if assignment.points > 0 && (is_practice || flag(&settings, "omit_from_final_grade")) {
                 self.exclude_from_grade(&mut assignment, &mut uncounted_group, &subject);
             }
-            self.tasks[index].release = if assignment.published { assignment.unlock_at.unwrap_or(0) } else { HIDDEN };
+            self.tasks[index].release = if assignment.published { assignment.unlock_at.unwrap_or(0) } else { NEVER };
             self.course.assignments.push(assignment);
         }
         self.course.assignments.sort_by_key(|assignment| assignment.due_at.unwrap_or(i64::MAX));
@@ -142,10 +142,10 @@ impl<R: Read + Seek> Converter<R> {
             ..Assignment::default()
         };
         let module_release = self.tasks[index].module_release.unwrap_or(0);
-        if module_release == HIDDEN && assignment.published {
+        if module_release == NEVER && assignment.published {
             assignment.published = false;
             self.notes.changed(subject, "unpublished, because its module was");
-        } else if module_release != HIDDEN && module_release > assignment.unlock_at.unwrap_or(0) {
+        } else if module_release != NEVER && module_release > assignment.unlock_at.unwrap_or(0) {
             assignment.unlock_at = Some(module_release);
         }
         if flag(settings, "only_visible_to_overrides") {

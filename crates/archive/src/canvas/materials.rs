@@ -5,12 +5,12 @@ use std::io::{Read, Seek};
 
 use lectern_items::{Element, Head};
 
+use super::Converter;
 use super::assignments::{Task, TaskKind};
 use super::cartridge::{Resource, file_name};
 use super::links::{Source, Target};
 use super::values::{self, flag};
-use super::{Converter, HIDDEN};
-use crate::StoredFile;
+use crate::{NEVER, StoredFile};
 
 /// Canvas's numbers for the tabs that list all pages, discussions and files (`Course::TAB_*`).
 const PAGES_TAB: i64 = 2;
@@ -25,7 +25,7 @@ pub(super) struct Document {
     pub slug: String,
     pub file_name: String,
     pub body: Body,
-    /// The earliest time at which students may see it: 0 for now, or [`HIDDEN`].
+    /// The earliest time at which students may see it: 0 for now, or [`NEVER`].
     pub earliest: i64,
     /// True if students could find it without a link.
     pub is_listed: bool,
@@ -72,7 +72,7 @@ struct Restriction {
 
 impl Restriction {
     fn read(element: &Element) -> Self {
-        let earliest = if flag(element, "locked") { Some(HIDDEN) } else { values::date(element.value("unlock_at")) };
+        let earliest = if flag(element, "locked") { Some(NEVER) } else { values::date(element.value("unlock_at")) };
         let has_end = values::date(element.value("lock_at")).is_some();
         Self { earliest: earliest.unwrap_or(0), is_unlisted: flag(element, "hidden"), has_end }
     }
@@ -131,7 +131,7 @@ impl<R: Read + Seek> Converter<R> {
                 if is_page { self.add_wiki_page(path) } else { self.add_file(path, rules.of(&resource.id, path)) };
             let Some(index) = added else { continue };
             if resource.is_for_staff {
-                self.documents[index].earliest = HIDDEN;
+                self.documents[index].earliest = NEVER;
             }
             if position == 0 {
                 self.targets.by_id.insert(resource.id.clone(), Target::Document(index));
@@ -155,7 +155,7 @@ impl<R: Read + Seek> Converter<R> {
         let is_scheduled = values::date(head.meta("publish_at")).is_some();
         let is_hidden = (values::is_unpublished(head.meta("workflow_state")) && !is_scheduled)
             || ["hide_from_students", "only_visible_to_overrides"].iter().any(|name| head.meta(name) == "true");
-        page.earliest = if is_hidden { HIDDEN } else { opens.unwrap_or(0) };
+        page.earliest = if is_hidden { NEVER } else { opens.unwrap_or(0) };
         if head.meta("front_page") == "true" {
             page.shelf = "";
         } else {
@@ -173,7 +173,7 @@ impl<R: Read + Seek> Converter<R> {
         let name = self.names.files.file(file_name(path));
         let (stem, extension) = name.rsplit_once('.').unwrap_or((&name, ""));
         let is_picture = ["png", "jpg", "jpeg", "gif", "svg", "webp", "bmp"].contains(&&*extension.to_lowercase());
-        let file = stored(&name, &bytes);
+        let file = StoredFile::of(&name, &bytes);
         self.contents.paths.insert(file.digest.clone(), path.to_owned());
         if restriction.has_end {
             self.notes.left_out(&format!("materials/{name}"), "the date from which Canvas hid it again");
@@ -205,11 +205,11 @@ impl<R: Read + Seek> Converter<R> {
         let mut page = Document::new(topic.value("title"), Body::Html { html, folder: String::new() });
         let (state, posted) = (meta.value("workflow_state"), values::date(meta.value("delayed_post_at")));
         let message = if meta.value("type") == "announcement" {
-            (page.earliest, page.shelf) = (HIDDEN, super::release::ANNOUNCEMENTS);
+            (page.earliest, page.shelf) = (NEVER, super::release::ANNOUNCEMENTS);
             "it was an announcement, and is a hidden page so that nobody gets it again"
         } else {
             let is_hidden = values::is_unpublished(state) && !(state == "post_delayed" && posted.is_some());
-            page.earliest = if is_hidden { HIDDEN } else { posted.unwrap_or(0) };
+            page.earliest = if is_hidden { NEVER } else { posted.unwrap_or(0) };
             page.is_listed = !self.hidden_tabs.contains(&DISCUSSIONS_TAB);
             "it was a discussion, and is a page; students can answer in a thread"
         };
@@ -238,7 +238,7 @@ impl<R: Read + Seek> Converter<R> {
             let heading = format!("# {}", lectern_items::escape_markdown(&document.title));
             let text = if body.starts_with("# ") { body } else { format!("{heading}\n\n{body}") };
             let text = format!("{}\n", text.trim_end());
-            let file = stored(&document.file_name, text.as_bytes());
+            let file = StoredFile::of(&document.file_name, text.as_bytes());
             self.contents.pages.insert(file.digest.clone(), text);
             document.body = Body::Stored(file);
         }
@@ -264,9 +264,4 @@ pub(super) fn anchor(address: &str, label: &str) -> String {
 
 pub(super) fn escape_html(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
-}
-
-fn stored(name: &str, bytes: &[u8]) -> StoredFile {
-    let digest = blake3::hash(bytes).to_hex().to_string();
-    StoredFile { name: name.into(), size: bytes.len() as u64, digest, executable: false }
 }

@@ -36,8 +36,6 @@ use links::{Source, Targets};
 use materials::Document;
 use values::Names;
 
-pub use release::HIDDEN;
-
 /// A difference between the course in Canvas and the converted course.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Note {

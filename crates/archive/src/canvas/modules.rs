@@ -8,17 +8,18 @@ use std::io::{Read, Seek};
 
 use lectern_items::Element;
 
+use super::Converter;
 use super::links::Target;
 use super::materials::{Body, Document, anchor, escape_html};
 use super::values::{self, flag};
-use super::{Converter, HIDDEN};
+use crate::NEVER;
 
 pub(super) const EXTERNAL_TOOL: &str = "Lectern can't start external tools (LTI)";
 
 /// A module and its materials.
 pub(super) struct Outline {
     pub name: String,
-    /// When it is released: 0 for now, or [`HIDDEN`].
+    /// When it is released: 0 for now, or [`NEVER`].
     pub release: i64,
     /// Its documents in order, each with whether its item was published.
     pub documents: Vec<(usize, bool)>,
@@ -80,7 +81,7 @@ impl<R: Read + Seek> Converter<R> {
     fn read_module(&mut self, module: &Element) -> Outline {
         let name = values::title(module.value("title"), "Module");
         let is_hidden = values::is_unpublished(module.value("workflow_state"));
-        let release = if is_hidden { HIDDEN } else { values::date(module.value("unlock_at")).unwrap_or(0) };
+        let release = if is_hidden { NEVER } else { values::date(module.value("unlock_at")).unwrap_or(0) };
         let has = |name: &str| module.child(name).is_some_and(|list| !list.children.is_empty());
         if has("prerequisites") || has("completionRequirements") || flag(module, "require_sequential_progress") {
             self.notes.left_out(&values::quoted(&name), "the module's requirements; students can read it in any order");

@@ -16,7 +16,7 @@ use super::assignments::{Task, TaskKind};
 use super::cartridge::{Resource, file_name};
 use super::links::Source;
 use super::values::{self, MAX_TITLE_BYTES, flag};
-use crate::{Assignment, Item, Problem, Quiz, Result};
+use crate::{Assignment, Item, NEW_ACCESS_CODE, Problem, Quiz, Result};
 
 /// The suffix of Canvas's own question files, which have more kinds of questions than the standard ones.
 const CANVAS_SUFFIX: &str = ".xml.qti";
@@ -171,7 +171,7 @@ impl<R: Read + Seek> Converter<R> {
             self.notes.changed(subject, "the results that Canvas showed later are shown when the quiz closes");
         }
         // Lectern asks for a code too, but a folder never contains one.
-        let access_code = if meta.value("access_code").is_empty() { "" } else { "new" };
+        let access_code = if meta.value("access_code").is_empty() { "" } else { NEW_ACCESS_CODE };
         if !access_code.is_empty() {
             self.notes.changed(subject, "it gets a new access code");
         }

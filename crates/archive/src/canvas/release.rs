@@ -12,10 +12,7 @@ use super::Converter;
 use super::links::Source;
 use super::materials::Body;
 use super::modules::Outline;
-use crate::{Material, Module};
-
-/// The release date of a hidden module or material: the start of the year 9999.
-pub const HIDDEN: i64 = 253_370_764_800_000;
+use crate::{Material, Module, NEVER};
 
 /// The module for the announcements, which become hidden pages.
 pub(super) const ANNOUNCEMENTS: &str = "Old announcements";
@@ -29,7 +26,7 @@ impl<R: Read + Seek> Converter<R> {
         let mut homes: Vec<Option<(i64, usize)>> = vec![None; self.documents.len()];
         for (module, outline) in outlines.iter().enumerate() {
             for &(document, is_published) in &outline.documents {
-                let home = (if is_published { outline.release } else { HIDDEN }, module);
+                let home = (if is_published { outline.release } else { NEVER }, module);
                 homes[document] = Some(homes[document].map_or(home, |other| other.min(home)));
             }
         }
@@ -38,13 +35,13 @@ impl<R: Read + Seek> Converter<R> {
         for (module, outline) in outlines.iter().enumerate() {
             let release_at = Some(outline.release).filter(|release| *release > 0);
             self.course.modules.push(Module { name: outline.name.clone(), release_at, ..Module::default() });
-            if outline.release == HIDDEN {
+            if outline.release == NEVER {
                 self.notes.changed(&super::values::quoted(&outline.name), "hidden, as in Canvas");
             }
             for &(document, is_published) in &outline.documents {
                 if homes[document].take_if(|(_, home)| *home == module).is_some() {
                     // The module's own date is not repeated, so that releasing the module is one edit.
-                    let own = if is_published { self.documents[document].earliest } else { HIDDEN };
+                    let own = if is_published { self.documents[document].earliest } else { NEVER };
                     order.push((document, Some(module + 1), own));
                 }
             }
@@ -57,7 +54,7 @@ impl<R: Read + Seek> Converter<R> {
             let loose = (0..self.documents.len()).filter(|it| !is_placed[*it] && self.documents[*it].shelf == shelf);
             let loose: Vec<usize> = loose.collect();
             if !loose.is_empty() && !shelf.is_empty() {
-                let release_at = (shelf == ANNOUNCEMENTS).then_some(HIDDEN);
+                let release_at = (shelf == ANNOUNCEMENTS).then_some(NEVER);
                 self.course.modules.push(Module { name: shelf.into(), release_at, ..Module::default() });
             }
             let module = (!shelf.is_empty()).then_some(self.course.modules.len());
@@ -78,8 +75,8 @@ impl<R: Read + Seek> Converter<R> {
             release_at: Some(release).filter(|release| *release > 0),
             file: file.clone(),
         });
-        if release == HIDDEN && document.shelf != ANNOUNCEMENTS {
-            let message = if document.is_listed || document.earliest == HIDDEN {
+        if release == NEVER && document.shelf != ANNOUNCEMENTS {
+            let message = if document.is_listed || document.earliest == NEVER {
                 "hidden, as in Canvas"
             } else {
                 "hidden, because students in Canvas had no link to it"
@@ -109,7 +106,7 @@ impl<R: Read + Seek> Converter<R> {
             queue.extend(linked(&Source::Questions(file.clone()), at));
         }
         // Dijkstra's algorithm, where a path costs its latest date.
-        let mut releases = vec![HIDDEN; self.documents.len()];
+        let mut releases = vec![NEVER; self.documents.len()];
         while let Some(Reverse((at, index))) = queue.pop() {
             if at < releases[index] {
                 releases[index] = at;

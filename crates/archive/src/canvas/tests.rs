@@ -6,7 +6,7 @@ use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::*;
-use crate::{Assignment, Material};
+use crate::{Assignment, Material, NEVER, folder};
 
 /// A small export. Blank lines separate its files, and the first line of each is its path.
 const SAMPLE: &str = include_str!("../../../../tests/fuzz/seeds/canvas/course.txt");
@@ -51,6 +51,21 @@ fn assert_noted(converted: &Converted, subject: &str, message: &str) {
 
 fn date(text: &str) -> Option<i64> {
     Some(text.parse::<jiff::Timestamp>().ok()?.as_millisecond())
+}
+
+#[test]
+fn writes_folder_without_broken_links() {
+    let Conversion { course, mut contents, .. } = sample(&[]);
+    let dir = tempfile::tempdir().unwrap();
+    let files = folder::write(&course).unwrap();
+    folder::save(dir.path(), &files, |file| contents.read(file)).unwrap();
+    let read = |path: String| (path.clone(), std::fs::read(dir.path().join(path)).unwrap());
+    let mut source: std::collections::BTreeMap<String, Vec<u8>> = files.into_keys().map(read).collect();
+    let folder = folder::read(&mut source, &folder::Today::default()).unwrap();
+    assert!(folder.warnings.is_empty(), "{:?}", folder.warnings);
+    let materials =
+        |course: &Course| course.materials.iter().map(|it| (it.slug.clone(), it.release_at)).collect::<Vec<_>>();
+    assert_eq!(materials(&folder.course), materials(&course));
 }
 
 #[test]
@@ -106,7 +121,7 @@ fn overview_lists_module_items() {
 fn hidden_content_stays_hidden() {
     let converted = sample(&[]);
     let release = |name: &str| material(&converted, name).release_at;
-    assert_eq!([release("key.md"), release("solution.py"), release("old-news.md")], [Some(HIDDEN); 3]);
+    assert_eq!([release("key.md"), release("solution.py"), release("old-news.md")], [Some(NEVER); 3]);
     assert_eq!(release("a-graph.png"), None);
     assert_eq!(release("Main.py"), date("2031-01-10T06:00:00Z"));
     assert_eq!(release("tree.png"), date("2031-02-01T06:00:00Z"));
@@ -118,15 +133,15 @@ fn listed_files_are_released_unless_locked() {
     let visible_tab = ("\"id\":11", "\"id\":12");
     assert_eq!(material(&sample(&[visible_tab]), "solution.py").release_at, None);
     let locked = ("<folders/>", "<folder path='staff'><locked>true</locked></folder>");
-    assert_eq!(material(&sample(&[visible_tab, locked]), "solution.py").release_at, Some(HIDDEN));
+    assert_eq!(material(&sample(&[visible_tab, locked]), "solution.py").release_at, Some(NEVER));
 }
 
 #[test]
 fn unpublished_module_hides_its_content() {
     let converted =
         sample(&[("<title>Week 1</title>", "<title>Week 1</title><workflow_state>unpublished</workflow_state>")]);
-    assert_eq!(converted.course.modules[0].release_at, Some(HIDDEN));
-    assert_eq!(material(&converted, "a-graph.png").release_at, Some(HIDDEN));
+    assert_eq!(converted.course.modules[0].release_at, Some(NEVER));
+    assert_eq!(material(&converted, "a-graph.png").release_at, Some(NEVER));
     assert!(!assignment(&converted, "loops").published);
 }
 

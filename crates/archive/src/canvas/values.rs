@@ -9,7 +9,6 @@ use lectern_items::Element;
 use lectern_proto::POINT;
 use percent_encoding::percent_decode_str;
 use unicode_normalization::UnicodeNormalization as _;
-use unicode_normalization::char::is_combining_mark;
 
 /// The maximum size of a title.
 pub(super) const MAX_TITLE_BYTES: usize = 200;
@@ -57,14 +56,12 @@ impl Names {
 
 /// Returns a slug for a title, without accents. A long title is cut after a whole word.
 pub(super) fn slug(title: &str, fallback: &str) -> String {
-    let plain: String = title.nfkd().filter(|c| !is_combining_mark(*c) && !matches!(c, '\'' | '’')).collect();
-    let plain = plain.to_lowercase().replace('ß', "ss");
-    let mut slug = String::new();
-    for word in plain.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()) {
+    let (title, mut slug) = (title.replace(['\'', '’'], ""), String::new());
+    for word in title.split([' ', '-', '_']).map(crate::slugify).filter(|word| !word.is_empty()) {
         if slug.is_empty() {
-            slug += truncate(word, MAX_SLUG_BYTES);
+            slug = word;
         } else if slug.len() + 1 + word.len() <= MAX_SLUG_BYTES {
-            slug.extend(["-", word]);
+            slug.extend(["-", &*word]);
         } else {
             break;
         }
@@ -135,7 +132,7 @@ pub(super) fn date(text: &str) -> Option<i64> {
     let text = text.trim_end_matches(" UTC");
     let in_utc = || Some(text.parse::<DateTime>().ok()?.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp());
     let time = text.parse::<Timestamp>().ok().or_else(in_utc)?;
-    Some(time.as_second() * 1_000).filter(|ms| (1..super::HIDDEN).contains(ms))
+    Some(time.as_second() * 1_000).filter(|ms| (1..crate::NEVER).contains(ms))
 }
 
 #[cfg(test)]
