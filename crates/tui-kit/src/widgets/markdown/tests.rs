@@ -283,7 +283,7 @@ fn nested_images_are_shown_as_one_placeholder() {
 /// billion steps.
 #[test]
 fn styles_are_kept_in_a_document_with_many_images() {
-    let blocks = parse::blocks(&"*a*![*b*](c)".repeat(100_000), Breaks::Lines);
+    let blocks = parse::blocks(&"*a*![*b*](c)".repeat(100_000), Style::Message);
     assert_eq!(blocks[0].runs.len(), 200_000);
 }
 
