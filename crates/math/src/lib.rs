@@ -12,5 +12,5 @@ mod latex;
 mod linear;
 
 pub use find::{Formula, find};
-pub use latex::{latex_to_unicode, negated};
+pub use latex::{latex_to_unicode, negated, styled};
 pub use linear::{Part, accented, is_function_name, is_prose, linear};

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use hayro::vello_cpu::kurbo::{Point, Rect};
 
+use super::fonts::MISNAMED;
 use super::ink::{Glyph, Ink};
 use super::symbol::is_unknown;
 
@@ -27,7 +28,7 @@ pub fn needs_parser(ink: &Ink) -> bool {
 }
 
 fn is_incomplete(glyph: &Glyph) -> bool {
-    is_unknown(&glyph.text) || !glyph.has_outline
+    (is_unknown(&glyph.text) && !glyph.text.contains(MISNAMED)) || !glyph.has_outline
 }
 
 /// Completes glyphs from the characters that the parser found at the same places.

@@ -6,7 +6,6 @@
 use std::collections::HashMap;
 
 use hayro::hayro_interpret::font::Glyph as FontGlyph;
-use hayro::hayro_interpret::hayro_cmap::BfString;
 use hayro::hayro_interpret::{
     BlendMode, CacheKey as _, ClipPath, Context, Device, GlyphDrawMode, Image, InterpreterCache, InterpreterSettings,
     Paint, PathDrawMode, SoftMask, TransformExt as _, interpret_page,
@@ -14,8 +13,12 @@ use hayro::hayro_interpret::{
 use hayro::hayro_syntax::page::Page;
 use hayro::vello_cpu::kurbo::{Affine, BezPath, PathSeg, Point, Rect, Shape as _};
 
+use super::fonts::{self, MathFont};
+
 /// The size of the em square in the outlines of glyphs.
 const UNITS_PER_EM: f64 = 1000.0;
+/// A filled path up to this height may be a part of a formula, in points.
+const MAX_FORMULA_HEIGHT: f64 = 150.0;
 
 /// The contents of a page in drawing order. Coordinates are in points, and `y` grows downwards.
 #[derive(Debug, Default)]
@@ -43,6 +46,8 @@ pub struct Glyph {
     pub upright: bool,
     /// False for a glyph of a Type 3 font, whose width and bounds are only guessed.
     pub has_outline: bool,
+    /// True if the font is only used for mathematics.
+    pub is_math: bool,
 }
 
 /// A path or an image on the page.
@@ -50,6 +55,8 @@ pub struct Glyph {
 pub struct Shape {
     pub bounds: Rect,
     pub kind: ShapeKind,
+    /// True for a filled shape that is upright and thin. Office draws tall brackets and root signs this way.
+    pub is_slender: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,14 +76,15 @@ pub fn record<'a>(page: &Page<'a>, cache: &InterpreterCache<'a>) -> Ink {
     let area = Rect::new(0.0, 0.0, width.into(), height.into());
     let transform = page.initial_transform(true).to_kurbo();
     let mut context = Context::new(transform, area, cache, page.xref(), InterpreterSettings::default());
-    let mut recorder =
-        Recorder { ink: Ink { page: area, transform, ..Ink::default() }, clips: Vec::new(), outlines: HashMap::new() };
+    let ink = Ink { page: area, transform, ..Ink::default() };
+    let mut recorder = Recorder { ink, fonts: fonts::of_page(page), clips: Vec::new(), outlines: HashMap::new() };
     interpret_page(page, &mut context, &mut recorder);
     recorder.ink
 }
 
 struct Recorder {
     ink: Ink,
+    fonts: HashMap<u128, MathFont>,
     /// The bounds of the clipping paths. Each lies within the one before.
     clips: Vec<Rect>,
     /// The bounding box of each glyph seen so far, in font units.
@@ -88,63 +96,13 @@ impl Recorder {
         self.clips.last().copied().unwrap_or(self.ink.page)
     }
 
-    fn add_shape(&mut self, bounds: Rect, kind: ShapeKind) {
+    fn add_shape(&mut self, bounds: Rect, kind: ShapeKind, is_slender: bool) {
         if bounds.is_finite() && bounds.overlaps(self.clip()) {
-            self.ink.shapes.push(Shape { bounds: bounds.intersect(self.clip()), kind });
-        }
-    }
-}
-
-impl<'a> Device<'a> for Recorder {
-    fn draw_glyph(
-        &mut self,
-        glyph: &FontGlyph<'a>,
-        transform: Affine,
-        glyph_transform: Affine,
-        _paint: &Paint<'a>,
-        _mode: &GlyphDrawMode,
-    ) {
-        let transform = transform * glyph_transform;
-        let [x_scale, skew, _, y_scale, ..] = transform.as_coeffs();
-        let (outline, advance) = match glyph {
-            FontGlyph::Outline(glyph) => {
-                let key = glyph.identifier().cache_key();
-                let outline = *self.outlines.entry(key).or_insert_with(|| glyph.outline().bounding_box());
-                (outline, glyph.advance_width().map_or(outline.x1, f64::from))
-            }
-            // These glyphs are programs, and have no outline.
-            FontGlyph::Type3(_) => (Rect::new(0.0, 0.0, 500.0, 700.0), 500.0),
-        };
-        let text = match glyph.as_unicode() {
-            Some(BfString::Char(letter)) => letter.to_string(),
-            Some(BfString::String(letters)) => letters,
-            None => String::new(),
-        };
-        let upright = x_scale > 0.0 && skew.abs() < 0.02 * x_scale;
-        let glyph = Glyph {
-            text,
-            origin: transform * Point::ZERO,
-            advance: advance * x_scale.hypot(skew),
-            size: UNITS_PER_EM * if upright { y_scale.abs() } else { x_scale.hypot(skew) },
-            bounds: transform.transform_rect_bbox(outline),
-            upright,
-            has_outline: matches!(glyph, FontGlyph::Outline(_)),
-        };
-        // Text that is both filled and stroked is drawn twice.
-        let is_repeat = |last: &Glyph| last.text == glyph.text && last.origin.distance(glyph.origin) < 0.01;
-        let is_visible = glyph.bounds.is_finite() && glyph.bounds.overlaps(self.clip()) && glyph.size > 0.0;
-        if is_visible && !self.ink.glyphs.last().is_some_and(is_repeat) {
-            self.ink.glyphs.push(glyph);
+            self.ink.shapes.push(Shape { bounds: bounds.intersect(self.clip()), kind, is_slender });
         }
     }
 
-    fn draw_path(&mut self, path: &BezPath, transform: Affine, paint: &Paint<'a>, _mode: &PathDrawMode) {
-        if let Paint::Color(colour) = paint
-            && colour.to_rgba().to_rgba8()[3] == 0
-        {
-            return;
-        }
-        let path = transform * path;
+    fn add_path(&mut self, path: &BezPath, is_filled: bool) {
         let bounds = path.bounding_box();
         let is_straight = |segment: PathSeg| {
             let size = segment.bounding_box().size();
@@ -159,14 +117,78 @@ impl<'a> Device<'a> for Recorder {
             (_, 0) => return,
             _ => ShapeKind::Drawing,
         };
-        self.add_shape(bounds, kind);
+        let is_thin = bounds.width() < 0.45 * bounds.height()
+            || (kind == ShapeKind::Drawing && path.area().abs() < 0.2 * bounds.area());
+        self.add_shape(bounds, kind, is_filled && is_thin);
+    }
+}
+
+impl<'a> Device<'a> for Recorder {
+    fn draw_glyph(
+        &mut self,
+        glyph: &FontGlyph<'a>,
+        transform: Affine,
+        glyph_transform: Affine,
+        _paint: &Paint<'a>,
+        _mode: &GlyphDrawMode,
+    ) {
+        let transform = transform * glyph_transform;
+        let [x_scale, skew, _, y_scale, ..] = transform.as_coeffs();
+        let mut text = glyph.as_unicode().map(fonts::to_string).unwrap_or_default();
+        let (outline, advance, is_math) = match glyph {
+            FontGlyph::Outline(glyph) => {
+                let key = glyph.identifier().cache_key();
+                let outline = *self.outlines.entry(key).or_insert_with(|| glyph.outline().bounding_box());
+                let (width, font) = (glyph.advance_width(), self.fonts.get(&glyph.font_cache_key()));
+                if let Some(font) = font {
+                    text = font.correct(text, width.unwrap_or(0.0), outline.height());
+                }
+                (outline, width.map_or(outline.x1, f64::from), font.is_some())
+            }
+            // These glyphs are programs, and have no outline.
+            FontGlyph::Type3(_) => (Rect::new(0.0, 0.0, 500.0, 700.0), 500.0, false),
+        };
+        let upright = x_scale > 0.0 && skew.abs() < 0.02 * x_scale;
+        let glyph = Glyph {
+            text,
+            origin: transform * Point::ZERO,
+            advance: advance * x_scale.hypot(skew),
+            size: UNITS_PER_EM * if upright { y_scale.abs() } else { x_scale.hypot(skew) },
+            bounds: transform.transform_rect_bbox(outline),
+            upright,
+            is_math,
+            has_outline: matches!(glyph, FontGlyph::Outline(_)),
+        };
+        // Text that is both filled and stroked is drawn twice.
+        let is_repeat = |last: &Glyph| last.text == glyph.text && last.origin.distance(glyph.origin) < 0.01;
+        let is_visible = glyph.bounds.is_finite() && glyph.bounds.overlaps(self.clip()) && glyph.size > 0.0;
+        if is_visible && !self.ink.glyphs.last().is_some_and(is_repeat) {
+            self.ink.glyphs.push(glyph);
+        }
+    }
+
+    fn draw_path(&mut self, path: &BezPath, transform: Affine, paint: &Paint<'a>, mode: &PathDrawMode) {
+        if let Paint::Color(colour) = paint
+            && colour.to_rgba().to_rgba8()[3] == 0
+        {
+            return;
+        }
+        let (path, is_filled) = (transform * path, matches!(mode, PathDrawMode::Fill(_)));
+        if is_filled && path.bounding_box().height() < MAX_FORMULA_HEIGHT {
+            // Office draws all brackets and bars of a formula as one path.
+            for part in path.subpaths() {
+                self.add_path(&part.iter().copied().collect(), true);
+            }
+        } else {
+            self.add_path(&path, false);
+        }
     }
 
     fn draw_image(&mut self, image: Image<'a, '_>, transform: Affine) {
         let pixels = Rect::new(0.0, 0.0, image.width().into(), image.height().into());
         // dvips draws rules as images of one pixel.
         let kind = if pixels.area() <= 4.0 { ShapeKind::Straight } else { ShapeKind::Image };
-        self.add_shape(transform.transform_rect_bbox(pixels), kind);
+        self.add_shape(transform.transform_rect_bbox(pixels), kind, false);
     }
 
     fn push_clip_path(&mut self, clip: &ClipPath) {

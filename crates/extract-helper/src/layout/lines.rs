@@ -1,19 +1,46 @@
 //! Splits the symbols of a page into lines. A line includes its scripts, and all rows of a matrix.
 
-use super::symbol::Symbol;
+use super::symbol::{self, Symbol};
 
 /// The maximum number of symbols that may leave a line before the line goes on.
 const MAX_DETOUR: usize = 40;
 
 /// Splits `symbols`, which are in drawing order, into lines.
-pub fn split(mut symbols: &[Symbol]) -> Vec<&[Symbol]> {
+pub fn split(mut symbols: &[Symbol]) -> Vec<Vec<Symbol>> {
     let mut lines = Vec::new();
     while !symbols.is_empty() {
         let (line, rest) = symbols.split_at(line_length(symbols));
-        lines.push(line);
+        lines.push(line.to_vec());
         symbols = rest;
     }
+    let mut at = 0;
+    while at < lines.len() {
+        if let Some((line, base)) = owner(&lines, at) {
+            lines[line][base].damaged = true;
+            lines.remove(at);
+        } else {
+            at += 1;
+        }
+    }
     lines
+}
+
+/// If line `at` is really a script or a limit that was drawn out of order, returns the line and the index of the symbol
+/// that it belongs to.
+fn owner(lines: &[Vec<Symbol>], at: usize) -> Option<(usize, usize)> {
+    const REACH: usize = 6;
+    let stray = &lines[at];
+    if !stray.iter().all(|symbol| symbol.is_math) {
+        return None;
+    }
+    let (anchor, bounds) = (symbol::anchor(stray), symbol::bounds(stray));
+    let is_base = |base: &Symbol| {
+        base.is_math
+            && anchor.is_smaller(base)
+            && base.bounds.inflate(0.25 * base.size, 0.3 * base.size).overlaps(bounds)
+    };
+    let mut near = (at.saturating_sub(REACH)..lines.len().min(at + REACH + 1)).filter(|line| *line != at);
+    near.find_map(|line| Some((line, lines[line].iter().position(is_base)?)))
 }
 
 /// The part of a line that is already known.

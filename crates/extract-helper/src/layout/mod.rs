@@ -4,7 +4,7 @@
 //! in the order in which it was drawn. Other pages keep the parser's text, and only gain marks for their pictures.
 //!
 //! ```text
-//! ink      glyphs and shapes
+//! ink      glyphs and shapes; `fonts` and `identify` name the glyphs
 //! symbol   glyphs become symbols; accents and slashes join the symbols under them
 //! bars     fractions, roots and overlines each become one symbol
 //! lines    symbols are split into lines
@@ -15,6 +15,7 @@
 //! leave room around the values that TeX uses.
 
 mod bars;
+mod fonts;
 mod identify;
 mod ink;
 mod lines;
@@ -23,7 +24,7 @@ mod row;
 mod symbol;
 
 use hayro::vello_cpu::kurbo::Rect;
-use lectern_extract::PICTURE_MARK;
+use lectern_extract::{FORMULA_MARK, PICTURE_MARK};
 
 pub use identify::{ParsedChar, identify, needs_parser};
 pub use ink::{Ink, record};
@@ -42,22 +43,27 @@ struct Line {
 /// Returns the text of a page. `parsed` is the text parser's version.
 pub fn page_text(ink: &Ink, parsed: &str) -> String {
     let mut symbols = symbol::from_glyphs(&ink.glyphs);
-    let is_legible = symbols.iter().filter(|symbol| symbol.damaged).count() * 3 <= symbols.len();
+    let is_legible =
+        ink.glyphs.iter().filter(|glyph| glyph.text.is_empty() && !glyph.is_math).count() * 3 <= ink.glyphs.len();
     let pictures = pictures::find(ink, &mut symbols);
     bars::apply(&mut symbols, &ink.shapes);
-    let (mut lines, mut has_formula) = (Vec::new(), false);
-    for symbols in lines::split(&symbols) {
+    let (mut lines, mut has_formula) = (Vec::<Line>::new(), false);
+    for symbols in &lines::split(&symbols) {
         let (text, is_formula) = row::line_text(symbols);
         let anchor = symbol::anchor(symbols);
         has_formula |= is_formula;
         let (baseline, size) = (anchor.baseline(anchor.size), anchor.size);
         lines.push(Line { text, bounds: symbol::bounds(symbols), baseline, size });
     }
+    lines.dedup_by(|line, before| line.text == FORMULA_MARK && before.text == FORMULA_MARK);
     let places: Vec<usize> = pictures.iter().map(|picture| line_below(&lines, *picture)).collect();
     // Right-to-left scripts are drawn in reverse, which only the parser undoes.
-    let is_reversed =
-        parsed.contains(|c| matches!(c, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}'));
+    let is_reversed = symbols.iter().any(|symbol| symbol.text().contains(is_right_to_left));
     if has_formula && is_legible && !is_reversed { join(&lines, &places) } else { add_marks(parsed, &lines, &places) }
+}
+
+fn is_right_to_left(c: char) -> bool {
+    matches!(c, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}')
 }
 
 /// Returns the index of the line that follows `picture`, or the number of lines if none does.

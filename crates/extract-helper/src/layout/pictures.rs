@@ -32,7 +32,8 @@ pub fn find(ink: &Ink, symbols: &mut Vec<Symbol>) -> Vec<Rect> {
     let is_straight = |shape: &&Shape| shape.kind == ShapeKind::Straight;
     let is_background = |shape: &&Shape| is_straight(shape) && shape.bounds.width() > 0.85 * ink.page.width();
     let mut pictures = Vec::new();
-    for group in groups(ink.shapes.iter().filter(|shape| !is_background(shape))) {
+    let shapes = without_brackets(&ink.shapes, symbols);
+    for group in groups(shapes.iter().filter(|shape| !is_background(shape))) {
         let text = text_share(group.bounds, symbols);
         let is_chart = group.count >= 5 && text < MAX_TEXT_IN_CHART;
         let is_drawing = (group.has_image || group.has_drawing) && text < MAX_TEXT_IN_DRAWING;
@@ -41,7 +42,7 @@ pub fn find(ink: &Ink, symbols: &mut Vec<Symbol>) -> Vec<Rect> {
         }
     }
     let is_loose = |shape: &&Shape| !is_straight(shape) && !pictures.iter().any(|it| it.overlaps(shape.bounds));
-    let loose: Vec<&Shape> = ink.shapes.iter().filter(is_loose).collect();
+    let loose: Vec<&Shape> = shapes.iter().filter(is_loose).collect();
     for group in groups(loose.iter().copied()) {
         let (size, text) = (group.bounds.size(), text_share(group.bounds, symbols));
         if text <= 0.0 && insert_inline(group.bounds, symbols) {
@@ -59,6 +60,27 @@ pub fn find(ink: &Ink, symbols: &mut Vec<Symbol>) -> Vec<Rect> {
         }
     }
     pictures
+}
+
+/// Returns the shapes that are not brackets or root signs of a formula. Marks those formulas as damaged.
+fn without_brackets(shapes: &[Shape], symbols: &mut [Symbol]) -> Vec<Shape> {
+    let (mut others, mut checked) = (Vec::new(), 0);
+    for shape in shapes {
+        let mut is_bracket = false;
+        if shape.is_slender && checked < MAX_GROUPS {
+            checked += 1;
+            for symbol in symbols.iter_mut().filter(|symbol| symbol.is_math) {
+                let (size, bounds) = (symbol.size, shape.bounds);
+                let touches = (0.6 * size..5.0 * size).contains(&bounds.height())
+                    && (bounds.y0..bounds.y1).contains(&symbol.bounds.center().y)
+                    && symbol.left.max(bounds.x0) - symbol.right.min(bounds.x1) < 0.22 * size;
+                symbol.damaged |= touches;
+                is_bracket |= touches;
+            }
+        }
+        others.extend((!is_bracket).then_some(*shape));
+    }
+    others
 }
 
 fn groups<'a>(shapes: impl Iterator<Item = &'a Shape>) -> Vec<Group> {

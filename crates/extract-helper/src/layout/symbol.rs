@@ -205,12 +205,16 @@ fn from_glyph(glyph: &Glyph, spaces: usize) -> Symbol {
         spaces,
         upright: glyph.upright,
         damaged: is_unknown(&glyph.text),
-        is_math: glyph.text.contains(is_math),
+        is_math: glyph.is_math || glyph.text.contains(is_math),
     };
     if !glyph.upright || glyph.bounds.height() <= 0.0 {
         return symbol;
     }
     let (bottom, top) = ((symbol.y - glyph.bounds.y1) / glyph.size, (symbol.y - glyph.bounds.y0) / glyph.size);
+    if symbol.damaged && glyph.is_math && top < 0.2 && top - bottom > 0.55 {
+        // TeX's large brackets hang below their baseline.
+        symbol.part = Part::Text("|".into());
+    }
     if let Some(raise) = script_raise(&symbol, bottom, top) {
         (symbol.y, symbol.size) = (symbol.y - raise * glyph.size, 0.65 * glyph.size);
     } else if symbol.is_large_operator() || (symbol.is_one_of(BRACKETS) && (top - bottom > 1.1 || top < 0.2)) {

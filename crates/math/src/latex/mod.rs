@@ -5,7 +5,8 @@
 mod symbols;
 
 use crate::linear::{Part, accented, is_function_name, linear};
-use symbols::{ACCENTS, LARGE_OPERATORS, NEGATIONS, OPERATORS, ORDINARY, RELATIONS, lookup, styled};
+pub use symbols::styled;
+use symbols::{ACCENTS, LARGE_OPERATORS, NEGATIONS, OPERATORS, ORDINARY, RELATIONS, lookup};
 
 /// Longer formulas are not converted.
 const MAX_BYTES: usize = 8 << 10;

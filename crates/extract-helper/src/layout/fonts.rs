@@ -1,0 +1,166 @@
+//! Corrects the characters of mathematical fonts, which PDFs often name wrongly.
+
+use std::collections::{HashMap, HashSet};
+
+use hayro::hayro_interpret::CacheKey as _;
+use hayro::hayro_interpret::hayro_cmap::{BfString, CMap};
+use hayro::hayro_syntax::object::{Array, Dict, Name, Stream};
+use hayro::hayro_syntax::page::Page;
+use lectern_math::styled;
+
+/// Stands for a character that is certainly not what the PDF says.
+pub const MISNAMED: char = '\u{fffd}';
+/// Forms that are nested more deeply are not searched for fonts.
+const MAX_DEPTH: usize = 8;
+
+/// The ASCII characters at whose codes TeX's fonts have other symbols, and those symbols.
+const TEX_SYMBOLS: (&str, &str) = ("0123689bcdefghijknpr!)(,;:>?[^_", "′∞∈∋\u{338}∀∃⌊⌋⌈⌉{}⟨⟩|‖∖√∇→⇒⇐⇔∅¬⊤⊥∪∧∨");
+const TEX_EXTENSION: (&str, &str) = ("PXQYRZSTpqrs", "∑∑∏∏∫∫⋃⋂√√√√");
+const TEX_ITALIC: (&str, &str) = ("`@~", "ℓ∂\u{20d7}");
+/// The characters that Office on Windows gives to the large operators and accents of Cambria Math.
+const OFFICE: (&str, &str) =
+    ("\u{dcd}\u{dd1}\u{db1}\u{5ec}\u{ddc}\u{de0}\u{dad}\u{d24}", "∑∏∫∫\u{302}\u{302}\u{304}\u{304}");
+
+/// A font that needs corrections.
+#[derive(Debug)]
+pub enum MathFont {
+    TexSymbols,
+    TexExtension,
+    TexItalic,
+    Blackboard,
+    /// A font with Unicode's mathematical characters. macOS leaves the glyphs of scripts unnamed, and parsers then take
+    /// their codes for ASCII. In that case this holds the character and width of each glyph that does have a name.
+    Unicode(Option<Vec<(String, f32)>>),
+}
+
+impl MathFont {
+    fn of(font: &Dict<'_>) -> Option<Self> {
+        let name = font.get::<Name<'_>>(b"BaseFont")?;
+        let name = name.as_str().rsplit('+').next()?.to_uppercase();
+        let is = |parts: &[&str]| parts.iter().any(|part| name.contains(part));
+        if is(&["CMSY", "CMBSY", "LMMATHSYMBOLS"]) {
+            Some(Self::TexSymbols)
+        } else if is(&["CMEX", "LMMATHEXTENSION"]) {
+            Some(Self::TexExtension)
+        } else if is(&["CMMI", "LMMATHITALIC"]) {
+            Some(Self::TexItalic)
+        } else if is(&["MSBM"]) {
+            Some(Self::Blackboard)
+        } else {
+            is(&["MATH"]).then(|| Self::Unicode(named_glyphs(font)))
+        }
+    }
+
+    /// Returns what a glyph shows. `text` is its name in the PDF. Its `width` and `height` are in thousandths of an em.
+    pub fn correct(&self, text: String, width: f32, height: f64) -> String {
+        let mut chars = text.chars();
+        let Some(c) = chars.next() else { return text };
+        let second = chars.next();
+        let corrected = match self {
+            Self::Unicode(Some(named)) if !named.iter().any(|it| it.0 == text && (it.1 - width).abs() < 0.5) => {
+                MISNAMED
+            }
+            // Office names each letter twice.
+            Self::Unicode(_) if second == Some(c) && c > '\u{ffff}' => c,
+            _ if second.is_some() || c.is_whitespace() => return text,
+            Self::Unicode(_) => match c {
+                'σ' if height > 800.0 => '∑',
+                'ς' if height > 800.0 => '∏',
+                '\u{530}'..='\u{1cff}' => replace(c, OFFICE).unwrap_or(MISNAMED),
+                _ => c,
+            },
+            // Ghostscript's name for TeX's epsilon.
+            Self::TexItalic if c == 'ǫ' => 'ϵ',
+            _ if !c.is_ascii() => c,
+            Self::TexSymbols if c.is_ascii_uppercase() => styled("mathcal", c).unwrap_or(c),
+            Self::TexSymbols if "{}|\\*-".contains(c) => c,
+            Self::TexSymbols => replace(c, TEX_SYMBOLS).unwrap_or(MISNAMED),
+            Self::TexExtension if "()[]{}|/\\^~".contains(c) => c,
+            Self::TexExtension => replace(c, TEX_EXTENSION).unwrap_or(MISNAMED),
+            Self::TexItalic => replace(c, TEX_ITALIC).unwrap_or(c),
+            Self::Blackboard if c.is_ascii_uppercase() || c == 'k' => styled("mathbb", c).unwrap_or(c),
+            Self::Blackboard => MISNAMED,
+        };
+        corrected.to_string()
+    }
+}
+
+fn replace(c: char, (from, to): (&str, &str)) -> Option<char> {
+    from.chars().zip(to.chars()).find(|(it, _)| *it == c).map(|(_, replacement)| replacement)
+}
+
+/// Returns the character and width of each glyph that the font's `ToUnicode` map names. Returns `None` if the font also
+/// has an encoding.
+fn named_glyphs(font: &Dict<'_>) -> Option<Vec<(String, f32)>> {
+    if font.contains_key(b"Encoding") {
+        return None;
+    }
+    let map = CMap::parse(&font.get::<Stream<'_>>(b"ToUnicode")?.decoded().ok()?, |_| None)?;
+    let (first, widths) = (font.get::<u32>(b"FirstChar")?, font.get::<Array<'_>>(b"Widths")?);
+    let named = |(code, width): (u32, f32)| Some((to_string(map.lookup_bf_string(code)?), width));
+    Some((first..256).zip(widths.iter::<f32>()).filter_map(named).collect())
+}
+
+pub fn to_string(text: BfString) -> String {
+    match text {
+        BfString::Char(letter) => letter.to_string(),
+        BfString::String(letters) => letters,
+    }
+}
+
+/// Returns the mathematical fonts of a page, by the key that the renderer gives them.
+pub fn of_page(page: &Page<'_>) -> HashMap<u128, MathFont> {
+    let (mut found, mut seen) = (HashMap::new(), HashSet::new());
+    for resources in std::iter::successors(Some(page.resources()), |resources| resources.parent()) {
+        collect(&resources.fonts, &resources.x_objects, 0, &mut found, &mut seen);
+    }
+    found
+}
+
+/// Adds the mathematical fonts among `fonts`, and those of `forms`. `seen` holds the resources that were searched.
+fn collect(
+    fonts: &Dict<'_>,
+    forms: &Dict<'_>,
+    depth: usize,
+    found: &mut HashMap<u128, MathFont>,
+    seen: &mut HashSet<u128>,
+) {
+    for font in fonts.keys().filter_map(|name| fonts.get::<Dict<'_>>(name)) {
+        found.extend(MathFont::of(&font).map(|math| (font.cache_key(), math)));
+    }
+    for form in forms.keys().filter_map(|name| forms.get::<Stream<'_>>(name)) {
+        if let Some(resources) = form.dict().get::<Dict<'_>>(b"Resources")
+            && depth < MAX_DEPTH
+            && seen.insert(resources.cache_key())
+        {
+            let inner = |key: &[u8]| resources.get::<Dict<'_>>(key).unwrap_or_default();
+            collect(&inner(b"Font"), &inner(b"XObject"), depth + 1, found, seen);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn tables_line_up() {
+        for (from, to) in [TEX_SYMBOLS, TEX_EXTENSION, TEX_ITALIC, OFFICE] {
+            assert_eq!(from.chars().count(), to.chars().count());
+        }
+    }
+
+    #[test]
+    fn corrects_tex_codes() {
+        assert_eq!(MathFont::TexSymbols.correct("2".into(), 667.0, 500.0), "∈");
+        assert_eq!(MathFont::Blackboard.correct("R".into(), 722.0, 700.0), "ℝ");
+        assert_eq!(MathFont::TexExtension.correct("6".into(), 667.0, 600.0), MISNAMED.to_string());
+    }
+
+    #[test]
+    fn unnamed_script_is_not_taken_for_ascii() {
+        let font = MathFont::Unicode(Some(vec![("2".into(), 554.0)]));
+        assert_eq!(font.correct("2".into(), 554.0, 660.0), "2");
+        assert_eq!(font.correct("2".into(), 673.0, 470.0), MISNAMED.to_string());
+    }
+}
