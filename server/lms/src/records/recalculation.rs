@@ -2,6 +2,7 @@
 
 use lectern_proto::internal::v1::{ScheduleRecord, schedule_record::What};
 
+use crate::records::checks;
 use crate::store::keys::key1;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode};
@@ -21,6 +22,7 @@ pub(crate) fn is_pending(store: &dyn Store, course_id: &str, now_ms: i64) -> Sto
             Some(What::Regrade(job)) => job.course_id,
             Some(What::Rescore(job)) => job.course_id,
             Some(What::CheckWalk(job)) => job.course_id,
+            Some(What::CheckOutcome(job)) => checks::check(store, &job.check_id)?.unwrap_or_default().course_id,
             _ => continue,
         };
         if of_job == course_id {
