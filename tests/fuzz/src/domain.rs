@@ -159,7 +159,7 @@ pub(crate) fn people(bytes: &[u8]) {
 
 fn assert_accounts_match_preview(csv: &[u8], partial: bool) {
     let run = |preview| {
-        let request = ImportUsersRequest { csv: csv.to_vec(), preview, partial, lower: false };
+        let request = ImportUsersRequest { csv: csv.to_vec(), preview, partial };
         let answer = school().run::<ImportUsersResponse>("root", Body::ImportUsers(request));
         answer.map(|answer| answer.rows)
     };
@@ -179,7 +179,7 @@ fn assert_teams_match_preview(csv: &[u8], partial: bool) {
     let mut school = school();
     let mut import = |preview| {
         let (course, team_set) = ("cs101".into(), "labs".into());
-        let request = ImportTeamsRequest { course, team_set, csv: csv.to_vec(), preview, partial };
+        let request = ImportTeamsRequest { course, team_set, csv: csv.to_vec(), preview, partial, lower: false };
         school.run::<ImportTeamsResponse>("ines", Body::ImportTeams(request))
     };
     let previewed = import(true);
