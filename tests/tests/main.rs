@@ -6,6 +6,7 @@ mod checks;
 mod classroom;
 mod clocks;
 mod command_line;
+mod course_folder;
 mod course_life;
 mod crowds;
 mod disks;

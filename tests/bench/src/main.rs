@@ -8,9 +8,10 @@
 //! Exits with 0 if everything was measured, whether or not the targets were met. Exits with 2 if a measurement failed
 //! or etcd is missing.
 //!
-//! Five subcommands measure only Lectern: [`storm`] simulates the rush before a deadline (and exits with 1 if a
+//! Six subcommands measure only Lectern: [`storm`] simulates the rush before a deadline (and exits with 1 if a
 //! guarantee is violated), [`growth`] measures clusters with a lot of data, [`grades`] measures grading rules,
-//! [`programs`] measures the full-screen programs, and [`pushes`] measures `git push` with a long history.
+//! [`programs`] measures the full-screen programs, [`pushes`] measures `git push` with a long history, and [`folder`]
+//! measures `course plan`.
 //!
 //! Start reading at `run`, which schedules the comparison. `system` defines the interface that `lectern` and `etcd`
 //! implement, `load` drives the clients, and `report` holds the targets and formats the results.
@@ -18,6 +19,7 @@
 mod caller;
 mod empty;
 mod etcd;
+mod folder;
 mod grades;
 mod growth;
 mod lectern;
@@ -79,6 +81,7 @@ enum LecternBenchmark {
     Grades(grades::Grades),
     Programs(programs::Programs),
     Pushes(pushes::Pushes),
+    Folder(folder::Folder),
 }
 
 fn main() -> ExitCode {
@@ -101,6 +104,7 @@ fn measure(args: &Args) -> BenchResult<ExitCode> {
         Some(LecternBenchmark::Grades(grades)) => grades.run(&runtime).map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Programs(programs)) => programs.run().map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Pushes(pushes)) => pushes.run().map(|()| ExitCode::SUCCESS),
+        Some(LecternBenchmark::Folder(folder)) => folder.run().map(|()| ExitCode::SUCCESS),
         None => Ok(if compare(&runtime, args)? { ExitCode::SUCCESS } else { ExitCode::from(2) }),
     }
 }

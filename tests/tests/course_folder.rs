@@ -1,0 +1,119 @@
+//! Tests `course init`, `plan`, `apply` and `pull`, with edits in the folder and on the server.
+
+use std::fs;
+use std::path::PathBuf;
+
+use lectern_tests::Class;
+use lectern_tests::program::RunResult;
+use serde_json::{Value, json};
+
+const REFUSED: i32 = 1;
+const TASK: &str = "assignments/hw1/task.md";
+
+/// The example of `course init`, applied as the course `demo`.
+struct Example {
+    class: Class,
+    dir: PathBuf,
+}
+
+impl Example {
+    fn new() -> Self {
+        let class = Class::with_nodes(1);
+        class.await_git_history();
+        let example = Self { dir: class.cluster.path("demo"), class };
+        example.course("init", &[]).ok();
+        example.course("check", &[]).ok();
+        assert_eq!(example.course("apply", &["--yes"]).json()["new_course"], true);
+        example
+    }
+
+    /// Runs a `course` subcommand on the folder.
+    fn course(&self, subcommand: &str, options: &[&str]) -> RunResult {
+        self.class.admin.run(&[&["course", subcommand, self.dir.to_str().expect("UTF-8")][..], options].concat())
+    }
+
+    fn run(&self, line: &str) -> Value {
+        self.class.admin.run_line(line).json()
+    }
+
+    fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.dir.join(name)).expect("it exists")
+    }
+
+    fn edit(&self, name: &str, old: &str, new: &str) {
+        let text = self.read(name);
+        assert!(text.contains(old), "{text}");
+        fs::write(self.dir.join(name), text.replace(old, new)).expect("writable");
+    }
+
+    #[track_caller]
+    fn assert_in_step(&self) {
+        let plan = self.course("plan", &[]).json();
+        for list in ["changes", "changed_on_server", "not_deleted", "conflicts"] {
+            assert_eq!(plan[list], json!([]), "{plan}");
+        }
+    }
+}
+
+#[test]
+fn merges_edits_from_both_sides() {
+    let example = Example::new();
+    example.assert_in_step();
+    assert_eq!(example.run("course show demo")["state"], "unpublished");
+
+    // An edit on the server survives an apply, and a pull brings it into the folder.
+    example.run("assignment update demo/hw1 --title Screen");
+    example.edit(TASK, "# attempts = 5", "attempts = 5");
+    example.edit("materials/welcome.md", "Start", "Begin");
+    example.course("apply", &["--yes"]).ok();
+    let hw1 = example.run("assignment show demo/hw1");
+    assert_eq!((&hw1["title"], &hw1["allowed_attempts"]), (&json!("Screen"), &json!(5)), "{hw1}");
+    assert_eq!(example.run("checker show demo/hw1")["checker"]["version"], 1, "the tests haven't changed");
+    example.course("pull", &[]).ok();
+    assert!(example.read(TASK).contains("give the grade.\ntitle = \"Screen\"\n"), "{}", example.read(TASK));
+    example.assert_in_step();
+
+    // A conflict also stops the changes that have none.
+    example.run("assignment update demo/hw1 --title Theirs");
+    example.edit(TASK, "Screen", "Ours");
+    example.edit("course.toml", "Introduction", "Guide");
+    example.course("apply", &["--yes"]).refused(REFUSED, "CONFLICT");
+    example.course("pull", &[]).refused(REFUSED, "CONFLICT");
+    assert_eq!(example.run("course show demo")["title"], "Introduction to programming");
+    example.course("apply", &["--yes", "--overwrite", "hw1"]).ok();
+    assert_eq!(example.run("assignment show demo/hw1")["title"], "Ours");
+
+    fs::remove_dir_all(example.dir.join("assignments/quiz1")).expect("it exists");
+    example.course("apply", &["--yes"]).ok();
+    example.run("assignment show demo/quiz1");
+    example.course("apply", &["--yes", "--delete"]).ok();
+    example.class.admin.run_line("assignment show demo/quiz1").refused(REFUSED, "NOT_FOUND");
+
+    // The copy has the tests, and the folder can follow it to the next term.
+    let due = example.read(TASK);
+    example.run("course copy demo next --shift 26w");
+    assert_eq!(example.run("assignment show next/hw1")["has_checker"], true);
+    example.course("pull", &["--course", "next"]).ok();
+    assert!(example.read("course.toml").contains("slug = \"next\"") && example.read(TASK) != due);
+    example.assert_in_step();
+}
+
+#[test]
+fn plan_shows_whose_grades_change() {
+    let example = Example::new();
+    for line in ["course publish demo", "roster add demo ada", "grade set demo/hw1 ada 10", "grade post demo/hw1"] {
+        example.run(line);
+    }
+
+    // The new group and its assignment exist only in the preview.
+    example.class.file("demo/assignments/exam/task.md", "+++\ntitle = 'Exam'\npoints = 50\ngroup = 'exams'\n+++\n");
+    example.edit("course.toml", "[[module]]", "[[group]]\nkey = 'exams'\nweight = 100\n\n[[module]]");
+    let impact = example.course("plan", &[]).json()["impact"].clone();
+    let change = &impact["letter_changes"][0];
+    assert_eq!([&change["student"]["username"], &change["before"], &change["after"]], ["ada", "C", "F"], "{impact}");
+
+    // A refusal comes before the first change.
+    fs::remove_dir_all(example.dir.join("assignments/hw1")).expect("it exists");
+    example.course("apply", &["--yes", "--delete"]).refused(REFUSED, "WRONG_STATE");
+    example.class.admin.run_line("assignment show demo/exam").refused(REFUSED, "NOT_FOUND");
+}
