@@ -20,7 +20,7 @@ fn staff_run_a_course_with_sections() {
 
     let mailed = class.file("main.py", "print(1)\n");
     class.instructor.run(&["submission", "add", "cs101/extra", "ada", &mailed, "--reason", "mailed"]).ok();
-    let receipt = staff("receipt show cs101/extra ada").json().to_string();
+    let receipt = staff("receipt show cs101/extra --user ada").json().to_string();
     assert!(receipt.contains("submitted by staff: "), "{receipt}");
 
     staff("assignment create cs101/lab --type none --points 2 --post-at-once true").ok();

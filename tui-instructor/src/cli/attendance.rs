@@ -11,9 +11,9 @@ use super::parse_minutes;
 pub enum AttendanceCommand {
     /// Show a room code. Students who enter it get the assignment's points.
     ///
-    /// Create an assignment for each meeting first: `assignment create cs101/lab3 --type none --points 2`.
+    /// Create an assignment for each meeting first: `assignment create cs101/week3 --type none --points 2`.
     Open {
-        /// The assignment, such as `cs101/lab3`.
+        /// The assignment, such as `cs101/week3`.
         assignment: AssignmentRef,
         /// The section that meets. Students of other sections can check in as its guests.
         #[arg(long, value_name = "NAME")]
@@ -27,7 +27,7 @@ pub enum AttendanceCommand {
     },
     /// End a room code before it expires, or give 0 points to those who didn't come.
     Close {
-        /// The assignment, such as `cs101/lab3`.
+        /// The assignment, such as `cs101/week3`.
         assignment: AssignmentRef,
         /// Only this section.
         #[arg(long, value_name = "NAME")]
@@ -38,7 +38,7 @@ pub enum AttendanceCommand {
     },
     /// Mark students as present, or check off their lab.
     Mark {
-        /// The assignment, such as `cs101/lab3`.
+        /// The assignment, such as `cs101/week3`.
         assignment: AssignmentRef,
         /// Usernames or ids.
         #[arg(required = true)]
@@ -58,7 +58,7 @@ pub enum AttendanceCommand {
     },
     /// List who was present.
     List {
-        /// The assignment, such as `cs101/lab3`.
+        /// The assignment, such as `cs101/week3`.
         assignment: AssignmentRef,
         /// Only this section and its guests.
         #[arg(long, value_name = "NAME")]

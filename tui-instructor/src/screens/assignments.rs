@@ -11,7 +11,7 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::Form;
 use lectern_tui_kit::widgets::list::List;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use ratatui::text::Line;
+use ratatui::text::{Line, Span};
 
 use super::admissions::Admissions;
 use super::bank::BankScreen;
@@ -287,8 +287,11 @@ fn columns() -> Vec<Column<v1::Assignment>> {
 pub fn title(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
     let title = assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default();
     let audience = assignment.settings.as_ref().and_then(|settings| lectern_cli::section::audience(&settings.sections));
-    let note = if is_published(assignment) { audience.as_deref().unwrap_or_default() } else { "not published" };
-    words::title_with_note(&title, note, ctx)
+    match audience {
+        _ if !is_published(assignment) => words::title_with_note(&title, "not published", ctx),
+        Some(audience) => Line::from(vec![Span::styled(format!("({audience}) "), ctx.theme.dim), Span::raw(title)]),
+        None => Line::raw(title),
+    }
 }
 
 /// Renders how many students have submitted, such as `22/30`.

@@ -152,9 +152,10 @@ impl QueueScreen {
         let grades = rows.iter().filter_map(|row| row.grade.as_ref());
         let (posted, hidden): (Vec<&v1::Grade>, Vec<&v1::Grade>) = grades.partition(|grade| grade.posted);
         let title = text::clean(&self.settings().title);
+        let scope = if self.section.is_active() { " in all sections" } else { "" };
         let confirm = if hide {
             Confirm {
-                question: format!("Hide the grades of {} ({title})?", self.hw.assignment),
+                question: format!("Hide the grades of {} ({title}){scope}?", self.hw.assignment),
                 consequence: format!("{} will no longer see their score and feedback.", count_students(posted.len())),
                 yes: "hide".into(),
             }
@@ -165,7 +166,7 @@ impl QueueScreen {
             // Warn that posting ends anonymous grading permanently, since graders then see the students' names.
             let names = if self.names_hidden() { " Graders will then see the names." } else { "" };
             Confirm {
-                question: format!("Post the grades of {} ({title})?", self.hw.assignment),
+                question: format!("Post the grades of {} ({title}){scope}?", self.hw.assignment),
                 consequence: format!(
                     "{} will see their score and feedback.{rest}{names}",
                     count_students(hidden.len())
@@ -255,7 +256,8 @@ impl QueueScreen {
 
     fn progress_spans(&self, ctx: &RenderContext) -> Vec<Span<'static>> {
         let theme = ctx.theme;
-        let rows = self.rows();
+        let is_shown = self.section.restriction(InSection::is_in);
+        let rows: Vec<_> = self.rows().iter().filter(|row| is_shown.as_ref().is_none_or(|it| it(*row))).collect();
         let submitted = rows.iter().filter(|row| row.attempts > 0).count();
         // During anonymous grading, the list omits students who haven't submitted.
         let counts = self.assignment.value().and_then(|it| it.counts).unwrap_or_default();

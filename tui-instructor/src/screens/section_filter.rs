@@ -59,6 +59,11 @@ impl SectionFilter {
         self.sections.as_ref()?.get(self.shown?)
     }
 
+    /// Returns true if the list is limited to one section.
+    pub fn is_active(&self) -> bool {
+        self.section().is_some()
+    }
+
     /// Returns the restriction for a table, or `None` if all sections are shown.
     pub fn restriction<R: 'static>(&self, is_in: fn(&R, &Section) -> bool) -> Option<Restriction<R>> {
         let section = self.section()?.clone();

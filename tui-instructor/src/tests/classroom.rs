@@ -28,7 +28,7 @@ fn section_key_limits_lists() {
         program.keys("v");
         settle_altered(&mut program, &mut fake, |message| {
             let Message::People(Ok(members)) = message else { return };
-            for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username == "ada") {
+            for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username.starts_with("ada")) {
                 member.section = "Section B".into();
             }
         });

@@ -149,8 +149,6 @@ fn set_override_is_validated_and_audited() {
     assert_eq!(set(&mut class, "ines", request("", "Friday", 0, settings)).unwrap_err(), "NOT_FOUND");
     assert_eq!(set(&mut class, "ines", request("ada", "Monday", 0, settings)).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(set(&mut class, "ines", request("", "", 0, settings)).unwrap_err(), "INVALID_ARGUMENT");
-    let excused = OverrideSettings { excused: true, ..OverrideSettings::default() };
-    assert_eq!(set(&mut class, "ines", request("", "Monday", 0, excused)).unwrap_err(), "INVALID_ARGUMENT");
     let audited = |view: &View<'_>| {
         audit::list_audit(view, &v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() })
     };

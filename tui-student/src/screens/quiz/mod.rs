@@ -302,6 +302,7 @@ fn table() -> Table<v1::QuizAttempt> {
     let state = |attempt: &v1::QuizAttempt, ctx: &RenderContext| {
         let label = match (attempt.state(), attempt.timed_out) {
             (QuizAttemptState::InProgress, _) => "under way",
+            _ if attempt.reopened => "reopened",
             (_, true) => "time ran out",
             (_, false) => "submitted",
         };
