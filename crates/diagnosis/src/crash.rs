@@ -24,6 +24,8 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
             lines.push(read.to_line());
         } else if error.message.contains("expected") && error.message.contains(" before ") {
             lines.extend(to_lines(program.previous(statement)));
+        } else if error.message.starts_with("IndexError") && statement.mentions("argv") {
+            explanation += " `argv` holds the command's arguments, which are not the same as typed input.";
         } else if error.message.starts_with("IndexError") {
             lines.extend(to_lines(program.enclosing(statement).into_iter().find(|it| it.is_loop())));
         } else if error.message.starts_with("ZeroDivisionError") || error.message.contains("NoneType") {

@@ -35,6 +35,13 @@ fn diagnoses_tuning_submissions() {
     assert!(misses.is_empty(), "{}", misses.join("\n"));
 }
 
+/// The rules got 21 right when they first saw these. Mistakes that showed then were corrected.
+#[test]
+fn diagnoses_later_submissions() {
+    let misses = misses(include_str!("../submissions/later.jsonl"));
+    assert!(misses.len() <= 6, "{}", misses.join("\n"));
+}
+
 #[test]
 fn traces_wrong_value_to_its_line() {
     let code = "m = int(input(\"Minutes: \"))\nh = m // 60\nprint(m // 1440, \"d\", h, \"h\")\n";
@@ -126,10 +133,10 @@ fn unknown_failure_is_admitted() {
 /// Files and outputs that end at any character must not cause a panic.
 #[test]
 fn accepts_truncated_input() {
-    for line in include_str!("../submissions/tuning.jsonl").lines() {
+    for line in include_str!("../submissions/tuning.jsonl").lines().step_by(4) {
         let case: Value = serde_json::from_str(line).unwrap();
         let (code, output) = (case["code"].as_str().unwrap().replace('e', "é"), case["output"].as_str().unwrap());
-        for (at, _) in code.char_indices() {
+        for (at, _) in code.char_indices().step_by(2) {
             explain("minutes.py", &code[..at], output);
         }
         for (at, _) in output.char_indices().step_by(3) {

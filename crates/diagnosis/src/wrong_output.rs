@@ -8,8 +8,9 @@ use crate::{Cause, CodeLine, Diagnosis, clip, quote};
 
 /// The maximum number of functions that are checked for being called.
 const MAX_FUNCTIONS: usize = 100;
-/// The maximum number of statements in a loop, and of names in each, that are checked for being updates.
+/// The maximum number of statements in a loop that are checked for being updates.
 const MAX_LOOP_STATEMENTS: usize = 100;
+/// The maximum number of names or values in one statement that are traced.
 const MAX_TARGETS: usize = 4;
 
 /// The first pair of lines that differ. A missing line has no tokens.
@@ -150,7 +151,7 @@ impl<'s, 'a> Difference<'s, 'a> {
 
     /// Returns the expression that produced the differing token.
     fn expression(&self) -> Option<&str> {
-        self.printer.as_ref()?.expression(self.position)
+        self.printer.as_ref()?.expression(self.position).filter(|expression| number(expression).is_none())
     }
 
     /// Returns the statements that the differing token depends on, nearest first.
@@ -194,7 +195,24 @@ impl<'s, 'a> Difference<'s, 'a> {
         if expected.contains(&actual[0]) {
             return self.missing_line();
         }
-        self.format_mistake().or_else(|| self.list_mistake()).unwrap_or_else(|| self.wrong_value())
+        let found = self.skipped_print().or_else(|| self.format_mistake()).or_else(|| self.list_mistake());
+        found.unwrap_or_else(|| self.wrong_value())
+    }
+
+    /// Recognises that another statement, which has a condition, would have printed the expected text.
+    fn skipped_print(&self) -> Option<Diagnosis> {
+        let skipped = find_printer(self.program, &self.expected, self.position)?.statement;
+        let is_other = self.printer.as_ref().is_some_and(|printer| !std::ptr::eq(printer.statement, skipped));
+        let has_missing_text = |it: &Statement<'_>| tokens(it.code().text).iter().any(|token| self.lacks(token));
+        let condition = self.program.enclosing(skipped).into_iter().next().filter(|it| it.is_condition())?;
+        let explanation = format!("Line {} would print the expected text, but it is skipped.", skipped.line);
+        let (lines, question) = (to_lines([condition, skipped]), "Why doesn't the program get there in this test?");
+        (is_other && has_missing_text(skipped)).then(|| finding(Cause::MissingLine, explanation, lines, question))
+    }
+
+    /// Returns true if only the expected line has this token.
+    fn lacks(&self, token: &str) -> bool {
+        self.expected.contains(&token) && !self.actual.contains(&token)
     }
 
     fn missing_line(&self) -> Diagnosis {
@@ -215,7 +233,11 @@ impl<'s, 'a> Difference<'s, 'a> {
         let around = enclosing.iter().copied().filter(|it| it.is_condition() || it.is_loop());
         let exits = enclosing.iter().filter(|it| it.is_loop()).flat_map(|head| self.program.body(head));
         let exits = exits.filter(|it| matches!(it.keyword(), "break" | "return"));
-        let lines = [to_lines(exits), to_lines(around.take(1)), self.loop_updates(), self.print_line()].concat();
+        // If the output just ends early, a `range` may be too short.
+        let ranges = enclosing.iter().copied().filter(|it| self.actual.is_empty() && it.mentions("range"));
+        let lines =
+            [to_lines(exits), to_lines(ranges), to_lines(around.take(1)), self.loop_updates(), self.print_line()]
+                .concat();
         let question = "Follow the program by hand up to that line. Why is it skipped?";
         finding(Cause::MissingLine, "Your program leaves out a line.", lines, question)
     }
@@ -330,13 +352,30 @@ impl<'s, 'a> Difference<'s, 'a> {
             return finding(Cause::NeverChanges, explanation, lines, "Should that value be the same in every round?");
         }
         // Reading the input is rarely the mistake, so it comes last.
-        let (reads, steps): (Vec<_>, Vec<_>) = origins.into_iter().partition(|it| it.reads_input());
+        let (reads, mut steps): (Vec<_>, Vec<_>) = origins.into_iter().partition(|it| it.reads_input());
+        // If several values are wrong, a step that they all depend on is the likeliest mistake.
+        for wrong in self.origins_of_other_wrong_values() {
+            steps.sort_by_key(|step| !wrong.iter().any(|it| std::ptr::eq(*it, *step)));
+        }
+        // A value that a loop counts up also depends on the loop's condition.
+        let counting_loop = steps.first().and_then(|step| self.program.enclosing(step).into_iter().next());
+        if let Some(head) = counting_loop.filter(|head| head.keyword() == "while") {
+            steps.insert(1, head);
+        }
         let is_calculated_in_print = !expression.chars().all(is_name_char)
             && names(expression).next().is_none_or(|name| self.program.function(name).is_none());
         let mut lines = [to_lines(steps), to_lines(reads)].concat();
         let at = if is_calculated_in_print { 0 } else { lines.len() };
         lines.splice(at..at, self.print_line());
         finding(Cause::Value, explanation, [self.loop_updates(), lines].concat(), by_hand)
+    }
+
+    /// Returns the statements that each later wrong value in the line depends on.
+    fn origins_of_other_wrong_values(&self) -> Vec<Vec<&'s Statement<'a>>> {
+        let Some(printer) = &self.printer else { return Vec::new() };
+        let wrong = (self.position + 1..self.actual.len()).filter(|at| self.expected.get(*at) != self.actual.get(*at));
+        let expressions = wrong.filter_map(|at| printer.expression(at)).take(MAX_TARGETS);
+        expressions.map(|expression| self.program.origins(expression, printer.statement)).collect()
     }
 
     /// If a loop's first rounds are right, returns the lines that carry a value from one round to the next.

@@ -15,6 +15,9 @@ const MAX_NAMES: usize = 5;
 pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     let assignment = &args.assignment;
     let Some(found) = check::get(assignment, "", args.attempt, session).await? else {
+        if args.attempt > 0 {
+            return Err(Error::usage(format!("you have no tested attempt {} at {assignment}", args.attempt)));
+        }
         return Err(Error::usage(format!(
             "{assignment} has no automatic tests, or nothing was submitted since they were set"
         )));

@@ -110,7 +110,7 @@ pub(super) static RULES: &[Rule] = &[
     ),
     rule(
         &["NameError"],
-        "The name has no value at this point. It is misspelt, set only later, or meant as text in quotation marks.",
+        "The name has no value at this point. It is misspelt, not imported, set only later, or meant as text.",
         "Where does the name get its value, and is it spelt the same there?",
         "NameError name assignment",
     ),
