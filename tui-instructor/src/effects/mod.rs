@@ -31,7 +31,9 @@ use crate::rule_change::Plan;
 use crate::{private_files, retry};
 
 pub use changes::{Change, Made};
-pub use daily::{Agenda, Charts, Directory, TypedScore};
+#[cfg(test)]
+pub use daily::{Agenda, Directory};
+pub use daily::{Charts, TypedScore};
 pub use reads::{Message, Read, account_counts, grade_counts, roster_counts, team_counts};
 pub use work::MAX_SHOWN_FILES;
 

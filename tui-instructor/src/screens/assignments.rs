@@ -259,7 +259,7 @@ fn columns() -> Vec<Column<v1::Assignment>> {
         Column::new("name", Width::Fixed(8), |it: &v1::Assignment, ctx| Line::styled(it.slug.clone(), ctx.theme.dim))
             .sorted_by(|a, b| a.slug.cmp(&b.slug)),
         Column::new("due", Width::Fixed(17), due).drop_order(2).sorted_by(|a, b| due_at_ms(a).cmp(&due_at_ms(b))),
-        Column::new("", Width::Fixed(12), |it: &v1::Assignment, ctx| {
+        Column::new("", Width::Fixed(14), |it: &v1::Assignment, ctx| {
             due_at_ms(it).map_or_else(Line::default, |due| Line::styled(short_distance(due, ctx), ctx.theme.dim))
         })
         .right()
@@ -294,15 +294,24 @@ pub fn title(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> 
     }
 }
 
+/// Returns true if students submit nothing through Lectern, as in an exam on paper.
+pub fn is_on_paper(assignment: &v1::Assignment) -> bool {
+    let mut kinds = assignment.settings.iter().flat_map(v1::AssignmentSettings::submission_types);
+    kinds.any(|kind| matches!(kind, v1::SubmissionType::OnPaper | v1::SubmissionType::None))
+}
+
 /// Renders how many students have submitted, such as `22/30`.
-pub fn submitted(assignment: &v1::Assignment, _ctx: &RenderContext) -> Line<'static> {
+pub fn submitted(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
+    if is_on_paper(assignment) {
+        return Line::styled(ctx.glyphs.dash, ctx.theme.dim);
+    }
     let counts = assignment.counts.unwrap_or_default();
     Line::raw(format!("{}/{}", counts.submitted, counts.students))
 }
 
 /// Renders the share of students who have submitted as a bar. Plain mode has no bar.
 pub fn submitted_bar(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
-    if ctx.plain {
+    if ctx.plain || is_on_paper(assignment) {
         return Line::default();
     }
     let counts = assignment.counts.unwrap_or_default();

@@ -7,7 +7,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 /// The maximum width of a column, including the gap after it.
-const MAX_COLUMN_WIDTH: usize = 7;
+pub const MAX_COLUMN_WIDTH: usize = 7;
 
 /// Renders `part` of `whole` as a bar. The bar is thin, so that the bars of neighbouring rows don't merge.
 pub fn bar(part: i64, whole: i64, width: u8, style: Style, ctx: &RenderContext) -> [Span<'static>; 2] {

@@ -50,6 +50,8 @@ use overview::Overview;
 const MIN_SIZE: (u16, u16) = (60, 16);
 /// The number of rows for the charts in plain mode: the title and three sentences.
 const PLAIN_SUMMARY_ROWS: u16 = 4;
+/// The maximum height of the charts, including their borders.
+const MAX_CHART_ROWS: u16 = 18;
 
 /// The panels, in the order of their numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -219,6 +221,7 @@ impl HomeScreen {
         }
         let rest = area.height - courses;
         let lists = height(tasks.max(assignments), rest * 11 / 20).max(rest / 3);
+        let lists = lists.max(rest.saturating_sub(MAX_CHART_ROWS));
         let [courses, lists, charts] =
             Layout::vertical([Constraint::Length(courses), Constraint::Length(lists), Constraint::Fill(1)]).areas(area);
         let [tasks, assignments] = Layout::horizontal([Constraint::Fill(9), Constraint::Fill(11)]).areas(lists);
@@ -479,7 +482,7 @@ fn columns() -> Vec<Column<CourseRow>> {
         Column::new("title", Width::Fill(1), |row: &CourseRow, ctx| {
             words::title_with_note(&row.title(), row.note(), ctx)
         })
-        .min_width(24)
+        .min_width(30)
         .sorted_by(|a, b| a.title().cmp(&b.title())),
         Column::new("course", Width::Fixed(8), |row: &CourseRow, _| Line::raw(row.name().to_owned()))
             .sorted_by(|a, b| a.slug().cmp(b.slug())),

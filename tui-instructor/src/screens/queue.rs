@@ -24,7 +24,7 @@ use super::overrides::ExtensionLoader;
 use super::rubric::RubricScreen;
 use super::section_filter::SectionFilter;
 use super::student::StudentScreen;
-use super::{assignment_form, batch, staff_submission, words};
+use super::{assignment_form, assignments, batch, staff_submission, words};
 use crate::actions::{
     self, EDIT_ASSIGNMENT, FETCH_WORK, GRADERS, HIDE, MY_STUDENTS_ONLY, OVERRIDE, POST, POST_ONE, RUBRIC, SELECT_ROW,
     SIMILAR, STUDENT_PAGE, TESTS, UNGRADED,
@@ -62,7 +62,8 @@ impl QueueScreen {
         let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
         let course_id = Some(assignment.course_id.clone()).filter(|id| !id.is_empty());
         let username = |row: &v1::SubmissionSummary| words::username(row.submitter.as_ref());
-        let table = Table::new(columns(), username, NO_STUDENTS).extra_filter_text(username);
+        let table = Table::new(columns(assignments::is_on_paper(&assignment)), username, NO_STUDENTS)
+            .extra_filter_text(username);
         Self {
             hw,
             course_id,
@@ -254,6 +255,10 @@ impl QueueScreen {
         lines
     }
 
+    fn is_on_paper(&self) -> bool {
+        self.assignment.value().is_some_and(assignments::is_on_paper)
+    }
+
     fn progress_spans(&self, ctx: &RenderContext) -> Vec<Span<'static>> {
         let theme = ctx.theme;
         let is_shown = self.section.restriction(InSection::is_in);
@@ -277,10 +282,12 @@ impl QueueScreen {
         let bar = ctx.glyphs.full.repeat(filled) + &ctx.glyphs.empty.repeat(PROGRESS_BAR_WIDTH - filled) + " ";
         let progress = if all == 0 { "nothing graded".to_owned() } else { format!("{graded} of {all} graded") };
         let bar = if ctx.plain || all == 0 { String::new() } else { bar };
+        let submitted =
+            if self.is_on_paper() { count_students(students) } else { format!("{submitted} of {students} submitted") };
         vec![
             Span::styled(format!("{bar}{progress}"), if waiting > 0 { theme.text } else { theme.good }),
             Span::styled(format!("{waiting} to grade"), if waiting > 0 { theme.accent } else { theme.good }),
-            Span::raw(format!("{submitted} of {students} submitted")),
+            Span::raw(submitted),
             Span::raw(format!("{posted} posted")),
         ]
     }
@@ -483,7 +490,7 @@ impl Screen<Instructor> for QueueScreen {
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let (left, preview_area) = self.preview.split_area(area, canvas.ctx);
         let area = match (preview_area, self.list.selected()) {
-            (Some(preview_area), Some(row)) => {
+            (Some(preview_area), Some(row)) if !self.is_on_paper() => {
                 let name = words::name(row.submitter.as_ref());
                 self.preview.view(model, self.selected_work().as_ref(), &name, preview_area, canvas);
                 left
@@ -504,9 +511,9 @@ impl Screen<Instructor> for QueueScreen {
     }
 }
 
-fn columns() -> Vec<Column<v1::SubmissionSummary>> {
+fn columns(is_on_paper: bool) -> Vec<Column<v1::SubmissionSummary>> {
     type Row = v1::SubmissionSummary;
-    vec![
+    let mut columns = vec![
         Column::new("student", Width::Fill(2), |row: &Row, ctx| {
             Line::raw(names::in_column(row.submitter.as_ref(), ctx.glyphs.ellipsis))
         })
@@ -536,5 +543,10 @@ fn columns() -> Vec<Column<v1::SubmissionSummary>> {
                 words::posted(row.grade.as_ref(), ctx)
             }
         }),
-    ]
+    ];
+    if is_on_paper {
+        // The three columns about submissions would say the same in every row.
+        columns.drain(1..4);
+    }
+    columns
 }

@@ -232,6 +232,24 @@ fn paper_exam_lists_students() {
 }
 
 #[test]
+fn paper_exam_lists_no_submissions() {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = at_home();
+    settle_altered(&mut program, &mut fake, |message| {
+        if let Message::Agenda(_, Ok(agenda)) = message {
+            for assignment in &mut agenda.assignments {
+                assignment.settings.get_or_insert_default().submission_types = vec![v1::SubmissionType::OnPaper.into()];
+            }
+        }
+    });
+    program.assert_shows("median 7/10");
+    program.assert_hides("submitted");
+    keys(&mut program, &mut fake, "3 enter");
+    program.assert_shows("Dorothy Vaughan");
+    program.assert_hides("on time");
+}
+
+#[test]
 fn assignments_start_at_nearest_due_date() {
     let mut program = at_home();
     settle_altered(&mut program, &mut Fake::new(Scenario::Busy), |message| {

@@ -240,19 +240,19 @@ fn stale_result_cannot_be_opened_after_clearing_search() {
     program.keys("F");
     program.type_text("m");
     keys(&mut program, &mut fake, "esc enter");
-    program.assert_shows("Type some words to find");
+    program.assert_shows("Type to search");
 }
 
 #[test]
 fn lists_can_be_filtered_to_show_only_pending_requests() {
     let (mut program, mut fake) = start_and_press("R");
     program.assert_shows("hw1: Proof");
-    keys(&mut program, &mut fake, "o");
-    program.assert_shows("Regrade requests that wait for you");
+    keys(&mut program, &mut fake, ".");
+    program.assert_shows("Your regrade requests");
     program.assert_hides("hw1: Proof");
     keys(&mut program, &mut fake, "esc enter 7");
     program.assert_shows("accepted");
-    keys(&mut program, &mut fake, "o");
+    keys(&mut program, &mut fake, ".");
     program.assert_shows("Late-work requests to decide");
     program.assert_hides("accepted");
 }
@@ -462,7 +462,7 @@ fn stale_curve_preview_is_reloaded() {
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("grades changed since you looked") };
     program.finish(&sent, vec![Message::Changed(Err(stale))]);
     settle_altered(&mut program, &mut fake, with_plan(2));
-    program.assert_shows("NOT done: grades changed since you looked");
+    program.assert_shows("Failed: grades changed since you looked");
     keys(&mut program, &mut fake, "ctrl-s");
     assert!(matches!(fake.changes.last(), Some(Change::ChangeGrades(request)) if request.plan == [2]));
 }
@@ -605,7 +605,7 @@ fn palette_finds_course_settings_by_the_word_complete() {
 #[test]
 fn empty_filtered_list_shows_hint() {
     let (program, _) = start_and_press("enter enter m");
-    program.assert_shows("No students are assigned to you. Press y to show all.");
+    program.assert_shows("No students are assigned to you. Press m to show all.");
 }
 
 #[test]

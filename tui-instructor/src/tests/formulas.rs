@@ -46,10 +46,11 @@ fn gradebook_shows_calculated_columns() {
                 vec![v1::CalculatedValue { value: (index != 2).then_some(777 * POINT), problem: String::new() }];
         }
     });
+    keys(&mut program, &mut fake, "$");
     for text in ["exams", "777", "error"] {
         program.assert_shows(text);
     }
-    keys(&mut program, &mut fake, "l l l o");
+    keys(&mut program, &mut fake, "0 l o");
     program.assert_shows("in hw1");
 }
 

@@ -58,7 +58,7 @@ fn leaving_uncopied_codes_asks_for_confirmation() {
     program.assert_shows("ABCD-EFGH-0000-WXYZ");
     program.keys("esc");
     program.assert_shows("Discard these codes, which are shown only once?");
-    program.keys("n y");
+    program.keys("n Y");
     let copied: Vec<&KitWork> = program.kit_work().collect();
     assert_eq!(copied, [&KitWork::Copy("ABCD-EFGH-0000-WXYZ".into())]);
     program.keys("esc");
@@ -91,13 +91,13 @@ fn codes_are_renewed_only_on_request() {
         let course = "cs101".to_owned();
         let expected = Change::IssueCodes(v1::IssueCodesRequest { users, course, renew });
         assert_eq!(fake.changes.last(), Some(&expected));
-        keys(&mut program, &mut fake, "y esc");
+        keys(&mut program, &mut fake, "Y esc");
     }
 }
 
 #[test]
 fn issues_account_code_after_confirmation() {
-    let (mut program, mut fake) = start_and_press("A c");
+    let (mut program, mut fake) = start_and_press("A K");
     program.assert_shows("Create a one-time code for ada?");
     assert!(fake.changes.is_empty());
     keys(&mut program, &mut fake, "y");

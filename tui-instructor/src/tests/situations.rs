@@ -162,14 +162,14 @@ fn new_quiz_without_group_shows_warning() {
     program.keys("tab");
     program.type_text("Loops");
     keys(&mut program, &mut fake, "ctrl-s");
-    program.assert_shows("It counts for nothing");
+    program.assert_shows("It does not count");
 
     let (mut program, mut fake) = start_and_press("enter b m z");
     program.type_text("quiz2");
     program.keys("tab");
     program.type_text("Loops");
     keys(&mut program, &mut fake, "tab tab right ctrl-s");
-    program.assert_hides("It counts for nothing");
+    program.assert_hides("It does not count");
     let Some(Change::CreateQuiz { settings, asked, .. }) = fake.changes.last() else { panic!("no quiz") };
     assert_eq!(settings.group, "g1");
     assert!(asked.shuffle_options && !asked.shuffle_questions);

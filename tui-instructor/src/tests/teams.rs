@@ -55,9 +55,9 @@ fn toggles_between_team_and_individual_score() {
     fake.team = Some(v1::Team { name: "Team 1".into(), members, ..Default::default() });
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter enter enter 9 ctrl-s");
-    program.assert_shows("Score of the team");
+    program.assert_shows("Team score");
     keys(&mut program, &mut fake, "t");
-    program.assert_shows("Score of this one alone");
+    program.assert_shows("Individual score");
     keys(&mut program, &mut fake, "ctrl-s");
     keys(&mut program, &mut fake, "7 ctrl-s");
     keys(&mut program, &mut fake, "t ctrl-s");

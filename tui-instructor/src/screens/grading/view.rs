@@ -119,10 +119,7 @@ impl GradingScreen {
     /// Returns true if students submit nothing through Lectern, as in an exam on paper.
     fn is_on_paper(&self, model: &Model) -> bool {
         let mut assignments = model.cache.assignments.get(&self.hw.course).into_iter().flatten();
-        let settings = assignments.find(|it| it.slug == self.hw.assignment).and_then(|it| it.settings.as_ref());
-        let is_offline =
-            |kind: v1::SubmissionType| matches!(kind, v1::SubmissionType::OnPaper | v1::SubmissionType::None);
-        settings.is_some_and(|settings| settings.submission_types().all(is_offline))
+        assignments.any(|it| it.slug == self.hw.assignment && crate::screens::assignments::is_on_paper(it))
     }
 
     /// Draws the students in place of the submission, since work on paper has nothing to show.

@@ -42,8 +42,8 @@ pub struct Overview {
 impl Default for Overview {
     fn default() -> Self {
         let columns = vec![
-            Column::new("title", Width::Fill(1), assignments::title).min_width(16),
-            Column::new("due", Width::Fixed(10), |it: &v1::Assignment, ctx| {
+            Column::new("title", Width::Fill(1), assignments::title).min_width(24),
+            Column::new("due", Width::Fixed(14), |it: &v1::Assignment, ctx| {
                 let due = due_at_ms(it).map(|due| assignments::short_distance(due, ctx));
                 Line::styled(due.unwrap_or_default(), ctx.theme.dim)
             })
@@ -100,7 +100,12 @@ impl Overview {
                 all_tasks.extend(tasks::of_course(course, assignments, time_requests, cx.now_ms));
             }
         }
+        // Tasks arrive in several responses. A cursor in the first row stays there.
+        let first = all_tasks.first().map(Task::key).filter(|_| self.tasks.position() == 0);
         self.tasks.set_rows(all_tasks);
+        if let Some(key) = first {
+            self.tasks.select_key(&key);
+        }
         let rows = cx.model.cache.assignments.get(selected);
         self.assignments.set_empty_message(match rows {
             Some(_) => "No assignments yet. Open the course, then press a to add one.",
@@ -168,12 +173,14 @@ impl Overview {
     }
 }
 
-/// Returns the slug of the published assignment that is due closest to now. Prefers those that have any work.
+/// Returns the slug of the published assignment that is due closest to now. Prefers those that have any work, and
+/// among them those with tests that students are still working on.
 fn current(assignments: &[v1::Assignment], now_ms: i64) -> Option<String> {
     let rank = |it: &&v1::Assignment| {
         let counts = it.counts.unwrap_or_default();
         let distance = due_at_ms(it).map_or(u64::MAX, |due| due.abs_diff(now_ms));
-        (!assignments::is_published(it), counts.submitted + counts.graded == 0, distance)
+        let is_being_tested = it.has_checker && due_at_ms(it).is_some_and(|due| due > now_ms);
+        (!assignments::is_published(it), counts.submitted + counts.graded == 0, !is_being_tested, distance)
     };
     assignments.iter().min_by_key(rank).map(|it| it.slug.clone())
 }

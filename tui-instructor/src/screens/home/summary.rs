@@ -10,7 +10,7 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
 use crate::effects::Charts;
-use crate::screens::{charts, words};
+use crate::screens::{assignments, charts, words};
 
 /// The chart of submissions covers at least this many days.
 const MIN_DAYS: usize = 7;
@@ -42,15 +42,16 @@ pub fn view(
         let inner = canvas.pane(area, &title, false);
         return canvas.lines(inner, plain_lines(assignment, data, ctx).into_iter().map(Line::raw));
     }
+    if assignments::is_on_paper(assignment) {
+        let inner = padded(canvas.pane(area, &title, false));
+        return view_scores(&data.statistics, inner, canvas);
+    }
     let shares = [Constraint::Fill(6), Constraint::Fill(5), Constraint::Fill(if tested.is_some() { 5 } else { 0 })];
     let panes = Layout::horizontal(&shares[..2 + usize::from(tested.is_some())]).split(area);
     let inner = padded(canvas.pane(panes[0], &title, false));
     view_submissions(assignment, data.activity.as_ref(), inner, canvas);
     let inner = padded(canvas.pane(panes[1], "Scores", false));
-    canvas.line(inner, Line::styled(describe_scores(&data.statistics), ctx.theme.dim));
-    if data.statistics.count > 0 {
-        charts::columns(&data.statistics.histogram, ["0 %", "100 %"], ctx.theme.info, below(inner), canvas);
-    }
+    view_scores(&data.statistics, inner, canvas);
     if let Some(activity) = tested {
         let inner = padded(canvas.pane(panes[2], "Most failed tests", false));
         view_tests(activity, inner, canvas);
@@ -66,6 +67,9 @@ fn below(area: Rect) -> Rect {
 }
 
 fn describe_submissions(assignment: &v1::Assignment, activity: Option<&v1::GetActivityResponse>) -> String {
+    if assignments::is_on_paper(assignment) {
+        return "Nothing to submit".into();
+    }
     let counts = assignment.counts.unwrap_or_default();
     let late = activity.filter(|it| it.late > 0).map(|it| format!(", {} late", it.late)).unwrap_or_default();
     format!("{} of {} submitted{late}", counts.submitted, counts.students)
@@ -77,6 +81,14 @@ fn describe_scores(statistics: &v1::GetStatisticsResponse) -> String {
     }
     let (median, possible) = (words::rounded(statistics.median), text::points(statistics.points_possible));
     format!("median {median}/{possible}, {} graded", statistics.count)
+}
+
+fn view_scores(statistics: &v1::GetStatisticsResponse, area: Rect, canvas: &mut Canvas<'_>) {
+    let theme = canvas.ctx.theme;
+    canvas.line(area, Line::styled(describe_scores(statistics), theme.dim));
+    if statistics.count > 0 {
+        charts::columns(&statistics.histogram, ["0 %", "100 %"], theme.info, below(area), canvas);
+    }
 }
 
 fn view_submissions(
@@ -105,8 +117,10 @@ fn day_label(day: Date) -> String {
 /// Counts the submissions of at most `max_days` days, ending with the day of the last one. `times` must be sorted.
 fn per_day(times: &[i64], max_days: usize, ctx: &RenderContext) -> Vec<(Date, u32)> {
     let day_of = |ms: &i64| to_local(*ms, &ctx.zone).date();
+    // A wide chart shows more days, so that its columns fill it.
+    let min_days = MIN_DAYS.max(max_days * 2 / charts::MAX_COLUMN_WIDTH);
     let (mut days, mut rest, mut next) = (Vec::new(), times, times.last().map(day_of));
-    while let Some(day) = next.filter(|_| days.len() < max_days && (days.len() < MIN_DAYS || !rest.is_empty())) {
+    while let Some(day) = next.filter(|_| days.len() < max_days && (days.len() < min_days || !rest.is_empty())) {
         let earlier = rest.partition_point(|ms| day_of(ms) < day);
         days.push((day, u32::try_from(rest.len() - earlier).unwrap_or(u32::MAX)));
         (rest, next) = (&rest[..earlier], day.yesterday().ok());

@@ -1,9 +1,10 @@
 //! The home screen's list of what needs the user, across all courses.
 
 use lectern_proto::v1;
+use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use ratatui::text::Line;
+use ratatui::text::{Line, Span};
 
 use crate::program::Cx;
 use crate::screens::course::{CourseScreen, Section};
@@ -14,6 +15,8 @@ use crate::screens::time_requests::TimeRequests;
 
 /// An unpublished assignment is listed if it is due within this time.
 const PUBLISH_WITHIN_MS: i64 = 7 * 24 * 3_600_000;
+/// Short labels are padded to this width, so that the titles after them line up.
+const LABEL_WIDTH: usize = 11;
 
 /// Something that waits for the user.
 #[derive(Clone, Debug, PartialEq)]
@@ -49,6 +52,11 @@ impl Task {
             Kind::Post => format!("{} to post", self.count),
             Kind::Publish => "not published".into(),
         }
+    }
+
+    /// Returns the key that identifies the task in its table.
+    pub fn key(&self) -> String {
+        format!("{}/{}/{:?}", self.course, self.assignment.as_ref().map_or("", |it| &it.slug), self.kind)
     }
 
     /// Opens the screen on which the task is done.
@@ -103,19 +111,15 @@ pub fn of_course(
 
 /// Creates the empty table of tasks.
 pub fn table() -> Table<Task> {
-    let subject = |task: &Task| match task.assignment.as_ref().and_then(|it| it.settings.as_ref()) {
-        Some(settings) => settings.title.clone(),
-        None => task.course.clone(),
+    let line = |task: &Task, ctx: &RenderContext| {
+        let style = if task.kind < Kind::Grade { ctx.theme.warn } else { ctx.theme.accent };
+        let mut spans = vec![Span::styled(format!("{:<LABEL_WIDTH$}  ", task.label()), style)];
+        if let Some(settings) = task.assignment.as_ref().and_then(|it| it.settings.as_ref()) {
+            spans.push(Span::raw(format!("{}  ", text::clean(&settings.title))));
+        }
+        spans.push(Span::styled(task.course.clone(), ctx.theme.dim));
+        Line::from(spans)
     };
-    let columns = vec![
-        Column::new("what", Width::Fixed(13), |task: &Task, ctx| {
-            Line::styled(task.label(), if task.kind < Kind::Grade { ctx.theme.warn } else { ctx.theme.accent })
-        }),
-        Column::new("where", Width::Fill(1), move |task: &Task, _| Line::raw(subject(task))).min_width(12),
-        Column::new("course", Width::Fixed(18), |task: &Task, ctx| Line::styled(task.course.clone(), ctx.theme.dim))
-            .drop_order(1),
-    ];
-    let key =
-        |task: &Task| format!("{}/{}/{:?}", task.course, task.assignment.as_ref().map_or("", |it| &it.slug), task.kind);
-    Table::new(columns, key, "Nothing needs your attention.")
+    let columns = vec![Column::new("task", Width::Fill(1), line)];
+    Table::new(columns, Task::key, "Nothing needs your attention.")
 }
