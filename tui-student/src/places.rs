@@ -1,6 +1,7 @@
 //! The destinations that the finder offers: assignments, materials, courses and screens.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
 
 use lectern_cli::home::deadline;
 use lectern_cli::text;
@@ -132,12 +133,29 @@ pub fn preview(place: &Place, model: &Model) -> Option<String> {
         ASSIGNMENT => Some(model.assignment(&AssignmentRef::new(course, slug))?.settings.as_ref()?.description.clone()),
         PAGE => {
             let page = model.finder.first_pages.get(&place.name).filter(|page| !page.is_empty())?;
-            // The text of other files isn't Markdown, and must stay as it is.
             let is_markdown = material_of(place, model)?.kind() == v1::MaterialKind::Markdown;
-            Some(if is_markdown { page.clone() } else { format!("~~~~~~~~\n{page}") })
+            Some(if is_markdown { page.clone() } else { plain_text_as_markdown(page) })
         }
         _ => None,
     }
+}
+
+/// Escapes a page of plain text. Long lines are joined, so that they wrap to the preview's width.
+fn plain_text_as_markdown(page: &str) -> String {
+    const MIN_JOINED_LINE_BYTES: usize = 70;
+    let mut markdown = String::new();
+    for line in page.lines().map(str::trim) {
+        for letter in line.chars() {
+            // Character references, because `\(` and `\[` would start a formula.
+            if letter.is_ascii_punctuation() {
+                let _ = write!(markdown, "&#{};", u32::from(letter));
+            } else {
+                markdown.push(letter);
+            }
+        }
+        markdown.push_str(if line.len() < MIN_JOINED_LINE_BYTES { "  \n" } else { "\n" });
+    }
+    markdown
 }
 
 /// Lists all destinations: assignments, materials, courses, their screens, and last the other screens.
@@ -224,5 +242,21 @@ pub fn visit(place: &Place, cx: &mut Cx<'_, Student>) {
         (_, "tokens") => cx.push(ListingScreen::new(account::Tokens::default())),
         (_, "ssh-keys") => cx.push(ListingScreen::new(Keys::default())),
         _ => cx.push(SearchScreen::new("")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_tui_kit::render_context::RenderContext;
+    use lectern_tui_kit::theme::ThemeName;
+    use lectern_tui_kit::widgets::markdown;
+
+    use super::*;
+
+    #[test]
+    fn plain_text_stays_literal() {
+        let page = "# 2*3*4 costs $5 (or $6)\n- a_b_c <b>";
+        let lines = markdown::lines(&plain_text_as_markdown(page), 60, &RenderContext::new(ThemeName::Mono, false));
+        assert_eq!(lines.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"), page);
     }
 }

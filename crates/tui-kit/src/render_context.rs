@@ -162,10 +162,9 @@ impl RenderContext {
             _ => (part.saturating_mul(cells).saturating_add(whole / 2) / whole).max(1).min(cells - 1),
         };
         let repeat = |glyph: &str, count: i64| glyph.repeat(usize::try_from(count).unwrap_or(0));
-        [
-            Span::styled(repeat(self.glyphs.full, filled), style),
-            Span::styled(repeat(self.glyphs.empty, cells - filled), self.theme.dim),
-        ]
+        // Full blocks would merge with the bars in the rows above and below.
+        let (full, empty) = if self.plain { (self.glyphs.full, self.glyphs.empty) } else { ("■", "□") };
+        [Span::styled(repeat(full, filled), style), Span::styled(repeat(empty, cells - filled), self.theme.dim)]
     }
 
     /// Joins short items with the separator glyph, starting a new line whenever the next item would exceed `width`.
@@ -291,6 +290,16 @@ impl<'a> Canvas<'a> {
             if let Some(frame) = cell.filter(|cell| matches!(cell.symbol(), "│" | "┃")) {
                 frame.set_symbol(mark);
             }
+        }
+    }
+
+    /// Draws `label` at the right end of the border below `area`, if there is a border.
+    pub fn border_note(&mut self, area: Rect, label: &str) {
+        let width = u16::try_from(text::width(label) + 2).unwrap_or(0);
+        let row = Rect { x: area.right().saturating_sub(width + 1), y: area.bottom(), width, height: 1 };
+        let is_border = |at: Position| self.buf.cell(at).is_some_and(|cell| matches!(cell.symbol(), "─" | "━"));
+        if width < area.width && row.positions().all(is_border) {
+            self.line(row, format!(" {label} "));
         }
     }
 

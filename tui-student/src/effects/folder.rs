@@ -5,9 +5,10 @@ use std::time::{Duration, Instant, SystemTime};
 
 use lectern_cli::args::ForceArg;
 use lectern_cli::public_tests::Run;
+use lectern_cli::source::Source;
 use lectern_cli::transfer::{self, Download};
 use lectern_cli::{Error, Result, Session, assignment, folder, starter, submission};
-use lectern_client::{LocalFile, walk_directory};
+use lectern_client::{LocalFile, read_regular, walk_directory};
 use lectern_proto::v1;
 
 use crate::model::AssignmentRef;
@@ -18,6 +19,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const POLL_BACKOFF: u32 = 20;
 /// How long a folder must stay unchanged after a change. Editors save a file in several steps.
 const SETTLE_TIME: Duration = Duration::from_millis(50);
+/// Larger files are not read for display.
+const MAX_SHOWN_BYTES: u64 = 4 << 20;
 
 /// A file in a working folder.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -86,6 +89,15 @@ async fn work_files(path: &Path, assignment_ref: &AssignmentRef) -> Result<(Vec<
             return Err(Error::local_file(format!("{} has no files yet", path.display())));
         }
         Ok((files, is_directory))
+    })
+    .await
+}
+
+/// Reads a file for display.
+pub(super) async fn read(path: PathBuf, comments: Vec<v1::LineComment>) -> Result<Source> {
+    in_background(move || {
+        let bytes = read_regular(&path, MAX_SHOWN_BYTES)?;
+        Ok(Source::decode(&path.to_string_lossy(), &bytes, comments))
     })
     .await
 }

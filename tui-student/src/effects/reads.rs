@@ -142,6 +142,10 @@ reads! {
     Source(file: v1::FileRef, comments: Vec<v1::LineComment>) => Source {
         check_auth(Source::fetch(&file, comments, session).await, reply).await?
     }
+    /// A file on this machine, with the given comments placed in it.
+    LocalSource(path: PathBuf, comments: Vec<v1::LineComment>) => Source {
+        folder::read(path, comments).await?
+    }
     /// The assignment's working folder on this machine, if there is one.
     Folder(place: AssignmentRef) => Option<PathBuf> {
         starter::locate(&place, session).await

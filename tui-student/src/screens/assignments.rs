@@ -113,6 +113,7 @@ impl Listing<Student> for Assignments {
         let accepts = format!("accepts {}", words::accepted(&settings));
         let mut lines =
             ctx.facts([Line::raw(points), Line::raw(accepts), words::assignment_status(it, ctx).into()], width);
+        lines.extend(ctx.facts(words::dates(it, ctx), width));
         lines.push(Line::default());
         if it.content_hidden {
             lines.extend(text::wrapped(words::DESCRIPTION_HIDDEN, width, ctx.theme.dim));
@@ -141,13 +142,9 @@ fn table() -> Table<v1::Assignment> {
         Column::new("name", Width::Fixed(8), |it: &v1::Assignment, ctx| Line::styled(it.slug.clone(), ctx.theme.dim))
             .drop_order(3)
             .sorted_by(|a, b| a.slug.cmp(&b.slug)),
-        Column::new("due", Width::Fixed(8), due).right().drop_order(2).sorted_by(|a, b| {
+        Column::new("due", Width::Fixed(10), due).right().drop_order(2).sorted_by(|a, b| {
             words::due_or_closing_date(a).unwrap_or(i64::MAX).cmp(&words::due_or_closing_date(b).unwrap_or(i64::MAX))
         }),
-        Column::new("at", Width::Fixed(17), |assignment: &v1::Assignment, ctx| {
-            Line::styled(ctx.optional_time(words::due_or_closing_date(assignment)), ctx.theme.dim)
-        })
-        .drop_order(5),
         Column::new("state", Width::Fixed(16), |assignment: &v1::Assignment, ctx| {
             Line::from(words::assignment_status(assignment, ctx))
         }),

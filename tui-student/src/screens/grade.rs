@@ -181,7 +181,10 @@ impl GradeScreen {
     fn update_panels(&mut self, cx: &mut Cx<'_, Student>) {
         let (grade, possible) = self.row().map(|row| (row.grade.clone(), row.points_possible)).unwrap_or_default();
         let grade = grade.unwrap_or_default();
-        self.feedback.set(&rubric::feedback_markdown(&grade));
+        // The rubric panel has the scores, so the feedback lists only the criteria that have more to say.
+        let mut written = grade.clone();
+        written.marks.retain(|mark| !mark.level_titles.is_empty() || !mark.comment.trim().is_empty());
+        self.feedback.set(&rubric::feedback_markdown(&written));
         let mut marks: Vec<v1::CriterionMark> = grade.marks.iter().filter(|mark| !mark.cleared).cloned().collect();
         if !marks.is_empty() {
             let (title, points) = ("Total".into(), grade.score);
@@ -223,7 +226,7 @@ impl GradeScreen {
         };
         let needed: Vec<u16> = panels.iter().map(height).collect();
         let areas = if panels[0] == Panel::Work && has_two_columns(area, ctx) {
-            let (work, side) = split_at(area, area.width - (area.width * 2 / 5).min(80));
+            let (work, side) = split_at(area, area.width - (area.width * 2 / 5).clamp(35, 70));
             std::iter::once(work).chain(stack(side, &needed[1..], needed.len() - 2)).collect()
         } else {
             // The rubric is short, so the feedback gets the space while the rubric has the focus.
@@ -294,7 +297,7 @@ impl Screen<Student> for GradeScreen {
     }
 
     fn title(&self, _model: &Model) -> String {
-        format!("grade of {}", self.assignment_ref)
+        format!("{}/grade", self.assignment_ref)
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -472,9 +475,9 @@ fn marks_table() -> Table<v1::CriterionMark> {
         Line::raw(format!("{}/{}", text::points(mark.points), text::points(mark.points_possible)))
     };
     let columns = vec![
-        Column::new("criterion", Width::Fill(1), title),
+        Column::new("criterion", Width::Fill(1), title).min_width(12),
         Column::new("", Width::Fixed(6), bar).drop_order(1),
-        Column::new("score", Width::Fixed(5), score).right(),
+        Column::new("score", Width::Fixed(7), score).right(),
     ];
     Table::new(columns, |mark| mark.criterion.clone(), "")
 }

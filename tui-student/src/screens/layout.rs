@@ -21,12 +21,18 @@ pub fn split_at(area: Rect, width: u16) -> (Rect, Rect) {
 
 /// Stacks panels that need the given heights. The panel at index `main` gets all remaining rows, and at least half.
 pub fn stack(area: Rect, needed: &[u16], main: usize) -> Vec<Rect> {
-    let others = u16::try_from(needed.len().saturating_sub(1)).unwrap_or(u16::MAX).max(1);
-    let spare = area.height.saturating_sub(needed.get(main).copied().unwrap_or(0)).max(area.height / 2);
-    let mut heights: Vec<u16> = needed.iter().map(|rows| (*rows).min(spare / others)).collect();
+    let mut spare = area.height.saturating_sub(needed.get(main).copied().unwrap_or(0)).max(area.height / 2);
+    let mut heights = vec![0; needed.len()];
+    // The short panels go first, and leave their unused share to the others.
+    let mut others: Vec<usize> = (0..needed.len()).filter(|at| *at != main).collect();
+    others.sort_by_key(|at| needed[*at]);
+    for (done, at) in others.iter().enumerate() {
+        heights[*at] = needed[*at].min(spare / u16::try_from(others.len() - done).unwrap_or(u16::MAX));
+        spare -= heights[*at];
+    }
     let used: u16 = heights.iter().sum();
     if let Some(height) = heights.get_mut(main) {
-        *height = area.height.saturating_sub(used - *height);
+        *height = area.height - used;
     }
     let mut y = area.y;
     let place = |height: u16| {

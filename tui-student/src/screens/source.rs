@@ -1,6 +1,8 @@
 //! Shows a submitted file or text with line numbers and colours, and each comment below its line.
 
 use std::cell::{Cell, RefCell};
+use std::path::PathBuf;
+use std::time::SystemTime;
 
 use crossterm::event::MouseEvent;
 use lectern_cli::source::{Source, comments_on};
@@ -28,6 +30,8 @@ pub enum Document {
     Text(Source),
     /// A file and the comments on it.
     File(v1::FileRef, Vec<v1::LineComment>),
+    /// A file on this machine, the time when it was saved, and notes on its lines.
+    Local(PathBuf, SystemTime, Vec<v1::LineComment>),
 }
 
 impl Document {
@@ -45,10 +49,14 @@ impl Document {
 
     /// Returns the file's name, or `text`.
     pub fn name(&self) -> String {
-        self.file().map_or_else(|| "text".into(), |file| text::clean(&file.name))
+        match self {
+            Self::Text(_) => "text".into(),
+            Self::File(file, _) => text::clean(&file.name),
+            Self::Local(path, ..) => text::clean(&path.file_name().unwrap_or_default().to_string_lossy()),
+        }
     }
 
-    /// Returns the file, unless this is a text.
+    /// Returns the file, if it is stored on the server.
     pub fn file(&self) -> Option<&v1::FileRef> {
         if let Self::File(file, _) = self { Some(file) } else { None }
     }
@@ -57,7 +65,7 @@ impl Document {
     pub fn comment_count(&self) -> usize {
         match self {
             Self::Text(source) => source.comments.len(),
-            Self::File(_, comments) => comments.len(),
+            Self::File(_, comments) | Self::Local(_, _, comments) => comments.len(),
         }
     }
 }
@@ -95,12 +103,15 @@ impl SourceView {
             Document::File(file, comments) => {
                 self.source.start(cx.request(Effect::Read(Read::Source(file.clone(), comments.clone()))));
             }
+            Document::Local(path, _, comments) => {
+                self.source.start(cx.request(Effect::Read(Read::LocalSource(path.clone(), comments.clone()))));
+            }
         }
     }
 
-    /// Handles the response to `Read::Source`, and ignores other messages.
+    /// Handles a loaded file, and ignores other messages.
     pub fn received(&mut self, request: RequestId, message: Message) {
-        if let Message::Source(source) = message {
+        if let Message::Source(source) | Message::LocalSource(source) = message {
             self.source.finish(request, source);
         }
     }
@@ -149,11 +160,7 @@ fn lay_out(source: &Source, name: &str, width: u16, ctx: &RenderContext) -> Rows
     let mut rows = Rows { key: (width, theme), lines: Vec::new(), comments: Vec::new() };
     let content = source.text.as_deref().unwrap_or_default();
     if source.text.is_none() {
-        rows.lines.extend(text::wrapped(
-            "This file can't be shown here. Save it or open it externally.",
-            width,
-            theme.dim,
-        ));
+        rows.lines.extend(text::wrapped("This file can't be shown here.", width, theme.dim));
     }
     let digits = if source.is_notebook { 0 } else { content.lines().count().to_string().len().max(2) };
     let body_width = usize::from(width).saturating_sub(digits + 1).max(1);

@@ -99,7 +99,7 @@ fn activation_requires_matching_passwords() {
     let mut harness = Harness::new(Model::new(state), Home::default(), NOW_MS);
     harness.keys("ctrl-t");
     harness.type_text("zoe\n1234-abcd\nfour random words\nfour random wards\n");
-    harness.assert_shows("The two passwords differ.");
+    harness.assert_shows("The passwords don't match.");
     assert_eq!(harness.effects().count(), 0);
     harness.keys("backspace backspace backspace backspace");
     harness.type_text("ords\n");
@@ -157,7 +157,7 @@ fn password_change_requires_matching_passwords() {
     settle(&mut harness);
     harness.keys("P");
     harness.type_text("the-old-one\nthe-new-one-of-mine\nthe-new-one-of-mind\n");
-    harness.assert_shows("The two passwords differ.");
+    harness.assert_shows("The passwords don't match.");
     assert!(!harness.effects().any(is_password_change), "nothing is sent");
     harness.keys("backspace");
     harness.type_text("e\n");
@@ -177,7 +177,7 @@ fn time_zone_can_be_set_and_cleared() {
     let wanted = account::Effect::ChooseTimeZone { zone: "Asia/Tokyo".into() };
     assert!(harness.effects().any(|effect| *effect == Effect::Shared(shared::Effect::Account(wanted.clone()))));
     settle(&mut harness);
-    harness.assert_shows("Times are in Asia/Tokyo now.");
+    harness.assert_shows("Times are now in Asia/Tokyo.");
     harness.keys("Z enter");
     settle(&mut harness);
     harness.assert_shows("Times are in this machine's zone now.");

@@ -35,10 +35,10 @@ fn failing_work_is_not_done() {
     let mut harness = open_home(&home());
     let screen = harness.screen();
     let row = line_containing(&screen, "Linked lists");
-    assert!(row.contains("FIX") && row.contains("tests ██░░░ 4/10"), "{screen}");
+    assert!(row.contains("FIX") && row.contains("tests ■■□□□ 4/10"), "{screen}");
     harness.assert_hides("t tests");
     harness.keys("j j t");
-    harness.assert_shows("home / tests");
+    harness.assert_shows("home / cs101/hw3/tests");
 }
 
 #[test]
@@ -109,7 +109,8 @@ fn running_quiz_shows_time_left() {
     let mut response = home();
     let quiz = v1::DueItem { under_way: true, assignment_slug: "quiz1".into(), ..response.due[3].clone() };
     response.due.push(quiz);
-    let harness = open_home(&response);
+    let mut harness = open_home(&response);
+    harness.size = (80, 32);
     let screen = harness.screen();
     assert!(line_containing(&screen, "The project").contains("20 min left"), "{screen}");
     harness.assert_shows("1 of 4 answered. Press enter to continue.");

@@ -94,6 +94,9 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
         }
         Effect::Read(Read::TestedFiles(..)) => Message::TestedFiles(result_for(mode, workbench::tested_files)),
         Effect::AskAboutTest { .. } => Message::AskedAboutTest(result_for(mode, Box::default)),
+        Effect::Read(Read::LocalSource(_, comments)) => {
+            Message::LocalSource(Ok(workbench::source(&super::fixtures::file("sort.py", 212), comments)))
+        }
         Effect::Read(Read::Folder(_)) => Message::Folder(Ok(None)),
         Effect::StartFolder(_) => Message::FolderStarted(result_for(mode, workbench::folder)),
         Effect::Read(Read::FolderChange(..)) => Message::FolderChange(Ok(workbench::files(0))),

@@ -85,7 +85,7 @@ fn type_note(typed: &str) -> Harness<Student> {
     settle(&mut harness);
     harness.keys("e");
     settle(&mut harness);
-    harness.keys("ctrl-s n");
+    harness.keys("ctrl-s e");
     harness.type_text(typed);
     harness
 }
@@ -211,7 +211,7 @@ fn student_is_warned_not_to_leave_after_a_disk_error() {
     harness.assert_shows("You can leave this screen.");
     let updates = [Progress::LocalSaveFailed(Failure::local("no space left on device")), Progress::Submitting];
     harness.finish(&sent, updates.map(Message::Progress).into());
-    harness.assert_shows("Stay in the program");
+    harness.assert_shows("Don't quit");
     harness.assert_shows("no space left on device");
     harness.assert_shows("Waiting for the servers to store it");
 }

@@ -102,7 +102,7 @@ fn workbench_renders() {
     snapshot("workbench", start);
     check_picture(docs(), "workbench", |ctx| {
         let mut harness = start(ctx);
-        harness.size = (90, 18);
+        harness.size = (100, 30);
         harness
     });
 }
@@ -151,7 +151,11 @@ fn selection_moves_to_next_failure() {
 #[test]
 fn editor_opens_at_failing_line() {
     let mut harness = start(dark());
-    harness.keys("j e");
+    harness.size = (120, 40);
+    harness.keys("j");
+    harness.settle(answer);
+    harness.assert_shows("╰ The test failed here.");
+    harness.keys("e");
     assert_eq!(harness.kit_work().next(), Some(&KitWork::EditFile(folder().join("sort.py"), Some(6))));
 }
 

@@ -18,7 +18,7 @@ use crate::widgets::preview::{Preview, beside, content_width};
 use crate::widgets::{Outcome, markdown};
 
 /// The finder's width and height, if the terminal is large enough.
-const MAX_SIZE: (u16, u16) = (150, 30);
+const MAX_SIZE: (u16, u16) = (180, 40);
 /// The minimum height for a preview below the results.
 const MIN_STACKED_HEIGHT: u16 = 15;
 /// Only this many lines of a preview's Markdown are laid out, so that a long page doesn't slow down typing.

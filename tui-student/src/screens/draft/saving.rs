@@ -239,8 +239,7 @@ impl Draft {
             }
             if !first || had_text {
                 let who = crate::words::saved_by(draft);
-                let message =
-                    format!("{who} saved a newer version, which is shown now. Press ctrl-t for earlier ones.");
+                let message = format!("{who} saved a newer version. Press ctrl-t for earlier ones.");
                 cx.toast(Tone::Plain, message);
             }
         }

@@ -6,7 +6,7 @@ use ratatui::layout::Rect;
 
 /// The number of sections on the home screen.
 pub const SECTIONS: usize = 4;
-/// The minimum width for showing courses and grades side by side.
+/// The minimum width for showing the unread items beside the courses.
 const MIN_TWO_COLUMN_WIDTH: u16 = 76;
 /// The minimum height for showing all sections expanded, each in a frame.
 const MIN_FRAMED_HEIGHT: u16 = 16;
@@ -52,23 +52,22 @@ pub fn divide(area: Rect, needed: [u16; SECTIONS], focused: usize, ctx: &RenderC
     Layout { sections, preview: Some(rest).filter(|rest| rest.height >= MIN_PREVIEW_HEIGHT), framed: true }
 }
 
-/// Places the first section on top and the other sections in two columns below it. Also returns the unused area at the
-/// bottom.
+/// Places the to-do list on top. Courses and grades go below it, with the unread items beside them. Also returns the
+/// unused area at the bottom.
 fn two_columns(area: Rect, needed: [u16; SECTIONS]) -> ([Rect; SECTIONS], Rect) {
     let [to_do, courses, unread, grades] = needed;
     let top = to_do.clamp(5, area.height - area.height / 3);
     let free_height = area.height - top;
-    let wanted = courses.max(unread + grades);
+    let wanted = unread.max(courses + grades);
     let height = if wanted + MIN_PREVIEW_HEIGHT <= free_height { wanted } else { free_height };
     let below = Rect { y: area.y + top, height, ..area };
-    let left = area.width / 2;
-    let right = Rect { x: below.x + left, width: below.width - left, ..below };
-    let unread = unread.min(height.saturating_sub(grades).max(height / 2));
+    let left = Rect { width: if unread > 0 { area.width / 2 } else { area.width }, ..below };
+    let courses = courses.min(height.saturating_sub(grades).max(height / 2));
     let sections = [
         Rect { height: top, ..area },
-        Rect { width: left, ..below },
-        Rect { height: unread, ..right },
-        Rect { y: right.y + unread, height: height - unread, ..right },
+        Rect { height: courses, ..left },
+        Rect { x: left.right(), width: below.width - left.width, height: if unread > 0 { height } else { 0 }, ..below },
+        Rect { y: left.y + courses, height: height - courses, ..left },
     ];
     (sections, Rect { y: below.bottom(), height: free_height - height, ..area })
 }
@@ -129,7 +128,7 @@ mod tests {
         assert_eq!(wide.sections.map(|area| area.height), [7, 5, 0, 25]);
         assert_eq!(wide.preview.map(|area| area.height), Some(37));
         let usual = divide(Rect::new(0, 1, 80, 21), needed, 0, &ctx);
-        assert_eq!(usual.preview, Some(Rect::new(0, 13, 80, 9)));
+        assert_eq!(usual.preview, Some(Rect::new(0, 17, 80, 5)));
         assert!(divide(Rect::new(0, 1, 80, 21), [12, 9, 4, 4], 0, &ctx).preview.is_none());
     }
 

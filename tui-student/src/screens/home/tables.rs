@@ -15,10 +15,12 @@ pub fn courses_table() -> Table<CourseRow> {
         Column::new("title", Width::Fill(1), |row: &CourseRow, ctx| {
             let style = if row.course().is_some() { ctx.theme.text } else { ctx.theme.dim };
             Line::styled(row.title(), style)
-        }),
+        })
+        .min_width(20),
         Column::new("course", Width::Fixed(8), |row: &CourseRow, ctx| {
             Line::styled(row.name().to_owned(), ctx.theme.dim)
-        }),
+        })
+        .drop_order(1),
         Column::new("new", Width::Fixed(12), unread_cell),
     ];
     let empty = "You aren't enrolled in any course yet. Press J to join one with a code.";

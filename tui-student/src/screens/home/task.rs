@@ -145,12 +145,12 @@ pub fn table() -> Table<Task> {
     };
     let columns = vec![
         Column::new("", Width::Fixed(4), urgency).drop_order(3),
-        Column::new("title", Width::Fill(1), |task: &Task, _| Line::raw(task.item.title.clone())).min_width(30),
+        Column::new("title", Width::Fill(1), |task: &Task, _| Line::raw(task.item.title.clone())).min_width(29),
         Column::new("course", Width::Fixed(6), |task: &Task, ctx| {
             Line::styled(task.item.course_slug.clone(), ctx.theme.dim)
         })
         .drop_order(4),
-        Column::new("due", Width::Fixed(8), due)
+        Column::new("due", Width::Fixed(10), due)
             .right()
             .sorted_by(|a, b| deadline(&a.item).unwrap_or(i64::MAX).cmp(&deadline(&b.item).unwrap_or(i64::MAX))),
         Column::new("at", Width::Fixed(17), |task: &Task, ctx| {

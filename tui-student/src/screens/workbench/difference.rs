@@ -32,22 +32,35 @@ pub fn lines(output: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>
     if let Some(comparison) = &comparison {
         let is_short = comparison.input.lines().count() <= MAX_LEADING_INPUT;
         page.block("input", if is_short { comparison.input } else { "" }, ctx.theme.text);
-        // Marks would be wrong for a regular expression. The test for one is a guess, so the label stays the same.
-        if comparison.is_pattern() {
-            page.block("expected", comparison.expected, ctx.theme.good);
-            page.block("got", comparison.actual, ctx.theme.bad);
-        } else {
-            page.comparison(comparison.expected, comparison.actual);
+        page.block("pattern", if comparison.is_pattern() { comparison.expected } else { "" }, ctx.theme.dim);
+        match comparison.expected_text(comparison.actual) {
+            Some(expected) => page.comparison(&expected, comparison.actual),
+            None => page.block("got", comparison.actual, ctx.theme.bad),
         }
         page.block("input", if is_short { "" } else { comparison.input }, ctx.theme.text);
     }
-    let rest = comparison.map_or(output, |comparison| comparison.preamble).trim_end().to_owned();
+    let rest = match (comparison, crash(output)) {
+        (Some(comparison), _) => comparison.preamble.trim_end().to_owned(),
+        (None, Some((input, message))) => {
+            page.block("input", input, ctx.theme.text);
+            message
+        }
+        (None, None) => output.trim_end().to_owned(),
+    };
     let hint = hint.map(|hint| (format!("{HINT_PREFIX}{hint}"), ctx.theme.info));
     for (paragraph, style) in [(rest, ctx.theme.text)].into_iter().chain(hint).filter(|(text, _)| !text.is_empty()) {
         page.lines.extend((!page.lines.is_empty()).then(Line::default));
         page.lines.extend(text::wrapped(&paragraph, width, style));
     }
     page.lines
+}
+
+/// Splits the runner's message about a program that didn't finish into the input and the rest. The input follows the
+/// program's errors, and the last line says how the program ended.
+fn crash(output: &str) -> Option<(&str, String)> {
+    let (errors, rest) = output.split_once("Input:\n")?;
+    let (input, ending) = rest.trim_end().rsplit_once('\n')?;
+    (errors.is_empty() || errors.ends_with('\n')).then(|| (input, format!("{errors}{ending}")))
 }
 
 /// Reads a line of `output` that says which value is the expected one, as in `expected: <3> but was: <4>`.
@@ -219,6 +232,12 @@ mod tests {
         for line in ["AssertionFailedError: expected: <3> but was: <4>", "Expected 3, got 4"] {
             assert_eq!(assertion(line, line).map(|it| (it.expected, it.actual)), Some(("3", "4")));
         }
+    }
+
+    #[test]
+    fn separates_input_from_crash() {
+        let found = crash("NameError\nInput:\n1\n2\nExit code 1.");
+        assert_eq!(found, Some(("1\n2", "NameError\nExit code 1.".into())));
     }
 
     #[test]

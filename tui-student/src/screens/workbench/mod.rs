@@ -31,6 +31,7 @@ use crate::program::Student;
 use crate::screens::assignments::EVENTS;
 use crate::screens::check_poller::{CheckPoller, LATEST};
 use crate::screens::diagnosis::DiagnosisScreen;
+use crate::screens::source::{Document, SourceView};
 use crate::screens::submit::SubmitScreen;
 use crate::words;
 use results::Row;
@@ -56,9 +57,10 @@ enum Panel {
     Tests,
     Result,
     Files,
+    Code,
 }
 
-const PANELS: [Panel; 3] = [Panel::Tests, Panel::Result, Panel::Files];
+const PANELS: [Panel; 4] = [Panel::Tests, Panel::Result, Panel::Files, Panel::Code];
 
 /// Shows each test with its input and the difference between expected and actual output.
 pub struct Workbench {
@@ -78,11 +80,14 @@ pub struct Workbench {
     setup_prompt: Option<RequestId>,
     tests: Table<Row>,
     files: Table<WorkFile>,
+    /// The file that `e` edits, and the line that the selected test names in it.
+    target: Option<(WorkFile, Option<u32>)>,
+    code: SourceView,
     focus: Panel,
     scroll: Scroll,
     detail: RefCell<Option<view::Detail>>,
     /// The area in which each panel was last drawn.
-    areas: Cell<[Rect; 3]>,
+    areas: Cell<[Rect; 4]>,
 }
 
 impl Workbench {
@@ -100,6 +105,8 @@ impl Workbench {
             setup_prompt: None,
             tests: results::tests_table(),
             files: results::files_table(),
+            target: None,
+            code: SourceView::default(),
             focus: Panel::Tests,
             scroll: Scroll::default(),
             detail: RefCell::default(),
@@ -131,7 +138,11 @@ impl Workbench {
     }
 
     fn panels(&self) -> &'static [Panel] {
-        if self.folder.is_some() { &PANELS } else { &PANELS[..2] }
+        match self.folder {
+            None => &PANELS[..2],
+            Some(_) if self.areas.get()[3].is_empty() => &PANELS[..3],
+            Some(_) => &PANELS,
+        }
     }
 
     fn start_disabled_reason(&self, model: &Model) -> Option<String> {
@@ -210,13 +221,27 @@ impl Workbench {
         }
     }
 
-    fn edit(&self, cx: &mut Cx<'_, Student>) {
-        let target = match self.focus {
-            Panel::Files => self.files.selected().map(|file| (file, None)),
+    /// Shows the selected file, or else the file that the selected test is about.
+    fn update_code(&mut self, cx: &mut Cx<'_, Student>) {
+        let target = match (self.focus, &self.target) {
+            (Panel::Files, _) => self.files.selected().map(|file| (file, None)),
+            (Panel::Code, Some((shown, line))) => {
+                self.files.rows().iter().find(|file| file.name == shown.name).map(|file| (file, *line))
+            }
             _ => results::culprit(self.tests.selected().map(|row| &row.test), self.files.rows()),
         };
-        if let (Some((file, line)), Some(folder)) = (target, &self.folder) {
-            cx.kit(KitWork::EditFile(folder.join(&file.name), line));
+        self.target = target.map(|(file, line)| (file.clone(), line));
+        let (Some((file, line)), Some(folder)) = (&self.target, &self.folder) else { return };
+        // The lines of an attempt's result may have moved since.
+        let line = line.filter(|_| self.shows_folder());
+        let note =
+            line.map(|line| v1::LineComment { line, text: "The test failed here.".into(), ..Default::default() });
+        self.code.show(&Document::Local(folder.join(&file.name), file.modified, note.into_iter().collect()), cx);
+    }
+
+    fn edit(&self, cx: &mut Cx<'_, Student>) {
+        if let (Some((file, line)), Some(folder)) = (&self.target, &self.folder) {
+            cx.kit(KitWork::EditFile(folder.join(&file.name), *line));
         }
     }
 
@@ -236,6 +261,7 @@ impl Workbench {
         match (self.focus, *action) {
             (Panel::Result, _) | (Panel::Tests, READER_PAGE_DOWN | READER_PAGE_UP) => self.scroll.act(action),
             (Panel::Files, _) => self.files.act(action),
+            (Panel::Code, _) => self.code.act(action),
             (Panel::Tests, _) => {
                 self.scroll.to_start();
                 self.tests.act(action)
@@ -250,7 +276,7 @@ impl Screen<Student> for Workbench {
     }
 
     fn title(&self, _model: &Model) -> String {
-        "tests".into()
+        format!("{}/tests", self.assignment_ref)
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
@@ -305,13 +331,18 @@ impl Screen<Student> for Workbench {
             }
             _ => match panel_index(action).and_then(|index| self.panels().get(index)) {
                 Some(panel) => self.focus = *panel,
-                None => return self.navigate(action),
+                None => {
+                    if !self.navigate(action) {
+                        return false;
+                    }
+                }
             },
         }
+        self.update_code(cx);
         true
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
+    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Student>) {
         let at = Position::new(event.column, event.row);
         let Some(index) = self.areas.get().iter().position(|area| area.contains(at)) else { return };
         if matches!(event.kind, MouseEventKind::Down(_)) {
@@ -323,7 +354,9 @@ impl Screen<Student> for Workbench {
             (Panel::Tests, MouseEventKind::ScrollDown) => drop(self.tests.act(&DOWN)),
             (Panel::Tests, MouseEventKind::ScrollUp) => drop(self.tests.act(&UP)),
             (Panel::Tests, _) => drop(self.tests.mouse(event)),
+            (Panel::Code, _) => self.code.mouse(event),
         }
+        self.update_code(cx);
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
@@ -337,6 +370,7 @@ impl Screen<Student> for Workbench {
             }
             Message::FolderStarted(Err(failure)) => cx.toast(Tone::Bad, words::folder_not_created(&failure)),
             Message::FolderChange(files) if self.watch == Some(request) => self.folder_changed(files, cx),
+            source @ Message::LocalSource(_) => return self.code.received(request, source),
             Message::LocalTests(result) => self.tests_ran(request, result, cx),
             Message::FolderPaths(Ok(paths)) => {
                 cx.push(SubmitScreen::new(self.assignment_ref.clone(), String::new(), paths));
@@ -347,6 +381,7 @@ impl Screen<Student> for Workbench {
             other => drop(self.submitted.received(request, other, &self.assignment_ref, LATEST, cx)),
         }
         self.update_tests();
+        self.update_code(cx);
     }
 
     fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {

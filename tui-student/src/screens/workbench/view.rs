@@ -13,6 +13,9 @@ use crate::model::Model;
 use crate::screens::header;
 use crate::screens::layout::{has_two_columns, split_at, stack, table_height};
 
+/// The minimum height for showing the code below the result.
+const MIN_CODE_HEIGHT: u16 = 24;
+
 /// The selected row's message, laid out at one width.
 pub(super) struct Detail {
     key: (String, u16, Theme),
@@ -38,7 +41,18 @@ impl Workbench {
             let parts = stack(area, &needed, if self.focus == Panel::Files { 2 } else { main });
             [parts[0], parts[1], parts[2]]
         };
-        self.areas.set([tests, result, files]);
+        let has_code = self.folder.is_some() && result.height >= MIN_CODE_HEIGHT;
+        let code_height = if has_code { result.height / 2 } else { 0 };
+        let result = Rect { height: result.height - code_height, ..result };
+        let code = Rect { y: result.bottom(), height: code_height, ..result };
+        self.areas.set([tests, result, files, code]);
+        if has_code {
+            let name = self.target.as_ref().map_or_else(|| "Code".into(), |(file, _)| text::clean(&file.name));
+            let inner = canvas.numbered_pane(code, 4, &name, self.focus == Panel::Code);
+            if self.target.is_some() {
+                self.code.view(inner, canvas);
+            }
+        }
         let inner = canvas.numbered_pane(tests, 1, "Tests", self.focus == Panel::Tests);
         self.tests.view(inner, canvas, self.focus == Panel::Tests);
         self.draw_result(result, canvas);

@@ -38,6 +38,9 @@ impl<R> Table<R> {
         let widths = widths(&self.columns, &visible, area.width);
         self.view_header(area, &widths, canvas);
         canvas.scroll_markers(body, window.start > 0, window.end < self.shown.len());
+        if window.len() < self.shown.len() {
+            canvas.border_note(body, &format!("{} of {}", self.cursor.selected() + 1, self.shown.len()));
+        }
         for ((row, at), cells) in body.rows().zip(window).zip(cells) {
             self.view_row(row, at, cells, &widths, canvas, focused);
         }
