@@ -62,3 +62,22 @@ fn word_document_is_read_and_found() {
         class.student.run(&["search", "axolotls"]).ok().stdout.contains("salamanders").then_some(())
     });
 }
+
+#[test]
+fn page_is_drawn_only_for_those_who_may_read_it() {
+    let class = Class::shared();
+    let pdf = concat!(env!("CARGO_MANIFEST_DIR"), "/../data/sample-course/materials/01-values-and-names.pdf");
+    class.instructor.run(&["material", "add", "cs101", pdf, "--slug", "drawn"]).ok();
+    class.instructor.run(&["material", "add", "cs101", pdf, "--slug", "undrawn", "--release", "2099-01-01 08:00"]).ok();
+    let runtime = tokio::runtime::Runtime::new().expect("a runtime");
+    let _entered = runtime.enter();
+    let student = lectern_tests::load::client(&class.student, &class.cluster.endpoints());
+    let draw = |material: &str, page| {
+        let (course, material) = ("cs101".into(), material.into());
+        let request = lectern_client::v1::RenderPageRequest { course, material, page, max_width: 99, max_height: 0 };
+        runtime.block_on(student.call(request))
+    };
+    assert!(draw("drawn", 2).expect("it is released").png.starts_with(b"\x89PNG"));
+    assert!(draw("drawn", 99).expect_err("it is shorter").is_refused_for("UNREADABLE_FILE"));
+    assert!(draw("undrawn", 1).expect_err("it is not released").is_refused_for("NOT_FOUND"));
+}

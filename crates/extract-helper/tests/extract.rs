@@ -151,7 +151,7 @@ fn survives_deeply_nested_pdf() {
 #[test]
 fn reports_exceeded_memory_limit() {
     let file = temp_file(&pdf::document(&[&"a line of text on a page that is long\n".repeat(400_000)]));
-    let limits = Limits { address_space_bytes: 120 << 20, ..Limits::default() };
+    let limits = Limits { address_space_bytes: 150 << 20, ..Limits::default() };
     let error = extract_pages(Path::new(HELPER), file.path(), &limits).unwrap_err();
     assert!(matches!(error, ExtractError::TooLarge { .. }), "{error:?}");
 }

@@ -54,7 +54,8 @@ fn keeps_fractions() {
 #[test]
 fn underline_is_not_a_fraction() {
     let page = [text(72.0, 0.0, 10, "Total"), bar(72.0, -1.2, 30.0), text(84.0, -12.0, 10, "7")];
-    assert_eq!(read(&page).text.split_whitespace().collect::<Vec<_>>(), ["Total", "7"]);
+    let with_power = [page.concat(), text(72.0, -24.0, 10, "x"), text(78.0, -20.4, 7, "2")];
+    assert_eq!(read(&with_power).text, "Total\n7\nx²");
 }
 
 #[test]

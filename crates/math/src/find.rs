@@ -53,6 +53,11 @@ fn formula_at(text: &str, start: usize) -> Option<Formula> {
     } else if rest.starts_with('$') {
         let is_math = |it: &Formula| is_inline_math(&text[..start], &text[it.body.clone()], &text[it.range.end..]);
         between("$", "$", false).filter(is_math)
+    } else if rest.starts_with(r"\\(") {
+        // Sites made with Jekyll escape the backslashes of the delimiters.
+        between(r"\\(", r"\\)", false)
+    } else if rest.starts_with(r"\\[") {
+        between(r"\\[", r"\\]", true)
     } else if rest.starts_with("\\(") {
         between("\\(", "\\)", false)
     } else if rest.starts_with("\\[") {
@@ -134,6 +139,7 @@ mod tests {
     #[test]
     fn finds_each_kind_of_delimiter() {
         assert_eq!(bodies(r"$a$, $$b$$, \(c\) and \[d^2\]"), ["a", "b", "c", "d^2"]);
+        assert_eq!(bodies(r"\\(\nabla f\\) and \\[b\\]"), [r"\nabla f", "b"]);
         assert_eq!(bodies("$$\nn\n- 7\n$$"), ["\nn\n- 7\n"]);
         assert_eq!(bodies(r"\begin{align*}a\end{align*}"), [r"\begin{align*}a\end{align*}"]);
         assert_eq!(bodies(r"the $n$th, H$_2$O, $ x^2 $, $\$5$"), ["n", "_2", " x^2 ", r"\$5"]);

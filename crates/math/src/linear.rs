@@ -117,7 +117,9 @@ fn fraction(before: &str, numerator: &str, denominator: &str, after: &str) -> St
         return (*sign).into();
     }
     let top = if is_product(numerator) { numerator.into() } else { format!("({numerator})") };
-    let bottom = if is_factor(denominator) { denominator.into() } else { format!("({denominator})") };
+    let variable = denominator.strip_prefix('d').filter(|_| numerator.starts_with('d')).unwrap_or(denominator);
+    let bottom =
+        if is_factor(denominator) || is_factor(variable) { denominator.into() } else { format!("({denominator})") };
     let is_whole = |text: &str| text.chars().all(|c| c.is_ascii_digit());
     if before.trim_end().ends_with(|c: char| c.is_ascii_digit()) && is_whole(numerator) && is_whole(denominator) {
         // This may be a mixed number, which parentheses would turn into a product.

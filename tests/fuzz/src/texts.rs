@@ -130,7 +130,7 @@ pub(crate) fn latex(bytes: &[u8]) {
         previous_end = formula.range.end;
         let source = &text[formula.body];
         // Labels and the options of arrays and rows are not shown.
-        let is_all_shown = ["\\label", "array", "\\\\["].iter().all(|hidden| !source.contains(hidden));
+        let is_all_shown = ["\\label", "array", "\\hspace", "\\\\["].iter().all(|hidden| !source.contains(hidden));
         if let Some(converted) = lectern_math::latex_to_unicode(source).filter(|_| is_all_shown) {
             let plus_signs = |text: &str| text.matches(['+', '⁺', '₊']).count();
             assert_eq!(plus_signs(&converted), plus_signs(source), "{source} became {converted}");

@@ -14,6 +14,7 @@ mod pictures;
 mod practice;
 mod quizzes;
 mod random;
+mod reading;
 mod server;
 mod submissions;
 mod tutor;

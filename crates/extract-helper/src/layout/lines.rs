@@ -121,8 +121,10 @@ impl<'a> Line<'a> {
                 // The next cell of a table is further away.
                 return if (self.right - 0.2 * size..right + 0.45 * size).contains(&symbol.left) { at } else { 0 };
             }
+            // An upper limit is drawn before its operator, so it may start further away.
+            let reach = if symbol.is_smaller(self.anchor) { 2.0 } else { 1.0 };
             if symbol.offset(self.anchor).abs() > 2.2
-                || !(self.last.left - 6.0 * size..right + size).contains(&symbol.left)
+                || !(self.last.left - 6.0 * size..right + reach * size).contains(&symbol.left)
             {
                 break;
             }

@@ -1,7 +1,7 @@
 //! Recovers the formulas and pictures of a PDF page from the positions of its glyphs and shapes.
 //!
-//! The text parser reads 2⁸ as `28`, and ignores pictures. A page with any mathematics is therefore written again here,
-//! in the order in which it was drawn. Other pages keep the parser's text, and only gain marks for their pictures.
+//! The text parser reads 2⁸ as `28`, and ignores pictures. A page with any mathematics or pictures is therefore
+//! written again here, in the order in which it was drawn. Other pages keep the parser's text.
 //!
 //! ```text
 //! ink      glyphs and shapes; `fonts` and `identify` name the glyphs
@@ -23,6 +23,8 @@ mod pictures;
 mod row;
 mod symbol;
 
+use std::collections::HashSet;
+
 use hayro::vello_cpu::kurbo::Rect;
 use lectern_extract::{FORMULA_MARK, PICTURE_MARK};
 
@@ -38,6 +40,15 @@ struct Line {
     bounds: Rect,
     baseline: f64,
     size: f64,
+}
+
+impl Line {
+    /// Returns true for a short text within `picture`, such as a number on an axis.
+    fn is_label_of(&self, picture: Rect) -> bool {
+        const MAX_CHARS: usize = 16;
+        const MARGIN: f64 = 12.0;
+        picture.inflate(MARGIN, 0.0).contains(self.bounds.center()) && self.text.chars().count() <= MAX_CHARS
+    }
 }
 
 /// Returns the text of a page. `parsed` is the text parser's version.
@@ -56,67 +67,61 @@ pub fn page_text(ink: &Ink, parsed: &str) -> String {
         lines.push(Line { text, bounds: symbol::bounds(symbols), baseline, size });
     }
     lines.dedup_by(|line, before| line.text == FORMULA_MARK && before.text == FORMULA_MARK);
-    let places: Vec<usize> = pictures.iter().map(|picture| line_below(&lines, *picture)).collect();
     // Right-to-left scripts are drawn in reverse, which only the parser undoes.
     let is_reversed = symbols.iter().any(|symbol| symbol.text().contains(is_right_to_left));
-    if has_formula && is_legible && !is_reversed { join(&lines, &places) } else { add_marks(parsed, &lines, &places) }
+    match (is_legible && !is_reversed, pictures.is_empty()) {
+        (true, true) if !has_formula => parsed.to_owned(),
+        (true, _) if !lines.is_empty() || parsed.trim().is_empty() => join(&lines, &pictures, ink.page),
+        (_, true) => parsed.to_owned(),
+        (_, false) => format!("{}\n{PICTURE_MARK}", parsed.trim_end()),
+    }
 }
 
 fn is_right_to_left(c: char) -> bool {
     matches!(c, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}')
 }
 
-/// Returns the index of the line that follows `picture`, or the number of lines if none does.
-fn line_below(lines: &[Line], picture: Rect) -> usize {
-    let is_below = |line: &Line| line.bounds.y0 > picture.center().y && line.bounds.x0 < picture.x1;
-    let below = lines.iter().enumerate().filter(|(_, line)| is_below(line) && !picture.contains(line.bounds.center()));
-    below.min_by(|(_, one), (_, other)| one.baseline.total_cmp(&other.baseline)).map_or(lines.len(), |(at, _)| at)
+/// Returns the index of the line that the mark of `picture` precedes: its first label, or else the line below it.
+/// Returns the number of lines if there is neither.
+fn place_of(picture: Rect, lines: &[Line]) -> usize {
+    let below =
+        lines.iter().enumerate().filter(|(_, it)| it.bounds.y0 > picture.center().y && it.bounds.x0 < picture.x1);
+    let nearest = below.min_by(|(_, one), (_, other)| one.baseline.total_cmp(&other.baseline)).map(|(at, _)| at);
+    lines.iter().position(|line| line.is_label_of(picture)).or(nearest).unwrap_or(lines.len())
 }
 
-/// Joins lines into a page. `pictures` holds the index of the line after each picture.
-fn join(lines: &[Line], pictures: &[usize]) -> String {
+/// Joins lines into a page, with a mark for each picture. Pictures in the same place share a mark.
+fn join(lines: &[Line], pictures: &[Rect], page: Rect) -> String {
+    // The text on the background of a slide is not a label.
+    let (backgrounds, pictures): (Vec<Rect>, Vec<Rect>) = pictures.iter().partition(|it| it.area() > 0.6 * page.area());
+    let places = pictures.iter().map(|picture| place_of(*picture, lines));
+    let places: HashSet<usize> = places.chain(backgrounds.iter().map(|_| lines.len())).collect();
     let mut text = String::new();
     for (at, line) in lines.iter().enumerate() {
-        let distance = at.checked_sub(1).map(|before| (line.baseline - lines[before].baseline) / line.size);
-        let is_next = distance.is_some_and(|distance| (0.0..PARAGRAPH_GAP).contains(&distance));
+        let before = at.checked_sub(1).map(|at| &lines[at]);
+        let is_next =
+            before.is_some_and(|it| (0.0..PARAGRAPH_GAP).contains(&((line.baseline - it.baseline) / line.size)));
         let is_hyphenated =
             text.strip_suffix('-').is_some_and(ends_with_syllable) && line.text.starts_with(char::is_lowercase);
-        if pictures.contains(&at) {
-            text.push_str(if at == 0 { "" } else { "\n" });
-            text.push_str(&format!("{PICTURE_MARK}\n").repeat(count(pictures, at)));
+        let are_labels = |before: &Line| pictures.iter().any(|it| before.is_label_of(*it) && line.is_label_of(*it));
+        if places.contains(&at) {
+            text.extend([if at == 0 { "" } else { "\n" }, PICTURE_MARK, "\n"]);
         } else if is_next && is_hyphenated {
             text.pop();
+        } else if before.is_some_and(are_labels) {
+            text.push_str("; ");
         } else if at > 0 {
             text.push_str(if is_next { "\n" } else { "\n\n" });
         }
         text.push_str(&line.text);
     }
-    text + &format!("\n{PICTURE_MARK}").repeat(count(pictures, lines.len()))
+    if places.contains(&lines.len()) {
+        text.extend([if lines.is_empty() { "" } else { "\n" }, PICTURE_MARK]);
+    }
+    text
 }
 
 /// Returns true if `text` ends with two letters. A single letter before a hyphen is a variable, as in "n-gram".
 fn ends_with_syllable(text: &str) -> bool {
     text.chars().rev().take(2).filter(char::is_ascii_alphabetic).count() == 2
-}
-
-/// Adds the marks of pictures to the parser's text, each before the line that follows the picture.
-fn add_marks(parsed: &str, lines: &[Line], pictures: &[usize]) -> String {
-    const COMPARED_CHARS: usize = 12;
-    if pictures.is_empty() {
-        return parsed.to_owned();
-    }
-    let start = |text: &str| text.chars().filter(char::is_ascii_alphanumeric).take(COMPARED_CHARS).collect::<String>();
-    let parsed: Vec<&str> = parsed.trim_end().lines().collect();
-    let starts: Vec<String> = parsed.iter().copied().map(start).collect();
-    let place = |at: &usize| {
-        let wanted = lines.get(*at).map(|line| start(&line.text)).filter(|wanted| !wanted.is_empty());
-        wanted.and_then(|wanted| starts.iter().position(|it| *it == wanted)).unwrap_or(parsed.len())
-    };
-    let places: Vec<usize> = pictures.iter().map(place).collect();
-    let with_marks = |at: usize| std::iter::repeat_n(PICTURE_MARK, count(&places, at)).chain(parsed.get(at).copied());
-    (0..=parsed.len()).flat_map(with_marks).collect::<Vec<_>>().join("\n")
-}
-
-fn count(places: &[usize], at: usize) -> usize {
-    places.iter().filter(|place| **place == at).count()
 }

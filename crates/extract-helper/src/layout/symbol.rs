@@ -27,7 +27,7 @@ const VARIANTS: [(&str, char); 11] = [
     ("·", '⋅'),
 ];
 /// Accents that stand alone, and their combining forms.
-const ACCENTS: [(&str, char); 11] = [
+const ACCENTS: [(&str, char); 13] = [
     ("`", '\u{300}'),
     ("´", '\u{301}'),
     ("ˆ^", '\u{302}'),
@@ -39,6 +39,8 @@ const ACCENTS: [(&str, char); 11] = [
     ("˚", '\u{30a}'),
     ("˝", '\u{30b}'),
     ("ˇ", '\u{30c}'),
+    ("¸", '\u{327}'),
+    ("˛", '\u{328}'),
 ];
 
 /// A character, or a part of a formula that acts like one.
@@ -292,7 +294,9 @@ fn accent(symbols: &mut [Symbol], at: usize) -> bool {
     let (ink, size, spaces) = (symbol.bounds, symbol.size, symbol.spaces);
     let is_under = |base: &Symbol| {
         let is_within = |one: Rect, other: Rect| (one.x0..one.x1).contains(&other.center().x);
-        (-0.15 * size..0.45 * size).contains(&(base.bounds.y0 - ink.y1))
+        let hangs = matches!(mark, '\u{327}' | '\u{328}');
+        let gap = if hangs { ink.y0 - base.bounds.y1 } else { base.bounds.y0 - ink.y1 };
+        (-0.15..if hangs { 0.15 } else { 0.45 }).contains(&(gap / size))
             && (is_within(ink, base.bounds) || is_within(base.bounds, ink))
             && base.size > 0.8 * size
     };

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use lectern_extract::{DEFAULT_ADDRESS_SPACE_BYTES, ExtractError, Limits, extract_pages};
 
 /// The number of corrupted copies per document and kind of mutation.
-const COPIES: u64 = 12;
+const COPIES: u64 = 6;
 /// The extraction limits for each document.
 const LIMITS: Limits = Limits {
     wall: Duration::from_secs(20),

@@ -196,6 +196,7 @@ impl<'a> Parser<'a> {
             }
             "big" | "Big" | "bigg" | "Bigg" | "bigl" | "bigr" | "Bigl" | "Bigr" | "biggl" | "biggr" | "limits"
             | "nolimits" | "displaystyle" | "textstyle" | "nonumber" | "notag" | "!" => return Some(Vec::new()),
+            "hspace" => return self.text_argument().map(|_| vec![Atom::text("  ", Class::Space)]),
             "label" => return self.text_argument().map(|_| Vec::new()),
             "mathrm" | "mathit" | "mathsf" | "mathtt" | "boxed" => return self.atom(),
             "," | ";" | ":" | " " | "\n" => Atom::text(" ", Class::Space),
@@ -348,6 +349,7 @@ mod tests {
     fn fractions_keep_their_extent() {
         check(&[
             (r"\frac{a+b}{2c}", "(a + b)/(2c)"),
+            (r"\frac{dy}{dx}", "dy/dx"),
             (r"\frac{1}{n}x", "(1/n)x"),
             (r"a/\frac{b}{c}", "a/(b/c)"),
             (r"\frac{\frac{a}{b}}{c}", "(a/b)/c"),

@@ -87,7 +87,7 @@ fn tag_replacement(tag: &str, with_address: bool, images: &mut Vec<String>) -> S
 }
 
 /// Returns the value of a quoted attribute, or an empty string if it is missing or unquoted.
-fn attribute(tag: &str, name: &str) -> String {
+pub fn attribute(tag: &str, name: &str) -> String {
     let lower = tag.to_ascii_lowercase();
     let value = lower.find(&format!(" {name}=")).map(|at| &tag[at + name.len() + 2..]);
     let quoted = value.and_then(|value| {

@@ -30,6 +30,8 @@ pub struct Block {
     pub runs: Vec<Run>,
     /// The links and pictures in `text`.
     pub links: Vec<Link>,
+    /// The names that links can use for this block, as in `<a name="intro">`.
+    pub anchors: Vec<String>,
     /// The enclosing quotes and lists, outermost first.
     pub containers: Vec<Container>,
     /// The kind of block.
@@ -176,6 +178,10 @@ struct Builder {
     language: String,
     /// The offset where the text of an open `<sup>` or `<sub>` starts.
     script_start: Option<usize>,
+    /// The anchors that wait for the next block with text.
+    anchors: Vec<String>,
+    /// True while inside an `<a>` tag that is hidden. It is then the last of `links`.
+    in_anchor: bool,
     blocks: Vec<Block>,
     open: Option<Block>,
     /// The quotes and list items that enclose the next block.
@@ -225,6 +231,10 @@ impl Builder {
                 return;
             }
             "</sup>" | "</sub>" if self.script_start.is_some() => return self.end_script(tags == "</sup>"),
+            "</a>" if std::mem::take(&mut self.in_anchor) => return self.end_link(),
+            _ if tags.starts_with("<a ") && tags.matches('<').count() == 1 && self.links.is_empty() => {
+                return self.start_anchor(tags);
+            }
             _ => {}
         }
         let mut images = Vec::new();
@@ -237,6 +247,16 @@ impl Builder {
         for address in images {
             self.add_link(start, text::clean(&address), true);
         }
+    }
+
+    /// Handles an `<a>` tag, which is a link or names a place.
+    fn start_anchor(&mut self, tag: &str) {
+        let names = ["name", "id"].map(|name| html::attribute(tag, name));
+        self.anchors.extend(names.into_iter().filter(|name| !name.is_empty()));
+        self.ensure_open();
+        self.links.push((text::clean(&html::attribute(tag, "href")), self.length()));
+        self.emphasize(Modifier::UNDERLINED);
+        self.in_anchor = true;
     }
 
     /// Raises or lowers the text since `<sup>` or `<sub>`.
@@ -396,7 +416,7 @@ impl Builder {
         let (Some((target, start)), Some(block)) = (self.links.pop(), &self.open) else {
             return;
         };
-        let link_text = &block.text[start..];
+        let link_text = block.text.get(start..).unwrap_or_default();
         let omit_target = target.is_empty() || link_text == target || target.strip_prefix("mailto:") == Some(link_text);
         if !omit_target && (self.style != Style::Hypertext || link_text.is_empty()) {
             self.push(&format!(" <{target}>"), Tone::Dim);
@@ -450,10 +470,21 @@ impl Builder {
         let before = self.blocks.last().filter(|_| with_gap);
         let gap =
             before.map(|before| containers.iter().zip(&before.containers).take_while(|(a, b)| a.id == b.id).count());
-        self.open = Some(Block { text: String::new(), runs: Vec::new(), links: Vec::new(), containers, kind, gap });
+        self.open = Some(Block {
+            text: String::new(),
+            runs: Vec::new(),
+            links: Vec::new(),
+            anchors: Vec::new(),
+            containers,
+            kind,
+            gap,
+        });
     }
 
     fn close(&mut self) {
+        if std::mem::take(&mut self.in_anchor) {
+            self.end_link();
+        }
         let Some(mut block) = self.open.take() else {
             return;
         };
@@ -476,6 +507,10 @@ impl Builder {
             link.range.end = link.range.end.min(block.text.len());
         }
         (self.after_formula, self.script_start) = (false, None);
+        if block.text.is_empty() && !self.anchors.is_empty() && block.containers.is_empty() {
+            return;
+        }
+        block.anchors = std::mem::take(&mut self.anchors);
         self.blocks.push(block);
     }
 

@@ -359,3 +359,9 @@ fn picture_appears_below_its_mark() {
     assert_eq!([0, 6].map(|y| row_text(&buf, y).trim_end().to_owned()), ["[picture: A flag]", "After"]);
     assert_eq!((buf[(0, 1)].bg, buf[(0, 4)].bg), (Color::Rgb(255, 0, 0), Color::Rgb(0, 0, 255)));
 }
+
+#[test]
+fn html_anchors_are_links_and_targets() {
+    assert_eq!(text_lines("<a name='x'></a>\n# A\nSee <a href=\"b.md\">b</a>.", 40, false), ["A", "", "See b <b.md>."]);
+    assert!(hypertext("<a name='x'></a>\n# A").go_to_anchor("x"));
+}

@@ -168,14 +168,17 @@ impl MarkdownView {
         }
     }
 
-    /// Scrolls to the heading that a link's fragment names. Returns false if there is none.
+    /// Scrolls to the heading or anchor that a link's fragment names. Returns false if there is none.
     pub fn go_to_anchor(&mut self, anchor: &str) -> bool {
         // Sites differ in how they write the spaces and punctuation of a heading.
         let letters = |text: &str| text.to_lowercase().chars().filter(|c| c.is_alphanumeric()).collect::<String>();
         let wanted = letters(anchor);
-        let found = self.document.headings.iter().find(|at| letters(&self.document.blocks[**at].text) == wanted);
+        let blocks = &self.document.blocks;
+        let named = blocks.iter().position(|block| block.anchors.iter().any(|name| name == anchor));
+        let found =
+            named.or_else(|| self.document.headings.iter().copied().find(|at| letters(&blocks[*at].text) == wanted));
         if let Some(section) = found {
-            self.reading.go_to(*section);
+            self.reading.go_to(section);
         }
         found.is_some()
     }

@@ -1,0 +1,77 @@
+//! Tests the pictures and links of the reader.
+
+use lectern_proto::v1;
+use lectern_tui_kit::screen::KitWork;
+use lectern_tui_kit::shared;
+use lectern_tui_kit::shared::material::{self, ReaderScreen};
+use lectern_tui_kit::testkit::Harness;
+
+use super::fixtures::library;
+use super::flows::settle;
+use super::open;
+use crate::effects::{Effect, Message};
+use crate::program::Student;
+
+/// Opens a Markdown material whose pages are `pages`.
+fn read(pages: &[&str]) -> Harness<Student> {
+    let mut harness = open(ReaderScreen::new("cs101", library().materials.remove(1)));
+    let is_read =
+        |effect: &Effect| matches!(effect, Effect::Shared(shared::Effect::Material(material::Effect::Pages { .. })));
+    let issued = harness.take(is_read).expect("the text is requested");
+    let pages: Vec<v1::Page> =
+        (1..).zip(pages).map(|(number, text)| v1::Page { number, text: (*text).into(), scanned: false }).collect();
+    let total = pages.last().map_or(0, |page| page.number);
+    let answer = material::Message::Pages(Ok(material::Pages { pages, total }));
+    harness.finish(&issued, vec![Message::Shared(shared::Message::Material(answer))]);
+    settle(&mut harness);
+    harness
+}
+
+fn requested_pages(harness: &Harness<Student>) -> Vec<u32> {
+    let page = |effect: &Effect| match effect {
+        Effect::Shared(shared::Effect::Material(material::Effect::Picture(request))) => Some(request.page),
+        _ => None,
+    };
+    harness.effects().filter_map(page).collect()
+}
+
+#[test]
+fn formula_may_cross_a_page_break() {
+    read(&["$$\nn^2\n", "- 7\n$$\n"]).assert_shows("n² − 7");
+}
+
+#[test]
+fn link_opens_material_at_its_page() {
+    let mut harness = read(&["See [the notes](../week2/sorting.pdf#page=2)."]);
+    harness.assert_shows("See the notes.");
+    harness.keys("u enter");
+    settle(&mut harness);
+    harness.assert_shows("page 2 of 3");
+    harness.keys("esc");
+    harness.assert_shows("See the notes.");
+}
+
+#[test]
+fn only_web_links_reach_the_browser() {
+    let mut harness = read(&["[a](file:///etc/passwd) [b](https://example.org/)"]);
+    harness.keys("u enter");
+    settle(&mut harness);
+    harness.assert_shows("not among the materials");
+    harness.keys("j enter");
+    let opened: Vec<&KitWork> = harness.kit_work().collect();
+    assert!(matches!(opened[..], [KitWork::Open(path)] if path.to_str() == Some("https://example.org/")));
+}
+
+#[test]
+fn page_picture_follows_the_page() {
+    let mut harness = open(ReaderScreen::new("cs101", library().materials.remove(0)));
+    settle(&mut harness);
+    harness.keys("l z");
+    assert_eq!(requested_pages(&harness), [2]);
+    settle(&mut harness);
+    harness.assert_shows("Could not show the picture");
+    harness.keys("l");
+    assert_eq!(requested_pages(&harness), [3]);
+    harness.keys("h esc");
+    harness.assert_shows("Merge sort divides");
+}
