@@ -84,7 +84,7 @@ fn warns_about_sum_of_weights_and_assignment_without_group() {
     assert!(staff.text_output(&["policy", "show", "cs101"]).contains("The weights add up to 105 %"));
     let create = ["assignment", "create", "cs101/extra", "--title", "Extra"];
     let stderr = staff.run_without_json(&create).ok().stderr;
-    assert!(stderr.contains("cs101/extra has no group, so it counts for nothing"), "{stderr}");
+    assert!(stderr.contains("cs101/extra has no group, so it does not count"), "{stderr}");
 }
 
 #[test]

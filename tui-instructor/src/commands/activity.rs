@@ -3,14 +3,23 @@
 use std::collections::BTreeMap;
 
 use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Result, Session, dates, text, zone};
+use lectern_cli::{Error, Result, Session, dates, text, zone};
+use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::{Value, json};
+
+/// Replaces the error of a call that an older server doesn't know, which would say that the server is unreachable.
+pub(super) fn explain_old_server(error: Error) -> Error {
+    if !error.is_unknown_call() {
+        return error;
+    }
+    Error::refused(Code::Unimplemented, "UNIMPLEMENTED", "this needs a server of version 0.3 or later")
+}
 
 /// Prints an assignment's activity. Days are in the user's time zone.
 pub async fn show(hw: &AssignmentRef, session: &Session) -> Result<()> {
     let AssignmentRef { course, assignment } = hw.clone();
-    let activity = session.call(v1::GetActivityRequest { course, assignment }).await?;
+    let activity = session.call(v1::GetActivityRequest { course, assignment }).await.map_err(explain_old_server)?;
     let zone = zone::current();
     let mut days: BTreeMap<String, u32> = BTreeMap::new();
     for at_ms in &activity.submitted_at_ms {
@@ -32,4 +41,16 @@ pub async fn show(hw: &AssignmentRef, session: &Session) -> Result<()> {
         let tests = text::table(&["test", "failed by"], activity.failed_tests.iter().map(row), "No failed tests.");
         format!("{per_day}\n\n{tests}")
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_old_server() {
+        let unknown = Error::refused(Code::Unimplemented, "UNIMPLEMENTED", "no such method");
+        assert!(explain_old_server(unknown).to_string().contains("version 0.3"));
+        assert_eq!(explain_old_server(Error::usage("other")).to_string(), "other");
+    }
 }

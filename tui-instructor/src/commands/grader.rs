@@ -75,7 +75,7 @@ fn describe(progress: &v1::GetGradingProgressResponse, holds: &[v1::GradingHold]
             reading,
         ]
     });
-    let columns = ["grader", "students", "graded", "to grade", "grades given", "mean", "reads now"];
+    let columns = ["grader", "students", "graded", "to grade", "grades given", "mean", "grading now"];
     let table = text::table(&columns, rows, "No graders are assigned, and there are no grades yet.");
     match progress.unassigned {
         0 => table,

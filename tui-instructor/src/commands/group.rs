@@ -94,7 +94,7 @@ pub async fn warn_if_uncounted(assignment: &AssignmentRef, group: &str, session:
     let is_weighted = |group: &&v1::AssignmentGroup| group.settings.as_ref().is_some_and(|it| it.weight > 0);
     if let Some(weighted) = groups.iter().find(is_weighted) {
         output::note(&format!(
-            "{assignment} has no group, so it counts for nothing: groups have weights in this course.\nTo put it into \
+            "{assignment} has no group, so it does not count: groups have weights in this course.\nTo put it into \
              a group: assignment update {assignment} --group {}",
             weighted.slug
         ));

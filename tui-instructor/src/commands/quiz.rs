@@ -257,7 +257,7 @@ async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
     session.show(value, || {
         let waits = match found.waits_for_marking {
             0 => String::new(),
-            waits => format!(" {waits} of them wait for marking, and are not in the mean."),
+            waits => format!(" {waits} of them are not graded yet, and are not in the mean."),
         };
         let head = format!(
             "{}, mean {} of {} points.{waits}\n",

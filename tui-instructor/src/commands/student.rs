@@ -128,7 +128,7 @@ pub fn thread_state(thread: &v1::Thread) -> &'static str {
 /// Reads a student's report. `user` is a username or id.
 pub async fn fetch(course: &str, user: &str, session: &Session) -> Result<StudentReport> {
     let request = v1::GetStudentRequest { course: course.into(), user: user.into() };
-    let mut report = StudentReport::new(session.call(request).await?);
+    let mut report = StudentReport::new(session.call(request).await.map_err(super::activity::explain_old_server)?);
     let user_id = report.enrollment.person.clone().unwrap_or_default().user_id;
     let request = v1::ListAllowancesRequest { course: course.into(), user: user_id.clone(), ..Default::default() };
     report.allowances = session.call(request).await?.students.pop().unwrap_or_default().allowances;

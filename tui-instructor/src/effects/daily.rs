@@ -75,9 +75,9 @@ pub(super) async fn charts(
     let AssignmentRef { course, assignment } = hw.clone();
     let request = v1::GetStatisticsRequest { course: course.clone(), assignment: assignment.clone() };
     let statistics = call(session, request, reply).await?;
-    let activity = match call(session, v1::GetActivityRequest { course, assignment }, reply).await {
-        Err(failure) if failure.transient => return Err(failure),
-        result => result.ok(),
+    let activity = match session.call(v1::GetActivityRequest { course, assignment }).await {
+        Err(error) if error.is_unknown_call() || error.is_permanent_refusal() => None,
+        result => Some(check_auth(result, reply).await?),
     };
     Ok(Charts { statistics, activity })
 }

@@ -324,7 +324,9 @@ impl Screen<Instructor> for QueueScreen {
                 Some("This is graded anonymously. Press o in the gradebook instead.".into())
             }
             STUDENT_PAGE if self.names_hidden() => Some("This is graded anonymously.".into()),
-            FETCH_WORK if self.rows().iter().all(|row| row.attempts == 0) => Some("No submissions yet.".into()),
+            FETCH_WORK if self.list.value().is_some() && self.rows().iter().all(|row| row.attempts == 0) => {
+                Some("No submissions yet.".into())
+            }
             OVERRIDE | STUDENT_PAGE | SELECT_ROW if self.list.selected().is_none() => {
                 Some("No student is selected.".into())
             }
