@@ -232,8 +232,7 @@ impl Screen<Instructor> for ResultScreen {
         let Some(Some(found)) = self.check.value() else {
             return canvas.lines(area, text::wrapped("This attempt has no result.", area.width, ctx.theme.dim));
         };
-        let below = canvas.header(area, [Line::from(check::status(found, ctx))]);
-        let lines = check::lines(found, true, below.width, ctx);
-        self.scroll.view(lines.len(), |at| lines[at].clone(), below, canvas);
+        let lines = check::lines(found, true, area.width, ctx);
+        self.scroll.view(lines.len(), |at| lines[at].clone(), area, canvas);
     }
 }

@@ -22,7 +22,8 @@ fn results_show_latest_attempts() {
     keys(&mut program, &mut fake, ".");
     program.assert_shows("3 of 10 points");
     keys(&mut program, &mut fake, "enter");
-    program.assert_shows(", attempt 1");
+    program.assert_shows("Ada Lovelace, attempt 2");
+    program.assert_shows("zero minutes");
 }
 
 #[test]

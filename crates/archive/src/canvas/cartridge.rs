@@ -115,8 +115,12 @@ impl<R: Read + Seek> Cartridge<R> {
 
     /// Returns the manifest's resources.
     pub(super) fn resources(&self, manifest: &Element) -> Vec<Resource> {
-        // The standard wants addresses to be percent-encoded, but Canvas writes them as they are.
-        let path = |href: &str| if self.entries.contains_key(href) { href.to_owned() } else { percent_decode(href) };
+        // The standard wants addresses to be percent-encoded, but Canvas writes them as they are. Unpacking on Windows
+        // replaces some characters.
+        let path = |href: &str| {
+            let paths = [href.to_owned(), percent_decode(href), href.replace(['|', ':', '?', '*', '"', '<', '>'], "_")];
+            paths.into_iter().find(|path| self.entries.contains_key(path)).unwrap_or_else(|| href.to_owned())
+        };
         let resource = |element: &Element| {
             let own = element.attribute("href");
             let children = |name: &'static str| element.children.iter().filter(move |child| child.name == name);

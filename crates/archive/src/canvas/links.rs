@@ -43,6 +43,8 @@ pub(super) struct Targets {
     by_path: HashMap<String, usize>,
     /// The documents by their lowercase file name. `None` if several have that name.
     by_name: HashMap<String, Option<usize>>,
+    pub front_page: Option<usize>,
+    pub has_syllabus: bool,
     /// The documents that each text links to.
     pub links: HashMap<Source, Vec<usize>>,
 }
@@ -85,7 +87,8 @@ impl Targets {
             return Some(*target);
         }
         match *parts {
-            ["assignments", "syllabus"] => Some(Target::Syllabus),
+            [] => self.front_page.map(Target::Document),
+            ["assignments", "syllabus"] => self.has_syllabus.then_some(Target::Syllabus),
             ["pages" | "wiki", name] => self.file("wiki_content", &format!("{name}.html")).map(Target::Document),
             _ => None,
         }
@@ -139,10 +142,11 @@ impl<R: Read + Seek> Converter<R> {
         let message: String = match path.split_once("$/").map_or(&*path, |(_, rest)| rest) {
             _ if scheme == "data" => "a picture that was pasted into the text".into(),
             _ if scheme == "javascript" => "it contained a script, which Markdown can't hold".into(),
-            "" => "a link or picture whose target is not in the export".into(),
+            _ if path.contains("$/external_tools") => "content from an external tool (LTI)".into(),
             _ if path.contains("COURSE_REFERENCE$") && !path.contains("file") => {
                 format!("the link to Canvas's own page /{}", path.split_once("$/").unwrap_or_default().1)
             }
+            "" => "a link or picture without a target".into(),
             rest => format!("the link to {rest}, which is not in the export"),
         };
         self.notes.left_out(&subject, message);

@@ -163,6 +163,9 @@ impl<R: Read + Seek> Converter<R> {
         }
         let index = self.add_page(page);
         self.targets.add_path(path, index);
+        if self.documents[index].shelf.is_empty() {
+            self.targets.front_page = Some(index);
+        }
         Some(index)
     }
 

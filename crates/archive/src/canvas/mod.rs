@@ -27,7 +27,7 @@ mod zones;
 use std::collections::{HashMap, HashSet};
 use std::io::{Read, Seek};
 
-use lectern_items::Element;
+use lectern_items::{Element, Page};
 
 use crate::{Course, Problem, Result, StoredFile};
 use assignments::Task;
@@ -167,6 +167,7 @@ impl<R: Read + Seek> Converter<R> {
         }
         self.add_unlisted_files(&rules);
         let syllabus = self.settings_text("syllabus.html");
+        self.targets.has_syllabus = !Page::convert(&syllabus, &mut |_: &str| None).markdown.is_empty();
         let modules = self.read_modules(manifest);
 
         self.convert_assignments(&settings)?;

@@ -1,7 +1,7 @@
 //! Converts modules.
 //!
 //! A Lectern module holds only materials. If a Canvas module also has assignments, headings or web links, it gets an
-//! overview page that lists all its items in order.
+//! overview page that lists all its items in order. Unpublished links and headings go to a hidden page.
 
 use std::collections::HashSet;
 use std::io::{Read, Seek};
@@ -87,26 +87,34 @@ impl<R: Read + Seek> Converter<R> {
             self.notes.left_out(&values::quoted(&name), "the module's requirements; students can read it in any order");
         }
         let mut outline = Outline { name, release, documents: Vec::new() };
-        let (mut html, mut needs_overview) = (String::new(), false);
+        let (mut html, mut unpublished, mut needs_overview) = (String::new(), String::new(), false);
         for item in items(module) {
             let Some((entry, is_material)) = self.read_item(&item, &mut outline) else { continue };
             if item.is_published {
                 html += &entry;
                 needs_overview |= !is_material;
             } else if !self.targets.by_id.contains_key(item.resource) {
-                self.notes.left_out(&values::quoted(item.title), "this link or heading of a module was unpublished");
+                unpublished += &entry;
             }
         }
         if needs_overview {
-            // Neighbouring entries form one list.
-            let body = Body::Html { html: html.replace("</ul><ul>", ""), folder: String::new() };
-            let overview = self.add_page(Document::new(&format!("{} (contents)", outline.name), body));
+            let overview = self.add_list(&format!("{} (contents)", outline.name), &html);
             outline.documents.insert(0, (overview, true));
+        }
+        if !unpublished.is_empty() {
+            let page = self.add_list(&format!("{} (unpublished links)", outline.name), &unpublished);
+            outline.documents.push((page, false));
         }
         if let Some((first, _)) = outline.documents.first() {
             self.targets.by_id.insert(module.attribute("identifier").to_owned(), Target::Document(*first));
         }
         outline
+    }
+
+    /// Adds a page that lists items of a module.
+    fn add_list(&mut self, title: &str, html: &str) -> usize {
+        // Neighbouring entries form one list.
+        self.add_page(Document::new(title, Body::Html { html: html.replace("</ul><ul>", ""), folder: String::new() }))
     }
 
     /// Adds an item to its module. Returns its HTML for the overview, and whether it is a material.

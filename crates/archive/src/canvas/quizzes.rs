@@ -138,8 +138,22 @@ impl<R: Read + Seek> Converter<R> {
                 .changed(&subject, "an unpublished assignment, because the quiz has no question that Lectern can ask");
             return Ok(());
         }
-        let total: i64 =
-            entries.iter().map(|entry| entry.points * entry.pool.as_ref().map_or(1, |it| i64::from(it.draw))).sum();
+        // New Quizzes runs as an external tool, and Canvas scales its score to the assignment's points.
+        let is_scaled = self.tasks[index].settings.value("submission_types") == "external_tool";
+        let own = total_points(&entries);
+        if is_scaled && own > 0 && assignment.points > 0 && own != assignment.points {
+            for entry in entries.iter_mut().filter(|entry| entry.points > 0) {
+                let scaled = i128::from(entry.points) * i128::from(assignment.points) / i128::from(own);
+                entry.points = i64::try_from(scaled).unwrap_or(0).max(1);
+            }
+            let rest = assignment.points - total_points(&entries);
+            if let Some(entry) = entries.iter_mut().find(|entry| entry.pool.is_none() && entry.points > 0) {
+                entry.points += rest.max(0);
+            }
+            let (from, to) = (points::format(own), points::format(assignment.points));
+            self.notes.changed(&subject, format!("its questions were scaled from {from} points to the quiz's {to}"));
+        }
+        let total = total_points(&entries);
         // Splitting a question's points among its parts can leave a rounding error.
         if assignment.points > 0 && (total - assignment.points).abs() >= POINT / 100 {
             let (now, before) = (points::format(total), points::format(assignment.points));
@@ -261,6 +275,10 @@ impl<R: Read + Seek> Converter<R> {
         }
         entries
     }
+}
+
+fn total_points(entries: &[QuizEntry]) -> i64 {
+    entries.iter().map(|entry| entry.points * entry.pool.as_ref().map_or(1, |pool| i64::from(pool.draw))).sum()
 }
 
 /// Normalises a question as the cluster does, and removes repeated options.

@@ -172,6 +172,38 @@ fn converts_quiz_with_pool() {
 }
 
 #[test]
+fn new_quiz_keeps_its_points() {
+    let tool = "<submission_types>external_tool</submission_types><points_possible>100";
+    let converted = sample(&[("<points_possible>6.0", tool)]);
+    assert_eq!(assignment(&converted, "quiz-1").points, 100 * POINT);
+    assert_eq!(converted.course.quizzes[0].settings().unwrap().entries[1].points, 60 * POINT);
+}
+
+#[test]
+fn unpublished_link_goes_to_hidden_page() {
+    let mut converted = sample(&[("<url>", "<workflow_state>unpublished</workflow_state><url>")]);
+    assert!(!text(&mut converted, "week-1-contents.md").contains("example.org"));
+    assert!(text(&mut converted, "week-1-unpublished-links.md").contains("example.org"));
+    assert_eq!(material(&converted, "week-1-unpublished-links.md").release_at, Some(NEVER));
+}
+
+#[test]
+fn finds_file_that_windows_renamed() {
+    let converted = sample(&[("\"a1/loops.html", "\"a1/a|b.html"), ("a1/loops.html", "a1/a_b.html")]);
+    assert!(assignment(&converted, "loops").description.starts_with("Edit"));
+}
+
+#[test]
+fn link_to_empty_syllabus_is_removed() {
+    let link = ("$WIKI_REFERENCE$/pages/key", "$CANVAS_COURSE_REFERENCE$/assignments/syllabus");
+    assert!(text(&mut sample(&[link]), "welcome.md").contains("[Key](../syllabus.md)"));
+    assert!(
+        !text(&mut sample(&[link, ("<p>See <a", "<p hidden style='display:none'>See <a")]), "welcome.md")
+            .contains("[Key]")
+    );
+}
+
+#[test]
 fn question_that_cluster_refuses_is_left_out() {
     let converted = sample(&[("Why not?", &"long ".repeat(4_000))]);
     assert_noted(&converted, "questions", "longer than 16 KiB");

@@ -148,7 +148,12 @@ pub(super) fn paragraph(text: &str) -> String {
 /// Returns true if a browser doesn't show the element.
 pub(super) fn is_invisible(element: &Element) -> bool {
     let style: String = element.attribute("style").to_lowercase().split_whitespace().collect();
-    style.contains("display:none") || element.attribute("class").split(' ').any(|class| class == "screenreader-only")
+    style.contains("display:none") || is_for_screen_readers(element)
+}
+
+/// Returns true for the hints that Canvas adds for screen readers, such as "Links to an external site".
+fn is_for_screen_readers(element: &Element) -> bool {
+    element.attribute("class").split(' ').any(|class| class == "screenreader-only")
 }
 
 pub(super) fn single_line(text: &str) -> String {
@@ -202,7 +207,8 @@ impl Writer<'_, '_> {
     /// Handles the elements that a page treats differently from a question. Returns false for all others.
     pub(super) fn page_element(&mut self, element: &Element, line: &mut String) -> bool {
         let kind = match &*element.name {
-            _ if is_invisible(element) => return true,
+            _ if is_for_screen_readers(element) => return true,
+            _ if is_invisible(element) => "hidden passage",
             "img" => {
                 let Some(latex) = formula(element) else { return false };
                 line.extend(["$", &*single_line(&latex), "$"]);
