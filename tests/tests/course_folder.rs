@@ -105,6 +105,11 @@ fn plan_shows_whose_grades_change() {
         example.run(line);
     }
 
+    example.edit(TASK, "points = 10", "points = 20");
+    example.course("apply", &["--yes"]).refused(REFUSED, "LOWERS_GRADES");
+    example.course("apply", &["--yes", "--scale"]).ok();
+    assert_eq!(example.run("submission list demo/hw1")["submissions"][0]["grade"]["score"], "20");
+
     // The new group and its assignment exist only in the preview.
     example.class.file("demo/assignments/exam/task.md", "+++\ntitle = 'Exam'\npoints = 50\ngroup = 'exams'\n+++\n");
     example.edit("course.toml", "[[module]]", "[[group]]\nkey = 'exams'\nweight = 100\n\n[[module]]");

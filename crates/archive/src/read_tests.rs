@@ -185,7 +185,7 @@ fn rejects_invalid_course_with_specific_error() {
         (&|course| course.sections[0].name = "Default".into(), "occurs twice"),
         (&|course| course.assignments[0].lock_at = Some(0), "before it closes"),
         (&|course| course.assignments[0].submission_types = vec!["telepathy".into()], "not a kind of submission"),
-        (&|course| course.items.clear(), "has no question 1"),
+        (&|course| course.items.clear(), "has no question 2"),
         (&|course| course.quizzes[0].assignment = "hw1".into(), "no such quiz"),
     ];
     for (index, (mutate, expected)) in cases.into_iter().enumerate() {

@@ -28,6 +28,8 @@ const ENTRY_POINTS: [&str; 6] = [
 const FIRST_COMMAND_LIST: usize = 2;
 /// The script that installs the tests' dependencies.
 const SETUP: &str = "setup.sh";
+/// The file with hints for failed tests. It holds no test code.
+const HINTS: &str = "hints.toml";
 /// Only files up to this size are searched for commands.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
 /// The maximum number of files in a bundle.
@@ -129,7 +131,8 @@ impl Bundle {
         let Some(entry_point) = ENTRY_POINTS.iter().position(|name| has(name)) else {
             return Err(unusable(format!("it has none of the files {}", ENTRY_POINTS[..4].join(", "))));
         };
-        let has_other_files = names.iter().any(|name| name != SETUP && !ENTRY_POINTS.contains(&name.as_str()));
+        let has_other_files =
+            names.iter().any(|name| name != SETUP && name != HINTS && !ENTRY_POINTS.contains(&name.as_str()));
         let is_protected = if entry_point < FIRST_COMMAND_LIST { uses_isolation } else { !has_other_files };
         Ok(Self { zip, _packed: packed, has_setup: has(SETUP), is_protected, reads_history })
     }

@@ -27,9 +27,12 @@ pub struct PlanCourseArgs {
     /// The folder, and how to treat differences.
     #[command(flatten)]
     pub folder: FolderArgs,
-    /// Let posted grades fall. Otherwise they are frozen as they are.
+    /// Let posted grades fall. Otherwise they are frozen, or the change is refused.
     #[arg(long)]
     pub lower: bool,
+    /// If an assignment's points change, scale its typed scores with them.
+    #[arg(long)]
+    pub scale: bool,
 }
 
 /// The arguments of `course apply`.

@@ -30,7 +30,7 @@ use crate::parts::PartId;
 
 pub use read::read;
 pub use save::save;
-pub use schema::{describe_value, setting_name};
+pub use schema::{NO_VALUE, describe_value, setting_name};
 pub use write::{update, write};
 
 /// The file that makes a directory a course folder.

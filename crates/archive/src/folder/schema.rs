@@ -15,6 +15,9 @@ use super::document::{self, as_date};
 use crate::NEVER;
 use crate::parts::{Fields, Kind};
 
+/// What [`describe_value`] returns for a setting that is absent.
+pub const NO_VALUE: &str = "none";
+
 /// A setting's name in a folder, the field that stores it, and its type.
 type Setting = (&'static str, &'static str, Type);
 
@@ -170,10 +173,11 @@ pub fn describe_value(kind: Kind, field: &str, value: &Value, zone: &TimeZone) -
     let written = match settings(kind).iter().find(|setting| setting.1 == field) {
         Some((.., Type::Flag)) if value.is_null() => Value::Bool(false),
         Some((.., kind)) if !value.is_null() => write_value(*kind, value, zone),
+        None if field == "access_code" => Value::Bool(!value.is_null()),
         _ => value.clone(),
     };
     if written.is_null() {
-        return "none".into();
+        return NO_VALUE.into();
     }
     document::to_value(&written).to_string().split_whitespace().collect::<Vec<_>>().join(" ")
 }

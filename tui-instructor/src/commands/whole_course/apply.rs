@@ -64,6 +64,12 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
         let message = format!("{reason}, so it may undo newer edits. Get them with git, or apply anyway with --force");
         return Err(Error::refused(Code::FailedPrecondition, "OLD_CHECKOUT", message));
     }
+    // The server can't freeze a score whose points change.
+    if let Some(impact) = review.impact.as_ref().filter(|impact| impact.posted_down > 0 && !args.plan.lower) {
+        let grades = text::count(impact.posted_down, "posted grade", "posted grades");
+        let message = format!("{grades} would fall, so nothing was changed. To allow that, add --lower");
+        return Err(Error::refused(Code::FailedPrecondition, "LOWERS_GRADES", message));
+    }
     if has_changes && !args.yes && !input::confirm(&format!("Apply these changes to {slug}?"))? {
         value["applied"] = false.into();
         return session.show(value, || "Nothing was changed.".into());
@@ -175,7 +181,7 @@ impl Review {
         let live = if is_new {
             Live::empty(&wanted.course)?
         } else {
-            Live::read(&slug, &wanted.course, true, session).await?
+            Box::pin(Live::read(&slug, &wanted.course, true, session)).await?
         };
         wanted.pulled = Pulled::new(&args.folder.dir, &live.course_id, session).read()?;
         let base = live.base.clone().unwrap_or_default();
@@ -183,7 +189,7 @@ impl Review {
         check_overwrite(&comparison, &args.folder)?;
 
         let sorted = sort(&comparison.differences, &args.folder);
-        let options = Options { lower: args.lower, reason: "applied from the course's folder" };
+        let options = Options { lower: args.lower, scale: args.scale, reason: "applied from the course's folder" };
         // Conflicts stop `apply`. A plan without them could be refused for reasons that deciding them would remove.
         let chosen = if sorted.conflicts.is_empty() { sorted.changes } else { Vec::new() };
         let plan = comparison.plan(&wanted, &chosen, options)?;
@@ -247,7 +253,7 @@ impl Review {
             reporter.section(&kept, &sorted.kept, Direction::FromServer),
             reporter.section("Conflicts. Decide each with --overwrite KEY:", &sorted.conflicts, Direction::Undecided),
             Some(self.hints(&sorted).join("\n")).filter(|hints| !hints.is_empty()),
-            self.describe_grades(),
+            self.describe_grades(args),
         ];
         sections.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
     }
@@ -272,7 +278,7 @@ impl Review {
         hints
     }
 
-    fn describe_grades(&self) -> Option<String> {
+    fn describe_grades(&self, args: &PlanCourseArgs) -> Option<String> {
         if self.is_new || self.plan.steps.is_empty() {
             return None;
         }
@@ -282,10 +288,10 @@ impl Review {
         let mut lines =
             vec![if impact.is_empty() { "No grades change.".to_owned() } else { impact.describe(usize::MAX) }];
         lines.extend(self.lowered.as_ref().map(|lowered| format!("With --lower: {}.", lowered.summary())));
-        if impact.typed_scores > 0 {
+        if impact.typed_scores > 0 && !args.scale {
             let scores =
                 text::count(impact.typed_scores, "typed score keeps its number", "typed scores keep their numbers");
-            lines.push(format!("{scores}. To scale them afterwards: grade curve --scale-from POINTS"));
+            lines.push(format!("{scores}. Add --scale to follow the points."));
         }
         Some(lines.join("\n"))
     }

@@ -1,7 +1,7 @@
 //! Creates a course and the parts that it lacks, for `load`, `import` and `copy`. Existing parts stay as they are.
 
 use lectern_archive::merge::{Detail, Difference, Side, is_set_after_creation};
-use lectern_archive::{Course, Kind, Parts};
+use lectern_archive::{Assignment, Course, Item, Kind, Parts};
 use lectern_cli::{Error, Result, Session};
 use lectern_proto::v1;
 use serde_json::Value;
@@ -13,6 +13,7 @@ use super::live::Live;
 use super::report::{self, Direction, Reporter};
 use super::steps::Options;
 use super::{Listener, invalid};
+use crate::rule_change;
 
 /// Options for creating a course.
 pub struct CreateOptions<'a> {
@@ -65,12 +66,38 @@ pub fn request(wanted: &Course, instructor: &str) -> v1::CreateCourseRequest {
     }
 }
 
-/// Fails if the caller may not create the course, or add to it if it `exists`.
+/// Fails if the caller may not create the course, or add to it if it `exists`. Also fails if the server is too old for
+/// the course.
 pub async fn check_rights(wanted: &Course, instructor: &str, exists: bool, session: &Session) -> Result<()> {
+    if let Some(feature) = new_feature(wanted) {
+        rule_change::require_new_server(feature, session).await?;
+    }
     match session.call(v1::CheckCourseRequest { course: Some(request(wanted, instructor)), add: exists }).await {
         Err(error) if error.is_refused_for("DUPLICATE_NAME") => Err(journal::hidden_course_error(&wanted.about.slug)),
         other => other.map(drop),
     }
+}
+
+/// Names a setting of the course that a server before version 0.3 would silently ignore.
+fn new_feature(course: &Course) -> Option<&'static str> {
+    let policy = course.policy.to_message();
+    let any = |has: fn(&Assignment) -> bool| course.assignments.iter().any(has);
+    let has_weights = |item: &Item| item.content().is_ok_and(|it| it.options.iter().any(|option| option.weight != 0));
+    let has_late_rule = policy.late_rule.is_some() || course.groups.iter().any(|group| group.late_rule.is_some());
+    let features = [
+        (has_late_rule || any(|it| it.late_rule.is_some()), "a late rule"),
+        (!policy.allowances.is_empty(), "an allowance"),
+        (policy.days_off.is_some(), "a list of days off"),
+        (!policy.columns.is_empty() || !policy.results.is_empty(), "a calculated column or result table"),
+        (policy.show_points, "`show_points`"),
+        (any(|it| !it.prerequisite.is_empty()), "a prerequisite"),
+        (any(|it| it.points_for_submitting), "`points_for_submitting`"),
+        (any(|it| !it.sections.is_empty()), "an assignment for some sections"),
+        (course.announcements.iter().any(|it| !it.sections.is_empty()), "an announcement for some sections"),
+        (course.checkers.iter().any(|it| it.history || it.total > 0), "a checker's `history` or `total`"),
+        (course.items.iter().any(has_weights), "an option's `weight`"),
+    ];
+    features.into_iter().find(|(is_used, _)| *is_used).map(|(_, name)| name)
 }
 
 /// Checks that the run may go ahead. Returns which course, if any, has the slug.
@@ -176,5 +203,22 @@ fn outcome(before: ExistingCourse, comparison: &Comparison) -> Outcome {
         made: course.into_iter().chain(report::count(&kinds)).collect(),
         differences: reporter.section("These differ, and were not changed:", &others, Direction::Undecided),
         differences_json: reporter.to_json(&others, Direction::FromFolder),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_archive::{LatePolicy, normalize};
+
+    use super::*;
+
+    #[test]
+    fn simple_late_policy_needs_no_new_server() {
+        let mut course = Course::default();
+        course.policy.late = Some(LatePolicy { deduct: 1_000, every: "day".into(), floor: 0 });
+        normalize(&mut course);
+        assert_eq!(new_feature(&course), None);
+        course.policy.late_rule.as_mut().unwrap().closes_after_seconds = Some(0);
+        assert_eq!(new_feature(&course), Some("a late rule"));
     }
 }

@@ -36,7 +36,7 @@ pub async fn run(args: &PullCourseArgs, session: &Session) -> Result<()> {
 }
 
 async fn create(dir: &Path, slug: &str, session: &Session) -> Result<()> {
-    let live = Live::read(slug, &Course::default(), true, session).await?;
+    let live = Box::pin(Live::read(slug, &Course::default(), true, session)).await?;
     let changes = folder::write(&live.course).map_err(invalid)?;
     if let Some(path) = changes.keys().map(|name| dir.join(name)).find(|path| path.exists()) {
         return Err(Error::local_file(format!("{} exists already; pull into a new folder", path.display())));
@@ -91,7 +91,7 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
             dir.display()
         )));
     }
-    let live = Live::read(&slug, &wanted.course, true, session).await?;
+    let live = Box::pin(Live::read(&slug, &wanted.course, true, session)).await?;
     wanted.pulled = Pulled::new(dir, &live.course_id, session).read()?;
     let base = live.base.clone().unwrap_or_default();
     let comparison = Comparison::new(&wanted, live, base)?;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
-use lectern_archive::folder::{describe_value, setting_name};
+use lectern_archive::folder::{NO_VALUE, describe_value, setting_name};
 use lectern_archive::merge::{Detail, Difference};
 use lectern_archive::{Kind, Part, PartId, Parts};
 use lectern_cli::text;
@@ -90,8 +90,8 @@ impl Reporter {
         let is_long = |text: &String| text.chars().count() > MAX_VALUE_CHARS;
         Some(match direction {
             _ if is_long(&folder) || is_long(&server) || folder == server => name.to_owned(),
-            Direction::FromFolder => format!("{name} {server} becomes {folder}"),
-            Direction::FromServer => format!("{name} {folder} becomes {server}"),
+            Direction::FromFolder => describe_change(name, &server, &folder),
+            Direction::FromServer => describe_change(name, &folder, &server),
             Direction::Undecided => format!("{name} is {folder} in the folder, and {server} on the server"),
         })
     }
@@ -111,6 +111,14 @@ impl Reporter {
             parts.push(json!({"kind": part.kind.name(), "key": part.key, "action": action, "settings": settings}));
         }
         Value::Array(parts)
+    }
+}
+
+fn describe_change(name: &str, old: &str, new: &str) -> String {
+    match (old, new) {
+        (NO_VALUE | "false", _) => format!("{name} = {new}"),
+        (_, NO_VALUE) => format!("no {name} (was {old})"),
+        _ => format!("{name} = {new} (was {old})"),
     }
 }
 
@@ -195,7 +203,7 @@ mod tests {
         let reporter = Reporter::new("Europe/Berlin");
         assert_eq!(
             reporter.section("Changes:", &[&due, &text, &starter], Direction::FromFolder).unwrap(),
-            "Changes:\n  update  assignment hw1: due none becomes 2027-01-26; text; starter (a.py)"
+            "Changes:\n  update  assignment hw1: due = 2027-01-26; text; starter (a.py)"
         );
         assert_eq!(reporter.section("Changes:", &[], Direction::FromFolder), None);
     }

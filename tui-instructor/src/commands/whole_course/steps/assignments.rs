@@ -1,7 +1,8 @@
 //! The steps for assignments, with their rubrics, quizzes, checkers and extensions.
 
 use lectern_archive::{Assignment, Checker, Kind, NEW_ACCESS_CODE, PartId, Quiz};
-use lectern_proto::v1;
+use lectern_cli::text;
+use lectern_proto::v1::{self, change_grades_request::What, grade_rule::How};
 
 use super::{Planned, Planner, Write};
 
@@ -83,7 +84,9 @@ impl Planner<'_> {
         let part = PartId::new(Kind::Assignment, slug);
         let has_new_files = self.differs_in(&part, "attachments");
         if current.is_some() {
+            let points = settings.points_possible;
             self.update(assignment, settings, has_new_files);
+            self.scale(&part, before.points_possible, points);
             return Ok(());
         }
         self.settings.insert(slug.clone(), settings.clone());
@@ -116,6 +119,21 @@ impl Planner<'_> {
         };
         self.push(&part, Write::UpdateAssignment(request)).files =
             has_new_files.then(|| assignment.attachments.clone());
+    }
+
+    /// Scales an assignment's typed scores to its new points, if the user has asked for that.
+    fn scale(&mut self, part: &PartId, from: i64, to: i64) {
+        if !self.options.scale || from == to || from == 0 || to == 0 {
+            return;
+        }
+        let request = v1::ChangeGradesRequest {
+            course: self.course.clone(),
+            assignment: part.key.clone(),
+            what: Some(What::Rule(v1::GradeRule { how: Some(How::ScaleFrom(from)), ..Default::default() })),
+            reason: format!("the points changed from {} to {}", text::points(from), text::points(to)),
+            ..Default::default()
+        };
+        self.push(part, Write::ChangeGrades(request));
     }
 
     /// Returns an assignment's points in the target.

@@ -50,6 +50,7 @@ macro_rules! writes {
 writes! {
     rules {
         ArchiveItem, ArchiveItemRequest;
+        ChangeGrades, ChangeGradesRequest;
         CreateAssignment, CreateAssignmentRequest;
         CreateAssignmentGroup, CreateAssignmentGroupRequest;
         CreateItems, CreateItemsRequest;
@@ -129,6 +130,8 @@ impl Step {
 pub struct Options {
     /// Whether posted grades may fall.
     pub lower: bool,
+    /// Whether typed scores follow a change of their assignment's points.
+    pub scale: bool,
     /// The reason for the audit trail.
     pub reason: &'static str,
 }
