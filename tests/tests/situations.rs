@@ -117,3 +117,24 @@ fn warns_if_extension_makes_due_date_earlier() {
     let stderr = extend("+12d").stderr;
     assert!(!stderr.contains("earlier"), "{stderr}");
 }
+
+#[test]
+fn weekly_copies_keep_rubric_and_appear_on_student_page() {
+    let class = Class::shared();
+    let (staff, student) = (&class.instructor, class.another_student("weekly-student"));
+    class.assignment("weekly1", &["--points", "10", "--due", "2040-01-06T12:00:00Z"]);
+    let rubric = class.file("weekly/rubric.toml", r#"criterion = [{ key = "q1", title = "Herons", points = "10" }]"#);
+    staff.run(&["rubric", "set", "cs101/weekly1", &rubric]).ok();
+
+    let copies = staff.run(&["assignment", "duplicate", "cs101/weekly1", "--weeks", "2", "--published"]).json();
+    let last = &copies["assignments"][1];
+    assert_eq!(last["title"], "weekly3");
+    assert!(last["due_at"].as_str().is_some_and(|due| due.starts_with("2040-01-20T12:00")), "{last}");
+    assert!(staff.text_output(&["rubric", "show", "cs101/weekly3"]).contains("Herons"));
+
+    student.run(&["submit", "cs101/weekly3", &class.file("weekly/work.py", "print(3)\n")]).ok();
+    assert_eq!(staff.run(&["assignment", "activity", "cs101/weekly3"]).json()["submitted"], 1);
+    let page = staff.run(&["roster", "show", "cs101", "weekly-student"]).json();
+    let work = page["work"].as_array().expect("a list").iter().find(|work| work["assignment"] == "weekly3");
+    assert_eq!(work.expect("the copy is listed")["needs_grading"], true);
+}
