@@ -11,7 +11,7 @@ const TIME_FORMAT: &str = "%Y-%m-%d %H:%M";
 
 /// Returns the zone for a new course: the account's as last seen, else this computer's, else UTC.
 pub fn default_zone() -> String {
-    zone::current().iana_name().unwrap_or("UTC").to_owned()
+    zone::current().iana_name().filter(|name| *name != "Etc/UTC").unwrap_or("UTC").to_owned()
 }
 
 /// Like [`default_zone`], but asks the server for the account's zone first.
