@@ -30,7 +30,11 @@ struct Group {
 /// struck out are marked as damaged.
 pub fn find(ink: &Ink, symbols: &mut Vec<Symbol>) -> Vec<Rect> {
     let is_straight = |shape: &&Shape| shape.kind == ShapeKind::Straight;
-    let is_background = |shape: &&Shape| is_straight(shape) && shape.bounds.width() > 0.85 * ink.page.width();
+    // A frame or a background would join everything within it.
+    let is_background = |shape: &&Shape| {
+        let (size, page) = (shape.bounds.size(), ink.page.size());
+        is_straight(shape) && (size.width > 0.6 * page.width || size.height > 0.6 * page.height)
+    };
     let mut pictures = Vec::new();
     let shapes = without_brackets(&ink.shapes, symbols);
     for group in groups(shapes.iter().filter(|shape| !is_background(shape))) {
