@@ -204,4 +204,8 @@ impl SharedScreens for Student {
     fn open_assignment(cx: &mut Cx<'_, Self>, course: &str, assignment: &str) {
         cx.push(AssignmentScreen::new(AssignmentRef::new(course, assignment)));
     }
+
+    fn open_syllabus(cx: &mut Cx<'_, Self>, course: &str) {
+        cx.push(crate::screens::syllabus::SyllabusScreen::new(course));
+    }
 }

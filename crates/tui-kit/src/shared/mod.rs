@@ -53,6 +53,11 @@ pub trait SharedScreens: Program {
     }
     /// Opens an assignment. `course` and `assignment` are slugs.
     fn open_assignment(cx: &mut Cx<'_, Self>, course: &str, assignment: &str);
+
+    /// Shows a course's syllabus.
+    fn open_syllabus(cx: &mut Cx<'_, Self>, _course: &str) {
+        cx.toast(Tone::Plain, "The syllabus is in the course's settings.");
+    }
 }
 
 /// The effects of the shared screens.

@@ -92,6 +92,7 @@ impl<P: SharedScreens> LinksScreen<P> {
             }
             Target::Attachment(file) => _ = self.saver.act_on_file(&VIEW, Some(file), cx),
             Target::Assignment(slug) => P::open_assignment(cx, &self.course, &slug),
+            Target::Syllabus => P::open_syllabus(cx, &self.course),
             Target::Missing if materials.is_none() => {
                 let list = Effect::List { course: self.course.clone() };
                 self.following = Some((cx.request_shared(shared::Effect::Material(list)), address));

@@ -21,6 +21,8 @@ pub(super) enum Target<'a> {
     Attachment(&'a v1::FileRef),
     /// The assignment with this slug.
     Assignment(String),
+    /// The course's syllabus.
+    Syllabus,
     /// Nothing that the user can see.
     Missing,
 }
@@ -47,6 +49,10 @@ pub(super) fn resolve<'a>(address: &str, materials: &'a [v1::Material], attachme
         if is_assignment {
             return Target::Assignment(folder.into());
         }
+    }
+    // In a course folder, the syllabus is above all other texts.
+    if name == "syllabus.md" && folder == ".." {
+        return Target::Syllabus;
     }
     let has_name = |file: &v1::FileRef| file.name.rsplit('/').next() == Some(name);
     if let Some(file) = attachments.iter().find(|file| has_name(file)) {
@@ -78,6 +84,7 @@ mod tests {
         assert_eq!(found("../week2/index.md#loops"), Target::Material(&all[1], "loops".into()));
         assert_eq!(found("week2.html"), Target::Material(&all[1], String::new()));
         assert_eq!(found("../assignments/hw1/task.md"), Target::Assignment("hw1".into()));
+        assert_eq!(found("../../syllabus.md"), Target::Syllabus);
         assert_eq!(found("#top"), Target::Heading("top".into()));
         assert_eq!(found("https://example.org/week1"), Target::Web);
         assert_eq!(found("file:///week1"), Target::Missing);
