@@ -105,7 +105,8 @@ impl<R: Read + Seek> Cartridge<R> {
         let manifests = all.iter().map(|(path, _)| path).filter(|path| file_name(path) == MANIFEST);
         let Some(root) = manifests.min_by_key(|path| path.len()).and_then(|path| path.strip_suffix(MANIFEST)) else {
             return Err(refuse(format!(
-                "it is not a Canvas export, because it has no {MANIFEST}. In Canvas, use Settings → Export Course Content"
+                "it is not a Canvas export, because it has no {MANIFEST}. In Canvas, use \
+                 Settings → Export Course Content"
             )));
         };
         let root = root.to_owned();

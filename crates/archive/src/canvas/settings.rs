@@ -14,7 +14,7 @@ use super::{Converter, zones};
 use crate::{Group, LatePolicy, Level};
 
 const SUBJECT: &str = "course.toml";
-/// The scheme of a course that turns on letter grades without choosing one (`GradingStandard.default_grading_standard`).
+/// The scheme of a course that turns on letter grades without choosing one (Canvas's `default_grading_standard`).
 const DEFAULT_SCHEME: &str = r#"[["A",0.94],["A-",0.9],["B+",0.87],["B",0.84],["B-",0.8],["C+",0.77],["C",0.74],
     ["C-",0.7],["D+",0.67],["D",0.64],["D-",0.61],["F",0]]"#;
 
