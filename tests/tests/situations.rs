@@ -126,7 +126,7 @@ fn weekly_copies_keep_rubric_and_appear_on_student_page() {
     let rubric = class.file("weekly/rubric.toml", r#"criterion = [{ key = "q1", title = "Herons", points = "10" }]"#);
     staff.run(&["rubric", "set", "cs101/weekly1", &rubric]).ok();
 
-    let copies = staff.run(&["assignment", "duplicate", "cs101/weekly1", "--weeks", "2", "--published"]).json();
+    let copies = staff.run(&["assignment", "duplicate", "cs101/weekly1", "--weeks", "2", "--published", "true"]).json();
     let last = &copies["assignments"][1];
     assert_eq!(last["title"], "weekly3");
     assert!(last["due_at"].as_str().is_some_and(|due| due.starts_with("2040-01-20T12:00")), "{last}");
