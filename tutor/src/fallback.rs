@@ -25,7 +25,7 @@ pub fn quotation_note(end: Option<&End>) -> &'static str {
     if matches!(end, Some(End::Refused(_))) {
         "*This is a quotation from your course. The language model did not take your question: it may be too long.*"
     } else {
-        "*This is a quotation from your course. No language model has answered.*"
+        "*The AI tutor is unavailable. This is quoted from your course.*"
     }
 }
 

@@ -173,6 +173,8 @@ pub fn describe_question(course: &str, asked: &v1::PracticeQuestion) -> String {
 pub fn passage_query(asked: &v1::PracticeQuestion, answered: &v1::AnswerPracticeResponse) -> Option<String> {
     let result = answered.result.as_ref().filter(|result| !result.right)?;
     let prompt = asked.question.as_ref().map_or("", |question| question.prompt.as_str());
+    // Feedback names the idea that was missed. The question's code would only match similar code.
+    let prompt = if result.feedback.is_empty() { prompt } else { prompt.split("```").next().unwrap_or_default() };
     Some(format!("{}\n{prompt}\n{}", result.feedback, asked.topics.join(" ")))
 }
 
@@ -253,5 +255,18 @@ mod tests {
     fn mastery_level_requires_enough_answers() {
         let secure = v1::TopicMastery { style: ExplanationStyle::Questions.into(), ..topic("a", Some(80)) };
         assert_eq!([level(&secure), level(&topic("a", None))], ["secure", "not enough data"]);
+    }
+
+    #[test]
+    fn passage_query_prefers_feedback_to_code() {
+        let question = v1::Question { prompt: "What is printed?\n```\nprint(n)\n```".into(), ..Default::default() };
+        let asked = v1::PracticeQuestion { question: Some(question), ..Default::default() };
+        let query = |right, feedback: &str| {
+            let result = Some(v1::QuestionResult { right, feedback: feedback.into(), ..Default::default() });
+            passage_query(&asked, &v1::AnswerPracticeResponse { result, ..Default::default() })
+        };
+        assert_eq!(query(true, "Yes."), None);
+        assert!(query(false, "").unwrap().contains("print(n)"));
+        assert!(!query(false, "A range excludes its end.").unwrap().contains("print(n)"));
     }
 }

@@ -263,9 +263,15 @@ fn is_model_written(answer: &v1::TutorAnswer) -> bool {
 
 fn excerpt_location(excerpt: &v1::Excerpt) -> String {
     let citation = excerpt.citation.clone().unwrap_or_default();
-    let section =
-        if excerpt.section == citation.material_title { String::new() } else { format!(" – {}", excerpt.section) };
-    text::clean(&citation_label(&format!("{}{section}", citation.material_title), &citation.pages))
+    // The sections of a syllabus or an announcement already begin with its title.
+    let title = if excerpt.section.starts_with(&format!("{}: ", citation.material_title)) {
+        excerpt.section.clone()
+    } else if excerpt.section == citation.material_title {
+        citation.material_title
+    } else {
+        format!("{} – {}", citation.material_title, excerpt.section)
+    };
+    text::clean(&citation_label(&title, &citation.pages))
 }
 
 fn format_sources(answer: &v1::TutorAnswer) -> String {

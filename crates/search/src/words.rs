@@ -97,6 +97,7 @@ const STOP_WORDS: &[&str] = &[
     "ll",
     "lol",
     "many",
+    "may",
     "me",
     "much",
     "my",

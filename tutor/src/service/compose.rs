@@ -305,7 +305,7 @@ mod tests {
     fn note_says_that_refused_question_is_too_long() {
         let refused = Outcome::FellBack(Some(End::Refused("the input length exceeds the context length".into())));
         let (body, _) = composer(&[]).compose(&refused).expect("a quotation");
-        assert!(body.contains("may be too long") && !body.contains("No language model"), "{body}");
+        assert!(body.contains("may be too long") && !body.contains("unavailable"), "{body}");
     }
 
     #[test]

@@ -81,12 +81,16 @@ fn other_example(found: &SearchResults) -> Option<(usize, String)> {
     let best = Hit::new(found, 0);
     let shown = best.outline.text(&best.outline.all());
     (1..found.ranking.passages.len()).find_map(|at| {
-        let hit = Hit::new(found, at);
-        let range = hit.outline.with_example(hit.extract(1));
-        let is_new =
-            |at: usize| hit.outline.has_example(&(at..at + 1)) && !shown.contains(&hit.outline.text(&(at..at + 1)));
-        let is_relevant = found.ranking.subject.coverage(&hit.outline.text(&range)) >= MIN_EXAMPLE_COVERAGE;
-        (hit.is_material() && is_relevant && range.clone().any(is_new)).then(|| (at, hit.quote(&range)))
+        let hit = Some(Hit::new(found, at)).filter(Hit::is_material)?;
+        let is_new = |unit: &usize| {
+            let example = *unit..unit + 1;
+            hit.outline.has_example(&example) && !shown.contains(&hit.outline.text(&example))
+        };
+        let is_relevant =
+            |range: &Range<usize>| found.ranking.subject.coverage(&hit.outline.text(range)) >= MIN_EXAMPLE_COVERAGE;
+        // The sentence before an example introduces it.
+        let range = hit.outline.all().filter(is_new).map(|unit| unit.saturating_sub(1)..unit + 1).find(is_relevant)?;
+        Some((at, hit.quote(&range)))
     })
 }
 
@@ -229,5 +233,13 @@ mod tests {
         let (material, title) = ("thread c 7".into(), "Is 0 even?".into());
         found.ranking.passages = vec![Passage { material, title, ..passage(0, "Yes.") }];
         assert_eq!(Opening::new(&found, &by_level(Style::Questions)).text, "> Asked: Is 0 even?\n\nYes.\n\n— Book");
+    }
+
+    /// The passage matches the question, but its example is about something else.
+    #[test]
+    fn skips_unrelated_example() {
+        let mut found = found(true);
+        found.ranking.passages[1] = passage(2, "A loop repeats. Lists are different.\n\n```\nlen(names)\n```");
+        assert_eq!(Opening::new(&found, &by_level(Style::WorkedExample)).quoted, [0]);
     }
 }

@@ -154,7 +154,7 @@ fn table() -> Table<TopicMastery> {
         Column::new("right", Width::Fixed(9), |topic: &TopicMastery, ctx| {
             Line::styled(format!("{} of {}", topic.right, topic.answers), ctx.theme.dim)
         })
-        .drop_order(1),
+        .drop_order(3),
         Column::new("assignments", Width::Fill(1), |topic: &TopicMastery, ctx| {
             Line::styled(describe_coursework(topic), ctx.theme.dim)
         })
