@@ -117,7 +117,7 @@ fn submit_warns_about_ignored_and_junk_files() {
     let launch =
         ["submit", "cs101/geo", &folder].iter().fold(class.student.full_screen(), |launch, arg| launch.arg(*arg));
     let mut terminal = launch.size(120, 30).start();
-    terminal.wait_for("Leave it out? [Y/n]");
+    terminal.wait_for("Leave them out? [Y/n]");
     terminal.type_text("\n");
     assert_eq!(terminal.exit().code, 0);
     let latest = class.student.run(&["submission", "show", "cs101/geo"]).json();

@@ -147,7 +147,7 @@ pub fn collect_directory(
     files.retain(|file| {
         let is_wanted = !unwanted.contains(&file.name);
         if !is_wanted {
-            output::note(&format!("left out: {} (the assignment takes no such files)", file.path.display()));
+            output::note(&format!("left out: {} (the assignment doesn't accept this file type)", file.path.display()));
         }
         is_wanted
     });
@@ -170,7 +170,10 @@ fn should_skip_junk(junk: &[Junk], args: &FolderArgs, session: &Session) -> Resu
         return Ok(true);
     }
     if input::is_interactive(session) {
-        return input::confirm_default_yes(&format!("This is usually no part of the work: {names}."), "Leave it out?");
+        return input::confirm_default_yes(
+            &format!("These files are usually not part of your work: {names}."),
+            "Leave them out?",
+        );
     }
     output::note(&format!("sent with your work: {names}. To leave that out, add --skip-junk."));
     Ok(false)

@@ -238,7 +238,7 @@ async fn time_zone(zone: Option<String>, session: &Session) -> Result<()> {
     };
     session.show(json!({"time_zone": user.time_zone}), || match &*user.time_zone {
         "" => format!(
-            "Your account has no time zone, so times are in that of this machine. It is {} now.",
+            "Your account has no time zone, so this machine's is used. It is {} now.",
             text::time(text::now_ms())
         ),
         zone => format!("Times are in {zone}. It is {} there now.", text::time(text::now_ms())),

@@ -149,13 +149,13 @@ fn shows_different_messages_for_no_rows_and_no_matches() {
 }
 
 #[test]
-fn selection_style_depends_on_focus() {
+fn only_focused_table_has_cursor() {
     let table = table(class());
     let ctx = RenderContext::new(ThemeName::Mono, false);
     let unfocused = render(40, 4, &ctx, |area, canvas| table.view(area, canvas, false));
     let focused = render(40, 4, &ctx, |area, canvas| table.view(area, canvas, true));
     assert!(
-        unfocused.contains("1: 0..38 bold underlined") && focused.contains("1: 0..38 bold reversed"),
+        !unfocused.contains('▸') && !unfocused.contains("reversed") && focused.contains("1: 0..38 bold reversed"),
         "{unfocused}{focused}"
     );
 }

@@ -490,7 +490,7 @@ mod tests {
         assert!(render_editor(&editor, 40, 3).contains("Too long by 1 B; 4 B can be sent."));
         editor.paste("fghi");
         assert_eq!(editor.text(), "abcde");
-        assert!(editor.notice().unwrap().contains("not taken"));
+        assert!(editor.notice().unwrap().contains("is too long"));
         press(&mut editor, "backspace");
         assert_eq!((editor.text().as_str(), editor.notice()), ("abcd", None));
     }
