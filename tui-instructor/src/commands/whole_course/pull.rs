@@ -9,7 +9,7 @@ use lectern_archive::merge::{self, Detail, Difference, Side};
 use lectern_archive::{Base, Course, Kind, Parts};
 use lectern_cli::scratch::Scratch;
 use lectern_cli::{Error, Result, Session, output, text};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::apply::{check_overwrite, is_overwritten, require_no_conflicts};
 use super::directory::{Directory, Pulled};
@@ -107,10 +107,11 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
 
     let (_, target) = comparison.merge(&[sorted.kept.as_slice(), sorted.undeleted.as_slice()].concat())?;
     let mut old = comparison.parts.clone();
-    old.0
-        .iter_mut()
-        .filter(|part| part.id.kind == Kind::Course)
-        .for_each(|part| part.set("slug", old_slug.as_str().into()));
+    if let Some(course) = old.0.iter_mut().find(|part| part.id.kind == Kind::Course && slug != *old_slug) {
+        course.set("slug", old_slug.as_str().into());
+        // The default code follows the slug, so the folder must now state its code.
+        course.set("code", Value::Null);
+    }
     let changes = folder::update(&directory.folder, &old, &target).map_err(invalid)?;
     if !args.force {
         require_committed(dir, &directory, &changes)?;
