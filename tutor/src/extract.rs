@@ -161,13 +161,15 @@ fn is_code(block: &str, format: TextFormat) -> bool {
     block.starts_with(">>>") || (!is_prose && block.contains(['=', '(']))
 }
 
-/// Joins the wrapped lines of a paragraph. Each item of a list stays separate.
+/// Joins the wrapped lines of a paragraph. Items of a list and lines with columns stay separate.
 fn items(block: &str) -> Vec<String> {
     let mut items: Vec<String> = Vec::new();
     for line in block.lines().map(str::trim) {
         let unnumbered = line.trim_start_matches(|c: char| c.is_ascii_digit());
         let starts_item = (unnumbered.len() < line.len() && unnumbered.starts_with(". "))
-            || ["- ", "* ", "– ", "• "].iter().any(|bullet| line.starts_with(bullet));
+            || ["- ", "– ", "• "].iter().any(|bullet| line.starts_with(bullet))
+            || (line.starts_with("* ") && block.starts_with("* "))
+            || line.contains("   ");
         match items.last_mut().filter(|_| !starts_item) {
             Some(item) => item.extend([" ", line]),
             None => items.push(line.into()),

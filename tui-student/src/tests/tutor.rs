@@ -137,6 +137,15 @@ fn citation_key_opens_cited_page() {
 }
 
 #[test]
+fn long_quotation_is_shown_from_its_start() {
+    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), None, Role::Student));
+    let answer = v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..Default::default() };
+    let body = format!("The best passage.{}", "\n\nAnother one.".repeat(40));
+    load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "When?", None), message(2, &body, Some(answer))]);
+    harness.assert_shows("The best passage.");
+}
+
+#[test]
 fn style_key_asks_again() {
     let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), None, Role::Student));
     let mut answer =

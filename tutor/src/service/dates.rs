@@ -34,7 +34,7 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
     let name_stems: Vec<String> = content_words(&asked.text).into_iter().filter(|stem| !is_date_word(stem)).collect();
     let zone = zone(&asked.time_zone);
     let mut dated: Vec<(i64, &v1::Assignment)> = Vec::new();
-    for assignment in asked.assignments.iter().filter(|assignment| matches_name(assignment, &name_stems)) {
+    for assignment in named(&asked.assignments, &name_stems) {
         match due(assignment) {
             Some(due) if !name_stems.is_empty() || due >= asked.now_ms => dated.push((due, assignment)),
             _ => {}
@@ -48,15 +48,20 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
         .then(|| format!("{}\n\n*These dates hold for you. They are the course's own.*", paragraphs.join("\n\n")))
 }
 
-/// Returns true if `name_stems` refer to this assignment, as in `homework 2`, `hw2` or `hw 2`. A generic or empty name
-/// matches every assignment.
-pub(super) fn matches_name(assignment: &v1::Assignment, name_stems: &[String]) -> bool {
-    let title = assignment.settings.as_ref().map(|settings| stemmed(&settings.title)).unwrap_or_default();
-    if name_stems.concat() == assignment.slug.replace('-', "") {
-        return true;
-    }
-    let is_name = |stem: &&String| title.contains(stem) || **stem == assignment.slug;
-    name_stems.iter().filter(|stem| !ASSIGNMENT_STEMS.contains(&stem.as_str())).all(|stem| is_name(&stem))
+/// Returns the assignments that `name_stems` refer to, as in `homework 2`, `hw2` or `hw 2`. An empty name matches every
+/// assignment. A generic word such as `homework` is ignored only if no assignment matches with it.
+pub(super) fn named<'a>(assignments: &'a [v1::Assignment], name_stems: &[String]) -> Vec<&'a v1::Assignment> {
+    let matching = |ignored: &[&str]| -> Vec<&'a v1::Assignment> {
+        let matches = |assignment: &&v1::Assignment| {
+            let title = stemmed(title(assignment));
+            let mut required = name_stems.iter().filter(|stem| !ignored.contains(&stem.as_str()));
+            name_stems.concat() == assignment.slug.replace('-', "")
+                || required.all(|stem| title.contains(stem) || *stem == assignment.slug)
+        };
+        assignments.iter().filter(matches).collect()
+    };
+    let exact = matching(&[]);
+    if exact.is_empty() { matching(ASSIGNMENT_STEMS) } else { exact }
 }
 
 /// Returns the time zone with this name, or UTC if there is none.
@@ -147,6 +152,13 @@ pub(super) mod tests {
         assert_eq!(titles_in_answer("When is the project due?"), ["Project"]);
         assert_eq!(titles_in_answer("whats due next"), ["Homework 1"]);
         assert_eq!(titles_in_answer("any upcoming deadlines?"), ["Homework 1", "Homework 2", "Project"]);
+    }
+
+    #[test]
+    fn tells_quiz_from_homework() {
+        let assignments = [work("hw1", "Homework 1", 1), work("q1", "Quiz 1", 1)];
+        let count = |name: &str| named(&assignments, &stemmed(name)).len();
+        assert_eq!(["quiz 1", "hw 1", "task 1"].map(count), [1, 1, 2]);
     }
 
     #[test]

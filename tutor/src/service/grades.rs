@@ -44,7 +44,7 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
     let known = stemmed(&format!("{GRADE_WORDS} {OTHER_WORDS}"));
     let name: Vec<String> = content_words(&asked.text).into_iter().filter(|stem| !known.contains(stem)).collect();
     let is_graded = |assignment: &&v1::Assignment| assignment.mine.is_some_and(|mine| mine.score.is_some());
-    let named = asked.assignments.iter().filter(|assignment| dates::matches_name(assignment, &name));
+    let named = dates::named(&asked.assignments, &name).into_iter();
     let mut paragraphs = Vec::new();
     let lines: Vec<String> = if name.is_empty() {
         paragraphs.extend(asked.total.as_ref().and_then(describe_total));

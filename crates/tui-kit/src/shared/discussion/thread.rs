@@ -1,5 +1,6 @@
 //! The thread screen, which shows a thread's messages with a reply editor below them.
 
+use std::cell::Cell;
 use std::marker::PhantomData;
 
 use crossterm::event::{KeyEvent, MouseEvent};
@@ -80,6 +81,8 @@ pub struct ThreadScreen<P> {
     title: String,
     conversation: LiveQuery<Conversation>,
     scroll: Scroll,
+    /// Set when the tutor's quotation arrives, so that the next frame shows its start. The best passage comes first.
+    scrolls_to_answer: Cell<bool>,
     reply_editor: Editor,
     writing: bool,
     reply_draft: ComposeDraft,
@@ -113,6 +116,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
             title: thread.title,
             conversation: LiveQuery::default(),
             scroll,
+            scrolls_to_answer: Cell::new(false),
             reply_editor: Editor::new("").max_bytes(MAX_MESSAGE_BYTES).placeholder("Your answer (Markdown)"),
             writing: false,
             reply_draft: ComposeDraft::default(),
@@ -531,7 +535,12 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
         match P::into_shared(message) {
             Some(shared::Message::Discussion(Message::Thread(result))) => {
                 let is_first_load = self.conversation.value().is_none();
+                let known = self.conversation.value().map_or(0, |loaded| loaded.messages.len());
                 if self.conversation.finish(request, result) {
+                    let newest = self.conversation.value().and_then(|loaded| loaded.messages.get(known..)?.last());
+                    if newest.and_then(|it| it.tutor.as_ref()).is_some_and(|it| it.end() == v1::TutorEnd::Quoted) {
+                        self.scrolls_to_answer.set(true);
+                    }
                     // If the question has no answers yet, show it from the beginning, however long it is.
                     if is_first_load && self.conversation.value().is_some_and(|loaded| loaded.messages.len() == 1) {
                         self.scroll.to_start();
@@ -607,6 +616,11 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             // the question is answered or passed to the staff.
             if tutor::open_question(conversation).is_some() {
                 lines.extend(self.tutor.lines(content_area.width, canvas.ctx));
+            }
+            if self.scrolls_to_answer.take() {
+                let mut before = conversation.clone();
+                before.messages.pop();
+                self.scroll.scroll_to(messages::lines(&before, self.role, content_area.width, canvas.ctx).len() + 1);
             }
             self.scroll.view(lines.len(), |at| lines[at].clone(), content_area, canvas);
         }
