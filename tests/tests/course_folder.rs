@@ -113,6 +113,11 @@ fn plan_shows_whose_grades_change() {
     // The new group and its assignment exist only in the preview.
     example.class.file("demo/assignments/exam/task.md", "+++\ntitle = 'Exam'\npoints = 50\ngroup = 'exams'\n+++\n");
     example.edit("course.toml", "[[module]]", "[[group]]\nkey = 'exams'\nweight = 100\n\n[[module]]");
+    // The preview must also cope with a long plan.
+    for number in 0..60 {
+        let task = "+++\ntitle = 'A'\npoints = 1\npublished = false\n+++\n";
+        example.class.file(&format!("demo/assignments/a{number}/task.md"), task);
+    }
     let impact = example.course("plan", &[]).json()["impact"].clone();
     let change = &impact["letter_changes"][0];
     assert_eq!([&change["student"]["username"], &change["before"], &change["after"]], ["ada", "C", "F"], "{impact}");

@@ -16,6 +16,9 @@ use lectern_proto::{DEFAULT_COURSE_QUOTA, DEFAULT_GRACE_SECONDS, DEFAULT_STUDENT
 
 use super::live::Live;
 
+/// The length of the text that replaces an assignment's description in a preview.
+const PREVIEW_TEXT_BYTES: usize = 400;
+
 /// Declares [`Write`]. An entry has the name of a variant and the type of its request. The server can preview the
 /// writes under `rules`.
 macro_rules! writes {
@@ -113,13 +116,15 @@ impl Step {
         let settings = match &mut request {
             // The tests aren't uploaded yet.
             Request::SetChecker(it) if it.base_version == 0 => return None,
+            Request::ArchiveItem(it) if it.archived => return None,
             Request::CreateAssignment(it) => it.settings.as_mut(),
             Request::UpdateAssignment(it) => it.settings.as_mut(),
             _ => None,
         };
-        // The texts of a whole course might not fit into one request.
+        // The real texts might not fit into one request. Without any text, the server would refuse a long preview for
+        // taking too much memory for its size (see `lectern_proto::growth`).
         if let Some(settings) = settings {
-            settings.description.clear();
+            settings.description = "-".repeat(PREVIEW_TEXT_BYTES);
         }
         Some(request)
     }
