@@ -42,6 +42,13 @@ fn diagnoses_later_submissions() {
     assert!(misses.len() <= 6, "{}", misses.join("\n"));
 }
 
+/// Don't tune the rules on these. They measure how well the rules work on new mistakes.
+#[test]
+fn diagnoses_unseen_submissions() {
+    let misses = misses(include_str!("../submissions/unseen.jsonl"));
+    assert!(misses.len() <= 7, "{}", misses.join("\n"));
+}
+
 #[test]
 fn traces_wrong_value_to_its_line() {
     let code = "m = int(input(\"Minutes: \"))\nh = m // 60\nprint(m // 1440, \"d\", h, \"h\")\n";
