@@ -69,6 +69,9 @@ fn ask(student: &mut Terminal, screenshots: &mut Screenshots) {
     screenshots.capture("A question to the tutor", student);
     student.keys("ctrl-s");
     student.wait_for("Notes, page 1");
+    student.wait_for("o opens its page");
+    // The answer is higher than the screen.
+    student.keys("g");
     student.wait_for("a full explanation");
     screenshots.capture("The answer, with its page", student);
     student.keys("o");
@@ -156,7 +159,7 @@ fn instructor_corrects_and_publishes_tutor_answer() {
     ask(&mut student, &mut screenshots);
     practise(&mut student, &mut screenshots);
     student.keys("enter");
-    student.wait_for("This thread is");
+    student.wait_for("o opens its page");
     student.keys("i");
     student.wait_for("Your instructor gets the question now");
     screenshots.capture("The question goes to the instructor", &student);
