@@ -180,5 +180,5 @@ fn time_zone_can_be_set_and_cleared() {
     harness.assert_shows("Times are now in Asia/Tokyo.");
     harness.keys("Z enter");
     settle(&mut harness);
-    harness.assert_shows("Times are in this machine's zone now.");
+    harness.assert_shows("Times are now in this machine's zone.");
 }
