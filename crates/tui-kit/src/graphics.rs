@@ -13,7 +13,7 @@ pub enum Graphics {
     Kitty,
     /// DEC sixel graphics.
     Sixel,
-    /// iTerm2's inline images.
+    /// The inline images of `iTerm2`.
     Iterm2,
     /// Coloured half blocks, with two pixels in each cell.
     #[default]
@@ -43,7 +43,6 @@ impl Graphics {
             "kitty" => Self::Kitty,
             "sixel" => Self::Sixel,
             "iterm2" => Self::Iterm2,
-            "blocks" => Self::Blocks,
             "off" => Self::Off,
             "" if !has_colours || term_is(&["linux", "vt"]) => Self::Off,
             // A multiplexer inherits the variables of the terminal that started it, but not its abilities.
@@ -54,7 +53,7 @@ impl Graphics {
             "" if term_is(&["foot", "mlterm", "contour"]) => Self::Sixel,
             // Half blocks need 24-bit colours.
             "" if program == "Apple_Terminal" && !is_set("COLORTERM") => Self::Off,
-            "" => Self::Blocks,
+            "" | "blocks" => Self::Blocks,
             other => return Err(format!("LECTERN_PICTURES is `{other}`; write kitty, sixel, iterm2, blocks or off")),
         })
     }

@@ -169,6 +169,7 @@ pub fn syntax_runs(language: &Language, source: &str) -> Vec<Run> {
 }
 
 #[derive(Default)]
+#[allow(clippy::struct_excessive_bools, reason = "independent states")]
 struct Builder {
     style: Style,
     formulas: Rc<Formulas>,
