@@ -101,9 +101,10 @@ impl History<'_> {
             None if id.kind.is_single() => None,
             None => return Side::Both,
         };
-        if digest(folder) == base {
+        let is_pulled = |value: &Value| self.pulled.contains(&field_fingerprint(id, name, base.as_deref(), value));
+        if digest(folder) == base || (is_pulled(folder) && !is_pulled(server)) {
             Side::Server
-        } else if digest(server) == base || self.pulled.contains(&fingerprint(id, name, server)) {
+        } else if digest(server) == base || is_pulled(server) {
             Side::Folder
         } else {
             Side::Both
@@ -182,6 +183,11 @@ fn fingerprint(id: &PartId, field: &str, value: &Value) -> String {
     blake3::hash(text.as_bytes()).to_hex()[..32].to_owned()
 }
 
+/// Returns the fingerprint of a field's value. It covers the field's `base`, so it expires when the field is applied.
+fn field_fingerprint(id: &PartId, field: &str, base: Option<&[u8]>, value: &Value) -> String {
+    fingerprint(id, &format!("{field}\n{base:?}"), value)
+}
+
 /// Returns a fingerprint of each value of a live course that differs from the base.
 pub fn fingerprints(live: &Parts, base: &Base) -> BTreeSet<String> {
     let mut all: BTreeSet<String> =
@@ -189,8 +195,9 @@ pub fn fingerprints(live: &Parts, base: &Base) -> BTreeSet<String> {
     for part in &live.0 {
         let Some(entry) = base.get(&part.id) else { continue };
         for name in part.fields.keys().chain(entry.fields.iter().map(|field| &field.name)) {
-            if digest(part.get(name)) != recorded(entry, name) {
-                all.insert(fingerprint(&part.id, name, part.get(name)));
+            let applied = recorded(entry, name);
+            if digest(part.get(name)) != applied {
+                all.insert(field_fingerprint(&part.id, name, applied.as_deref(), part.get(name)));
             }
         }
     }
@@ -254,7 +261,7 @@ fn is_known(part: &Part, entry: &BaseEntry, history: History<'_>) -> bool {
         let value = part.get(name);
         name == POSTED_AT
             || digest(value) == recorded(entry, name)
-            || history.pulled.contains(&fingerprint(&part.id, name, value))
+            || history.pulled.contains(&field_fingerprint(&part.id, name, recorded(entry, name).as_deref(), value))
     })
 }
 

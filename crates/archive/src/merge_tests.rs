@@ -141,6 +141,16 @@ fn editing_pulled_value_is_no_conflict() {
     assert_eq!(compare(&original(), &live, history)[0].side, Side::Server);
 }
 
+/// The server may change a pulled value again, or change it back.
+#[test]
+fn pulled_value_is_no_edit() {
+    let [folder, live] = [1, 2].map(|number| edited(|it| it.groups[0].weight = number));
+    let (base, initial) = (applied(), BTreeSet::new());
+    let history = History { base: &base, pulled: &fingerprints(&folder, &base), initial: &initial };
+    assert_eq!(compare(&folder, &live, history)[0].side, Side::Server);
+    assert_eq!(compare(&folder, &original(), history)[0].side, Side::Server);
+}
+
 #[test]
 fn recreated_part_loses_its_base() {
     let (parts, mut base) = (original(), Base::default());

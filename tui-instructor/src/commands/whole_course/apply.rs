@@ -90,7 +90,7 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
         Box::pin(review.comparison.run(&review.wanted, &review.plan, &mut files, listener, session)).await
     })
     .await?;
-    if !review.wanted.pulled.is_empty() {
+    if !review.wanted.pulled.is_empty() && review.sorted(folder).kept.is_empty() {
         // The base now has the pulled values.
         Pulled::new(&folder.dir, &review.comparison.live.course_id, session).write(BTreeSet::new())?;
     }

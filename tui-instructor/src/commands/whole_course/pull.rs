@@ -172,6 +172,8 @@ async fn record(
 ) -> Result<()> {
     let Some(stored) = &live.base else { return Ok(()) };
     base.adopt(pulled, &live.parts, &live.ids);
+    // The values of this pull replace those of earlier ones.
+    seen.retain(|it| base.commit() == Some(it.as_str()));
     seen.extend(merge::fingerprints(&live.parts, &base));
     Pulled::new(dir, &live.course_id, session).write(seen)?;
     match save_base(&live.course_id, &base, stored, session).await {
