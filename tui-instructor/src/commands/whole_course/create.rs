@@ -176,9 +176,11 @@ fn compare(before: ExistingCourse, wanted: &Wanted, live: Live) -> Result<Compar
 /// Returns the differences that count as creating something, and the other differences that the input has made.
 fn split(before: ExistingCourse, comparison: &Comparison) -> (Vec<&Difference>, Vec<&Difference>) {
     let has_policy = comparison.live.parts.of_kind(Kind::Policy).any(|policy| !policy.fields.is_empty());
+    // Repeating an import or a copy adds what is missing, even if the base says that somebody deleted it.
+    let is_missing = |it: &Difference| before == ExistingCourse::Ours && it.detail == Detail::OnlyInFolder;
     let is_creation = |difference: &&Difference| {
         let (part, field) = (&difference.part, difference.field());
-        difference.side == Side::Folder
+        (difference.side == Side::Folder || is_missing(difference))
             && match (part.kind, field) {
                 (_, None) => true,
                 (Kind::Course, _) => before != ExistingCourse::Other,
@@ -186,8 +188,9 @@ fn split(before: ExistingCourse, comparison: &Comparison) -> (Vec<&Difference>, 
                 (kind, Some(field)) => comparison.base.is_pending(part) && is_set_after_creation(kind, field),
             }
     };
-    let is_from_input =
-        |it: &&Difference| it.side != Side::Server && matches!(it.detail, Detail::OnlyInFolder | Detail::Field { .. });
+    let is_from_input = |it: &&Difference| {
+        is_missing(it) || (it.side != Side::Server && matches!(it.detail, Detail::OnlyInFolder | Detail::Field { .. }))
+    };
     comparison.differences.iter().filter(is_from_input).partition(is_creation)
 }
 
