@@ -133,7 +133,11 @@ impl Comparison {
         };
         let (live, mut base) = (reread.as_ref().unwrap_or(&self.live), begun.clone());
         match &wanted.original {
-            Some(original) if is_complete => base.record(original, Some(original), &live.parts, &live.ids),
+            Some(original) if is_complete => {
+                // Announcements that weren't copied count as deleted, or the original's folder would post them again.
+                base.adopt(original, original, &live.ids);
+                base.record(original, Some(original), &live.parts, &live.ids);
+            }
             _ => base.record(&self.parts, is_complete.then_some(&plan.target), &live.parts, &live.ids),
         }
         save_base(slug, &base, begun, session).await
