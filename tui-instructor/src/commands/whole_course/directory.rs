@@ -69,9 +69,9 @@ impl Directory {
         }
         let matters = |name: &str| {
             let name = name.trim_end_matches('/');
-            !is_junk(name)
-                && !name.contains("/solution")
-                && (is_course_path(name) || is_course_path(&format!("{name}/x")))
+            let is_solution =
+                name.starts_with("assignments/") && name.split('/').nth(2).is_some_and(|it| it.starts_with("solution"));
+            !is_junk(name) && !is_solution && (is_course_path(name) || is_course_path(&format!("{name}/x")))
         };
         for skipped in &walk.skipped {
             let name = skipped.path.strip_prefix(&paths.root).unwrap_or(&skipped.path).to_string_lossy();
