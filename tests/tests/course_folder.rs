@@ -122,8 +122,8 @@ fn plan_shows_whose_grades_change() {
     let change = &impact["letter_changes"][0];
     assert_eq!([&change["student"]["username"], &change["before"], &change["after"]], ["ada", "C", "F"], "{impact}");
 
-    // A refusal comes before the first change.
+    // A refusal comes before the first change. The tests have kept their total of 10, which the folder doesn't state.
     fs::remove_dir_all(example.dir.join("assignments/hw1")).expect("it exists");
-    example.course("apply", &["--yes", "--delete"]).refused(REFUSED, "WRONG_STATE");
+    example.course("apply", &["--yes", "--delete", "--overwrite", "hw1"]).refused(REFUSED, "WRONG_STATE");
     example.class.admin.run_line("assignment show demo/exam").refused(REFUSED, "NOT_FOUND");
 }
