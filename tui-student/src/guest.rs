@@ -9,7 +9,7 @@ use lectern_cli::shared::SharedCommand;
 use lectern_cli::{Error, Result, guest};
 use lectern_tui_kit::guide::GuideCommand;
 
-use crate::cli::{AssignmentCommand, Cli, Command, GradeCommand, ReceiptCommand, SubmissionCommand};
+use crate::cli::{AssignmentCommand, CheckCommand, Cli, Command, GradeCommand, ReceiptCommand, SubmissionCommand};
 
 /// Returns an error if a guest isn't allowed to run this command line.
 pub fn require_allowed(cli: &Cli) -> Result<()> {
@@ -33,6 +33,9 @@ fn require_allowed_command(command: &Command) -> Result<()> {
         Command::Calendar(CalendarCommand::Export { file, .. }) => require_stdout(Some(file)),
         Command::Start(_) | Command::Assignment(AssignmentCommand::Fetch { .. }) => {
             refuse("files can't be saved over ssh; get them with: git clone me@HOST:COURSE/ASSIGNMENT")
+        }
+        Command::Check(CheckCommand::Run { .. }) => {
+            refuse("tests can't be run over ssh; submit your work, then use: check show ASSIGNMENT")
         }
         Command::Outbox(_) => refuse("there is no outbox over ssh: work is submitted at once, or refused"),
         Command::Shared(SharedCommand::WhoAmI | SharedCommand::TimeZone { .. } | SharedCommand::Password(_))
@@ -105,6 +108,8 @@ mod tests {
             "calendar export dates.ics",
             "receipt verify r",
             "submission fetch a/b",
+            "check run a/b",
+            "check run a/b work --allow-setup",
             "outbox list",
             "own-data here",
             "man --dir here",
