@@ -164,6 +164,11 @@ impl StarterFile {
 }
 
 impl WorkFolder {
+    /// Returns true for an editor's temporary file, and for a starter file that is never submitted.
+    pub fn leaves_out(&self, file: &LocalFile) -> bool {
+        self.starter.not_taken.contains(&file.name) || is_editor_file(&file.name) || self.starter.should_omit(file)
+    }
+
     /// Like [`WorkFolder::files_to_submit`], but always leaves out junk, and never asks. The list may be empty.
     pub fn work_files(&self) -> Result<(Vec<LocalFile>, bool)> {
         let mut files = walk_directory(&self.folder)?.files;

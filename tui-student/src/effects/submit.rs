@@ -4,9 +4,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use lectern_cli::folder::{self, Junk};
-use lectern_cli::{Error, Session, guest, receipt};
+use lectern_cli::{Error, Session, guest, receipt, starter};
 use lectern_client::outbox::{Outbox, is_cluster_unavailable};
-use lectern_client::{Client, Link, LocalFile, NewSubmission, Stage, Walk, submit_work, walk_directory};
+use lectern_client::{
+    Client, Link, LocalFile, NewSubmission, STARTER_FILE, Skipped, Stage, Walk, submit_work, walk_directory,
+};
 use lectern_proto::v1;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
@@ -121,7 +123,17 @@ fn collect(paths: &[PathBuf]) -> Result<(Walk, bool), Error> {
     if let [path] = paths
         && path.is_dir()
     {
-        return Ok((walk_directory(path)?, true));
+        let mut walk = walk_directory(path)?;
+        // A damaged starter file must not prevent a submission.
+        if path.join(STARTER_FILE).is_file()
+            && let Ok(Some(started)) = starter::find(path)
+        {
+            let (left_out, work): (Vec<_>, Vec<_>) = walk.files.into_iter().partition(|file| started.leaves_out(file));
+            walk.files = work;
+            let skip = |file: LocalFile| Skipped { path: file.path, reason: "not part of your work".into() };
+            walk.skipped.extend(left_out.into_iter().map(skip));
+        }
+        return Ok((walk, true));
     }
     let files: Result<Vec<LocalFile>, _> = paths.iter().map(LocalFile::new).collect();
     Ok((Walk { files: files?, ..Walk::default() }, false))
