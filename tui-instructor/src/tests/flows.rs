@@ -308,7 +308,7 @@ fn restores_unsent_reply_draft() {
 #[test]
 fn thread_moderation_asks_for_confirmation() {
     let (mut program, mut fake) = start_and_press("enter 4 enter m x");
-    program.assert_shows("Take message 1 by");
+    program.assert_shows("Hide message 1 by");
     let mut sent = Vec::new();
     for key in ["y", "p", "y"] {
         program.keys(key);

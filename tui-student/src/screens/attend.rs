@@ -54,7 +54,7 @@ impl Screen<Student> for AttendScreen {
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        (*action == SEND && self.sending.is_under_way()).then(|| "It is being sent.".into())
+        (*action == SEND && self.sending.is_under_way()).then(|| "Still sending.".into())
     }
 
     fn opened(&mut self, _cx: &mut Cx<'_, Student>) {}

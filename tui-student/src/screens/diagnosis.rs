@@ -83,9 +83,7 @@ impl Screen<Student> for DiagnosisScreen {
             ASK_TUTOR_ABOUT_TEST | ASK_STAFF_ABOUT_TEST if self.files.value().is_none() => {
                 Some("Your files are not loaded yet.".into())
             }
-            ASK_TUTOR_ABOUT_TEST | ASK_STAFF_ABOUT_TEST if self.sending.is_under_way() => {
-                Some("It is being sent.".into())
-            }
+            ASK_TUTOR_ABOUT_TEST | ASK_STAFF_ABOUT_TEST if self.sending.is_under_way() => Some("Still sending.".into()),
             _ => None,
         }
     }

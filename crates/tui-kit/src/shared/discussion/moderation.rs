@@ -73,7 +73,7 @@ impl Moderation {
             return self.change.send(change, cx);
         }
         let question = Confirm {
-            question: format!("Take message {} by {} down?", message.number, text::clean(&author(message))),
+            question: format!("Hide message {} by {}?", message.number, text::clean(&author(message))),
             consequence: "Its author and the staff can still read it, and you can show it again.".into(),
             yes: "hide it".into(),
         };

@@ -250,8 +250,11 @@ impl<P: SharedScreens> ReaderScreen<P> {
         let dim = canvas.ctx.theme.dim;
         if let Some(picture) = &self.picture {
             let title = if let Text::Paged(reader) = &self.text { reader.title() } else { "picture".into() };
-            let other_way =
-                if lectern_cli::guest::is_on() { "Save the file to see it." } else { "Press o to open the file." };
+            let other_way = if lectern_cli::guest::is_on() {
+                "To save it: ssh me@HOST material save COURSE/NAME -o - > FILE"
+            } else {
+                "Press o to open the file."
+            };
             return picture.view(&title, other_way, area, canvas);
         }
         match &self.text {
