@@ -72,17 +72,25 @@ pub(super) fn has_new_code(prose: &str, known: &str) -> bool {
     };
     prose.lines().any(|line| {
         let all = tokens(line);
-        let is_statement = all.first().is_some_and(|first| {
-            !first.is_marked && (KEYWORDS.contains(&first.text) || (line.starts_with("    ") && first.is_word()))
-        });
+        let item = tokens(without_list_marker(line));
+        let is_indented = (line.starts_with("    ") || line.starts_with('\t'))
+            && all.first().is_some_and(|first| !first.is_marked && first.is_word());
+        let has_keyword = item.first().is_some_and(|first| !first.is_marked && KEYWORDS.contains(&first.text));
         let in_expression = expression_flags(&all);
         let flagged: Vec<(Token<'_>, bool)> = all.iter().copied().zip(in_expression).collect();
         let mut expressions =
             flagged.split(|(_, is_in)| !is_in).map(|run| run.iter().map(|it| it.0).collect::<Vec<_>>());
-        (is_statement && is_new(&all))
+        (is_indented && is_new(&all))
+            || (has_keyword && is_new(&item))
             || all.split(|token| !token.is_marked).any(is_new)
             || expressions.any(|expression| is_new(&expression))
     })
+}
+
+/// Strips the bullet, number or quotation marker from the start of a Markdown line.
+fn without_list_marker(line: &str) -> &str {
+    let rest = line.trim_start_matches(|c: char| c.is_ascii_digit() || c.is_whitespace() || "-•>.)".contains(c));
+    rest.strip_prefix("* ").unwrap_or(rest)
 }
 
 fn is_word_char(c: char) -> bool {
@@ -92,7 +100,8 @@ fn is_word_char(c: char) -> bool {
 fn tokens(text: &str) -> Vec<Token<'_>> {
     let (mut found, mut rest, mut is_joined, mut is_marked) = (Vec::new(), text, false, false);
     while let Some(c) = rest.chars().next() {
-        let length = (rest.len() - rest.trim_start_matches(is_word_char).len()).max(c.len_utf8());
+        let sign_length = if rest.starts_with("**") { 2 } else { c.len_utf8() };
+        let length = (rest.len() - rest.trim_start_matches(is_word_char).len()).max(sign_length);
         if c == '`' {
             // A run of backticks opens or closes once.
             is_marked ^= !rest[1..].starts_with('`');
@@ -147,7 +156,8 @@ fn is_operator(before: Option<&Token<'_>>, token: &Token<'_>, after: Option<&Tok
     match token.text {
         "=" | "+" | "/" | "<" | ">" | "&" | "|" | "^" => true,
         "%" => is_tight || !(token.is_joined && before.is_number()),
-        "*" => token.is_joined == after.is_joined && before.text != "*" && after.text != "*" && after.is_word(),
+        "*" => token.is_joined == after.is_joined && !before.text.starts_with('*') && after.is_word(),
+        "**" => token.is_joined == after.is_joined && before.is_word() && after.is_word(),
         "-" if is_tight => !before.is_long_word() && !after.is_long_word(),
         "-" => !PROSE_WORDS.contains(&after.text),
         "." => is_tight && before.is_long_word() && after.is_long_word(),
@@ -189,6 +199,9 @@ mod tests {
             "| 3 | h = h - d * 24 |",
             "# d, h = divmod(h, 24)",
             "Write `if h:",
+            "- return h",
+            "1. import math",
+            "Take h ** 2 there.",
         ] {
             assert!(has_new_code(sentence, KNOWN), "{sentence}");
         }
