@@ -17,6 +17,9 @@ use crate::request::Turn;
 
 /// The number of rows to request per page.
 pub(super) const PAGE_SIZE: u32 = 500;
+/// How many messages back a question may be to be answered in another style. The cluster only searches the latest 50
+/// messages for quoted assignments, so an older question could get more help than its assignment allows.
+const MAX_RESTYLE_DISTANCE: usize = 40;
 
 /// A question and its context, as read from the cluster.
 #[derive(Debug)]
@@ -128,6 +131,7 @@ impl QuestionContext {
         let is_question = |turn: &Turn| student_text(turn).is_some_and(|text| Style::from_reply(text).is_none());
         if Style::from_reply(&self.text).is_some()
             && let Some(at) = self.history.iter().rposition(is_question)
+            && self.history.len() - at <= MAX_RESTYLE_DISTANCE
         {
             self.text = student_text(&self.history[at]).unwrap_or_default().to_owned();
             self.history.truncate(at);
@@ -442,6 +446,15 @@ pub(super) mod tests {
         let mut next = QuestionContext { text: "What is a set?".into(), history, ..empty_question() };
         next.resolve_style();
         assert_eq!((next.requested_style, next.is_restyled), (Some(Style::WorkedExample), false));
+    }
+
+    #[test]
+    fn distant_question_is_not_restyled() {
+        let mut history = vec![Turn::Student("What is a loop?".into())];
+        history.resize(MAX_RESTYLE_DISTANCE + 1, Turn::Student("short".into()));
+        let mut asked = QuestionContext { text: "short".into(), history, ..empty_question() };
+        asked.resolve_style();
+        assert!(!asked.is_restyled);
     }
 
     #[test]

@@ -122,6 +122,10 @@ impl Style {
 
     /// Returns the style that a message asks for, if the message says nothing else, as in "shorter, please".
     pub fn from_reply(message: &str) -> Option<Style> {
+        const MAX_REPLY_BYTES: usize = 500;
+        if message.len() > MAX_REPLY_BYTES {
+            return None;
+        }
         let stems = stemmed(message);
         let (style, words) =
             REPLIES.iter().find(|(_, words)| stemmed(words).iter().any(|stem| stems.contains(stem)))?;
