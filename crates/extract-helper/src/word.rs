@@ -6,7 +6,9 @@
 use std::io::Cursor;
 use std::path::Path;
 
-use lectern_extract::{Failure, FailureKind, LINES_PER_PAGE, Page};
+use lectern_extract::{FORMULA_MARK, Failure, FailureKind, LINES_PER_PAGE, Page};
+use office_oxide::core::editable::EditablePackage;
+use office_oxide::core::opc::PartName;
 use office_oxide::docx::DocxDocument;
 
 use crate::parse::failure;
@@ -15,6 +17,8 @@ use crate::parse::failure;
 const PAGE_BYTES: usize = 3000;
 /// The start of an encrypted document, and of a document in Word's old format.
 const COMPOUND_FILE: [u8; 4] = [0xd0, 0xcf, 0x11, 0xe0];
+/// The end tag of an equation.
+const EQUATION_END: &str = "</m:oMath>";
 
 /// Reads `file` and passes each page to `emit`, in order. Returns the number of pages, which is at least 1.
 pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> Result<u32, Failure> {
@@ -30,6 +34,7 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
     if !bytes.starts_with(b"PK") {
         return Err(failure(FailureKind::Damaged, &"it is not a Word document"));
     }
+    let bytes = with_marked_equations(&bytes).unwrap_or(bytes);
     let document = DocxDocument::from_reader(Cursor::new(bytes));
     let text = unescape(&document.map_err(|error| failure(FailureKind::Damaged, &error))?.to_markdown());
     let mut number = 0;
@@ -38,6 +43,47 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
         emit(Page::from_pdf(number, &page)).map_err(|error| failure(FailureKind::Output, &error))?;
     }
     Ok(number)
+}
+
+/// Returns a copy of a document with its equations marked. Returns `None` if it has none, or can't be copied.
+fn with_marked_equations(bytes: &[u8]) -> Option<Vec<u8>> {
+    let mut package = EditablePackage::from_reader(Cursor::new(bytes)).ok()?;
+    let mut has_equations = false;
+    for path in ["/word/document.xml", "/word/footnotes.xml", "/word/endnotes.xml"] {
+        let name = PartName::new(path).ok()?;
+        let xml = package.get_part(&name).and_then(|part| std::str::from_utf8(part).ok());
+        if let Some(marked) = xml.filter(|xml| xml.contains(EQUATION_END)).map(mark_equations) {
+            package.set_part(name, marked.into_bytes());
+            has_equations = true;
+        }
+    }
+    if !has_equations {
+        return None;
+    }
+    let mut copy = Cursor::new(Vec::new());
+    package.write_to(&mut copy).ok()?;
+    Some(copy.into_inner())
+}
+
+/// Replaces the text of each equation that has fractions, scripts, brackets or other structure with a mark. The parser
+/// only joins an equation's `m:t` elements, so it would read ½ as `12`.
+fn mark_equations(xml: &str) -> String {
+    // Every structure has at least one of these arguments.
+    const ARGUMENT_ENDS: [&str; 5] = ["</m:e>", "</m:num>", "</m:den>", "</m:sub>", "</m:sup>"];
+    // The parser also joins the lines of a displayed formula.
+    let xml = xml.replace("</m:oMath><m:oMath>", "<m:t>; </m:t></m:oMath><m:oMath>");
+    let mut marked = String::with_capacity(xml.len());
+    for piece in xml.split_inclusive(EQUATION_END) {
+        match piece.strip_suffix(EQUATION_END) {
+            Some(body) if ARGUMENT_ENDS.into_iter().any(|end| body.contains(end)) => {
+                // The parser skips unknown elements, and renaming keeps the XML well-formed.
+                let hidden = body.replace("<m:t>", "<m:x>").replace("<m:t ", "<m:x ").replace("</m:t>", "</m:x>");
+                marked.extend([hidden.as_str(), "<m:t>", FORMULA_MARK, "</m:t>", EQUATION_END]);
+            }
+            _ => marked.push_str(piece),
+        }
+    }
+    marked
 }
 
 /// Removes Markdown's backslash escapes and marks for bold text, so that words are shown and found as they were typed.

@@ -40,6 +40,15 @@ fn keeps_text_as_typed() {
 }
 
 #[test]
+fn fraction_becomes_a_mark() {
+    let half = "<m:f><m:num><m:r><m:t>1</m:t></m:r></m:num><m:den><m:r><m:t>2</m:t></m:r></m:den></m:f>";
+    for (equation, expected) in [(half, "(⟦formula⟧)"), ("<m:r><m:t>x+1</m:t></m:r>", "(x+1)")] {
+        let paragraph = format!("(</w:t></w:r><m:oMath>{equation}</m:oMath><w:r><w:t>)");
+        assert_eq!(extract(&docx(&[paragraph.as_str()])).unwrap()[0].text.trim(), expected);
+    }
+}
+
+#[test]
 fn short_last_page_is_not_a_scan() {
     let pages = extract(&docx(&[&"word ".repeat(700), "End."])).unwrap();
     assert_eq!((pages.len(), pages[1].text.trim(), pages[1].scanned), (2, "End.", false));
