@@ -198,7 +198,10 @@ fn is_product(text: &str) -> bool {
 /// Returns true if `text` needs no parentheses as a denominator.
 fn is_factor(text: &str) -> bool {
     let Some(mut outer) = outer_chars(text.strip_prefix(['∂', '√']).unwrap_or(text)) else { return false };
-    outer.retain(|c| !is_mark(*c));
+    // A script between digits separates two factors, as in 2²3.
+    while outer.last().is_some_and(|c| is_mark(*c)) {
+        outer.pop();
+    }
     outer.len() == 1 || (!outer.is_empty() && outer.iter().all(|c| c.is_ascii_digit() || *c == '.'))
 }
 

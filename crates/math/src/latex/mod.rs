@@ -350,6 +350,7 @@ mod tests {
         check(&[
             (r"\frac{a+b}{2c}", "(a + b)/(2c)"),
             (r"\frac{dy}{dx}", "dy/dx"),
+            (r"\frac{1}{2^2 3^2}", "1/(2²3²)"),
             (r"\frac{1}{n}x", "(1/n)x"),
             (r"a/\frac{b}{c}", "a/(b/c)"),
             (r"\frac{\frac{a}{b}}{c}", "(a/b)/c"),
