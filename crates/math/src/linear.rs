@@ -51,7 +51,10 @@ pub fn linear(parts: &[Part]) -> String {
 
 /// Puts a combining accent on `base`. An accent over several characters is spelled out, as in `overline(A + B)`.
 pub fn accented(base: &str, accent: char) -> String {
-    if base.chars().filter(|c| !is_combining(*c)).count() == 1 {
+    // A terminal draws two bars in the same place, which would turn a double negation into a single one.
+    let bars = ['\u{304}', '\u{305}'];
+    let is_second_bar = bars.contains(&accent) && base.contains(bars);
+    if !is_second_bar && base.chars().filter(|c| !is_combining(*c)).count() == 1 {
         return format!("{base}{accent}");
     }
     let name = match accent {

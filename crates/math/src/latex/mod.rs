@@ -366,6 +366,7 @@ mod tests {
             (r"\sqrt{2}x + \sqrt{2x} + \sqrt 2", "√(2)x + √(2x) + √2"),
             (r"x\sqrt[n]{y}", "x(ⁿ√y)"),
             (r"\overline{A \cup B}", "overline(A ∪ B)"),
+            (r"\overline{\overline{A}}", "overline(A\u{305})"),
             (r"\hat y", "y\u{302}"),
         ]);
     }
