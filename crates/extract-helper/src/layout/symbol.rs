@@ -265,6 +265,7 @@ fn overlay(symbols: &mut [Symbol], at: usize) -> bool {
         return false;
     }
     let is_short = stroke.bounds.height() < 0.5 * size;
+    let mut crosses_neighbour = false;
     for neighbour in [at + 1, at.wrapping_sub(1)] {
         let Some(base) = symbols.get_mut(neighbour) else { continue };
         let is_crossed = (base.bounds.x0 - 0.1 * size..base.bounds.x1).contains(&middle.x)
@@ -275,6 +276,11 @@ fn overlay(symbols: &mut [Symbol], at: usize) -> bool {
             base.spaces += if neighbour > at { spaces } else { 0 };
             return true;
         }
+        crosses_neighbour |= is_crossed;
+    }
+    // TeX draws the slash first. As a combining character, it would cross out the symbol before the relation.
+    if crosses_neighbour && symbols[at].is_one_of("\u{338}") {
+        symbols[at].damaged = true;
     }
     false
 }
