@@ -267,6 +267,12 @@ mod tests {
     }
 
     #[test]
+    fn formula_in_table_keeps_single_bar() {
+        let page = convert(r"<table><tr><td>\(P(A|B)\)</td><td>a|b</td></tr></table>");
+        assert!(page.markdown.starts_with(r"| $P(A\vert{}B)$ | a\|b |"), "{}", page.markdown);
+    }
+
+    #[test]
     fn reports_dropped_content() {
         let page = convert("<p>a<script>1 < 2</script><svg><path d='M0'/><text>b</text></svg></p>");
         assert_eq!((&*page.markdown, Vec::from_iter(page.dropped)), ("a", vec!["drawing", "script"]));

@@ -18,7 +18,8 @@ impl Writer<'_, '_> {
         for row in found {
             let mut line = Vec::new();
             for cell in row.elements().filter(|cell| matches!(&*cell.name, "td" | "th")) {
-                line.push(self.render(&cell.children));
+                let text = self.render(&cell.children);
+                line.push(if self.is_page && !text.contains('`') { spell_out_bars(&text) } else { text });
                 let span = cell.attribute("colspan").parse::<usize>().unwrap_or(1).clamp(1, MAX_COLSPAN);
                 line.extend(std::iter::repeat_n(String::new(), span - 1));
             }
@@ -36,6 +37,29 @@ impl Writer<'_, '_> {
         };
         caption.into_iter().chain([body]).collect::<Vec<_>>().join("\n\n")
     }
+}
+
+/// Writes the bars in a cell's formulas as commands. A table escapes `|` as `\|`, which LaTeX reads as a double bar.
+fn spell_out_bars(cell: &str) -> String {
+    let (mut out, mut chars) = (String::with_capacity(cell.len()), cell.chars().peekable());
+    let (mut in_formula, mut is_display) = (false, false);
+    while let Some(c) = chars.next() {
+        if in_formula && c == '|' {
+            out.push_str("\\vert{}");
+        } else if in_formula && c == '\\' && chars.next_if_eq(&'|').is_some() {
+            out.push_str("\\Vert{}");
+        } else {
+            out.push(c);
+            if c == '\\' {
+                out.extend(chars.next());
+            } else if c == '$' {
+                is_display = (is_display || !in_formula) && chars.next_if_eq(&'$').is_some();
+                out.extend(is_display.then_some('$'));
+                in_formula = !in_formula;
+            }
+        }
+    }
+    out
 }
 
 /// Collects a table's rows, excluding the rows of nested tables.
