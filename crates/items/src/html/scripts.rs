@@ -5,8 +5,9 @@ const NORMAL: &str = "0123456789+-−=()n";
 const SUPERSCRIPTS: &str = "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼⁽⁾ⁿ";
 /// The subscript forms. This omits `n`, whose subscript is not widely supported.
 const SUBSCRIPTS: &str = "₀₁₂₃₄₅₆₇₈₉₊₋₋₌₍₎";
-/// Ordinal suffixes, as in `1st`. They are written as normal text rather than as exponents.
-const ORDINALS: [&str; 12] = ["st", "nd", "rd", "th", "e", "er", "re", "ère", "ème", "o", "a", "ª"];
+/// Ordinal suffixes, as in `1st`. They are written as normal text rather than as exponents. The suffixes `a` and
+/// `e` are left out, because they are also common exponents.
+const ORDINALS: [&str; 10] = ["st", "nd", "rd", "th", "er", "re", "ère", "ème", "o", "ª"];
 
 /// Whether text is a superscript or a subscript.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,6 +47,7 @@ mod tests {
             ("x", Script::Super, " -1 ", "x⁻¹"),
             ("x", Script::Super, "n+k", "x^(n+k)"),
             ("e", Script::Super, "x", "e^x"),
+            ("2", Script::Super, "e", "2^e"),
             ("21", Script::Super, "st", "21st"),
             ("A", Script::Super, "T", "A^T"),
             ("H", Script::Sub, "2", "H₂"),
