@@ -117,6 +117,7 @@ impl GradebookSection {
             // The first page is loaded first, because it defines the new columns.
             return self.pages.expire(Reload::Now);
         }
+        let selected = self.selected_cell();
         let all_rows = columns_changed.then(|| self.pages.reset());
         let old_rows = self.pages.mark_loaded(self.requested_page, page.rows.len(), &page.next_page_token);
         self.uncounted = end_of_term::uncounted_slugs(&page);
@@ -124,6 +125,9 @@ impl GradebookSection {
         let ranks = self.column_ranks(model);
         self.grid.set_columns(columns, |column| ranks.get(column).copied());
         self.grid.replace(all_rows.unwrap_or(old_rows), page.rows);
+        if self.selected_cell() != selected {
+            self.suspend_typing();
+        }
         self.show_typed();
     }
 

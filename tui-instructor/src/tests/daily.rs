@@ -83,6 +83,21 @@ fn types_scores_down_a_column() {
     assert_eq!(typed_scores(&fake), [("ada", "hw1", 75_000), ("chen", "hw1", 9 * POINT), ("chen", "hw2", 2 * POINT)]);
 }
 
+/// The next score would otherwise go to the student who slid under the cursor.
+#[test]
+fn reload_that_moves_selection_suspends_typing() {
+    let (mut program, mut fake) = start_and_press("enter 6 e 7");
+    program.change(event(v1::EventKind::Enrollment));
+    settle_altered(&mut program, &mut fake, |message| {
+        if let Message::Gradebook(Ok(page)) = message {
+            page.rows.retain(|row| row.student.as_ref().is_some_and(|student| student.username != "ada"));
+        }
+    });
+    keys(&mut program, &mut fake, "enter 8 enter");
+    assert_eq!(typed_scores(&fake), [("ada", "hw1", 7 * POINT)]);
+    program.assert_shows("The gradebook changed.");
+}
+
 #[test]
 fn typed_score_above_maximum_needs_confirming() {
     let (mut program, mut fake) = start_and_press("enter 6 e 1 5 enter");

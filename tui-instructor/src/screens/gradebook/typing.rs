@@ -39,6 +39,8 @@ pub(super) struct Typing {
     entries: Vec<Entry>,
     /// The question about a score above the maximum, and the move that waits for its answer.
     question: Option<(RequestId, Action)>,
+    /// Whether a reload has moved the selection to another cell. No cell takes a new score until typing restarts.
+    is_displaced: bool,
 }
 
 /// A cell, as it was when typing began.
@@ -102,11 +104,26 @@ impl GradebookSection {
             self.typing.entries.retain(|entry| entry.request.is_some() || entry.target.work_ref != target.work_ref);
         }
         (self.typing.input, self.typing.target) = (None, None);
+        self.typing.is_displaced = false;
         self.show_typed();
+    }
+
+    /// Returns the username and the assignment's slug of the selected cell.
+    pub(super) fn selected_cell(&self) -> (Option<String>, Option<String>) {
+        let user = self.grid.selected().map(|row| row.key().to_owned());
+        (user, self.selected_assignment().map(|column| column.slug.clone()))
+    }
+
+    /// Refuses further scores, because a reload has moved the selection. A score that was begun keeps its cell.
+    pub(super) fn suspend_typing(&mut self) {
+        self.typing.is_displaced = self.typing.is_active();
     }
 
     /// Returns the selected cell, or the reason why it takes no score now.
     fn selected_target(&self) -> Result<Target, &'static str> {
+        if self.typing.is_displaced {
+            return Err("The gradebook changed. Press esc, then select the cell again.");
+        }
         let (row, column) = self.grid.selected().zip(self.selected_assignment()).ok_or("This column is calculated.")?;
         let cell = self.assignment_index().and_then(|at| row.cells.get(at)).ok_or("This cell is not loaded yet.")?;
         let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
@@ -256,7 +273,8 @@ impl GradebookSection {
     /// Draws the line in which the user types. Returns false if the user isn't typing.
     pub(super) fn view_input(&self, area: Rect, canvas: &mut Canvas<'_>) -> bool {
         let Some(input) = &self.typing.input else { return false };
-        let label = match self.selected_target() {
+        let begun = self.typing.target.clone().filter(|_| !self.typing.text().is_empty());
+        let label = match begun.map_or_else(|| self.selected_target(), Ok) {
             Ok(Target { work_ref, student, points_possible, .. }) => {
                 let (name, possible) = (words::name(Some(&student)), text::points(points_possible));
                 format!("{name}, {} (of {possible}): ", work_ref.hw.assignment)
