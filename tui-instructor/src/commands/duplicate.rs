@@ -191,7 +191,11 @@ async fn create_copy(
 ) -> Result<v1::Assignment> {
     template.create(copy, copies.settings(&template.settings, index, zone), session).await?;
     for extension in &template.section_extensions {
-        let mut settings = extension.settings.unwrap_or_default();
+        // An excuse is for one occasion, such as a holiday.
+        let mut settings = v1::OverrideSettings { excused: false, ..extension.settings.unwrap_or_default() };
+        if settings == v1::OverrideSettings::default() {
+            continue;
+        }
         for date in [&mut settings.unlock, &mut settings.due, &mut settings.lock].into_iter().flatten() {
             date.at_ms = date.at_ms.and_then(|ms| copies.move_date(ms, &template.settings, index, zone));
         }
