@@ -126,5 +126,8 @@ pub enum SubmissionCommand {
         /// Also save the git history, in `.git` beside the files.
         #[arg(long)]
         git: bool,
+        /// Only this section's students. Students who are already in the folder stay, and are updated too.
+        #[arg(long, value_name = "NAME", conflicts_with = "user")]
+        section: Option<String>,
     },
 }

@@ -55,8 +55,8 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
             }
             transfer::save_files(&found.files, &into, session).await
         }
-        SubmissionCommand::Fetch { assignment, user: None, into, nbgrader, git } => {
-            bulk::fetch_all(&assignment, &into, &nbgrader, git, session).await
+        SubmissionCommand::Fetch { assignment, user: None, into, nbgrader, git, section } => {
+            bulk::fetch_all(&assignment, &into, &nbgrader, git, &SectionArg { section }, session).await
         }
     }
 }

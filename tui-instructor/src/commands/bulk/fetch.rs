@@ -6,6 +6,7 @@ use std::path::Path;
 use jiff::Timestamp;
 use lectern_cli::args::{AssignmentRef, ForceArg, SaveDirArg};
 use lectern_cli::mirror_dir::{self, Content, MirrorDir, MirrorFile};
+use lectern_cli::section::SectionArg;
 use lectern_cli::{Error, Result, Session, output, safe_filename, text};
 use lectern_client::Destination;
 use lectern_proto::v1;
@@ -22,16 +23,26 @@ const MAX_CONCURRENT_REQUESTS: usize = 4;
 
 /// Saves the attempt that counts for each student. Fetching again adds new work and removes work that no longer counts.
 /// Files that were edited locally are kept. With `with_history`, each folder also becomes a git repository.
+///
+/// `section` limits which students are added. Students who are already in the folder are always fetched.
 pub async fn fetch_all(
     assignment: &AssignmentRef,
     into: &SaveDirArg,
     nbgrader: &NbgraderArg,
     with_history: bool,
+    section: &SectionArg,
     session: &Session,
 ) -> Result<()> {
     let layout = Layout::new(nbgrader, assignment);
-    let rows = summaries(assignment, false, session).await?;
+    section.require_names(assignment, session).await?;
+    let section = section.load(&assignment.course, session).await?;
+    let mut rows = summaries(assignment, false, session).await?;
     let mut folder = super::open(&into.dir, &layout, assignment)?;
+    if let Some(section) = section {
+        // Syncing would delete the files of any student who is left out.
+        let is_in_folder = |student: &v1::PersonRef| FetchedState::load(&student.username, &folder).is_some();
+        rows.retain(|row| section.contains(row.submitter.as_ref()) || row.submitter.as_ref().is_some_and(is_in_folder));
+    }
     let submissions = fetch_submissions(assignment, &rows, session).await?;
     for work in submissions.iter().filter(|_| with_history) {
         let student = work.submitter.clone().unwrap_or_default();
