@@ -1,7 +1,7 @@
 //! The `submission add` subcommand, which submits work for a student.
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
-use lectern_cli::{Result, Session, course, folder, input, json, output, text, transfer};
+use lectern_cli::{Error, Result, Session, course, folder, input, json, output, text, transfer};
 use lectern_proto::v1;
 use serde_json::json;
 
@@ -12,7 +12,8 @@ use crate::rule_change::require_new_server;
 pub async fn run(args: StaffSubmissionArgs, session: &Session) -> Result<()> {
     require_new_server("submitting for a student", session).await?;
     let zone = dates::zone(&course::get(&CourseArg::new(&args.assignment.course), session).await?.time_zone)?;
-    let submitted_at_ms = args.at.as_deref().map(|at| dates::parse(at, &zone)).transpose()?;
+    let parse_past = |at: &str| lectern_cli::dates::parse_past(at, &zone, text::now_ms(), false);
+    let submitted_at_ms = args.at.as_deref().map(parse_past).transpose().map_err(Error::usage)?;
     let text = args.text.as_deref().map(input::text_or_stdin).transpose()?.unwrap_or_default();
     let (mut upload_id, mut directory) = (String::new(), false);
     if !args.paths.is_empty() {
