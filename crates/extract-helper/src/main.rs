@@ -9,6 +9,7 @@
 
 mod accents;
 mod confine;
+mod displaced;
 mod layout;
 mod parse;
 mod render;

@@ -11,6 +11,7 @@ use pdf_oxide::PdfDocument;
 use pdf_oxide::error::Error as PdfError;
 
 use crate::accents::{self, Glyph};
+use crate::displaced;
 use crate::layout::{self, ParsedChar};
 
 /// PDF readers accept a header anywhere in the first kilobyte.
@@ -51,8 +52,8 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
                 pages_read += 1;
                 let text = combine_accents(&document, index, text);
                 match drawn.as_ref().and_then(|pdf| pdf.pages().get(index)) {
-                    Some(page) => restore_layout(&document, index, page, &cache, text),
-                    None => text,
+                    Some(page) => restore_layout(&document, index, page, &cache, &text),
+                    None => mark_formulas(&document, index, &text),
                 }
             }
             Err(failure) if failure.kind == FailureKind::Encrypted => return Err(failure),
@@ -70,13 +71,13 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
     }
 }
 
-/// Restores the formulas of a page, and marks its pictures. If that fails, returns the text unchanged.
+/// Restores the formulas of a page, and marks its pictures. If that fails, marks the formulas.
 fn restore_layout<'a>(
     document: &PdfDocument,
     index: usize,
     page: &hayro_syntax::page::Page<'a>,
     cache: &InterpreterCache<'a>,
-    text: String,
+    text: &str,
 ) -> String {
     let restored = guarded(|| {
         let mut ink = layout::record(page, cache);
@@ -89,9 +90,14 @@ fn restore_layout<'a>(
             });
             layout::identify(&mut ink, &parsed.collect::<Vec<_>>());
         }
-        Ok(layout::page_text(&ink, &text))
+        Ok(layout::page_text(&ink, text, || mark_formulas(document, index, text)))
     });
-    restored.unwrap_or(text)
+    restored.unwrap_or_else(|_| mark_formulas(document, index, text))
+}
+
+/// Marks the formulas that the parser may have misread. If that fails, returns the text unchanged.
+fn mark_formulas(document: &PdfDocument, page: usize, text: &str) -> String {
+    guarded(|| Ok(displaced::mark(text, &upright_glyphs(document, page)?))).unwrap_or_else(|_| text.to_owned())
 }
 
 /// Combines separately drawn accents with their letters. If that fails, returns the text unchanged.
@@ -99,20 +105,20 @@ fn combine_accents(document: &PdfDocument, page: usize, text: String) -> String 
     if !accents::has_loose_accents(&text) {
         return text;
     }
-    let composed = guarded(|| {
-        let upright = document.extract_chars(page)?.into_iter().filter(|glyph| glyph.rotation_degrees.abs() < 1.0);
-        let glyphs: Vec<Glyph> = upright
-            .map(|glyph| Glyph {
-                letter: glyph.char,
-                left: glyph.origin_x,
-                width: glyph.advance_width,
-                baseline: glyph.origin_y,
-                size: glyph.font_size,
-            })
-            .collect();
-        Ok(accents::compose(&text, &glyphs))
-    });
+    let composed = guarded(|| Ok(accents::compose(&text, &upright_glyphs(document, page)?)));
     composed.unwrap_or(text)
+}
+
+fn upright_glyphs(document: &PdfDocument, page: usize) -> Result<Vec<Glyph>, PdfError> {
+    let upright = document.extract_chars(page)?.into_iter().filter(|glyph| glyph.rotation_degrees.abs() < 1.0);
+    let glyphs = upright.map(|glyph| Glyph {
+        letter: glyph.char,
+        left: glyph.origin_x,
+        width: glyph.advance_width,
+        baseline: glyph.origin_y,
+        size: glyph.font_size,
+    });
+    Ok(glyphs.collect())
 }
 
 /// Runs one step of the parser and turns its errors and panics into failures.

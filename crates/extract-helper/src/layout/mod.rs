@@ -51,8 +51,9 @@ impl Line {
     }
 }
 
-/// Returns the text of a page. `parsed` is the text parser's version.
-pub fn page_text(ink: &Ink, parsed: &str) -> String {
+/// Returns the text of a page. `parsed` is the text parser's version. If the glyphs can't be read, `marked` supplies
+/// that version with its formulas marked.
+pub fn page_text(ink: &Ink, parsed: &str, marked: impl FnOnce() -> String) -> String {
     let mut symbols = symbol::from_glyphs(&ink.glyphs);
     let is_legible =
         ink.glyphs.iter().filter(|glyph| glyph.text.is_empty() && !glyph.is_math).count() * 3 <= ink.glyphs.len();
@@ -72,8 +73,9 @@ pub fn page_text(ink: &Ink, parsed: &str) -> String {
     match (is_legible && !is_reversed, pictures.is_empty()) {
         (true, true) if !has_formula => parsed.to_owned(),
         (true, _) if !lines.is_empty() || parsed.trim().is_empty() => join(&lines, &pictures, ink.page),
-        (_, true) => parsed.to_owned(),
-        (_, false) => format!("{}\n{PICTURE_MARK}", parsed.trim_end()),
+        (_, true) => marked(),
+        (true, false) => format!("{}\n{PICTURE_MARK}", parsed.trim_end()),
+        (false, false) => format!("{}\n{PICTURE_MARK}", marked().trim_end()),
     }
 }
 
