@@ -6,7 +6,8 @@
 use std::io::Cursor;
 use std::path::Path;
 
-use lectern_extract::{FORMULA_MARK, Failure, FailureKind, LINES_PER_PAGE, Page};
+use lectern_extract::{FORMULA_MARK, Failure, FailureKind, LINES_PER_PAGE, PICTURE_MARK, Page};
+use lectern_math::{Part, linear};
 use office_oxide::core::editable::EditablePackage;
 use office_oxide::core::opc::PartName;
 use office_oxide::docx::DocxDocument;
@@ -19,6 +20,8 @@ const PAGE_BYTES: usize = 3000;
 const COMPOUND_FILE: [u8; 4] = [0xd0, 0xcf, 0x11, 0xe0];
 /// The end tag of an equation.
 const EQUATION_END: &str = "</m:oMath>";
+/// The end tags of drawings, old-style pictures and embedded objects.
+const PICTURE_ENDS: [&str; 3] = ["</w:drawing>", "</w:pict>", "</w:object>"];
 
 /// Reads `file` and passes each page to `emit`, in order. Returns the number of pages, which is at least 1.
 pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> Result<u32, Failure> {
@@ -34,9 +37,9 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
     if !bytes.starts_with(b"PK") {
         return Err(failure(FailureKind::Damaged, &"it is not a Word document"));
     }
-    let bytes = with_marked_equations(&bytes).unwrap_or(bytes);
+    let bytes = with_marks(&bytes).unwrap_or(bytes);
     let document = DocxDocument::from_reader(Cursor::new(bytes));
-    let text = unescape(&document.map_err(|error| failure(FailureKind::Damaged, &error))?.to_markdown());
+    let text = plain_text(&document.map_err(|error| failure(FailureKind::Damaged, &error))?.to_markdown());
     let mut number = 0;
     for page in paginate(&text) {
         number += 1;
@@ -45,19 +48,21 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
     Ok(number)
 }
 
-/// Returns a copy of a document with its equations marked. Returns `None` if it has none, or can't be copied.
-fn with_marked_equations(bytes: &[u8]) -> Option<Vec<u8>> {
+/// Returns a copy of a document with its equations and pictures marked. Returns `None` if it has none, or can't be
+/// copied.
+fn with_marks(bytes: &[u8]) -> Option<Vec<u8>> {
     let mut package = EditablePackage::from_reader(Cursor::new(bytes)).ok()?;
-    let mut has_equations = false;
+    let mut has_marks = false;
+    let needs_marks = |xml: &str| xml.contains(EQUATION_END) || PICTURE_ENDS.into_iter().any(|end| xml.contains(end));
     for path in ["/word/document.xml", "/word/footnotes.xml", "/word/endnotes.xml"] {
         let name = PartName::new(path).ok()?;
         let xml = package.get_part(&name).and_then(|part| std::str::from_utf8(part).ok());
-        if let Some(marked) = xml.filter(|xml| xml.contains(EQUATION_END)).map(mark_equations) {
+        if let Some(marked) = xml.filter(|xml| needs_marks(xml)).map(|xml| mark_pictures(&mark_equations(xml))) {
             package.set_part(name, marked.into_bytes());
-            has_equations = true;
+            has_marks = true;
         }
     }
-    if !has_equations {
+    if !has_marks {
         return None;
     }
     let mut copy = Cursor::new(Vec::new());
@@ -84,6 +89,40 @@ fn mark_equations(xml: &str) -> String {
         }
     }
     marked
+}
+
+/// Adds a mark after each picture. Alternative versions of a picture share one mark.
+fn mark_pictures(xml: &str) -> String {
+    let (mut marked, mut depth, mut has_picture) = (String::with_capacity(xml.len()), 0_usize, false);
+    for piece in xml.split_inclusive('>') {
+        marked.push_str(piece);
+        depth += usize::from(piece.contains("<mc:AlternateContent") && !piece.ends_with("/>"));
+        depth = depth.saturating_sub(usize::from(piece.ends_with("</mc:AlternateContent>")));
+        has_picture |= PICTURE_ENDS.into_iter().any(|end| piece.ends_with(end));
+        if has_picture && depth == 0 {
+            marked.extend(["<w:t>", PICTURE_MARK, "</w:t>"]);
+            has_picture = false;
+        }
+    }
+    marked
+}
+
+/// Unescapes the parser's Markdown, and raises or lowers the text in its `<sup>` and `<sub>` tags.
+fn plain_text(markdown: &str) -> String {
+    let markdown = markdown.replace("</sup><sup>", "").replace("</sub><sub>", "");
+    let mut parts = Vec::new();
+    // A typed `>` is escaped, so only the parser's own tags match.
+    for piece in markdown.split_inclusive("</sup>").flat_map(|piece| piece.split_inclusive("</sub>")) {
+        let raised = piece.strip_suffix("</sup>").and_then(|rest| rest.rsplit_once("<sup>"));
+        let lowered = piece.strip_suffix("</sub>").and_then(|rest| rest.rsplit_once("<sub>"));
+        let (text, below, above) = match (raised, lowered) {
+            (Some((text, above)), _) => (text, "", above),
+            (_, Some((text, below))) => (text, below, ""),
+            _ => (piece, "", ""),
+        };
+        parts.extend([Part::Text(unescape(text)), Part::Scripts { below: unescape(below), above: unescape(above) }]);
+    }
+    linear(&parts)
 }
 
 /// Removes Markdown's backslash escapes and marks for bold text, so that words are shown and found as they were typed.

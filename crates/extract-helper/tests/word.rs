@@ -49,6 +49,15 @@ fn fraction_becomes_a_mark() {
 }
 
 #[test]
+fn keeps_scripts_and_marks_pictures() {
+    let power = r#"2</w:t></w:r><w:r><w:rPr><w:vertAlign w:val="superscript"/></w:rPr><w:t>8"#;
+    let picture = "(</w:t><w:pict></w:pict><w:t>)";
+    for (paragraph, expected) in [(power, "2⁸"), (picture, "(⟦picture⟧)")] {
+        assert_eq!(extract(&docx(&[paragraph])).unwrap()[0].text.trim(), expected);
+    }
+}
+
+#[test]
 fn short_last_page_is_not_a_scan() {
     let pages = extract(&docx(&[&"word ".repeat(700), "End."])).unwrap();
     assert_eq!((pages.len(), pages[1].text.trim(), pages[1].scanned), (2, "End.", false));
