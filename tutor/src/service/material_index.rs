@@ -434,11 +434,12 @@ pub(super) fn to_search_material(course: &str, source: &v1::Material, pages: &[v
     new_search_material(course, &source.material_id, &source.title, sections)
 }
 
-/// Returns the digest of a material's file. For a PDF, the extractor's version is appended, so that text from an earlier
-/// extractor counts as changed.
+/// Returns the digest of a material's file. For a PDF or Word document, the extractor's version is appended, so that
+/// text from an earlier extractor counts as changed.
 fn versioned_digest(material: &v1::Material) -> Vec<u8> {
     let mut digest = material.file.as_ref().map(|file| file.digest.clone()).unwrap_or_default();
-    digest.extend((material.kind() == v1::MaterialKind::Pdf).then_some(lectern_extract::TEXT_VERSION));
+    let is_docx = material.file.as_ref().is_some_and(|file| lectern_extract::is_docx(&file.name));
+    digest.extend((is_docx || material.kind() == v1::MaterialKind::Pdf).then_some(lectern_extract::TEXT_VERSION));
     digest
 }
 
@@ -677,5 +678,13 @@ mod tests {
             .expect("taken off");
         assert!(lock(&material_index.indexed).is_empty());
         assert_eq!(material_index.index.chunks(), 0);
+    }
+
+    #[test]
+    fn word_documents_follow_the_extractor_version() {
+        for (name, digest) in [("notes.docx", vec![lectern_extract::TEXT_VERSION]), ("notes.txt", vec![])] {
+            let file = Some(v1::FileRef { name: name.into(), ..Default::default() });
+            assert_eq!(versioned_digest(&v1::Material { file, ..Default::default() }), digest);
+        }
     }
 }
