@@ -60,6 +60,9 @@ fn with_scripts(mut base: String, scripts: &[(Script, &String)]) -> String {
     for (script, text) in scripts {
         scripts::push(&mut base, *script, text);
     }
+    if scripts::is_open(&base) {
+        base.push(' ');
+    }
     base
 }
 

@@ -133,7 +133,8 @@ impl Writer<'_, '_> {
             matches!(&*element.name, "a" | "iframe" | "video" | "audio" | "object" | "svg" | "head")
                 || page::is_invisible(element)
         };
-        for node in nodes {
+        for (at, node) in nodes.iter().enumerate() {
+            scripts::separate(&mut line, nodes, at);
             match node {
                 Node::Element(element) if element.is_block && !(is_page && stays_inline(element)) => {
                     push(&paragraph(&std::mem::take(&mut line)), false);
@@ -242,7 +243,8 @@ impl Writer<'_, '_> {
     /// Renders an element's children as inline text. The result is a single line unless it has explicit line breaks.
     fn inline_content(&mut self, element: &Element) -> String {
         let mut content = String::new();
-        for child in &element.children {
+        for (at, child) in element.children.iter().enumerate() {
+            scripts::separate(&mut content, &element.children, at);
             self.inline(child, &mut content);
         }
         content

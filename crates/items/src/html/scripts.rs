@@ -1,5 +1,7 @@
 //! Renders superscripts and subscripts as plain text: `2¹⁰`, `H₂O`, `x^(n+1)`, `1st`.
 
+use super::tree::Node;
+
 /// Characters that have a Unicode superscript form, in the same order as `SUPERSCRIPTS` and `SUBSCRIPTS`.
 const NORMAL: &str = "0123456789+-−=()n";
 const SUPERSCRIPTS: &str = "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼⁽⁾ⁿ";
@@ -27,11 +29,41 @@ pub(super) fn push(line: &mut String, script: Script, text: &str) {
         *line += text;
     } else {
         line.push(if script == Script::Super { '^' } else { '_' });
-        let is_single_term = text.chars().all(char::is_alphanumeric);
+        let is_single_term =
+            text.chars().all(char::is_alphanumeric) && (script == Script::Sub || text.chars().count() == 1);
         if is_single_term {
             *line += text;
         } else {
             line.extend(["(", text, ")"]);
+        }
+    }
+}
+
+/// Returns true if `line` ends with a script like `^x`, which a following letter or digit would seem to continue.
+pub(super) fn is_open(line: &str) -> bool {
+    let line = line.trim_end_matches(['*', '_']);
+    let is_full_size = |c: char| c.is_alphanumeric() && !SUPERSCRIPTS.contains(c) && !SUBSCRIPTS.contains(c);
+    let before = line.trim_end_matches(is_full_size);
+    before.len() < line.len() && before.ends_with(['^', '_'])
+}
+
+/// Appends a space if `nodes[at]` would seem to continue a script in the node before it.
+pub(super) fn separate(line: &mut String, nodes: &[Node], at: usize) {
+    if nodes[..at].last().is_some_and(ends_with_script) && starts_with_word(&nodes[at]) && is_open(line) {
+        line.push(' ');
+    }
+}
+
+fn ends_with_script(node: &Node) -> bool {
+    let Node::Element(element) = node else { return false };
+    matches!(&*element.name, "sup" | "sub") || element.children.last().is_some_and(ends_with_script)
+}
+
+fn starts_with_word(node: &Node) -> bool {
+    match node {
+        Node::Text(text) => text.starts_with(char::is_alphanumeric),
+        Node::Element(element) => {
+            !matches!(&*element.name, "sup" | "sub") && element.children.first().is_some_and(starts_with_word)
         }
     }
 }

@@ -67,6 +67,7 @@ fn keeps_line_breaks_but_removes_markup_in_code() {
 #[test]
 fn converts_superscripts_and_formulas() {
     for (text, markdown) in [
+        ("e<sup>x</sup>y e<sup>xy</sup> e<sup>x</sup>.", "e^x y e^(xy) e^x."),
         ("2<sup>10</sup> H<sub>2</sub>O x<sup>n+k</sup> 1<sup>st</sup>", "2¹⁰ H₂O x^(n+k) 1st"),
         ("How long is <img alt='x' data-equation-content=\"\\pi\">?", "How long is $\\pi$?"),
         ("<img class=equation_image alt='LaTeX: x^2' src='/equation_images/x%255E2'>", "$x^2$"),
