@@ -148,7 +148,7 @@ pub(super) fn paragraph(text: &str) -> String {
 /// Returns true if a browser doesn't show the element.
 pub(super) fn is_invisible(element: &Element) -> bool {
     let style: String = element.attribute("style").to_lowercase().split_whitespace().collect();
-    style.contains("display:none") || is_for_screen_readers(element)
+    style.contains("display:none") || element.has_attribute("hidden") || is_for_screen_readers(element)
 }
 
 /// Returns true for the hints that Canvas adds for screen readers, such as "Links to an external site".
@@ -241,6 +241,7 @@ mod tests {
             ("<p># one<br>&nbsp; &nbsp; two</p>", "\\# one  \n\u{a0}\u{a0}\u{a0}\u{a0}two"),
             ("<pre>a_b *&nbsp;c</pre>", "```\na_b * c\n```"),
             ("<my-box data-open><p>x</p></my-box>", "x"),
+            ("<p hidden>answer</p><p>y</p>", "y"),
             ("<div style='display: none'><p>answer</p></div><p>y</p>", "y"),
         ] {
             assert_eq!(convert(html).markdown, markdown, "{html}");

@@ -33,6 +33,11 @@ impl Element {
         self.attributes.iter().find(|(key, _)| key == name).map_or("", |(_, value)| value)
     }
 
+    /// Returns true if the attribute is present, even without a value.
+    pub(super) fn has_attribute(&self, name: &str) -> bool {
+        self.attributes.iter().any(|(key, _)| key == name)
+    }
+
     /// Iterates over the direct child elements, skipping text nodes.
     pub(super) fn elements(&self) -> impl Iterator<Item = &Self> {
         self.children.iter().filter_map(|child| match child {
