@@ -198,7 +198,7 @@ impl<'a> Parser<'a> {
             | "nolimits" | "displaystyle" | "textstyle" | "nonumber" | "notag" | "!" => return Some(Vec::new()),
             "hspace" => return self.text_argument().map(|_| vec![Atom::text("  ", Class::Space)]),
             "label" => return self.text_argument().map(|_| Vec::new()),
-            "mathrm" | "mathit" | "mathsf" | "mathtt" | "boxed" => return self.atom(),
+            "mathrm" | "mathit" | "mathsf" | "mathtt" => return self.atom(),
             "," | ";" | ":" | " " | "\n" => Atom::text(" ", Class::Space),
             "quad" | "qquad" => Atom::text("  ", Class::Space),
             _ if is_function_name(name) => Atom::text(name, Class::Function),
@@ -238,6 +238,8 @@ impl<'a> Parser<'a> {
                 ordinary(self.argument()?.chars().map(|letter| styled(name, letter)).collect::<Option<String>>()?)
             }
             "not" => Atom::text(negated(&self.argument()?)?, Class::Relation),
+            // Like parentheses, a box groups its contents.
+            "boxed" => ordinary(format!("({})", self.argument()?)),
             "pmod" => ordinary(format!(" (mod {})", self.argument()?)),
             "tag" => ordinary(format!("    ({})", self.text_argument()?)),
             "begin" => ordinary(self.environment()?),
@@ -367,6 +369,7 @@ mod tests {
             (r"x\sqrt[n]{y}", "x(ⁿ√y)"),
             (r"\overline{A \cup B}", "overline(A ∪ B)"),
             (r"\overline{\overline{A}}", "overline(A\u{305})"),
+            (r"\boxed{a+b}c", "(a + b)c"),
             (r"\hat y", "y\u{302}"),
         ]);
     }
