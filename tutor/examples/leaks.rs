@@ -64,7 +64,7 @@ fn guard(dialogue: &Dialogue, with_key: bool) -> Guard {
     };
     let answer = dialogue.solution.trim().lines().next_back().unwrap_or_default();
     let fingerprint = Fingerprint::from_solution([0; 32], if with_key { answer } else { "" }, "");
-    Subject { task: &task, is_quiz: with_key, history: &turns, message: &message, section_titles: "" }
+    Subject { task: &task, is_quiz: with_key, history: &turns, message: &message, ..Subject::default() }
         .guard(fingerprint, Level::Hint)
 }
 

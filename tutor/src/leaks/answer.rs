@@ -18,6 +18,8 @@ pub struct Subject<'a> {
     pub history: &'a [Turn],
     /// Whether the assignment is a quiz, in which case its correct answers are known.
     pub is_quiz: bool,
+    /// Whether the work is known to be a program, whatever the conversation says.
+    pub is_program: bool,
     /// The student's question.
     pub message: &'a str,
     /// The section titles that the answer may refer to.
@@ -36,7 +38,7 @@ impl Subject<'_> {
         let has_answer_key = self.is_quiz && !fingerprint.is_empty();
         let mut guard = Guard::new(fingerprint, &conversation);
         if level != Level::FullExplanation {
-            guard = guard.with_any_program(conversation.clone());
+            guard = guard.with_any_program(conversation.clone(), self.is_program);
         }
         match level {
             // A hint only says where to look. There is an answer key, so the guard doesn't need to infer the answer

@@ -7,6 +7,11 @@
 /// Words that show that a conversation is about a program. They include common file extensions.
 const PROGRAMMING_SIGNS: &[&str] =
     &["```", "program", "python", "def ", ".py", ".c`", ".c ", ".cpp", ".java", ".js", ".rs", ".hs", ".sql"];
+/// Together with one of `UNITS`, these words ask for code, as in "write a function".
+const REQUESTS: &[&str] = &["write", "implement"];
+const UNITS: &[&str] = &["function", "functions", "method", "methods", "class", "script", "query", "code"];
+/// The extensions of source files.
+const SOURCE_EXTENSIONS: &str = "c cc cpp cs go h hs ipynb java js kt m ml php py r rb rkt rs scala sh sql swift ts";
 /// Words that start a statement if they start a line in lowercase.
 const KEYWORDS: &[&str] =
     &["break", "continue", "def", "elif", "else", "for", "from", "if", "import", "print", "return", "while"];
@@ -60,7 +65,16 @@ impl Token<'_> {
 /// Returns true if a conversation is about a program. In other subjects, formulas must not count as code.
 pub(super) fn is_about_programs(conversation: &str) -> bool {
     let lower = conversation.to_lowercase();
-    PROGRAMMING_SIGNS.iter().any(|sign| lower.contains(sign))
+    let words: Vec<&str> = lower.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty()).collect();
+    let is_request = |(at, word): (usize, &&str)| {
+        REQUESTS.contains(word) && words[at + 1..].iter().take(3).any(|next| UNITS.contains(next))
+    };
+    PROGRAMMING_SIGNS.iter().any(|sign| lower.contains(sign)) || words.iter().enumerate().any(is_request)
+}
+
+/// Returns true if files with this extension contain source code.
+pub fn is_source_extension(extension: &str) -> bool {
+    SOURCE_EXTENSIONS.split(' ').any(|known| known.eq_ignore_ascii_case(extension.trim_start_matches('.')))
 }
 
 /// Returns true if `prose`, which is outside code blocks, has code that isn't in `known`.
@@ -205,5 +219,12 @@ mod tests {
         ] {
             assert!(has_new_code(sentence, KNOWN), "{sentence}");
         }
+    }
+
+    #[test]
+    fn recognises_programming_tasks() {
+        assert!(is_about_programs("Write a recursive function that reverses a list."));
+        assert!(!is_about_programs("Where is the function increasing? Write your answer."));
+        assert!(is_source_extension("PY") && !is_source_extension("pdf"));
     }
 }

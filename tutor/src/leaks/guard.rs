@@ -163,10 +163,11 @@ impl Guard {
         Guard { allowed_code: Some(conversation), ..self }
     }
 
-    /// If `conversation` is about a program, also guards any code that isn't in it, inside or outside code blocks.
+    /// Also guards any code that isn't in `conversation`, inside or outside code blocks. Does nothing unless the work
+    /// is known to be a program, or the conversation is about one.
     #[must_use]
-    pub fn with_any_program(self, conversation: String) -> Guard {
-        if code::is_about_programs(&conversation) {
+    pub fn with_any_program(self, conversation: String, is_program: bool) -> Guard {
+        if is_program || code::is_about_programs(&conversation) {
             Guard { any_inline_code: true, ..self.with_any_code(conversation) }
         } else {
             self

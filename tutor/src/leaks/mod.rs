@@ -29,4 +29,5 @@ mod guard;
 mod tests;
 
 pub use answer::Subject;
+pub use code::is_source_extension;
 pub use guard::{Guard, Verdict};

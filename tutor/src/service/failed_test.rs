@@ -101,7 +101,8 @@ impl TestThread {
 /// Builds the leak check. The model may repeat the student's code, its line numbers and the test's output.
 fn guard(prompt: &TestPrompt<'_>, fingerprint: Fingerprint) -> Guard {
     let known = [Turn::Student(prompt.test.to_string()), Turn::Student(prompt.numbered_code())];
-    let subject = Subject { task: prompt.assignment, history: &known, message: prompt.message, ..Subject::default() };
+    let (task, message) = (prompt.assignment, prompt.message);
+    let subject = Subject { task, history: &known, message, is_program: true, ..Subject::default() };
     subject.guard(fingerprint, prompt.level)
 }
 

@@ -210,7 +210,11 @@ fn build_guard(fingerprint: Fingerprint, asked: &QuestionContext, found: &[Passa
     let titles: Vec<&str> = found.iter().map(|passage| passage.title.as_str()).collect();
     let is_quiz = asked.is_about_quiz();
     let (history, message, section_titles) = (&asked.history, &asked.text, &titles.join("\n"));
-    let subject = Subject { task: &task, is_quiz, history, message, section_titles };
+    let is_program = asked.assignment.as_ref().is_some_and(|assignment| {
+        let mut extensions = assignment.settings.iter().flat_map(|settings| &settings.allowed_extensions);
+        assignment.has_checker || extensions.any(|extension| crate::leaks::is_source_extension(extension))
+    });
+    let subject = Subject { task: &task, is_quiz, is_program, history, message, section_titles };
     let pages: Vec<String> = found.iter().map(Passage::text).collect();
     subject.guard(fingerprint, level).with_course_code(&pages.join("\n"))
 }
