@@ -128,12 +128,22 @@ impl Installer for Join {
             json!({"config": path, "address": address, "started": is_started}).to_string()
         } else {
             format!(
-                "The tutor has joined. Students' programs must be able to reach {address}.\nIt quotes the course until \
-                 its model has passed a test:\n  ollama pull {}\n  sudo lectern-tutor doctor --config {path}",
+                "The tutor has joined. Students' programs must be able to reach {address}.\n{}:\n  ollama pull {}\n  \
+                 sudo lectern-tutor doctor --config {path}",
+                test_advice(ollama.require_test),
                 ollama.model
             )
         };
         Ok(writeln!(std::io::stdout(), "{text}")?)
+    }
+}
+
+/// Introduces the commands that test the model. A configuration from an earlier release may need no test.
+fn test_advice(require_test: Option<bool>) -> &'static str {
+    if require_test == Some(true) {
+        "It only quotes the course unless its model has passed a test"
+    } else {
+        "To test its model"
     }
 }
 
@@ -152,4 +162,15 @@ fn config_text(args: &JoinArgs, host: &str, nodes: &[String], data_dir: &Path) -
         "\n[tls]\ncertificate = \"tutor.pem\"\nkey = \"tutor.key\"\n".to_owned(),
     ]
     .join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn mentions_quoting_only_if_test_is_required() {
+        let mentions = [Some(true), Some(false), None].map(|required| test_advice(required).contains("quotes"));
+        assert_eq!(mentions, [true, false, false]);
+    }
 }
