@@ -60,8 +60,20 @@ pub async fn begin(
     force: ForceArg,
     session: &Session,
 ) -> Result<StarterDownloads> {
+    begin_with(folder, assignment, details, &details.attachments, force, session).await
+}
+
+/// Like [`begin`], but downloads only the `wanted` attachments. The others are still recorded as starter files.
+pub async fn begin_with(
+    folder: &Path,
+    assignment: &AssignmentRef,
+    details: &v1::Assignment,
+    wanted: &[v1::FileRef],
+    force: ForceArg,
+    session: &Session,
+) -> Result<StarterDownloads> {
     write_starter_file(folder, assignment, details, &[])?;
-    let downloads = Download::in_dir(folder, &details.attachments);
+    let downloads = Download::in_dir(folder, wanted);
     let saved = transfer::save_all(&downloads, force, session).await?;
     let mut unpacked = Vec::new();
     // An archive inside a subfolder is treated as data and stays packed.

@@ -36,14 +36,15 @@ pub struct WorkFile {
 /// Creates a working folder in the current directory. It gets the files of the latest attempt, and the starter files
 /// that the attempt lacks. No existing file is replaced.
 pub(super) async fn start(assignment_ref: &AssignmentRef, session: &Session) -> Result<PathBuf> {
-    let mut details = assignment::get(assignment_ref, session).await?;
+    let details = assignment::get(assignment_ref, session).await?;
     let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
     let path = here.join(transfer::local_name(&details.slug));
     let submitted = submission::latest(assignment_ref, session).await?.map(|latest| latest.files).unwrap_or_default();
     let is_new = |file: &v1::FileRef| !path.join(transfer::local_name(&file.name)).exists();
     let submitted: Vec<v1::FileRef> = submitted.into_iter().filter(is_new).collect();
-    details.attachments.retain(|file| is_new(file) && submitted.iter().all(|own| own.name != file.name));
-    let begun = starter::begin(&path, assignment_ref, &details, ForceArg::default(), session).await?;
+    let mut wanted = details.attachments.clone();
+    wanted.retain(|file| is_new(file) && submitted.iter().all(|own| own.name != file.name));
+    let begun = starter::begin_with(&path, assignment_ref, &details, &wanted, ForceArg::default(), session).await?;
     // Only files that were just unpacked from a starter archive can be in the way.
     let force = ForceArg { force: !begun.unpacked.is_empty() };
     transfer::save_all(&Download::in_dir(&path, &submitted), force, session).await?;
