@@ -9,6 +9,8 @@ use crate::parts::{Kind, Part, PartId, Parts};
 
 /// The name of the entry whose id is the git commit that was last applied. It can't clash with a part's name.
 const COMMIT: &str = "commit";
+/// The name of a field that marks an entry whose part was pulled, but never applied. No part has such a field.
+const ONLY_PULLED: &str = "only pulled";
 const DIGEST_BYTES: usize = 16;
 
 /// The server's ids of a course's parts. A rubric, quiz, checker or extension has the id of its assignment.
@@ -30,6 +32,16 @@ pub(crate) fn digest(value: &Value) -> Option<Vec<u8>> {
 /// Returns the digest that an entry has for a field.
 pub(crate) fn recorded(entry: &BaseEntry, field: &str) -> Option<Vec<u8>> {
     entry.fields.iter().find(|it| it.name == field).map(|it| it.digest.clone())
+}
+
+/// Returns the names of the part's fields that an entry has a digest for.
+pub(crate) fn recorded_names(entry: &BaseEntry) -> impl Iterator<Item = &String> {
+    entry.fields.iter().map(|field| &field.name).filter(|name| name.as_str() != ONLY_PULLED)
+}
+
+/// Returns true if a folder with the entry's part has been applied.
+pub(crate) fn was_applied(entry: &BaseEntry) -> bool {
+    recorded(entry, ONLY_PULLED).is_none()
 }
 
 /// Returns the names of the fields that either part has.
@@ -119,7 +131,7 @@ impl Base {
             let Some(current) = live.get(&part.id) else { continue };
             let (old, written) = (self.get(&part.id), written.get(&part.id));
             let mut names = field_names(part, current);
-            names.extend(old.iter().flat_map(|old| &old.fields).map(|field| field.name.as_str()));
+            names.extend(old.into_iter().flat_map(recorded_names).map(String::as_str));
             let field = |name: &str| {
                 let value = part.get(name);
                 let digest = match old {
@@ -148,13 +160,16 @@ impl Base {
 
     /// Records the result of a pull: the parts of `folder` that have no base get the server's values as their base.
     ///
-    /// Existing entries stay. Otherwise a colleague's older checkout would look like an edit.
+    /// Existing entries stay. Otherwise a colleague's older checkout would look like an edit. New entries are marked
+    /// until their part is applied, so that other folders don't seem to have removed it.
     pub fn adopt(&mut self, folder: &Parts, live: &Parts, ids: &Ids) {
         let live = live.by_id();
         for (part, position) in with_positions(folder) {
             if let Some(current) = live.get(&part.id) {
                 let id = ids.get(&part.id).cloned().unwrap_or_default();
-                self.entries.entry(part.id.name()).or_insert_with(|| BaseEntry { id, position, ..entry_of(current) });
+                let mut entry = BaseEntry { id, position, ..entry_of(current) };
+                entry.fields.push(BaseField { name: ONLY_PULLED.into(), digest: Vec::new() });
+                self.entries.entry(part.id.name()).or_insert(entry);
             }
         }
     }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::v1::BaseEntry;
 use serde_json::Value;
 
-use crate::base::{Base, digest, field_names, recorded};
+use crate::base::{Base, digest, field_names, recorded, recorded_names, was_applied};
 use crate::parts::{Kind, Part, PartId, Parts};
 
 /// The field of the course that stands for the order of its modules.
@@ -85,7 +85,7 @@ pub struct History<'a> {
 impl History<'_> {
     /// Returns true if the part has its base value in each field.
     fn is_unchanged(&self, part: &Part, entry: &BaseEntry) -> bool {
-        let mut names = part.fields.keys().chain(entry.fields.iter().map(|field| &field.name));
+        let mut names = part.fields.keys().chain(recorded_names(entry));
         names.all(|name| {
             digest(part.get(name)) == recorded(entry, name)
                 || name == POSTED_AT
@@ -194,7 +194,7 @@ pub fn fingerprints(live: &Parts, base: &Base) -> BTreeSet<String> {
         orders(live).into_iter().map(|it| fingerprint(&it.owner, it.field, &it.keys.into())).collect();
     for part in &live.0 {
         let Some(entry) = base.get(&part.id) else { continue };
-        for name in part.fields.keys().chain(entry.fields.iter().map(|field| &field.name)) {
+        for name in part.fields.keys().chain(recorded_names(entry)) {
             let applied = recorded(entry, name);
             if digest(part.get(name)) != applied {
                 all.insert(field_fingerprint(&part.id, name, applied.as_deref(), part.get(name)));
@@ -241,7 +241,7 @@ pub fn compare(folder: &Parts, live: &Parts, history: History<'_>) -> Vec<Differ
         }
     }
     for part in live.0.iter().filter(|part| !in_folder.contains_key(&part.id)) {
-        let (detail, side) = match history.base.get(&part.id) {
+        let (detail, side) = match history.base.get(&part.id).filter(|entry| was_applied(entry)) {
             None => (Detail::OnlyOnServer, Side::Server),
             Some(_) if part.get("archived").as_bool() == Some(true) => (Detail::Archived, Side::Folder),
             Some(entry) if entry.pending || is_known(part, entry, history) => (Detail::OnlyOnServer, Side::Folder),
@@ -257,7 +257,7 @@ pub fn compare(folder: &Parts, live: &Parts, history: History<'_>) -> Vec<Differ
 
 /// Returns true if each field of a live part has its base value, or a value that the folder has pulled.
 fn is_known(part: &Part, entry: &BaseEntry, history: History<'_>) -> bool {
-    part.fields.keys().chain(entry.fields.iter().map(|field| &field.name)).all(|name| {
+    part.fields.keys().chain(recorded_names(entry)).all(|name| {
         let value = part.get(name);
         name == POSTED_AT
             || digest(value) == recorded(entry, name)

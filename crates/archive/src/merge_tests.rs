@@ -159,3 +159,14 @@ fn recreated_part_loses_its_base() {
     base.forget_replaced(&ids("second"));
     assert_eq!(sides(&edited(|it| it.groups[0].weight = 1), &parts, &base), [(Kind::Group, Side::Both)]);
 }
+
+#[test]
+fn only_applied_parts_can_be_removed() {
+    let (live, without, mut base) = (original(), edited(|it| it.announcements.clear()), Base::default());
+    base.adopt(&live, &live, &Ids::new());
+    base.record(&without, Some(&live), &live, &Ids::new());
+    assert_eq!(sides(&without, &live, &base), [(Kind::Announcement, Side::Server)]);
+    assert_eq!(sides(&live, &without, &base), [(Kind::Announcement, Side::Server)]);
+    base.record(&live, Some(&live), &live, &Ids::new());
+    assert_eq!(sides(&without, &live, &base), [(Kind::Announcement, Side::Folder)]);
+}
