@@ -57,7 +57,7 @@ fn entry_of(part: &Part) -> BaseEntry {
 }
 
 /// Returns each part with its position. Only the positions of modules and materials matter.
-fn with_positions(parts: &Parts) -> impl Iterator<Item = (&Part, u32)> {
+pub(crate) fn with_positions(parts: &Parts) -> impl Iterator<Item = (&Part, u32)> {
     let mut counts: BTreeMap<Kind, u32> = BTreeMap::new();
     parts.0.iter().map(move |part| {
         let count = counts.entry(part.id.kind).or_default();

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::v1::BaseEntry;
 use serde_json::Value;
 
-use crate::base::{Base, digest, field_names, recorded, recorded_names, was_applied};
+use crate::base::{Base, digest, field_names, recorded, recorded_names, was_applied, with_positions};
 use crate::parts::{Kind, Part, PartId, Parts};
 
 /// The field of the course that stands for the order of its modules.
@@ -83,14 +83,25 @@ pub struct History<'a> {
 }
 
 impl History<'_> {
-    /// Returns true if the part has its base value in each field.
+    /// Returns true if each field of a folder's part has its base value, or a value that the folder has pulled.
     fn is_unchanged(&self, part: &Part, entry: &BaseEntry) -> bool {
-        let mut names = part.fields.keys().chain(recorded_names(entry));
-        names.all(|name| {
-            digest(part.get(name)) == recorded(entry, name)
-                || name == POSTED_AT
-                || self.initial.contains(&(part.id.clone(), name.clone()))
+        part.fields.keys().chain(recorded_names(entry)).all(|name| {
+            self.is_known_value(part, entry, name) || self.initial.contains(&(part.id.clone(), name.clone()))
         })
+    }
+
+    /// Returns true if a field has its base value, or a value that the folder has pulled.
+    fn is_known_value(&self, part: &Part, entry: &BaseEntry, name: &str) -> bool {
+        let (value, applied) = (part.get(name), recorded(entry, name));
+        name == POSTED_AT
+            || digest(value) == applied
+            || self.pulled.contains(&field_fingerprint(&part.id, name, applied.as_deref(), value))
+    }
+
+    /// Returns the position that a module or material had on the server when the folder last pulled it.
+    fn pulled_position(&self, id: &PartId) -> Option<u32> {
+        let prefix = position_prefix(id, self.base);
+        self.pulled.range(prefix.clone()..).next()?.strip_prefix(prefix.as_str())?.parse().ok()
     }
 
     fn side_of_field(&self, id: &PartId, name: &str, folder: &Value, server: &Value) -> Side {
@@ -119,12 +130,15 @@ impl History<'_> {
         }
         let position =
             |key: &str| Some(self.base.get(&PartId::new(order.kind, key)).filter(|it| !it.pending)?.position);
-        let is_as_applied = |keys: &[&str]| keys.iter().filter_map(|key| position(key)).is_sorted();
-        let side = if is_as_applied(&theirs) {
-            Side::Folder
-        } else if is_as_applied(&ours) {
+        // A pulled part may share its position with an applied one. The base then doesn't tell their order.
+        let is_as_applied = |keys: &[&str]| keys.iter().filter_map(|key| position(key)).is_sorted_by(|a, b| a < b);
+        let is_as_pulled = |keys: &[&str]| {
+            let positions = keys.iter().map(|key| self.pulled_position(&PartId::new(order.kind, *key)));
+            positions.collect::<Option<Vec<u32>>>().is_some_and(|positions| positions.is_sorted())
+        };
+        let side = if is_as_pulled(&ours) || (is_as_applied(&ours) && !is_as_applied(&theirs)) {
             Side::Server
-        } else if self.pulled.contains(&fingerprint(&order.owner, order.field, &server.into())) {
+        } else if is_as_applied(&theirs) || is_as_pulled(&theirs) {
             Side::Folder
         } else {
             Side::Both
@@ -188,11 +202,20 @@ fn field_fingerprint(id: &PartId, field: &str, base: Option<&[u8]>, value: &Valu
     fingerprint(id, &format!("{field}\n{base:?}"), value)
 }
 
-/// Returns a fingerprint of each value of a live course that differs from the base.
+/// Returns the text before a pulled position. It covers the base's position, so it expires when that changes.
+fn position_prefix(id: &PartId, base: &Base) -> String {
+    let applied = base.get(id).map_or(0, |entry| entry.position);
+    format!("{}:", fingerprint(id, "position", &Value::from(applied)))
+}
+
+/// Returns a fingerprint of each value of a live course that differs from the base, and the position of each module
+/// and material.
 pub fn fingerprints(live: &Parts, base: &Base) -> BTreeSet<String> {
-    let mut all: BTreeSet<String> =
-        orders(live).into_iter().map(|it| fingerprint(&it.owner, it.field, &it.keys.into())).collect();
-    for part in &live.0 {
+    let mut all = BTreeSet::new();
+    for (part, position) in with_positions(live) {
+        if position > 0 {
+            all.insert(format!("{}{position}", position_prefix(&part.id, base)));
+        }
         let Some(entry) = base.get(&part.id) else { continue };
         for name in part.fields.keys().chain(recorded_names(entry)) {
             let applied = recorded(entry, name);
@@ -257,12 +280,7 @@ pub fn compare(folder: &Parts, live: &Parts, history: History<'_>) -> Vec<Differ
 
 /// Returns true if each field of a live part has its base value, or a value that the folder has pulled.
 fn is_known(part: &Part, entry: &BaseEntry, history: History<'_>) -> bool {
-    part.fields.keys().chain(recorded_names(entry)).all(|name| {
-        let value = part.get(name);
-        name == POSTED_AT
-            || digest(value) == recorded(entry, name)
-            || history.pulled.contains(&field_fingerprint(&part.id, name, recorded(entry, name).as_deref(), value))
-    })
+    part.fields.keys().chain(recorded_names(entry)).all(|name| history.is_known_value(part, entry, name))
 }
 
 /// Returns the live course, changed to agree with the folder in the given differences.

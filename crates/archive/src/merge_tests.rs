@@ -170,3 +170,21 @@ fn only_applied_parts_can_be_removed() {
     base.record(&live, Some(&live), &live, &Ids::new());
     assert_eq!(sides(&without, &live, &base), [(Kind::Announcement, Side::Folder)]);
 }
+
+#[test]
+fn pulled_order_is_no_edit() {
+    let (swapped, other) = (edited(|it| it.materials.swap(2, 3)), edited(|it| it.materials.swap(3, 4)));
+    let (base, initial) = (applied(), BTreeSet::new());
+    let history = History { base: &base, pulled: &fingerprints(&swapped, &base), initial: &initial };
+    assert_eq!(compare(&swapped, &original(), history)[0].side, Side::Server);
+    assert_eq!(compare(&swapped, &other, history)[0].side, Side::Server);
+    assert_eq!(compare(&other, &swapped, history)[0].side, Side::Folder);
+}
+
+#[test]
+fn deleting_pulled_part_is_no_conflict() {
+    let folder = edited(|it| it.announcements[0].title = "Changed".into());
+    let (base, initial) = (applied(), BTreeSet::new());
+    let history = History { base: &base, pulled: &fingerprints(&folder, &base), initial: &initial };
+    assert_eq!(compare(&folder, &edited(|it| it.announcements.clear()), history)[0].side, Side::Server);
+}

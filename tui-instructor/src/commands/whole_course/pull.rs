@@ -6,7 +6,7 @@ use std::path::Path;
 
 use lectern_archive::folder::{self, COURSE_FILE, Content};
 use lectern_archive::merge::{self, Detail, Difference, Side};
-use lectern_archive::{Base, Course, Kind, Parts};
+use lectern_archive::{Base, Course, Kind, PartId, Parts};
 use lectern_cli::scratch::Scratch;
 use lectern_cli::{Error, Result, Session, output, text};
 use serde_json::{Value, json};
@@ -46,7 +46,7 @@ async fn create(dir: &Path, slug: &str, session: &Session) -> Result<()> {
     base.forget_replaced(&live.ids);
     // The new folder has everything that the last commit had.
     let seen = base.commit().map(str::to_owned).into_iter().collect();
-    record(dir, &live.parts, &live, base, seen, session).await?;
+    record(dir, &live.parts, &Parts::default(), &live, base, seen, session).await?;
     warn_about_secrets(&live.course, "folder", session);
     let (slug, contents) = (&live.course.about.slug, report::contents(&live.parts));
     let value = json!({"course": slug, "holds": contents, "files": changes.keys().collect::<Vec<_>>()});
@@ -119,7 +119,9 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
     let mut files = directory.files()?;
     files.add(&comparison.live.places);
     save(dir, &changes, &mut files, session).await?;
-    record(dir, &target, &comparison.live, comparison.base.clone(), wanted.pulled, session).await?;
+    let is_deleted = |id: &PartId| sorted.undeleted.iter().any(|it| it.part == *id && it.side == Side::Server);
+    let deleted = Parts(comparison.parts.0.iter().filter(|part| is_deleted(&part.id)).cloned().collect());
+    record(dir, &target, &deleted, &comparison.live, comparison.base.clone(), wanted.pulled, session).await?;
     verify(dir, &target)?;
 
     let value = json!({
@@ -161,10 +163,12 @@ async fn save(dir: &Path, changes: &folder::Files, files: &mut Files, session: &
     folder::save(dir, changes, |file| fs::read(scratch.path().join(&file.digest))).map_err(invalid)
 }
 
-/// Records a base for the parts that have none, and remembers the pulled values.
+/// Records a base for the parts that have none, and remembers the pulled values. `deleted` has the unedited parts that
+/// the server has deleted and the folder keeps.
 async fn record(
     dir: &Path,
     pulled: &Parts,
+    deleted: &Parts,
     live: &Live,
     mut base: Base,
     mut seen: BTreeSet<String>,
@@ -175,6 +179,7 @@ async fn record(
     // The values of this pull replace those of earlier ones.
     seen.retain(|it| base.commit() == Some(it.as_str()));
     seen.extend(merge::fingerprints(&live.parts, &base));
+    seen.extend(merge::fingerprints(deleted, &base));
     Pulled::new(dir, &live.course_id, session).write(seen)?;
     match save_base(&live.course_id, &base, stored, session).await {
         // A completed course can't be changed, so it needs no base.
