@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::v1::{BaseEntry, BaseField};
 use serde_json::Value;
 
+use crate::merge::is_set_after_creation;
 use crate::parts::{Kind, Part, PartId, Parts};
 
 /// The name of the entry whose id is the git commit that was last applied. It can't clash with a part's name.
@@ -144,12 +145,14 @@ impl Base {
                 Some(BaseField { name: name.into(), digest: digest? })
             };
             let unfinished = old.filter(|_| target.is_none());
+            let is_open = |name: &str| is_set_after_creation(part.id.kind, name) && current.get(name) != part.get(name);
+            let has_open_fields = field_names(part, current).into_iter().any(is_open);
             let entry = BaseEntry {
                 name: part.id.name(),
                 id: ids.get(&part.id).cloned().unwrap_or_default(),
                 fields: names.into_iter().filter_map(field).collect(),
                 position: unfinished.map_or(position, |old| old.position),
-                pending: unfinished.is_some_and(|old| old.pending),
+                pending: has_open_fields && unfinished.is_some_and(|old| old.pending),
             };
             self.entries.insert(entry.name.clone(), entry);
         }

@@ -106,7 +106,10 @@ impl History<'_> {
 
     fn side_of_field(&self, id: &PartId, name: &str, folder: &Value, server: &Value) -> Side {
         let base = match self.base.get(id) {
-            Some(entry) if entry.pending && is_set_after_creation(id.kind, name) => return Side::Folder,
+            // Any other value on the server is from the run or from the screen.
+            Some(entry) if entry.pending && is_set_after_creation(id.kind, name) && is_unset(server) => {
+                return Side::Folder;
+            }
             Some(entry) => recorded(entry, name),
             // Every course starts with empty settings and an empty policy.
             None if id.kind.is_single() => None,
@@ -156,6 +159,11 @@ pub fn is_set_after_creation(kind: Kind, field: &str) -> bool {
             | (Kind::Group, "never_drop")
             | (Kind::Question, "archived" | "practice")
     )
+}
+
+/// Returns true if a field that is set after creation still has the value that its part is created with.
+fn is_unset(value: &Value) -> bool {
+    value.is_null() || value.as_str() == Some("0")
 }
 
 fn common<'a>(keys: &[&'a str], others: &[&str]) -> Vec<&'a str> {

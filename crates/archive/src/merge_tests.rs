@@ -188,3 +188,15 @@ fn deleting_pulled_part_is_no_conflict() {
     let history = History { base: &base, pulled: &fingerprints(&folder, &base), initial: &initial };
     assert_eq!(compare(&folder, &edited(|it| it.announcements.clear()), history)[0].side, Side::Server);
 }
+
+#[test]
+fn server_change_survives_failed_run() {
+    let (folder, mut base) = (original(), Base::default());
+    base.begin(&folder, &Parts::default());
+    let live = edited(|it| it.assignments[0].points += 100);
+    assert_eq!(sides(&folder, &live, &base), [(Kind::Assignment, Side::Server)]);
+    // The run had published the assignment before it failed.
+    base.record(&folder, None, &folder, &Ids::new());
+    let hidden = edited(|it| it.assignments[0].published = false);
+    assert_eq!(sides(&folder, &hidden, &base), [(Kind::Assignment, Side::Server)]);
+}
