@@ -70,6 +70,9 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
         let message = format!("{grades} would fall, so nothing was changed. To allow that, add --lower");
         return Err(Error::refused(Code::FailedPrecondition, "LOWERS_GRADES", message));
     }
+    if review.is_too_long {
+        require_safe_without_preview(&review.sorted(folder).changes, args.plan.lower)?;
+    }
     if has_changes && !args.yes && !input::confirm(&format!("Apply these changes to {slug}?"))? {
         value["applied"] = false.into();
         return session.show(value, || "Nothing was changed.".into());
@@ -99,6 +102,23 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
         (false, true) => format!("Applied to {slug}."),
         (false, false) => shown,
     })
+}
+
+/// Fails if a plan that is too long for a preview could lower posted grades unasked, or strip an assignment that the
+/// server then refuses to delete.
+fn require_safe_without_preview(changes: &[&Difference], lower: bool) -> Result<()> {
+    for change in changes.iter().filter(|it| it.part.kind == Kind::Assignment) {
+        let key = &change.part.key;
+        let advice = if change.detail == Detail::OnlyOnServer {
+            format!("It deletes {key}. Apply it without --delete first, or delete fewer parts at once")
+        } else if change.field() == Some("points") && !lower {
+            format!("New points for {key} may lower posted grades. Apply them separately, or add --lower")
+        } else {
+            continue;
+        };
+        return Err(Error::usage(format!("the plan is too long for a preview, so nothing was changed. {advice}")));
+    }
+    Ok(())
 }
 
 /// Fails if there are conflicts, and says how to decide them.
@@ -163,6 +183,8 @@ struct Review {
     plan: Plan,
     /// True if the course doesn't exist yet.
     is_new: bool,
+    /// True if the plan has more writes than fit into a preview.
+    is_too_long: bool,
     checkout: Option<Checkout>,
     /// Why the checkout may be older than the course.
     outdated: Option<String>,
@@ -198,7 +220,8 @@ impl Review {
         let writes: Vec<Request> = plan.steps.iter().filter_map(Step::to_rule_change).collect();
         let size = |write: &Request| if let Request::CreateItems(it) = write { it.items.len() } else { 1 };
         let (mut impact, mut lowered) = (None, None);
-        if comparison.live.base.is_some() && writes.iter().map(size).sum::<usize>() <= MAX_PREVIEWED {
+        let is_too_long = writes.iter().map(size).sum::<usize>() > MAX_PREVIEWED;
+        if comparison.live.base.is_some() && !is_too_long {
             impact = rule_change::preview(&writes, args.lower, session).await?;
             if !args.lower && impact.as_ref().is_some_and(|impact| impact.frozen > 0) {
                 lowered = rule_change::preview(&writes, true, session).await?;
@@ -207,7 +230,7 @@ impl Review {
         let checkout = Checkout::open(&args.folder.dir);
         let applied = comparison.base.commit().filter(|commit| !wanted.pulled.contains(*commit));
         let outdated = applied.zip(checkout.as_ref()).and_then(|(applied, checkout)| checkout.lacks(applied));
-        Ok(Self { wanted, comparison, plan, is_new, checkout, outdated, impact, lowered })
+        Ok(Self { wanted, comparison, plan, is_new, is_too_long, checkout, outdated, impact, lowered })
     }
 
     fn sorted(&self, args: &FolderArgs) -> Sorted<'_> {
@@ -294,5 +317,25 @@ impl Review {
             lines.push(format!("{scores}. Add --scale to follow the points."));
         }
         Some(lines.join("\n"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_archive::PartId;
+
+    use super::*;
+
+    #[test]
+    fn risky_changes_need_a_preview() {
+        let is_safe = |detail: Detail, lower: bool| {
+            let change = Difference { part: PartId::new(Kind::Assignment, "hw1"), detail, side: Side::Folder };
+            require_safe_without_preview(&[&change], lower).is_ok()
+        };
+        let points = Detail::Field { name: "points".into(), folder: json!(20), server: json!(10) };
+        assert!(is_safe(Detail::OnlyInFolder, false));
+        assert!(!is_safe(Detail::OnlyOnServer, true));
+        assert!(!is_safe(points.clone(), false));
+        assert!(is_safe(points, true));
     }
 }
