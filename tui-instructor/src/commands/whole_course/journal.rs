@@ -41,7 +41,7 @@ impl Journal {
     /// Checks whether a course named `slug` already exists, without creating anything.
     pub async fn check_existing(&self, slug: &str, session: &Session) -> Result<ExistingCourse> {
         let Some(existing) = find(slug, session).await? else { return Ok(ExistingCourse::Nothing) };
-        if existing.state() != v1::CourseState::Unpublished {
+        if existing.state() != v1::CourseState::Unpublished && !self.has_published()? {
             return Ok(ExistingCourse::Other);
         }
         Ok(match self.read()? {
@@ -82,6 +82,16 @@ impl Journal {
             Err(error) if error.is_refused_for("DUPLICATE_NAME") => Err(hidden_course_error(&slug)),
             Err(error) => Err(error),
         }
+    }
+
+    /// Records that the run has published its course, and still has to fill it. Such a journal has no key.
+    pub fn set_published(&self) -> Result<()> {
+        self.write("", &self.read()?.1.unwrap_or_default())
+    }
+
+    /// Returns true if a run has published its course, and hasn't finished.
+    pub fn has_published(&self) -> Result<bool> {
+        Ok(matches!(self.read()?, (None, Some(_))))
     }
 
     /// Forgets the course, so that later runs treat it like any other.

@@ -44,18 +44,23 @@ pub async fn run(dir: &Path, session: &Session) -> Result<()> {
         let (instructor, seed) = (people.instructor.as_str(), slug.as_bytes());
         let options = CreateOptions { instructor, existing: IfExisting::AddOwn, seed, listener };
         let before = create::course(&options, &wanted.course, session).await?;
-        if before != ExistingCourse::Other {
+        let journal = Journal::new(&slug, seed, session);
+        if before != ExistingCourse::Other && !journal.has_published()? {
             let (course, state) = (slug.clone(), Some(v1::CourseState::Available.into()));
             session.call(v1::UpdateCourseRequest { course, state, ..Default::default() }).await?;
-            // If the staff hide the course later, the next run must not take it for an unfinished one.
-            Journal::new(&slug, seed, session).finish()?;
+            journal.set_published()?;
         }
         if let Some(enrollments_csv) = enrollments {
             let request = v1::ImportRosterRequest { course: slug.clone(), enrollments_csv, ..Default::default() };
             let enrolled = session.call(request).await?.enrolled;
             made.extend((enrolled > 0).then(|| text::count(enrolled, "enrolment", "enrolments")));
         }
-        create::contents(&options, before, &wanted, &mut files, session).await
+        let outcome = create::contents(&options, before, &wanted, &mut files, session).await?;
+        if before != ExistingCourse::Other {
+            // If the staff hide something later, the next run must not take it for unfinished.
+            journal.finish()?;
+        }
+        Ok(outcome)
     })
     .await?;
     made.extend(outcome.made.clone());
