@@ -176,8 +176,8 @@ fn compare(before: ExistingCourse, wanted: &Wanted, live: Live) -> Result<Compar
 /// Returns the differences that count as creating something, and the other differences that the input has made.
 fn split(before: ExistingCourse, comparison: &Comparison) -> (Vec<&Difference>, Vec<&Difference>) {
     let has_policy = comparison.live.parts.of_kind(Kind::Policy).any(|policy| !policy.fields.is_empty());
-    // Repeating an import or a copy adds what is missing, even if the base says that somebody deleted it.
-    let is_missing = |it: &Difference| before == ExistingCourse::Ours && it.detail == Detail::OnlyInFolder;
+    // Repeating a load, an import or a copy adds what is missing, even if the base says that somebody deleted it.
+    let is_missing = |it: &Difference| it.detail == Detail::OnlyInFolder;
     let is_creation = |difference: &&Difference| {
         let (part, field) = (&difference.part, difference.field());
         (difference.side == Side::Folder || is_missing(difference))
