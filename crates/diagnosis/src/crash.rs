@@ -3,7 +3,7 @@
 use crate::errors::{find_error, locations};
 use crate::program::{Program, Statement, to_lines};
 use crate::syntax::names;
-use crate::{Cause, CodeLine, Diagnosis, clip, quote};
+use crate::{Cause, CodeLine, Diagnosis, MAX_LINES, clip, quote};
 
 /// The maximum number of loops that are checked for being endless.
 const MAX_LOOPS: usize = 100;
@@ -15,19 +15,20 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
     let mut lines: Vec<CodeLine> = line.iter().cloned().collect();
     if let Some(statement) = line.as_ref().and_then(|line| program.statement_at(line)) {
         let origins = program.origins(statement.code().text, statement);
-        let is_raw_input = |it: &&Statement<'_>| it.assignment().is_some_and(|(_, it)| it.mask.starts_with("input("));
-        if error.message.starts_with("TypeError")
-            && error.message.contains("str")
-            && let Some(read) = origins.iter().copied().find(is_raw_input)
-        {
-            explanation = format!("{explanation} Line {} keeps the result of `input` as a string.", read.line);
-            lines.push(read.to_line());
+        if let Some((source, reason)) = source_of_wrong_type(error.message, statement, &origins) {
+            explanation = format!("{explanation} Line {} {reason}.", source.line);
+            lines.insert(0, source.to_line());
         } else if error.message.contains("expected") && error.message.contains(" before ") {
             lines.extend(to_lines(program.previous(statement)));
         } else if error.message.starts_with("IndexError") && statement.mentions("argv") {
             explanation += " `argv` holds the command's arguments, which are not the same as typed input.";
         } else if error.message.starts_with("IndexError") {
-            lines.extend(to_lines(program.enclosing(statement).into_iter().find(|it| it.is_loop())));
+            let head = program.enclosing(statement).into_iter().find(|it| it.is_loop());
+            // If the index is used as the loop gives it, the loop goes too far.
+            let mut indexes = statement.code().text.split('[').skip(1).filter_map(|rest| rest.split(']').next());
+            let is_loop_first = head.is_some_and(|head| indexes.all(|index| head.mentions(index)));
+            let at = if is_loop_first { 0 } else { lines.len() };
+            lines.splice(at..at, to_lines(head));
         } else if error.message.starts_with("ZeroDivisionError") || error.message.contains("NoneType") {
             lines.extend(to_lines(origins));
         }
@@ -54,6 +55,46 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
     })
 }
 
+/// Finds the statement among `origins` that gave `user` a value of the wrong type. Returns it with the end of a sentence
+/// about it.
+fn source_of_wrong_type<'s, 'a>(
+    message: &str,
+    user: &Statement<'a>,
+    origins: &[&'s Statement<'a>],
+) -> Option<(&'s Statement<'a>, &'static str)> {
+    let find = |is_source: &dyn Fn(&Statement<'a>) -> bool| origins.iter().copied().find(|it| is_source(it));
+    let source_has = |it: &Statement<'a>, text: &str| it.assignment().is_some_and(|(_, it)| it.mask.contains(text));
+    if message.contains("NoneType") {
+        let gives_none = |it: &Statement<'a>| {
+            it.defined_function().is_some()
+                || [".sort(", ".reverse(", ".append(", "print("].iter().any(|call| source_has(it, call))
+        };
+        return Some((find(&gives_none)?, "is a likely source of `None`"));
+    }
+    if !message.starts_with("TypeError") {
+        return None;
+    }
+    if message.contains("not callable") {
+        let is_called = |it: &Statement<'a>| it.assignment().is_some() && user.code().arguments(it.keyword()).is_some();
+        return Some((find(&is_called)?, "gives a value to the name that is called"));
+    }
+    if message.contains("float") && message.contains("integer") {
+        return Some((find(&Statement::makes_float)?, "makes a float"));
+    }
+    let is_raw_input = |it: &Statement<'a>| {
+        let is_converted = || origins.iter().any(|other| source_has(other, &format!("int({}", it.keyword())));
+        it.assignment().is_some_and(|(_, source)| source.mask.starts_with("input(")) && !is_converted()
+    };
+    // If the line joins a string literal to a number, the input is not to blame.
+    let joins_literal =
+        (message.contains('+') || message.contains("concatenate")) && user.code().mask.contains(['"', '\'']);
+    let is_about_string = message.contains("str") || message.contains("sequence");
+    Some((
+        find(&is_raw_input).filter(|_| is_about_string && !joins_literal)?,
+        "keeps the result of `input` as a string",
+    ))
+}
+
 pub(crate) fn diagnose_limit(output: &str, program: &Program<'_>) -> Option<Diagnosis> {
     let message =
         output.lines().rfind(|line| line.starts_with("Stopped after ") || line.starts_with("Stopped because "))?;
@@ -65,13 +106,15 @@ pub(crate) fn diagnose_limit(output: &str, program: &Program<'_>) -> Option<Diag
         };
         !head.reads_input() && !program.body(head).iter().any(can_end)
     };
-    let (explanation, lines) = match loops.iter().copied().find(is_endless) {
-        Some(head) => {
-            (format!("Nothing inside the loop in line {} changes its condition.", head.line), vec![head.to_line()])
-        }
-        None => {
-            ("The usual cause is a loop that never ends, or one with far too many rounds.".to_owned(), to_lines(loops))
-        }
+    let with_updates = |head| {
+        let is_update = |it: &&Statement<'_>| names(Statement::code(head).mask).any(|name| it.may_change(name));
+        to_lines([head].into_iter().chain(program.body(head).into_iter().filter(is_update)))
+    };
+    let (explanation, lines) = if let Some(head) = loops.iter().copied().find(is_endless) {
+        (format!("Nothing inside the loop in line {} changes its condition.", head.line), vec![head.to_line()])
+    } else {
+        let lines = loops.into_iter().take(MAX_LINES).flat_map(with_updates).collect();
+        ("The usual cause is a loop that never ends, or one with far too many rounds.".to_owned(), lines)
     };
     Some(Diagnosis {
         cause: Cause::Limit,

@@ -14,6 +14,7 @@ mod missing_file;
 mod prints;
 mod program;
 mod question;
+mod suspects;
 mod syntax;
 #[cfg(test)]
 mod tests;

@@ -5,7 +5,7 @@
 use std::path::Path;
 
 use crate::errors::Location;
-use crate::syntax::{Code, depth_change, mask, names};
+use crate::syntax::{Code, depth_change, makes_float, mask, names};
 use crate::{CodeLine, SourceFile, clip};
 
 /// The extensions of languages with C's syntax for strings and comments.
@@ -41,7 +41,7 @@ pub(crate) struct Statement<'a> {
     file: &'a str,
     pub line: usize,
     pub is_python: bool,
-    indent: usize,
+    pub indent: usize,
     text: &'a str,
     mask: String,
 }
@@ -74,6 +74,12 @@ impl Statement<'_> {
 
     pub fn reads_input(&self) -> bool {
         names(&self.mask).any(|name| READERS.contains(&name)) || self.mask.contains("System.in")
+    }
+
+    /// Returns true if the statement has a `/` or `float` whose result isn't converted to an integer.
+    pub fn makes_float(&self) -> bool {
+        let source = self.assignment().map_or("", |(_, source)| source.mask);
+        makes_float(&self.mask) && !["int(", "math.floor("].iter().any(|call| source.starts_with(call))
     }
 
     /// Returns the name of the Python function that the statement defines.
@@ -193,6 +199,11 @@ impl<'a> Program<'a> {
     pub fn body(&self, head: &Statement<'a>) -> Vec<&Statement<'a>> {
         let is_inside = |it: &&Statement<'a>| it.file == head.file && (it.indent > head.indent || it.mask == "{");
         self.statements[head.index + 1..].iter().take_while(is_inside).collect()
+    }
+
+    /// Returns how often a name occurs. Strings are searched too, because of f-strings.
+    pub fn count_mentions(&self, name: &str) -> usize {
+        self.statements.iter().flat_map(|it| names(it.text)).filter(|it| *it == name).count()
     }
 
     /// Returns the definition of a Python function.

@@ -96,6 +96,11 @@ pub(crate) fn names(code: &str) -> impl Iterator<Item = &str> {
     code.split(|c| !is_name_char(c)).filter(|word| word.starts_with(|c: char| !c.is_numeric()))
 }
 
+/// Returns true if Python code has a `/` or `float`.
+pub(crate) fn makes_float(code: &str) -> bool {
+    code.replace("//", "").contains('/') || names(code).any(|name| name == "float")
+}
+
 fn string_delimiter(text: &str) -> Option<&'static str> {
     ["\"\"\"", "'''", "\"", "'"].into_iter().find(|delimiter| text.starts_with(delimiter))
 }

@@ -3,7 +3,8 @@
 use crate::comparison::{Comparison, leading_lines, without_prompts};
 use crate::prints::{Printer, find_printer, is_print, prompts};
 use crate::program::{Program, Statement, to_lines};
-use crate::syntax::{is_name_char, names, number, tokens};
+use crate::suspects::{self, is_increment, is_plain_guard, may_skip_elements, prints, tested_for_zero};
+use crate::syntax::{is_name_char, makes_float, names, number, tokens};
 use crate::{Cause, CodeLine, Diagnosis, clip, quote};
 
 /// The maximum number of functions that are checked for being called.
@@ -68,8 +69,14 @@ pub(crate) fn diagnose(comparison: &Comparison<'_>, program: &Program<'_>) -> Op
         && difference.printer.as_ref().map_or(!program.statements.is_empty() && !is_input_read(), |printer| {
             !program.same_file(printer.statement).into_iter().any(|it| it.reads_input() || it.keyword() == "from")
         });
-    let found =
+    let mut found =
         if ignores_input { difference.ignored_input() } else { difference.explain(&expected[at..], &actual[at..]) };
+    if matches!(found.cause, Cause::Value | Cause::NeverChanges | Cause::MissingLine)
+        && let Some(printer) = &difference.printer
+        && let Some(suspect) = suspects::find(program, printer.statement, &difference.origins())
+    {
+        suspect.add_to(&mut found);
+    }
     Some(Diagnosis {
         summary: format!("{subject} first differs in line {}:", skipped + at + 1),
         evidence: evidence(expected_line, actual_line),
@@ -110,23 +117,25 @@ fn unexpected_prompt(comparison: &Comparison<'_>, program: &Program<'_>, subject
 fn no_output(comparison: &Comparison<'_>, program: &Program<'_>) -> Diagnosis {
     let is_unused = |head: &&Statement<'_>| {
         let name = head.defined_function().unwrap_or_default();
-        // Search the text, because a call may be inside an f-string.
-        let uses = program.statements.iter().filter(|it| names(it.code().text).any(|it| it == name)).count();
-        uses == 1 && !name.starts_with("__")
+        let body = program.body(head);
+        let is_call = |it: &Statement<'_>| {
+            // Search the text, because a call may be inside an f-string. A name that stands alone calls nothing.
+            let mentions = names(it.code().text).any(|it| it == name) && it.code().mask != name;
+            mentions && it.defined_function() != Some(name) && !body.iter().any(|inner| std::ptr::eq(*inner, it))
+        };
+        !program.statements.iter().any(is_call) && !name.starts_with("__")
     };
     let functions = program.statements.iter().filter(|it| it.defined_function().is_some());
     if let Some(head) = functions.take(MAX_FUNCTIONS).find(is_unused) {
-        let name = quote(head.defined_function().unwrap_or_default());
-        let explanation = format!("{name} is defined, but never called. A definition alone runs nothing.");
-        return finding(Cause::NoOutput, explanation, vec![head.to_line()], "Which line should start the work?");
+        let name = head.defined_function().unwrap_or_default();
+        let explanation = format!("{} is defined, but never called. A definition alone runs nothing.", quote(name));
+        let attempts = program.statements.iter().filter(|it| it.keyword() == name);
+        let lines = to_lines(attempts.chain([head]));
+        return finding(Cause::NoOutput, explanation, lines, "Which line should start the work?");
     }
     let expected = tokens(comparison.expected.lines().next().unwrap_or_default());
     match find_printer(program, &expected, 0) {
-        Some(Printer { statement, .. }) if is_print(statement) => {
-            let lines = to_lines(program.enclosing(statement).into_iter().chain([statement]));
-            let explanation = format!("The program never reaches line {}, which prints.", statement.line);
-            finding(Cause::NoOutput, explanation, lines, "Which conditions must hold to get there? Do they?")
-        }
+        Some(Printer { statement, .. }) if is_print(statement) => unreached_print(program, statement),
         printer => {
             let explanation =
                 "The test only sees what the program prints. A calculated or returned value isn't printed.";
@@ -134,6 +143,31 @@ fn no_output(comparison: &Comparison<'_>, program: &Program<'_>) -> Diagnosis {
             finding(Cause::NoOutput, explanation, lines, "Which line should print the result?")
         }
     }
+}
+
+fn unreached_print<'a>(program: &Program<'a>, print: &Statement<'a>) -> Diagnosis {
+    let heads = program.enclosing(print);
+    let is_wrong_main_guard = |it: &&Statement<'a>| {
+        it.keyword() == "if" && it.code().text.contains("name_") && !names(it.code().text).any(|it| it == "__main__")
+    };
+    let main_guards = program.statements.iter().filter(is_wrong_main_guard);
+    let block = heads.last().map(|head| program.body(head)).unwrap_or_default();
+    let exits = block.into_iter().filter(|it| it.line < print.line && is_exit(it));
+    // If the condition looks right, the values in it are more likely to be wrong.
+    let guard = heads.first().filter(|head| is_plain_guard(head, print));
+    let steps = guard.map(|head| program.origins(head.code().mask, head)).unwrap_or_default();
+    let calculations = steps.iter().copied().filter(|it| !it.is_loop() && !it.reads_input()).take(1);
+    let lines = to_lines(main_guards.chain(exits).chain(calculations).chain(heads.iter().copied()).chain([print]));
+    let explanation = format!("The program never reaches line {}, which prints.", print.line);
+    let mut found = finding(Cause::NoOutput, explanation, lines, "Which conditions must hold to get there? Do they?");
+    if let Some(suspect) = suspects::find(program, print, &steps) {
+        suspect.add_to(&mut found);
+    }
+    found
+}
+
+fn is_exit(statement: &Statement<'_>) -> bool {
+    matches!(statement.keyword(), "break" | "return")
 }
 
 impl<'s, 'a> Difference<'s, 'a> {
@@ -165,6 +199,13 @@ impl<'s, 'a> Difference<'s, 'a> {
         self.printer.as_ref().map(|printer| self.program.enclosing(printer.statement)).unwrap_or_default()
     }
 
+    /// Returns the conditions around the print statement: those that look right, and the others.
+    fn conditions(&self) -> (Vec<&'s Statement<'a>>, Vec<&'s Statement<'a>>) {
+        let is_plain =
+            |head: &&Statement<'a>| self.printer.as_ref().is_some_and(|it| is_plain_guard(head, it.statement));
+        self.enclosing().into_iter().filter(|it| it.is_condition()).partition(is_plain)
+    }
+
     /// Explains the difference. The arguments are the remaining lines of both outputs.
     fn explain(&self, expected: &[&str], actual: &[&str]) -> Diagnosis {
         let squeeze = |lines: &[&str]| lines.concat().split_whitespace().collect::<String>();
@@ -187,15 +228,12 @@ impl<'s, 'a> Difference<'s, 'a> {
             return self.missing_line();
         }
         if expected.is_empty() || (actual.contains(&expected[0]) && !expected.contains(&actual[0])) {
-            let conditions = self.enclosing().into_iter().filter(|it| it.is_condition());
-            let lines = [to_lines(conditions), self.print_line()].concat();
-            let explanation = "Your program prints a line that the test doesn't expect.";
-            return finding(Cause::ExtraLine, explanation, lines, "In which cases should that line be printed?");
+            return self.extra_line();
         }
         if expected.contains(&actual[0]) {
             return self.missing_line();
         }
-        let found = self.skipped_print().or_else(|| self.format_mistake()).or_else(|| self.list_mistake());
+        let found = self.skipped_print().or_else(|| self.format_mistake()).or_else(|| self.list_mistake(expected));
         found.unwrap_or_else(|| self.wrong_value())
     }
 
@@ -215,8 +253,33 @@ impl<'s, 'a> Difference<'s, 'a> {
         self.expected.contains(&token) && !self.actual.contains(&token)
     }
 
+    fn extra_line(&self) -> Diagnosis {
+        let (plain, other) = self.conditions();
+        // If the condition looks right, the loop's earlier rounds have left a wrong value.
+        let updates = if plain.is_empty() { Vec::new() } else { self.loop_updates() };
+        let lines = [to_lines(other), updates, to_lines(plain), self.print_line()].concat();
+        let explanation = "Your program prints a line that the test doesn't expect.";
+        finding(Cause::ExtraLine, explanation, lines, "In which cases should that line be printed?")
+    }
+
+    /// Returns the lines that can make the program skip the print statement, the most likely first.
+    fn reasons_to_skip(&self) -> Vec<CodeLine> {
+        let enclosing = self.enclosing();
+        let loops = || enclosing.iter().copied().filter(|it| it.is_loop());
+        let exits = loops().flat_map(|head| self.program.body(head)).filter(|it| is_exit(it));
+        // A loop's bounds only affect the start and the end of the output.
+        let is_at_edge = self.actual.is_empty() || !self.follows_right_lines;
+        let bounds = loops().filter(|it| is_at_edge && may_skip_elements(it));
+        let (plain, other) = self.conditions();
+        let tested = plain.first().map(|head| self.program.origins(head.code().mask, head)).unwrap_or_default();
+        let calculation = tested.into_iter().find(|it| !it.is_loop() && !it.reads_input());
+        let likely = to_lines(exits.filter(|_| self.actual.is_empty()).chain(bounds).chain(other));
+        [likely, self.loop_updates(), to_lines(calculation.into_iter().chain(plain).chain(loops())), self.print_line()]
+            .concat()
+    }
+
     fn missing_line(&self) -> Diagnosis {
-        if let Some(found) = self.list_mistake().filter(|found| found.cause == Cause::Value) {
+        if let Some(found) = self.list_mistake(&[]).filter(|found| found.cause == Cause::Value) {
             return found;
         }
         let enclosing = self.enclosing();
@@ -224,22 +287,14 @@ impl<'s, 'a> Difference<'s, 'a> {
             && !enclosing.iter().any(|it| it.is_loop())
             && self
                 .program
-                .previous(printer.statement)
+                .previous(enclosing.first().filter(|it| it.is_condition()).unwrap_or(&printer.statement))
                 .is_some_and(|before| self.program.enclosing(before).iter().any(|it| it.is_loop()))
         {
             let explanation = format!("Line {} comes after the loop, so it prints only once.", printer.statement.line);
             return finding(Cause::MissingLine, explanation, self.print_line(), "How often should it print?");
         }
-        let around = enclosing.iter().copied().filter(|it| it.is_condition() || it.is_loop());
-        let exits = enclosing.iter().filter(|it| it.is_loop()).flat_map(|head| self.program.body(head));
-        let exits = exits.filter(|it| matches!(it.keyword(), "break" | "return"));
-        // If the output just ends early, a `range` may be too short.
-        let ranges = enclosing.iter().copied().filter(|it| self.actual.is_empty() && it.mentions("range"));
-        let lines =
-            [to_lines(exits), to_lines(ranges), to_lines(around.take(1)), self.loop_updates(), self.print_line()]
-                .concat();
         let question = "Follow the program by hand up to that line. Why is it skipped?";
-        finding(Cause::MissingLine, "Your program leaves out a line.", lines, question)
+        finding(Cause::MissingLine, "Your program leaves out a line.", self.reasons_to_skip(), question)
     }
 
     fn ignored_input(&self) -> Diagnosis {
@@ -259,7 +314,7 @@ impl<'s, 'a> Difference<'s, 'a> {
         if expected.to_lowercase() == actual.to_lowercase() {
             return Some(finding(Cause::Case, "Capital and small letters differ.", self.print_line(), compare));
         }
-        if sorted(&self.expected) == sorted(&self.actual) {
+        if sorted(&self.expected) == sorted(&self.actual) && !self.is_named_after_label() {
             let explanation = "The line has the right parts in another order.";
             return Some(finding(Cause::Order, explanation, self.print_line(), "Which value belongs where?"));
         }
@@ -287,9 +342,15 @@ impl<'s, 'a> Difference<'s, 'a> {
         }
     }
 
+    /// Returns true if the differing value is a variable that starts like the word after it, as in `hours, "h"`. Then
+    /// the value is printed in the right place.
+    fn is_named_after_label(&self) -> bool {
+        let name_and_label = self.expression().zip(self.actual.get(self.position + 1));
+        name_and_label.is_some_and(|(name, label)| name.chars().all(is_name_char) && name.starts_with(label))
+    }
+
     fn float(&self) -> Diagnosis {
-        let makes_float = |code: &str| code.replace("//", "").contains('/') || names(code).any(|name| name == "float");
-        let mut lines = to_lines(self.origins().into_iter().filter(|it| makes_float(it.code().mask)));
+        let mut lines = to_lines(self.origins().into_iter().filter(|it| it.makes_float()));
         let at = if self.expression().is_some_and(makes_float) { 0 } else { lines.len() };
         lines.splice(at..at, self.print_line());
         let mut explanation = "The test expects a whole number, but your program prints a float.".to_owned();
@@ -299,8 +360,9 @@ impl<'s, 'a> Difference<'s, 'a> {
         finding(Cause::Float, explanation, lines, "Where does the value first become a float?")
     }
 
-    /// Recognises a line about the wrong element of a list that the program loops over.
-    fn list_mistake(&self) -> Option<Diagnosis> {
+    /// Recognises a line about the wrong element of a list that the program loops over. `remaining` holds the
+    /// expected lines from this one on.
+    fn list_mistake(&self, remaining: &[&str]) -> Option<Diagnosis> {
         let printer = self.printer.as_ref()?;
         let (position, (list, elements)) = (self.position..self.expected.len())
             .filter(|at| self.expected.get(*at) != self.actual.get(*at))
@@ -319,6 +381,11 @@ impl<'s, 'a> Difference<'s, 'a> {
         }
         let explanation = format!("The test expects a line for {wanted} first.");
         if actual? < expected? {
+            let is_expected_later =
+                remaining.iter().any(|line| tokens(line).get(position) == self.actual.get(position));
+            if self.follows_right_lines && !is_expected_later {
+                return Some(self.extra_line());
+            }
             let question = "In which order does your loop take the values?";
             return Some(finding(
                 Cause::Order,
@@ -327,11 +394,10 @@ impl<'s, 'a> Difference<'s, 'a> {
                 question,
             ));
         }
-        let lines = [to_lines(self.enclosing().first().copied()), self.loop_updates(), self.print_line()].concat();
         Some(finding(
             Cause::MissingLine,
             explanation,
-            lines,
+            self.reasons_to_skip(),
             "Follow that round of the loop by hand. Why does it print nothing?",
         ))
     }
@@ -348,7 +414,10 @@ impl<'s, 'a> Difference<'s, 'a> {
         let origins = self.origins();
         if let Some((name, head)) = self.unchanged_variable(&origins) {
             let explanation = format!("{explanation} It depends on {}, which the loop never changes.", quote(name));
-            let lines = [vec![head.to_line()], self.print_line()].concat();
+            // The update may be there, but after the loop.
+            let late_updates =
+                self.program.same_file(head).into_iter().filter(|it| it.line > head.line && it.assigns(name));
+            let lines = [to_lines(late_updates.chain([head])), self.print_line()].concat();
             return finding(Cause::NeverChanges, explanation, lines, "Should that value be the same in every round?");
         }
         // Reading the input is rarely the mistake, so it comes last.
@@ -357,15 +426,19 @@ impl<'s, 'a> Difference<'s, 'a> {
         for wrong in self.origins_of_other_wrong_values() {
             steps.sort_by_key(|step| !wrong.iter().any(|it| std::ptr::eq(*it, *step)));
         }
-        // A value that a loop counts up also depends on the loop's condition.
+        // A value that a loop counts up depends mostly on the loop's condition.
         let counting_loop = steps.first().and_then(|step| self.program.enclosing(step).into_iter().next());
         if let Some(head) = counting_loop.filter(|head| head.keyword() == "while") {
-            steps.insert(1, head);
+            steps.insert(usize::from(!is_increment(steps[0])), head);
         }
         let is_calculated_in_print = !expression.chars().all(is_name_char)
             && names(expression).next().is_none_or(|name| self.program.function(name).is_none());
+        // If the condition tests a value that isn't printed, the wrong variable may be printed.
+        let tested = self.enclosing().first().and_then(|head| tested_for_zero(head));
+        let omits_tested = tested.zip(self.printer.as_ref()).is_some_and(|(value, it)| !prints(it.statement, value));
+        let is_print_first = is_calculated_in_print || steps.is_empty() || omits_tested;
         let mut lines = [to_lines(steps), to_lines(reads)].concat();
-        let at = if is_calculated_in_print { 0 } else { lines.len() };
+        let at = if is_print_first { 0 } else { lines.len() };
         lines.splice(at..at, self.print_line());
         finding(Cause::Value, explanation, [self.loop_updates(), lines].concat(), by_hand)
     }
