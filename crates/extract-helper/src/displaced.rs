@@ -22,7 +22,8 @@ pub fn mark(text: &str, glyphs: &[Glyph]) -> String {
     let mark_line = |line: &str| {
         let words: Vec<&str> = line.split(' ').collect();
         let runs = words.chunk_by(|one, next| !is_prose(one) && !is_prose(next)).map(|run| run.join(" "));
-        let marked = runs.map(|run| if run.contains(|c: char| digits.contains(&c)) { FORMULA_MARK.into() } else { run });
+        let marked =
+            runs.map(|run| if run.contains(|c: char| digits.contains(&c)) { FORMULA_MARK.into() } else { run });
         marked.collect::<Vec<String>>().join(" ")
     };
     text.split('\n').map(mark_line).collect::<Vec<_>>().join("\n")
