@@ -108,6 +108,7 @@ macro_rules! unanswered {
 
 unanswered! {
     ActivateRequest SignOutRequest ChangePasswordRequest BeginUploadRequest WithdrawPledgeRequest ChooseAttemptRequest ListSubmissionsRequest SaveDraftRequest GetDraftRequest
+    SubmitForStudentRequest
     ListDraftRevisionsRequest ListExtensionRequestsRequest DecideExtensionRequestRequest UpdateAnnouncementRequest
     ListAnnouncementsRequest GetHistoryRequest
 }

@@ -47,8 +47,8 @@ fn roster(course: String, n: u8) -> Body {
         course,
         enrollments_csv: format!("user_id,role,section_id\ns{n},{role},L{n}\nada,student,\n").into(),
         users_csv: format!("user_id,login_id,full_name\ns{n},p{n},P{n}\n").into(),
-        preview: false,
         partial: n > 3,
+        ..Default::default()
     })
 }
 

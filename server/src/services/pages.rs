@@ -245,11 +245,21 @@ async fn run_helper<V: Send + 'static>(
     });
     match running.await.map_err(|error| errors::internal(&error.to_string()))? {
         Ok(value) => Ok(Ok(Arc::new(value))),
-        Err(
-            error
-            @ (ExtractError::HelperMissing { .. } | ExtractError::Unreadable { .. } | ExtractError::Helper { .. }),
-        ) => Err(errors::internal(&error.to_string())),
-        Err(error) => Ok(Err(error.to_string().into())),
+        Err(error) => file_problem(&error).map(Err),
+    }
+}
+
+/// Returns the message to cache if the file caused the error. Otherwise fails, so that the next read tries again.
+fn file_problem(error: &ExtractError) -> Result<Arc<str>, Status> {
+    match error {
+        // A slow file reaches the CPU limit first, unless the machine is overloaded.
+        ExtractError::TimedOut { after } if *after >= Limits::default().wall => {
+            Err(errors::busy("this server is too busy to read the document; try again in a minute"))
+        }
+        ExtractError::HelperMissing { .. } | ExtractError::Unreadable { .. } | ExtractError::Helper { .. } => {
+            Err(errors::internal(&error.to_string()))
+        }
+        _ => Ok(error.to_string().into()),
     }
 }
 
