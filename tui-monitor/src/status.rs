@@ -177,7 +177,7 @@ mod tests {
         let mut cluster = Cluster::default();
         cluster.outside.insert(2, "127.0.0.2:7600".into());
         assert!(describe(&cluster).ends_with(
-            "Node 2 (127.0.0.2:7600) answers but is not a member: it was removed, or left out of a recovery."
+            "Node 2 (127.0.0.2:7600) is up but is not a member: it was removed, or left out of a recovery."
         ));
     }
 }

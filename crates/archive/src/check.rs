@@ -298,7 +298,7 @@ impl Check<'_> {
         self.files("tests", &checker.tests);
         self.files("public", &checker.public);
         if checker.tests.is_empty() {
-            self.report("", "the assignment has a `checker`, but no files in tests/");
+            self.report("", "the assignment has a `checker` or public-tests/, but no files in tests/");
         }
         if let Err(message) = checker.settings() {
             self.report("scores", message);

@@ -71,11 +71,11 @@ fn accepting_or_declining_invitation_needs_confirmation() {
 fn past_courses_are_collapsed_until_expanded() {
     let mut harness = open(Home::default());
     settle(&mut harness);
-    harness.assert_hides("hi100");
+    harness.assert_hides("History of Computing");
     harness.keys("tab j j enter");
-    harness.assert_shows("hi100");
+    harness.assert_shows("History of Computing");
     harness.keys("enter");
-    harness.assert_hides("hi100");
+    harness.assert_hides("History of Computing");
 }
 
 #[test]

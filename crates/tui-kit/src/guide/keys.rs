@@ -45,6 +45,6 @@ mod tests {
         }
         assert_eq!(text.matches("| `j` `down` | `down` |").count(), 1);
         assert!(text.contains("On: Home, Grades."), "{text}");
-        assert_eq!(text.matches("Go one level back").count(), 1);
+        assert_eq!(text.matches("Go back, or leave a field").count(), 1);
     }
 }

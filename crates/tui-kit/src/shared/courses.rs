@@ -49,12 +49,12 @@ impl CourseRow {
         }
     }
 
-    /// Returns the course's title. For the `Past` row, returns a count such as `3 courses`.
+    /// Returns the course's title. For the `Past` row, returns a count such as `3 past courses`.
     pub fn title(&self) -> String {
         match self {
             Self::Open(course) => course.title.clone(),
             Self::Closed(course) => course.title.clone(),
-            Self::Past { count, .. } => text::count(*count as u64, "course"),
+            Self::Past { count, .. } => text::count(*count as u64, "past course"),
         }
     }
 

@@ -126,8 +126,8 @@ pub(super) fn require_no_conflicts(conflicts: &[&Difference]) -> Result<()> {
     let keys: BTreeSet<&str> = conflicts.iter().map(|conflict| conflict.part.key.as_str()).collect();
     let Some(first) = keys.first() else { return Ok(()) };
     let message = format!(
-        "the folder and the server have both changed {}, so nothing was changed. `course apply --overwrite {first}` \
-         keeps the folder's version, and `course pull --overwrite {first}` keeps the server's",
+        "the folder and the server have both changed {}, so nothing was changed. Add `--overwrite {first}` to \
+         `course apply` to keep the folder's version, or to `course pull` to keep the server's",
         keys.iter().copied().collect::<Vec<_>>().join(", ")
     );
     Err(Error::refused(Code::Aborted, "CONFLICT", message))
