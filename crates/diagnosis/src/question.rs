@@ -41,9 +41,9 @@ impl TestQuestion {
         let chosen = files.iter().filter(|file| diagnosis.lines.is_empty() || is_named(file));
         let mut room = if diagnosis.cause == crate::Cause::MissingFile { 0 } else { MAX_CODE_BYTES };
         let shorten = |file: &SourceFile| {
-            let text = &file.text[..file.text.floor_char_boundary(room)];
-            room -= text.len();
-            SourceFile { name: one_line(&file.name), text: text.trim_end().replace('\r', "") }
+            let code = &file.text[..file.text.floor_char_boundary(room)];
+            room -= code.len();
+            SourceFile { name: one_line(&file.name), text: code.trim_end().replace('\r', "") }
         };
         let files = chosen.take(MAX_FILES).map(shorten).collect();
         let words = if words.trim().is_empty() { Self::DEFAULT_WORDS } else { words.trim() };

@@ -66,8 +66,8 @@ impl TestThread {
             let _ = out.send(Ok(v1::AskEvent { event: Some(piece) }));
         }
         let assignment = asked.assignment_text().unwrap_or_default();
-        let (test, history, message) = (&self.test, &self.history, &self.message);
-        let prompt = TestPrompt { level, assignment: &assignment, test, history, message };
+        let (history, message) = (&self.history, &self.message);
+        let prompt = TestPrompt { level, assignment: &assignment, test: &self.test, history, message };
         let mut nonce = [0; 8];
         getrandom::fill(&mut nonce).map_err(|error| internal_error(&error))?;
         let mut composer = Composer::default();

@@ -178,7 +178,7 @@ impl Finder {
             (_, "pageup") => drop(self.cursor.act(&PAGE_UP, count)),
             (_, "ctrl-u") => self.edit_query(String::clear),
             (_, "ctrl-w") => {
-                self.edit_query(|query| query.truncate(query.trim_end().rfind(' ').map_or(0, |at| at + 1)))
+                self.edit_query(|query| query.truncate(query.trim_end().rfind(' ').map_or(0, |at| at + 1)));
             }
             (KeyCode::Backspace, _) | (_, "ctrl-h") => self.edit_query(|query| {
                 query.pop();

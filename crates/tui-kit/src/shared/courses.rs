@@ -155,7 +155,7 @@ mod tests {
             ],
             ..v1::GetHomeResponse::default()
         };
-        let expected = ["invited", "now", "always", "next", "rests", "3 courses"];
+        let expected = ["invited", "now", "always", "next", "rests", "3 past courses"];
         assert_eq!(row_names(&home, false), expected);
         assert_eq!(row_names(&home, true)[6..], ["done", "last", "long-ago"]);
         let hidden = v1::HomeCourse { state: v1::CourseState::Unpublished.into(), ..course("hidden", None) };

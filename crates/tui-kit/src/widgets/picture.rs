@@ -190,13 +190,13 @@ fn scale(value: u32, numerator: u32, denominator: u32) -> u32 {
 
 /// Scales `size` down until it fits `bounds`. Each side is at least 1.
 fn shrink(size: Size, bounds: Size) -> Size {
-    let side = |side: u16, limit: u16, other: u16, other_limit: u16| {
-        let scaled = scale(side.into(), other_limit.into(), other.into());
-        u16::try_from(scaled).unwrap_or(u16::MAX).min(side).min(limit).max(1)
+    let fit = |length: u16, limit: u16, other: u16, other_limit: u16| {
+        let scaled = scale(length.into(), other_limit.into(), other.into());
+        u16::try_from(scaled).unwrap_or(u16::MAX).min(length).min(limit).max(1)
     };
     Size::new(
-        side(size.width, bounds.width, size.height, bounds.height),
-        side(size.height, bounds.height, size.width, bounds.width),
+        fit(size.width, bounds.width, size.height, bounds.height),
+        fit(size.height, bounds.height, size.width, bounds.width),
     )
 }
 

@@ -77,6 +77,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("UpdateAssignmentGroupRequest.lower", "an option of the action"),
     ("UpdateAssignmentRequest.forget_starters", "an option of the action"),
     ("UpdateAssignmentRequest.lower", "an option of the action"),
+    ("UpdateCourseRequest.keep_times", "an option of the action"),
     ("UpdateCourseRequest.lower", "an option of the action"),
     ("UpdateCourseRequest.with_work", "an option of the action"),
     ("UpdateEnrollmentRequest.lower", "an option of the action"),
