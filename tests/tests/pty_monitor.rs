@@ -176,5 +176,5 @@ fn log_is_readable_on_smallest_screen() {
     let mut terminal = launch(&cluster).size(40, 10).start();
     terminal.wait_for("leader");
     terminal.keys("tab");
-    terminal.wait_for("first seen");
+    terminal.wait_for("Connected.");
 }

@@ -69,7 +69,7 @@ fn form_offers_to_scale_typed_scores() {
     terminal.wait_for("hw1");
     terminal.keys("e");
     terminal.wait_for("Settings of hw1");
-    terminal.keys("tab backspace ctrl-s");
+    terminal.keys("tab tab backspace ctrl-s");
     terminal.wait_for("typed out of 100 points");
     terminal.keys("y");
     terminal.wait_for("Settings of hw1 saved");
