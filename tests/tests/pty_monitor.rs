@@ -175,6 +175,6 @@ fn log_is_readable_on_smallest_screen() {
     let cluster = Cluster::start();
     let mut terminal = launch(&cluster).size(40, 10).start();
     terminal.wait_for("leader");
-    terminal.keys("tab");
+    terminal.keys("tab G");
     terminal.wait_for("Connected.");
 }

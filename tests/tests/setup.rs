@@ -272,7 +272,8 @@ fn interrupted_tutor_join_resumes() {
     assert!(site.await_finding("tutors", "problem").contains("is not running"));
 
     let path = "etc/lectern-tutor/tutor.toml";
-    fs::write(site.path(2, path), format!("{}[ollama]\nurl = 'http://{host}:11434'\n", site.read(2, path))).unwrap();
+    let config = site.read(2, path).replace("[ollama]", &format!("[ollama]\nurl = 'http://{host}:11434'"));
+    fs::write(site.path(2, path), config).unwrap();
     site.start(2, &format!("lectern-tutor run --config 2/{path}"));
     site.await_finding("tutors", "ok");
     site.kill(2);

@@ -108,8 +108,8 @@ mod tests {
 
     #[test]
     fn long_file_keeps_lines_around_error() {
-        let text = format!("{}print(oops)\n{}", "a = 1\n".repeat(1_500), "b = 2\n".repeat(1_500));
-        let files = [SourceFile { name: "a.py".into(), text }];
+        let code = format!("{}print(oops)\n{}", "a = 1\n".repeat(1_500), "b = 2\n".repeat(1_500));
+        let files = [SourceFile { name: "a.py".into(), text: code }];
         let test = TestQuestion::new("", "t", "  File \"a.py\", line 1501\nNameError: name 'oops'", &files);
         let prompt = TestPrompt { level: Level::Hint, assignment: "Task", test: &test, history: &[], message: "Why?" };
         let request = prompt.build(&MODEL, &Estimate::default(), &Fences::new([7; 8])).unwrap();

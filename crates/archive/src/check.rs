@@ -10,6 +10,7 @@ use lectern_proto::{DEFAULT_SECTION, MAX_FILE_BYTES, MAX_FILES};
 use serde_json::Value;
 
 use crate::course::Course;
+use crate::folder::load_zone;
 use crate::keys::MAX_SLUG_CHARS;
 use crate::kinds::{Assignment, Checker, Item, StoredFile};
 use crate::parts::{Fault, Kind, Part, PartId, Parts};
@@ -129,6 +130,11 @@ impl Check<'_> {
         self.part = PartId::single(Kind::Course);
         if let Err(message) = course.about.tutor_mode() {
             self.report("tutor_mode", message);
+        }
+        if !course.about.time_zone.is_empty()
+            && let Err(message) = load_zone(&course.about.time_zone)
+        {
+            self.report("time_zone", message);
         }
         self.part = PartId::single(Kind::Policy);
         if let Err(error) = contract::scheme(&course.policy.to_message()) {

@@ -98,7 +98,7 @@ pub fn match_keys(live: &mut Course, ids: &ServerIds, folder: &Course, base: &Ba
         let (mut parts, wanted) = (keyed(live, kind), keyed(&mut folder, kind));
         let keys_by_id: BTreeMap<&str, &str> = base.ids(kind).map(|(key, id)| (id, key)).collect();
         for (part, id) in parts.iter_mut().zip(ids.get(&kind).into_iter().flatten()) {
-            *part.key = keys_by_id.get(id.as_str()).copied().unwrap_or_default().to_owned();
+            *part.key = keys_by_id.get(id.as_str()).copied().unwrap_or_default().into();
         }
         let mut taken: BTreeSet<String> = parts.iter().map(|part| part.key.clone()).collect();
         // The server may have rewritten the content of a part that an interrupted run created, so its label is enough.

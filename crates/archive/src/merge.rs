@@ -136,7 +136,7 @@ impl History<'_> {
         // A pulled part may share its position with an applied one. The base then doesn't tell their order.
         let is_as_applied = |keys: &[&str]| keys.iter().filter_map(|key| position(key)).is_sorted_by(|a, b| a < b);
         let is_as_pulled = |keys: &[&str]| {
-            let positions = keys.iter().map(|key| self.pulled_position(&PartId::new(order.kind, *key)));
+            let positions = keys.iter().map(|key| self.pulled_position(&PartId::new(order.kind, key)));
             positions.collect::<Option<Vec<u32>>>().is_some_and(|positions| positions.is_sorted())
         };
         let side = if is_as_pulled(&ours) || (is_as_applied(&ours) && !is_as_applied(&theirs)) {

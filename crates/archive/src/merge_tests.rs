@@ -70,8 +70,8 @@ fn finds_the_side_for_every_kind() {
 
 #[test]
 fn merges_different_fields_of_one_part() {
-    let (title, due): (fn(&mut Course), fn(&mut Course)) =
-        (|it| it.assignments[0].title = "New".into(), |it| it.assignments[0].due_at = None);
+    let title: fn(&mut Course) = |it| it.assignments[0].title = "New".into();
+    let due: fn(&mut Course) = |it| it.assignments[0].due_at = None;
     let both = edited(|it| {
         title(it);
         due(it);

@@ -155,7 +155,9 @@ fn criteria(it: &mut Rubric) -> Option<i64> {
 
 fn files(files: &mut Vec<StoredFile>) {
     files.retain(|file| !is_junk(&file.name));
-    files.iter_mut().for_each(|file| file.name = file.name.nfc().collect());
+    for file in files.iter_mut() {
+        file.name = file.name.nfc().collect();
+    }
     files.sort_by(|a, b| a.name.cmp(&b.name));
 }
 
@@ -175,6 +177,8 @@ fn sort<T: Ord>(values: &mut Vec<T>) {
 
 fn lowercase_unique(texts: &mut Vec<String>) {
     let mut seen = BTreeSet::new();
-    texts.iter_mut().for_each(|text| *text = text.trim().nfc().collect::<String>().to_lowercase());
+    for text in texts.iter_mut() {
+        *text = text.trim().nfc().collect::<String>().to_lowercase();
+    }
     texts.retain(|text| seen.insert(text.clone()));
 }

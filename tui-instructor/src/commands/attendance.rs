@@ -23,7 +23,7 @@ pub async fn run(command: AttendanceCommand, session: &Session) -> Result<()> {
             let section = section.unwrap_or_default();
             let done =
                 session.call(v1::CloseRoomCodeRequest { course, assignment, section, mark_absent: absent }).await?;
-            session.show(json!({"closed": done.closed, "marked_absent": done.marked_absent}), || describe_close(&done))
+            session.show(json!({"closed": done.closed, "marked_absent": done.marked_absent}), || describe_close(done))
         }
         AttendanceCommand::Mark {
             assignment: AssignmentRef { course, assignment },
@@ -75,7 +75,7 @@ pub async fn fetch(target: &AssignmentRef, section: &str, session: &Session) -> 
 }
 
 /// Describes what closing a room did.
-pub fn describe_close(done: &v1::CloseRoomCodeResponse) -> String {
+pub fn describe_close(done: v1::CloseRoomCodeResponse) -> String {
     let codes = match done.closed {
         0 => "No room code was open.".to_owned(),
         count => format!("Ended {}.", text::count(count, "room code", "room codes")),

@@ -75,8 +75,8 @@ impl Assignments {
             consequence: changed.iter().map(|it| &*it.slug).collect::<Vec<_>>().join(", "),
             yes: if publish { "publish" } else { "hide" }.into(),
         };
-        let changes = changed.iter().map(|it| assignment_form::publish(it, publish)).collect();
-        self.publishing.ask(confirm, Change::Several(changes), cx);
+        let writes = changed.iter().map(|it| assignment_form::publish(it, publish)).collect();
+        self.publishing.ask(confirm, Change::Several(writes), cx);
     }
 }
 
@@ -211,7 +211,7 @@ impl Listing<Instructor> for Assignments {
             (DELETE, Some(assignment)) => cx.push(delete_form(assignment)),
             (DUPLICATE, Some(assignment)) => cx.push(batch::duplicate(assignment, rows.table().rows(), cx.model)),
             (MOVE_DATES, _) => {
-                cx.push(batch::move_dates(&self.course, targets.into_iter().cloned().collect(), cx.model))
+                cx.push(batch::move_dates(&self.course, targets.into_iter().cloned().collect(), cx.model));
             }
             (PUBLISH, _) if targets.len() == 1 => self.confirm_publish(targets[0], cx),
             (PUBLISH, _) => self.confirm_publish_all(&targets, cx),
@@ -223,7 +223,7 @@ impl Listing<Instructor> for Assignments {
             (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),
             (actions::LIVE_QUIZ, Some(assignment)) => cx.push(super::live_quiz::LiveQuizScreen::new(hw(assignment))),
             (actions::ATTENDANCE, Some(assignment)) => {
-                cx.push(super::attendance::AttendanceScreen::new(hw(assignment)))
+                cx.push(super::attendance::AttendanceScreen::new(hw(assignment)));
             }
             _ => return false,
         }

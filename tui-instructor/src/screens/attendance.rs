@@ -252,7 +252,7 @@ impl Screen<Instructor> for AttendanceScreen {
                     Some(Made::OpenRoomCode(_)) => self.showing_code = true,
                     Some(Made::CloseRoomCode(done)) => {
                         self.showing_code = false;
-                        cx.toast(Tone::Good, describe_close(&done));
+                        cx.toast(Tone::Good, describe_close(done));
                     }
                     _ => {}
                 }

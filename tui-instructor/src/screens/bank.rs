@@ -138,7 +138,7 @@ impl BankScreen {
         let question = Confirm {
             question: format!("{verb} question {number} ({prompt})?"),
             consequence: consequence.into(),
-            yes: if archived { "archive".into() } else { "archive".into() },
+            yes: verb.to_lowercase(),
         };
         let request = v1::ArchiveItemRequest { course: self.course.clone(), number, archived };
         self.change.ask(question, Change::ArchiveItem(request), cx);

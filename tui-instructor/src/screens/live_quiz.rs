@@ -112,7 +112,7 @@ impl Screen<Instructor> for LiveQuizScreen {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
             ADD_TIME | ADD_TIME_FOR_ALL => {
-                cx.push(add_time_form(&self.hw, self.selection(*action == ADD_TIME_FOR_ALL)))
+                cx.push(add_time_form(&self.hw, self.selection(*action == ADD_TIME_FOR_ALL)));
             }
             REOPEN => {
                 let sees_results = self.list.selected().is_some_and(|it| it.sees_results);

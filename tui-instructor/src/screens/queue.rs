@@ -262,7 +262,7 @@ impl QueueScreen {
     fn progress_spans(&self, ctx: &RenderContext) -> Vec<Span<'static>> {
         let theme = ctx.theme;
         let is_shown = self.section.restriction(InSection::is_in);
-        let rows: Vec<_> = self.rows().iter().filter(|row| is_shown.as_ref().is_none_or(|it| it(*row))).collect();
+        let rows: Vec<_> = self.rows().iter().filter(|row| is_shown.as_ref().is_none_or(|it| it(row))).collect();
         let submitted = rows.iter().filter(|row| row.attempts > 0).count();
         // During anonymous grading, the list omits students who haven't submitted.
         let counts = self.assignment.value().and_then(|it| it.counts).unwrap_or_default();
@@ -323,14 +323,13 @@ impl Screen<Instructor> for QueueScreen {
             OVERRIDE if self.names_hidden() => {
                 Some("This is graded anonymously. Press o in the gradebook instead.".into())
             }
-            STUDENT_PAGE if self.names_hidden() => Some("This is graded anonymously.".into()),
+            STUDENT_PAGE | actions::SECTION_FILTER if self.names_hidden() => Some("This is graded anonymously.".into()),
             FETCH_WORK if self.list.value().is_some() && self.rows().iter().all(|row| row.attempts == 0) => {
                 Some("No submissions yet.".into())
             }
             OVERRIDE | STUDENT_PAGE | SELECT_ROW if self.list.selected().is_none() => {
                 Some("No student is selected.".into())
             }
-            actions::SECTION_FILTER if self.names_hidden() => Some("This is graded anonymously.".into()),
             actions::SUBMIT_FOR_STUDENT if self.names_hidden() => {
                 Some("This is graded anonymously. Use the subcommand `submission add`.".into())
             }

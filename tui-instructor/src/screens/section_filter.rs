@@ -33,7 +33,7 @@ impl SectionFilter {
             Some(sections) if sections.len() < 2 => cx.toast(Tone::Plain, "All students are in one section."),
             Some(sections) => self.shown = Some(self.shown.map_or(0, |at| at + 1)).filter(|at| *at < sections.len()),
             None if self.loading.is_none() => {
-                self.loading = Some(cx.request(Effect::Read(Read::People(course.into()))))
+                self.loading = Some(cx.request(Effect::Read(Read::People(course.into()))));
             }
             None => {}
         }

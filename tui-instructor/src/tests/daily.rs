@@ -278,8 +278,8 @@ fn assignments_start_at_nearest_due_date() {
 #[test]
 fn common_keys_have_one_meaning() {
     let meanings = |key: &str| -> BTreeSet<&'static str> {
-        let actions = SCOPES.iter().flat_map(|scope| scope.actions());
-        actions.filter(|action| action.keys.iter().any(|it| *it == key)).map(|action| action.label).collect()
+        let actions = SCOPES.iter().flat_map(lectern_tui_kit::action::Scope::actions);
+        actions.filter(|action| action.keys.contains(&key)).map(|action| action.label).collect()
     };
     assert_eq!([meanings("f"), meanings("c")], [BTreeSet::from(["feedback"]), BTreeSet::from(["criterion"])]);
 }

@@ -56,12 +56,13 @@ pub(super) async fn watch(path: &Path, known: Option<Vec<WorkFile>>) -> Result<V
     let mut last = known.clone();
     loop {
         let (began, path) = (Instant::now(), path.to_owned());
-        let files = Some(in_background(move || list(&path)).await?);
-        if known.is_none() || (files != known && files == last) {
-            return Ok(files.unwrap_or_default());
+        let files = in_background(move || list(&path)).await?;
+        let is_unchanged = known.as_ref() == Some(&files);
+        if known.is_none() || (!is_unchanged && last.as_ref() == Some(&files)) {
+            return Ok(files);
         }
-        let pause = if files == known { POLL_INTERVAL.max(began.elapsed() * POLL_BACKOFF) } else { SETTLE_TIME };
-        last = files;
+        let pause = if is_unchanged { POLL_INTERVAL.max(began.elapsed() * POLL_BACKOFF) } else { SETTLE_TIME };
+        last = Some(files);
         tokio::time::sleep(pause).await;
     }
 }

@@ -340,7 +340,7 @@ impl Screen<Student> for GradeScreen {
             NEXT_COMMENT | PREVIOUS_COMMENT => self.jump_to_comment(action, cx),
             NEXT_PANEL => {
                 self.focus =
-                    self.panels().into_iter().skip_while(|it| *it != self.focus()).nth(1).or(Some(self.panels()[0]))
+                    self.panels().into_iter().skip_while(|it| *it != self.focus()).nth(1).or(Some(self.panels()[0]));
             }
             _ if panel_index(action).is_some() => {
                 self.focus = panel_index(action).and_then(|at| self.panels().get(at).copied());

@@ -20,7 +20,7 @@ use crate::words;
 /// Shows a version of a draft, without allowing edits.
 pub struct Version {
     assignment_ref: AssignmentRef,
-    version: OtherVersion,
+    which: OtherVersion,
     draft: Remote<v1::DraftRevision>,
     scroll: Scroll,
 }
@@ -28,11 +28,11 @@ pub struct Version {
 impl Version {
     /// Creates a viewer for another version of the draft. The viewer loads that version from the server.
     pub fn draft(assignment_ref: AssignmentRef, version: OtherVersion) -> Self {
-        Self { assignment_ref, version, draft: Remote::default(), scroll: Scroll::default() }
+        Self { assignment_ref, which: version, draft: Remote::default(), scroll: Scroll::default() }
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.draft.start(cx.request(Effect::OtherDraft(self.assignment_ref.clone(), self.version)));
+        self.draft.start(cx.request(Effect::OtherDraft(self.assignment_ref.clone(), self.which)));
     }
 
     fn text(&self) -> Option<&str> {
@@ -40,8 +40,8 @@ impl Version {
     }
 
     fn heading(&self, canvas: &Canvas<'_>) -> String {
-        let Some(draft) = self.draft.value() else { return self.version.to_string() };
-        format!("{}, saved by {} {}", self.version, words::saved_by(draft), canvas.ctx.relative_time(draft.saved_at_ms))
+        let Some(draft) = self.draft.value() else { return self.which.to_string() };
+        format!("{}, saved by {} {}", self.which, words::saved_by(draft), canvas.ctx.relative_time(draft.saved_at_ms))
     }
 }
 
@@ -51,7 +51,7 @@ impl Screen<Student> for Version {
     }
 
     fn title(&self, _model: &Model) -> String {
-        match self.version {
+        match self.which {
             OtherVersion::Revision(revision) => format!("revision {revision}"),
             OtherVersion::BeforeTeam => "your own".into(),
         }

@@ -286,7 +286,8 @@ fn clean(item: &mut ItemContent) {
     let options = item.options.iter_mut().flat_map(|option| [&mut option.text, &mut option.feedback]);
     let texts = [&mut item.prompt, &mut item.feedback, &mut item.right_feedback, &mut item.wrong_feedback];
     for text in texts.into_iter().chain(options) {
-        *text = values::body(text, usize::MAX).trim().to_owned();
+        let cleaned = values::body(text, usize::MAX);
+        cleaned.trim().clone_into(text);
     }
     if item.kind() != ItemKind::Ordering {
         let mut seen = HashSet::new();

@@ -28,6 +28,7 @@ use crate::course::Course;
 use crate::kinds::StoredFile;
 use crate::parts::PartId;
 
+pub(crate) use read::load_zone;
 pub use read::read;
 pub use save::save;
 pub use schema::{NO_VALUE, describe_value, setting_name};

@@ -350,7 +350,7 @@ pub(super) fn store(folder: &mut Folder, path: &str, name: &str, bytes: &[u8], o
     file
 }
 
-pub(super) fn load_zone(name: &str) -> std::result::Result<TimeZone, String> {
+pub(crate) fn load_zone(name: &str) -> std::result::Result<TimeZone, String> {
     TimeZone::get(name).map_err(|_| format!("`{name}` is not a time zone; write it like Europe/Berlin"))
 }
 

@@ -166,7 +166,7 @@ fn update_fills_and_empties_a_folder() {
     pull(&mut memory, |it| it.about.time_zone = "America/Los_Angeles".into());
     pull(&mut memory, |it| it.materials[1].file = file("renamed.md"));
     pull(&mut memory, |it| *it = empty);
-    assert_eq!(Vec::from_iter(memory.keys()), [COURSE_FILE]);
+    assert_eq!(memory.keys().collect::<Vec<_>>(), [COURSE_FILE]);
 }
 
 #[test]

@@ -261,7 +261,8 @@ fn is_next_piece(bracket: &Symbol, piece: &Symbol) -> bool {
 fn overlay(symbols: &mut [Symbol], at: usize) -> bool {
     let stroke = &symbols[at];
     let (size, middle, spaces) = (stroke.size, stroke.bounds.center(), stroke.spaces);
-    if !stroke.is_one_of("/\u{338}") && !(stroke.damaged && stroke.right - stroke.left < 0.05 * size) {
+    let is_slash = stroke.is_one_of("/\u{338}") || (stroke.damaged && stroke.right - stroke.left < 0.05 * size);
+    if !is_slash {
         return false;
     }
     let is_short = stroke.bounds.height() < 0.5 * size;

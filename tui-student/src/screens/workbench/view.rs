@@ -37,7 +37,7 @@ impl Workbench {
         } else {
             let files_height = if self.focus == Panel::Files { files_height } else { files_height.min(1) };
             let needed = [tests_height, area.height / 2, files_height];
-            let main = if self.focus == Panel::Tests && area.height < 14 { 0 } else { 1 };
+            let main = usize::from(self.focus != Panel::Tests || area.height >= 14);
             let parts = stack(area, &needed, if self.focus == Panel::Files { 2 } else { main });
             [parts[0], parts[1], parts[2]]
         };
