@@ -174,9 +174,9 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
             retention::schedule_deletion(tx, &course)?;
         }
     }
-    let moves_dates =
+    let keeps_times =
         request.keep_times && course.time_zone != before.time_zone && course.state() != CourseState::Deleted;
-    let moved_dates = if moves_dates { zone_change::keep_times(tx, &course, &before.time_zone)? } else { 0 };
+    let moved_dates = if keeps_times { zone_change::keep_times(tx, &course, &before.time_zone)? } else { 0 };
     Ok(UpdateCourseResponse { course: Some(reload_course(&tx.view(), &course.course_id)?), moved_dates })
 }
 
