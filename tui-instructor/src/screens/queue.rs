@@ -262,7 +262,7 @@ impl QueueScreen {
     fn progress_spans(&self, ctx: &RenderContext) -> Vec<Span<'static>> {
         let theme = ctx.theme;
         let is_shown = self.section.restriction(InSection::is_in);
-        let rows: Vec<_> = self.rows().iter().filter(|row| is_shown.as_ref().is_none_or(|it| it(row))).collect();
+        let rows: Vec<_> = self.rows().iter().filter(|&row| is_shown.as_ref().is_none_or(|it| it(row))).collect();
         let submitted = rows.iter().filter(|row| row.attempts > 0).count();
         // During anonymous grading, the list omits students who haven't submitted.
         let counts = self.assignment.value().and_then(|it| it.counts).unwrap_or_default();
