@@ -70,7 +70,7 @@ fn merges_edits_from_both_sides() {
     assert_eq!((&hw1["title"], &hw1["allowed_attempts"]), (&json!("Screen"), &json!(5)), "{hw1}");
     assert_eq!(example.run("checker show demo/hw1")["checker"]["version"], 1, "the tests haven't changed");
     example.course("pull", &[]).ok();
-    assert!(example.read(TASK).contains("give the grade.\ntitle = \"Screen\"\n"), "{}", example.read(TASK));
+    assert!(example.read(TASK).contains("expected output.\ntitle = \"Screen\"\n"), "{}", example.read(TASK));
     example.assert_in_step();
 
     // A conflict also stops the changes that have none.
