@@ -194,7 +194,7 @@ fn attach(items: &mut [Item<'_>], scripts: &[Symbol], anchor: &Symbol) {
     let had_limit = !item.above.is_empty();
     let (mut leader, mut right, mut is_above) = (&scripts[0], f64::MIN, Vec::new());
     for script in scripts {
-        // A script's own scripts stay on its side.
+        // A nested superscript or subscript stays on the same side of the baseline as its parent.
         let is_nested = script.is_smaller(leader)
             && (leader.left..right + 0.2 * anchor.size).contains(&script.left)
             && script.offset(leader).abs() < 0.7;
