@@ -43,14 +43,14 @@ pub struct Bundle {
 }
 
 impl Bundle {
-    /// Copies a folder or unpacks an archive into a scratch folder, and detects the bundle's contract. Fails if the
-    /// bundle has a part that can't be honoured.
+    /// Copies a folder or unpacks an archive into a scratch folder, and detects the bundle's contract (its autograder
+    /// format). Fails if the bundle uses a feature that the runner doesn't support.
     pub fn read(path: &Path, state: &StateDir) -> Result<Self> {
         Self::load(path, state, false)
     }
 
-    /// Reads the bundle of a checker that was set with release 0.2. Such a checker keeps its scoring, and the parts that
-    /// release ignored are still ignored.
+    /// Reads the bundle of a checker that was configured with release 0.2. Such a checker is scored as it was in 0.2,
+    /// and any parts of the bundle that 0.2 ignored are still ignored.
     pub fn read_legacy(path: &Path, state: &StateDir) -> Result<Self> {
         Self::load(path, state, true)
     }

@@ -228,8 +228,10 @@ impl<'a> Workspace<'a> {
         Ok(stage)
     }
 
-    /// Shows the submission at `at`, as well as at `/autograder/submission`. The folder first moves out of
-    /// `/autograder`, where a program could replace it with a symlink that the next step's mount would follow.
+    /// Mounts the submission at both `at` and `/autograder/submission`.
+    ///
+    /// On the host, the folder is first moved out of the writable `/autograder` folder. Otherwise a program could
+    /// replace the submission with a symlink, and the next step's mount would follow that link.
     fn mount_submission(&mut self, at: &str) -> Result<()> {
         let (inside, from) = (self.autograder().join("submission"), self.scratch.path().join("submission"));
         fs::rename(&inside, &from).map_err(|error| Error::io(&inside, error))?;

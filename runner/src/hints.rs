@@ -1,6 +1,7 @@
-//! Adds the instructor's hints to failed tests. The hints are in the bundle's `hints.toml`, whatever its format.
+//! Adds the instructor's hints to failed tests. Bundles of every format define their hints in `hints.toml`.
 //!
-//! A hint becomes the first line of the test's output. So it is as visible as its test, and every release shows it.
+//! A hint becomes the first line of the test's output. It therefore has the same visibility as the test, and clients of
+//! every release can show it.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +14,7 @@ pub(crate) const HINTS_FILE: &str = "hints.toml";
 /// The maximum length of a hint, in characters.
 const MAX_HINT_CHARS: usize = 1_000;
 
-/// Hints by test name. A name that ends with `*` stands for all tests that start with the rest.
+/// Hints by test name. A name such as `sort*` matches all tests whose names start with `sort`.
 #[derive(Debug, Default)]
 pub(crate) struct Hints(BTreeMap<String, String>);
 
@@ -27,7 +28,7 @@ impl Hints {
         }
     }
 
-    /// Adds to each failed test the hint for its name, or else the one with the longest matching start.
+    /// Adds a hint to each failed test. An exact name match wins, followed by the longest matching prefix.
     pub(crate) fn add_to(&self, tests: &mut [Test]) {
         for test in tests.iter_mut().filter(|test| test.status == Status::Failed) {
             let matching =
@@ -58,7 +59,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_other_values() {
+    fn rejects_hint_that_is_not_a_string() {
         assert!(Hints::parse("sum = 3").unwrap_err().contains("\"test name\" = \"hint\""));
     }
 }

@@ -42,8 +42,8 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// Returns the limits for a command whose bundle sets a timeout. The timeout replaces the default time limits, but
-    /// not a shorter limit that somebody chose.
+    /// Returns the limits for a command whose bundle sets a timeout. The timeout replaces the default CPU and
+    /// wall-clock limits. A time limit that was changed from its default still applies.
     #[must_use]
     pub(crate) fn with_timeout(self, timeout: Duration) -> Self {
         let default = Self::default();

@@ -49,7 +49,8 @@ const JAVA_CA_FILE_IN_SANDBOX: &str = "/run/lectern/cacerts";
 /// Matches the credentials in a URL, or a Java property with a password. The groups hold the text around the secret.
 static SECRET: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"(://)[^/\s]+(@)|([pP]assword=)\S+").expect("valid"));
 
-/// Hides the passwords in the output of a run that had the host's settings. Instructors and students may read it.
+/// Redacts passwords from the output of a run that had the host's network settings, because instructors and students
+/// may read that output.
 pub fn hide_passwords(output: &str) -> String {
     SECRET.replace_all(output, "${1}${3}***${2}").into_owned()
 }
@@ -72,7 +73,7 @@ pub fn add_host_settings(sandbox: &mut Sandbox, state: &StateDir, folder: &Path)
         sandbox.mounts.push(Mount::ReadOnly { from, at: CA_FILE_IN_SANDBOX.into() });
         sandbox.variables.extend(CA_VARIABLES.map(|name| (name.into(), CA_FILE_IN_SANDBOX.into())));
     }
-    // Java has its own format and no variable for it.
+    // Java stores CAs in its own format, and has no environment variable for the CA file.
     if let Some(authorities) = JAVA_CA_FILES.iter().find_map(|path| fs::read(path).ok()) {
         let from = folder.join("cacerts");
         state.write(&from, &authorities, false)?;

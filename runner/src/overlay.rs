@@ -33,7 +33,7 @@ impl Overlays {
         let name = format!("mounts-{}", Ulid::generate());
         let folder = scratch.join(&name);
         create_folders(scratch, Path::new(&name), users)?;
-        // Mount options can't hold every path, so they name numbered symlinks.
+        // Not every path is valid in mount options, so refer to each folder through a symlink whose name is a number.
         let mut count = 0;
         let mut link = |path: &Path| {
             count += 1;
@@ -49,8 +49,8 @@ impl Overlays {
             let lower = lower.iter().rev().map(|path| link(path)).collect::<io::Result<Vec<_>>>()?;
             let mut options = format!("userxattr,index=off,lowerdir={}", lower.join(":"));
             if let Some((upper, work)) = &upper {
-                // Without `volatile`, unmounting waits until the host's whole disk is synced. With it, a work folder
-                // can be used only once.
+                // Mount with `volatile`, or unmounting would wait until the host's whole disk is synced. A volatile
+                // mount's work folder can't be reused, so create a new one.
                 let work = work.join(format!("{name}-{index}"));
                 DirBuilder::new().mode(0o755).recursive(true).create(&work)?;
                 users.give_to_root(&work)?;

@@ -20,7 +20,8 @@ const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/s
 const FIRST_IN_PATH: &str = "/run/lectern/bin";
 /// The contents of `/etc/hosts`. Images leave this file to the container engine.
 const HOSTS: &str = "127.0.0.1 localhost sandbox\n::1 localhost\n";
-/// The name of the top-level part of a layer. No folder that is mounted separately has this name.
+/// The name of the layer's subfolder for changes to `/`. Separately mounted folders, such as `/usr`, get subfolders
+/// under their own names, which never clash with this one.
 const ROOT_PART: &str = "root";
 
 /// A folder with the changes that a run made to a root file system.
@@ -153,7 +154,7 @@ impl Root {
         folder.map_err(|error| Error::io(at, error))
     }
 
-    /// Finishes the layer with the writes, so that later roots can build on it.
+    /// Finishes and returns the layer that received this root's writes, so that later roots can build on it.
     pub fn keep(self) -> Result<Layer> {
         let io_error = |error| Error::io(&self.writes.0, error);
         drop(state::ScratchDir::adopt(self.writes.work()));

@@ -128,7 +128,8 @@ impl StateDir {
         let shift = |id: u32| match id {
             0..SANDBOX_UID_COUNT => Some(id + base_uid),
             _ if (base_uid..base_uid + SANDBOX_UID_COUNT).contains(&id) => Some(id),
-            // The sandbox has no such user. On the host, the ID may belong to a real one.
+            // This ID is outside the sandbox's range and may belong to a real host user, so use the sandbox's root
+            // instead.
             _ => Some(base_uid),
         };
         if metadata.is_dir() {

@@ -53,8 +53,9 @@ pub(crate) struct SystemFolder {
     pub name: PathBuf,
     /// The folder's path on the host.
     pub path: PathBuf,
-    /// An empty copy of the folder's upper levels, owned by the sandbox's root. With this layer on top, programs can
-    /// add files there, although the originals belong to a user that the sandbox doesn't have.
+    /// A copy of the folder's top levels of subfolders, without files, owned by the sandbox's root. The original
+    /// folders belong to a user that the sandbox doesn't have. Overlaying this copy lets programs add files to them
+    /// anyway.
     ///
     /// `None` if the folder contains mounts. The kernel then refuses an overlay, so the folder stays read-only.
     pub skeleton: Option<PathBuf>,
@@ -102,7 +103,7 @@ impl System {
         }
         let root = self.root();
         let changed = |file: &str| fs::metadata(root.join(file)).map_or((0, 0), |file| (file.mtime(), file.len()));
-        // The prefix sets these apart from the environments of release 0.2, which have another layout.
+        // The `layers` prefix prevents reuse of environments from release 0.2, which have a different layout.
         format!("layers {} {:?} {:?}", root.display(), changed("var/lib/dpkg/status"), changed("etc/ld.so.cache"))
     }
 

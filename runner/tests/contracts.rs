@@ -24,7 +24,7 @@ fn last_line_contains_only_outcome() {
     );
 }
 
-/// The hints must not count as a test file that the student's program can read.
+/// Also checks that the bundle stays protected, since the student's program can't read `hints.toml`.
 #[test]
 fn failed_test_starts_with_hint() {
     let tests = r#"{"tests": [{"name": "list", "run": "ls", "output": "nothing", "comparison": "exact"}]}"#;
@@ -217,7 +217,7 @@ fn failed_step_fails_later_tests() {
 }
 
 #[test]
-fn workflow_runs_list_without_points() {
+fn listed_tests_default_to_one_point_each() {
     let steps = "jobs: {a: {steps: [{run: touch built}, {uses: education/autograding@v1}]}}";
     let list = json!({"tests": [{"name": "a", "run": "test -e built"}, {"name": "b", "run": "false"}]});
     let fixture = Fixture::new().bundle(".github/workflows/grade.yaml", steps);
@@ -225,7 +225,7 @@ fn workflow_runs_list_without_points() {
     assert_eq!((run.score(), &run.outcome["max_score"]), ("1", &json!("2")));
 }
 
-/// The next step's mount would follow the symlink on the host.
+/// If a step could replace the folder with a symlink, the next step's mount would follow that link on the host.
 #[test]
 fn step_cannot_replace_submission_folder() {
     let steps = json!([{"run": "mv /autograder/submission /autograder/old && ln -s / /autograder/submission; true"}]);

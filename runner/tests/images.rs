@@ -38,7 +38,7 @@ fn runs_in_image_of_either_format() {
 }
 
 #[test]
-fn setup_is_kept_and_runs_are_thrown_away() {
+fn only_changes_from_setup_persist() {
     let (fixture, [file, _]) =
         with_image("cat /etc/file /kept; echo changed | sudo -E env A=1 bash -c 'cat > /etc/file'");
     let fixture = fixture.bundle("setup.sh", "echo kept > /kept");
@@ -61,7 +61,7 @@ fn image_has_no_network_or_host_files() {
 }
 
 #[test]
-fn disk_limit_covers_the_system() {
+fn disk_limit_covers_writes_to_system_folders() {
     let (fixture, [file, _]) = with_image("for i in {1..11}; do head -c 100M /dev/zero > /etc/$i; done; sleep 600");
     assert_eq!(fixture.check(&["--image", &file]).run_info["limit"], "files");
 }
@@ -91,7 +91,7 @@ fn run_can_add_a_user() {
 #[test]
 fn non_root_user_runs_image() {
     if !rustix::process::getuid().is_root() {
-        // The other tests cover this case.
+        // If the suite is already running as a non-root user, the other tests cover this case.
         return;
     }
     let (fixture, [file, _]) = with_image("greet > /etc/file; cat /etc/file");

@@ -1,4 +1,4 @@
-//! Tests the run with network access, and the reuse of its result.
+//! Tests preparation, which builds an environment with network access, and the reuse of that environment.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader, Cursor, Write as _};
@@ -41,7 +41,7 @@ fn serve_index() -> String {
 }
 
 #[test]
-fn keeps_packages_but_not_solution() {
+fn environment_keeps_packages_but_not_solution() {
     if !Path::new("/usr/bin/pip3").exists() {
         return crate::skip::skip("/usr/bin/pip3 is missing");
     }
@@ -69,7 +69,7 @@ fn keeps_packages_but_not_solution() {
 }
 
 #[test]
-fn correction_runs_no_setup() {
+fn corrected_tests_reuse_approved_setup() {
     let fixture = Fixture::new()
         .bundle("setup.sh", "cp /autograder/source/copied.txt /opt/copy")
         .bundle("copied.txt", "1")
@@ -94,7 +94,7 @@ fn correction_runs_no_setup() {
         }
     }
 
-    // The environment has a copy of this file, which would be out of date.
+    // `setup.sh` copied this file into the environment. Changing it makes the copy stale, so a new approval is needed.
     fs::write(fixture.path("bundle/copied.txt"), "4").unwrap();
     let stale = runner.correct(&environment, &approved, &read()).unwrap();
     assert!(matches!(&stale, Correction::NeedsApproval(file) if file.ends_with("copied.txt")), "{stale:?}");

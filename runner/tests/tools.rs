@@ -74,7 +74,7 @@ fn student_cannot_fake_a_checker_failure() {
 }
 
 #[test]
-fn unused_tool_is_harmless() {
+fn missing_tool_is_ignored_if_not_needed() {
     let script = format!("[ -n \"$DEBUG\" ] && no-such-tool\ncommand -v other-tool && other-tool\n{ZERO}");
     assert_eq!(Fixture::new().autograder(&script).check(&[]).score(), "0");
     assert_eq!(classroom("no-such-tool hello.sh || true", "sh hello.sh").check(&[]).score(), "5");
@@ -88,7 +88,7 @@ fn tool_appended_to_path_is_used_instead_of_stand_in() {
 }
 
 #[test]
-fn unused_path_and_module_are_harmless() {
+fn missing_path_or_module_is_ignored_if_unused() {
     let script = format!(
         "[ -n \"$DEBUG\" ] && /usr/bin/no-such-tool\nlint() {{ python3 -m check50; }}\nsh submission/hello.sh\n{ZERO}"
     );

@@ -29,7 +29,8 @@ const ARCHIVE: &str = "autograde.tar";
 pub const DIRECTORY: &str = "/home/autograde/autolab";
 /// The methods of a lab's Ruby file that change its input or its scores. Only Autolab can run them.
 const HOOKS: [&str; 4] = ["autogradeInputFiles", "parseAutoresult", "modifySubmissionScores", "raw_score"];
-/// Packs the submitted files into the archive `$0`, unless the student submitted it, and then runs `make`.
+/// A script that packs the submitted files into the archive `$0` and then runs `make`. Packing is skipped if the
+/// student submitted an archive with that name.
 const PACK_AND_MAKE: &str = r#"[ -e "$0" ] || {
     find . -mindepth 1 -maxdepth 1 ! -name Makefile ! -name autograde.tar -printf '%P\0' |
         tar -caf "/tmp/$0" --null -T - && mv "/tmp/$0" .
@@ -94,7 +95,7 @@ impl Lab {
         self.problems.is_empty().then(|| note.to_owned()).into_iter().collect()
     }
 
-    /// Returns the expected file name if it is that of a tar archive.
+    /// Returns the file name that the tests expect, but only if they expect a tar archive.
     fn archive(&self) -> Option<&str> {
         self.file.as_deref().filter(|name| is_archive(name) && !name.contains('/'))
     }
@@ -229,7 +230,8 @@ fn format_feedback(output: &str) -> String {
         return output.trim_end().to_owned();
     }
     let mut lines = vec![before.trim_end().to_owned()];
-    // A stage that is named twice is shown once, so that the text can't outgrow the output.
+    // Show each stage only once, even if it is listed repeatedly. Otherwise a short output could expand into a huge
+    // text.
     let mut stages = layout.as_object().cloned().unwrap_or_default();
     for stage in layout["stages"].as_array().into_iter().flatten().filter_map(Value::as_str) {
         let Some(Value::Object(entries)) = stages.get_mut(stage).map(Value::take) else { continue };

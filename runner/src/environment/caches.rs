@@ -1,7 +1,7 @@
 //! Fills the caches of pip, npm, Maven, Gradle and cargo, by running the tests with network access.
 //!
-//! Those runs contain the instructor's solution, so their file systems are thrown away. `collect.sh` first packs the
-//! downloads, and only they become a layer.
+//! Those runs contain the instructor's solution, so their file systems are thrown away. Before that, `collect.sh` packs
+//! the downloaded packages. Only these packages become a layer of the environment.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -22,7 +22,7 @@ use crate::{Bundle, Limits, Runner, Work, truncate_middle};
 pub(crate) const SHARED_FOLDER: &str = "/run/lectern/downloads";
 /// Stands in for `apt` and `apt-get` in a run without network access.
 pub(crate) const OFFLINE_APT: &str = include_str!("apt.sh");
-/// The variables that keep package managers offline. Maven and Gradle get files instead.
+/// The variables that keep package managers offline. Maven and Gradle are configured through files instead.
 pub(super) const VARIABLES: [(&str, &str); 6] = [
     ("PIP_NO_INDEX", "1"),
     ("PIP_FIND_LINKS", "/opt/lectern/wheels"),
@@ -62,7 +62,7 @@ pub(super) fn fill(runner: &Runner, bundle: &Bundle, environment: &Environment, 
         }
     }
 
-    // Unpack in a sandbox, since the tests chose the archives' contents.
+    // Unpack in a sandbox. The archives are untrusted, since the tests control their contents.
     let scratch = state.create_scratch()?;
     let root = environment.root(state, Layer::new(scratch.path().join("caches")))?;
     let mut sandbox = root.sandbox("/");
@@ -86,7 +86,8 @@ pub(super) fn fill(runner: &Runner, bundle: &Bundle, environment: &Environment, 
     root.keep()?;
     super::publish(&scratch.path().join("caches"), &environment.folder.join(LAYERS[1]))?;
 
-    // An environment is kept for good, so it must not be the result of a network outage.
+    // Run the tests offline to verify that no download is missing. The environment is cached permanently, so a network
+    // outage must not leave it incomplete.
     let mut workspace = Workspace::new(runner, bundle, environment, &Work::of(&samples[0]), &limits)?;
     workspace.set_timeout(TESTS_TIMEOUT);
     match missed_download(&bundle.contract.check(&workspace)?) {

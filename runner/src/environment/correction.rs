@@ -1,7 +1,8 @@
-//! Puts corrected tests into the environment of the approved ones, without network access.
+//! Updates an approved environment with corrected tests, without network access.
 //!
-//! That is only right if `setup.sh` didn't use the corrected files: it may have copied or compiled them. The files'
-//! access times show which ones it read. Where the file system records none, all files count as read.
+//! This is only valid if `setup.sh` didn't read the changed files, since it may have copied or compiled the old
+//! versions. Access times show which files the script read. If the file system doesn't record access times, all files
+//! count as read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, FileTimes};
@@ -57,7 +58,8 @@ impl ReadWatch {
 }
 
 impl Runner {
-    /// Returns `environment`, which was prepared for `approved`, with the files of `corrected` instead.
+    /// Returns a version of `environment` in which the files of `corrected` replace those of `approved`. The
+    /// environment must have been prepared for `approved`.
     pub fn correct(&self, environment: &Environment, approved: &Bundle, corrected: &Bundle) -> Result<Correction> {
         let (old, new) = (digests(approved.folder())?, digests(corrected.folder())?);
         let changed: BTreeSet<&PathBuf> =
@@ -65,7 +67,8 @@ impl Runner {
         let unread = fs::read(environment.folder.join(UNREAD_FILE)).unwrap_or_default();
         let unread: BTreeSet<PathBuf> = serde_json::from_slice(&unread).unwrap_or_default();
         let was_read = |name: &Path| approved.setup.is_some() && old.contains_key(name) && !unread.contains(name);
-        // A script that read one file of a folder may have read all, and would now read the new one.
+        // If `setup.sh` read a file, it may have used a pattern such as `*.c`. That pattern would also match a new file
+        // with the same folder and extension.
         let is_beside_read = |name: &Path| {
             let is_sibling =
                 |other: &&PathBuf| other.parent() == name.parent() && other.extension() == name.extension();

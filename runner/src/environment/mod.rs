@@ -23,10 +23,11 @@ use crate::{Bundle, Limits, Runner, StateDir, System, truncate_middle};
 pub(crate) use caches::{OFFLINE_APT, SHARED_FOLDER};
 pub use correction::Correction;
 
-/// Updates the apt package lists, as other autograders' images have them. Then runs `setup.sh`, and installs the
-/// packages in the arguments. A package that fails shows as a failed download when the tests ask for it.
+/// A script that updates the apt package lists, runs `setup.sh`, and installs the packages given as arguments. Bundles
+/// expect the package lists, because other autograders' images include them. If a package can't be installed, that is
+/// reported later as a failed download, when the tests ask for the package.
 ///
-/// Scripts that restrict permissions expect the folder `/gradescope`.
+/// Also creates `/gradescope`, because setup scripts that restrict permissions expect that folder.
 const SETUP_COMMAND: &str = r#"if command -v apt-get >/dev/null; then apt-get -q update; fi
 mkdir -p /gradescope 2>/dev/null
 if [ -e /autograder/source/setup.sh ]; then bash /autograder/source/setup.sh || exit; fi
@@ -178,7 +179,8 @@ impl Environment {
     }
 }
 
-/// Moves a finished folder into place. If another runner has just built the same one, that one stays.
+/// Moves a finished folder into place. If another runner has created `folder` in the meantime, keeps the existing
+/// folder.
 fn publish(staged: &Path, folder: &Path) -> Result<()> {
     let renamed = fs::rename(staged, folder).or_else(|error| if folder.exists() { Ok(()) } else { Err(error) });
     renamed.map_err(|error| Error::io(folder, error))

@@ -88,7 +88,8 @@ impl Source {
             let arguments = ["--tmpdir", ".", "copy", "--quiet", "--remove-signatures", &tls, &self.location, &layout];
             run(staging, "skopeo", &arguments)?;
         }
-        // umoci checks each layer against the configuration, but doesn't notice if the last ones are missing.
+        // umoci checks each layer against the configuration, but doesn't notice if layers are missing from the end of
+        // the list.
         let manifest: Value = serde_json::from_slice(&inspect(staging, &layout, true, &[])?).unwrap_or_default();
         if manifest["layers"].as_array().map(Vec::len) != config["rootfs"]["diff_ids"].as_array().map(Vec::len) {
             return Err(Error::local_file("the image is damaged: its layers don't match its configuration"));

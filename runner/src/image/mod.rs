@@ -24,7 +24,7 @@ pub use default::Mirrors;
 use import::Source;
 pub use reference::ImageRef;
 
-/// The name of the image for checkers that name none.
+/// The name of the image to use if a checker doesn't specify an image.
 pub const DEFAULT_IMAGE: &str = "default";
 /// The prefix of an image ID.
 const ID_PREFIX: &str = "sha256:";
@@ -56,7 +56,7 @@ pub struct Images {
     folder: PathBuf,
 }
 
-/// An empty private folder, and the right to change the images.
+/// An empty private folder to work in, and the lock that must be held while changing the images.
 struct Staging {
     // Fields are dropped in order, so the folder is deleted before the lock is released.
     folder: ScratchDir,
@@ -88,7 +88,7 @@ impl Images {
     /// Returns the installed image with this name or ID.
     pub fn find(&self, name: &str) -> Result<Option<Image>> {
         let is_id = name.strip_prefix(ID_PREFIX).is_some_and(|hex| hex.len() == 64 && hex::decode(hex).is_ok());
-        // The digest alone says which image a reference means.
+        // If the reference has a digest, ignore its tag. The digest already identifies the image.
         let name = &match reference::split(name) {
             (repository, Some(digest)) => format!("{repository}@{digest}"),
             (_, None) => name.to_owned(),
@@ -110,7 +110,7 @@ impl Images {
 
     /// Builds and installs the default image. With `save`, also writes it to a file for other runners.
     pub fn install_default(&self, mirrors: &Mirrors, name: &str, save: Option<&Path>) -> Result<Image> {
-        // Find a wrong path now, not after minutes of building.
+        // Check now that the file is writable, so that a wrong path doesn't fail after minutes of building.
         if let Some(file) = save {
             let opened = File::options().create(true).append(true).open(file);
             opened.map_err(|error| Error::io(file, error))?;
@@ -219,9 +219,10 @@ impl Images {
             fs::create_dir_all(&self.folder)?;
             let lock = File::create(self.folder.join("lock"))?;
             lock.lock()?;
-            // Delete what a killed process left.
+            // Delete any staging folder that a killed process left behind.
             drop(ScratchDir::adopt(folder.clone()));
-            // Until their owners are shifted, an image's files may be setuid root. Nobody else may reach them.
+            // Keep other users out. An image's files may be setuid root until their owners are shifted into the
+            // sandbox's ID range.
             DirBuilder::new().mode(0o700).create(&folder)?;
             Ok(Staging { folder: ScratchDir::adopt(folder.clone()), _lock: lock })
         };

@@ -7,7 +7,8 @@ use lectern_client::v1;
 use lectern_grading::points;
 use serde_json::{Value, json};
 
-/// The due date of an assignment that has none: 2100-01-01. Gradescope always has one, so tests don't expect `null`.
+/// The placeholder for a missing due date: 2100-01-01. Gradescope assignments always have a due date, so tests don't
+/// expect `null`.
 const NO_DUE_DATE_MS: i64 = 4_102_444_800_000;
 
 /// Returns the file's content, or `None` if the lease has no metadata.
@@ -51,7 +52,8 @@ pub fn to_gradescope(lease: &v1::CheckLease) -> Option<Vec<u8>> {
     Some(metadata.to_string().into_bytes())
 }
 
-/// Converts a report back to `results.json`. Tests that limit submissions return this as their own result.
+/// Converts an earlier attempt's report back to the format of `results.json`. Tests that limit the number of
+/// submissions repeat that result when a student exceeds the limit.
 fn results(report: &v1::CheckReport) -> Value {
     let test = |test: &v1::TestResult| {
         json!({

@@ -17,7 +17,7 @@ pub struct TestFiles {
     pub bundle: PathBuf,
     /// The zip file with the solution and the starter code.
     pub samples: Option<PathBuf>,
-    /// Keeps `bundle` if it is a folder.
+    /// If `bundle` is a scratch folder, this guard keeps it from being deleted.
     #[allow(dead_code, reason = "dropping it deletes the folder")]
     pub folder: Option<ScratchDir>,
 }
@@ -27,7 +27,7 @@ pub struct PreparedBundle {
     pub bundle: Bundle,
     pub environment: Environment,
     samples: ScratchDir,
-    /// True if the tests themselves have not had network access, but an approval would give it to them.
+    /// True if these tests haven't run with network access, but would if an administrator approved them.
     can_be_approved: bool,
 }
 
@@ -52,7 +52,7 @@ pub fn prepare(
     let failed = |error: Error| Verdict::TestsFailed(error.to_string());
     let settings = checker.settings.clone().unwrap_or_default();
     let (bundle, samples) = read(runner, checker, tests).map_err(failed)?;
-    // An image is only pinned after it was approved.
+    // A pinned image needs no further approval, because only approved images are pinned.
     let image = if checker.pinned_image.is_empty() { &settings.image } else { &checker.pinned_image };
     if !settings.setup_approved && !settings.image.is_empty() && checker.pinned_image.is_empty() {
         return Err(Verdict::NeedsApproval("the tests name an image, and no administrator has approved it".into()));
@@ -67,7 +67,8 @@ pub fn prepare(
         }
         runner.environment(&bundle, &system).map_err(failed)?
     } else if let Some(approved) = approved {
-        // The correction may repair this very error, but only its own approval lets it run.
+        // If the approved tests can't be prepared, ask for a new approval. The corrected tests may fix the error, but
+        // they get no network access until they are approved themselves.
         let unusable = |error: Error| match runner.self_test() {
             Ok(()) => Verdict::NeedsApproval(format!(
                 "the approved tests can't be prepared, so the corrected ones need an approval\n{error}"
@@ -104,7 +105,8 @@ fn read(runner: &Runner, checker: &v1::Checker, files: &TestFiles) -> Result<(Bu
 fn is_legacy(checker: &v1::Checker) -> bool {
     match checker.total_source() {
         v1::TotalSource::Unspecified => true,
-        // New tests have this source only if the assignment has no points, and then they have no total.
+        // A newer checker only uses `Reports` if the assignment has no points, and then its total is 0. So a positive
+        // total identifies a legacy checker.
         v1::TotalSource::Reports => checker.total > 0,
         _ => false,
     }

@@ -19,11 +19,12 @@ use super::{metadata, report};
 const MAX_CACHED_BUNDLES: usize = 16;
 /// The time reserved at the end of a lease for reporting the result, in milliseconds.
 const REPORT_MARGIN_MS: i64 = 30_000;
-/// The time of a lease that a check leaves for the trial run and the report, in milliseconds.
+/// The part of a lease that is reserved for the trial run and for reporting the result, in milliseconds.
 const CHECK_MARGIN_MS: i64 = 90_000;
-/// The time that a check gets even if its lease seems shorter, as it does if this machine's clock is ahead.
+/// The minimum time for a check, even if its lease seems to end sooner. A lease can seem too short if this machine's
+/// clock is ahead.
 const MIN_CHECK_TIME: Duration = Duration::from_mins(10);
-/// The longest run that is repeated after it reached the wall-clock limit, in milliseconds.
+/// A run that reached the wall-clock limit is only retried if it took less than this many milliseconds.
 const MAX_REPEATED_MS: i64 = 6 * 60_000;
 /// The file that a submission's text is written to.
 const TEXT_FILE: &str = "submission.txt";
@@ -295,7 +296,7 @@ impl Worker {
             if let Some(parent) = path.parent() {
                 state.create_folder(parent).map_err(runner_failure)?;
             }
-            // Older programs and Windows send no modes, so a shebang also makes a file executable.
+            // Older clients and Windows clients send no file modes, so a shebang also makes a file executable.
             state.write(&path, &content, file.executable || content.starts_with(b"#!")).map_err(runner_failure)?;
         }
         Ok(folder)

@@ -11,10 +11,10 @@ use crate::{Bundle, Environment, Limits, Outcome, Runner, Work, truncate_middle}
 /// The maximum length of quoted output.
 const MAX_OUTPUT_BYTES: usize = 1_000;
 
-/// What trying a checker found.
+/// The results of a checker's trial run.
 #[derive(Debug, Default)]
 pub struct Findings {
-    /// What prevents correct grades, each with its remedy.
+    /// The problems that prevent correct grades, each with a suggested fix.
     pub problems: Vec<String>,
     /// Other findings.
     pub notes: Vec<String>,
@@ -23,7 +23,7 @@ pub struct Findings {
 }
 
 impl Runner {
-    /// Runs the tests on the solution, else on the starter code, else on empty files.
+    /// Runs the tests on the solution. Falls back to the starter code, or to empty files if there is neither.
     pub fn try_checker(
         &self,
         bundle: &Bundle,

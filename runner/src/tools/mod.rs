@@ -11,8 +11,9 @@
 //! 3. A [`trial`] run on empty files detects failed downloads. It also detects missing tools that other programs try to
 //!    start.
 //!
-//! There is one exception. If the tests run a package manager, its complaint about the network counts in any run: the
-//! student may need a package that preparation didn't see. A student who fakes that gets no grade.
+//! There is one exception. If the tests run a package manager, its network errors count as a failed download even in a
+//! student's run, because the student may need a package that wasn't cached during preparation. A student who fakes
+//! such an error gets no grade.
 //!
 //! A result with full points is always kept, since any missing tool did no harm.
 
@@ -43,9 +44,9 @@ const MAX_LIST_BYTES: u64 = 1 << 20;
 /// The name prefix of the marker file that a stand-in creates in `/tmp`.
 const STARTED: &str = ".lectern-missing-";
 
-/// How the reason for a missing program starts.
+/// The prefix of the failure message for a missing program.
 const MISSING: &str = "The runner has no";
-/// How the reason for a failed download starts.
+/// The prefix of the failure message for a failed download.
 const DOWNLOAD_FAILED: &str = "A download failed";
 
 /// A script that prints each argument that isn't installed. An argument is a program name or `INTERPRETER MODULE`. `$0`
@@ -93,7 +94,7 @@ pub(crate) struct Verified {
     trial: AtomicBool,
 }
 
-/// The tools of one check.
+/// Detects missing tools and failed downloads during one check.
 pub(crate) struct Tools<'a> {
     runner: &'a Runner,
     bundle: &'a Bundle,

@@ -135,7 +135,8 @@ impl Needs {
         self.has_student_commands && !name.contains('/') && !KNOWN_TOOLS.contains(&name)
     }
 
-    /// `is_overlaid` means that submitted files can replace the bundle's.
+    /// Scans the commands and the bundle's scripts. `is_overlaid` is true if submitted files can replace the bundle's
+    /// files.
     fn scan(commands: Vec<String>, files: &BTreeMap<String, String>, is_overlaid: bool) -> Self {
         let mut scan = Scan { needs: Self::default(), files, is_overlaid, pending: commands, seen: BTreeSet::new() };
         for name in files.keys().filter(|name| extension(name) == "py") {
@@ -279,7 +280,7 @@ impl Scan<'_> {
             other => other,
         };
         let install = rest.iter().position(|word| *word == "install");
-        // The value of an option such as `-r` is no package.
+        // Skip the value of an option such as `-r`, since it isn't a package name.
         let pairs = install.map(|at| rest[at..].windows(2)).into_iter().flatten();
         let operands = pairs.filter(|pair| !OPTIONS_WITH_VALUE.contains(&pair[0])).map(|pair| pair[1]);
         let is_package = |word: &&str| word.starts_with(char::is_alphanumeric) && !word.contains(['/', '$']);

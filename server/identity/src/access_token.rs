@@ -33,7 +33,8 @@ pub struct AccessTokenSettings {
 #[derive(Deserialize)]
 struct TokenResponse {
     access_token: String,
-    /// A number of seconds. Entra ID's older endpoint sends a string, and its tokens are not cached.
+    /// The token's lifetime in seconds. Entra ID's older endpoint sends a string instead of a number. In that case, the
+    /// token isn't cached.
     #[serde(default)]
     expires_in: serde_json::Value,
 }

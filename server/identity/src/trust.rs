@@ -54,7 +54,8 @@ impl ServerCertVerifier for Verifier {
         if !self.pinned.iter().any(|pinned| pinned.as_ref() == end_entity.as_ref()) {
             return self.by_ca.verify_server_cert(end_entity, intermediates, server_name, ocsp_response, now);
         }
-        // The handshake proves that the server holds this certificate's key, so the name needs no check.
+        // This exact certificate is configured as trusted, and the handshake proves that the server holds its key. So
+        // there is no need to check the host name.
         let now = i64::try_from(now.as_secs()).unwrap_or(i64::MAX);
         let checked = Validity::of(end_entity).and_then(|validity| validity.check(now));
         checked.map(|()| ServerCertVerified::assertion()).map_err(|problem| Error::General(problem.to_string()))

@@ -176,7 +176,7 @@ async fn falls_back_to_second_server() {
 }
 
 #[tokio::test]
-async fn referred_group_does_not_block_sign_in() {
+async fn group_on_other_server_does_not_block_sign_in() {
     let slapd = Slapd::start(None);
     let directory = directory(&format!(
         "url = '{}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'\n\
@@ -187,7 +187,7 @@ async fn referred_group_does_not_block_sign_in() {
     assert_eq!(verify(&directory, "ines", "ines's password").await.unwrap().groups.len(), 1);
 }
 
-/// Only the right password reveals that it has expired.
+/// The expiry is only reported if the user typed the right password.
 #[tokio::test]
 async fn reports_expired_password() {
     let slapd = Slapd::start(None);

@@ -139,7 +139,7 @@ async fn keycloak_gets_pkce_for_device_code() {
     assert_eq!(keycloak.field("code_challenge"), URL_SAFE_NO_PAD.encode(digest(&SHA256, verifier.as_bytes())));
 }
 
-/// Entra ID only lists an application's own signing key if discovery names the application.
+/// Entra ID only lists an application's own signing key if the discovery URL includes the application's id.
 #[tokio::test]
 async fn entra_application_key_is_discovered() {
     let entra = Mock::start(|request| (request.path == "/keys").then(|| json!({"keys": []})));
@@ -166,7 +166,7 @@ async fn invalid_client_ends_sign_in() {
 }
 
 #[tokio::test]
-async fn browser_asks_who_signs_in() {
+async fn browser_sign_in_forces_login_prompt() {
     let started = Mock::start(|_| None).provider("").begin_in_browser(4711, &SealingKey::new(&[1; 32]), 0).await;
     assert!(started.unwrap().url.ends_with("&prompt=login"));
 }

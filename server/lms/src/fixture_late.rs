@@ -8,7 +8,7 @@ use crate::fixture::Class;
 use crate::records::policy;
 use crate::requests::assignments;
 
-/// Returns a rule that spends late days, changed by these options.
+/// Returns a late rule that spends late days, with `options` applied to it.
 pub(crate) fn rule(options: &[(&str, &str)]) -> v1::LateRule {
     let mut rule = v1::LateRule { allowance: LATE_DAYS.into(), ..Default::default() };
     for (name, value) in options {

@@ -47,7 +47,7 @@ pub struct Grader {
     pub expected: String,
     pub condition: PassCondition,
     pub timeout: Duration,
-    /// True if the setup and the test share the timeout. Otherwise each gets all of it.
+    /// True if the timeout covers the setup and the test together. Otherwise each gets the full timeout.
     shares_timeout: bool,
     pub points: i64,
     /// False if the workflow's reporter leaves this test out of the score.
@@ -80,7 +80,7 @@ impl Grader {
     /// Parses the inputs of a grader action.
     pub fn of_action(action: &str, step_name: &str, with: &Value) -> Parsed<Self> {
         let mut with = with.as_object().cloned().unwrap_or_default();
-        // Actions get their inputs trimmed.
+        // GitHub trims the whitespace around an action's inputs.
         for value in with.values_mut() {
             if let Value::String(text) = value {
                 *text = text.trim().to_owned();
@@ -158,7 +158,8 @@ impl Grader {
     }
 
     fn regex(&self) -> Parsed<Regex> {
-        // In JavaScript, `\<` and `\>` are no word boundaries, and `[^]` matches any character.
+        // The pattern has JavaScript's syntax, in which `\<` and `\>` are not word boundaries and `[^]` matches any
+        // character.
         let pattern = self.expected.replace("\\<", "<").replace("\\>", ">").replace("[^]", "[\\s\\S]");
         Regex::new(&pattern).map_err(|error| format!("The expression `{}` can't be used: {error}", self.expected))
     }
@@ -168,7 +169,7 @@ impl Grader {
         vec![Test::new(&*self.name, self.points, Status::Failed, output)]
     }
 
-    /// Runs the test. Like GitHub's graders, the commands don't get the workflow's variables, except for pytest.
+    /// Runs the test. As on GitHub, only the pytest grader passes the workflow's variables to its commands.
     pub fn check(&self, job: &mut JobRun, context: &Context) -> Result<Vec<Test>> {
         let began = Instant::now();
         let shell = |line: &str| Invocation::shell(line, self.timeout);

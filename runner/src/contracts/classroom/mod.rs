@@ -23,7 +23,7 @@ use workflow::{Action, JobStep, Workflow, require_foreground};
 
 /// The files that can list the tests, in a bundle or a whole repository. They are hidden from students' programs.
 const LISTS: [&str; 2] = ["autograding.json", ".github/classroom/autograding.json"];
-/// The files that can hold the workflow. They are hidden too.
+/// The files that can hold the workflow. They are hidden from students' programs.
 const WORKFLOWS: [&str; 2] = ["classroom.yml", ".github/workflows/classroom.yml"];
 /// The folder with a repository's workflows.
 const WORKFLOW_FOLDER: &str = ".github/workflows";
@@ -59,7 +59,7 @@ impl Tests {
             Ok(None)
         };
         let (list, mut file) = (first(LISTS)?, first(WORKFLOWS)?);
-        // A list at the top of the bundle replaces the repository's workflow.
+        // An `autograding.json` in the bundle's top folder takes precedence over the repository's workflow.
         if let (Some((list, _)), Some((workflow, _))) = (&list, &file)
             && ((*list == LISTS[0] && *workflow == WORKFLOWS[1])
                 || (is_legacy && (*list == LISTS[0] || *workflow == WORKFLOWS[1])))
@@ -152,7 +152,8 @@ impl Tests {
         workspace.state().copy(workspace.bundle.folder(), &submission, !self.is_repository, &exclude)
     }
 
-    /// Returns the points of each test. If no test has any, they share `total`, or get one each if `total` is 0.
+    /// Returns the points of each test. If no test has points, `total` is split evenly among the tests. If `total` is
+    /// also 0, each test is worth one point.
     fn points(&self, total: i64) -> Vec<i64> {
         let counted = |grader: &Grader| if grader.is_reported || self.is_legacy { grader.points } else { 0 };
         let points: Vec<i64> = self.graders().map(counted).collect();

@@ -13,11 +13,12 @@ use crate::check::{Step, Workspace, describe_failure};
 use crate::process::{ProgramResult, shell};
 use crate::{LimitReached, MAX_TEST_OUTPUT, Status, Test, truncate_middle};
 
-/// Starts a command. `$0` goes before `PATH`, `$1` is the working folder, and the rest are arguments of `env`.
+/// A script that starts a command. `$0` is prepended to `PATH`, `$1` is the working folder, and the other arguments are
+/// passed to `env`.
 const LAUNCH: &str = r#"PATH=$0$PATH; cd "$1" || exit; shift; exec env "$@""#;
 /// The maximum size of a file such as `GITHUB_ENV`.
 const MAX_FILE_BYTES: u64 = 32 << 10;
-/// The variables that name the files through which a step talks to later steps.
+/// Environment variables that each hold a file's path. A step writes to these files to pass values to later steps.
 const STEP_FILES: [&str; 4] = ["GITHUB_ENV", "GITHUB_PATH", "GITHUB_OUTPUT", "GITHUB_STEP_SUMMARY"];
 
 /// A command to run in the workspace.
@@ -83,7 +84,8 @@ impl<'a, 'w> JobRun<'a, 'w> {
         self.path.clear();
         for step in &job.steps {
             let own = with_variables(&context, &step.variables);
-            // Only a legacy checker can have a condition that isn't understood.
+            // Legacy checkers ignore conditions. For other checkers, unsupported conditions were refused when the
+            // bundle was loaded.
             let is_allowed = self.is_legacy || own.allows(&step.condition).map_err(Error::local_file)?;
             let mut failure = None;
             if is_allowed {
@@ -117,7 +119,7 @@ impl<'a, 'w> JobRun<'a, 'w> {
         Ok(())
     }
 
-    /// Runs a `run` step, and adds its variables and outputs to `job`. Returns a description of its failure.
+    /// Runs a `run` step, and adds its variables and outputs to `job`. Returns a failure message if the step failed.
     fn run_script(&mut self, step: &JobStep, own: &Context, job: &mut Context) -> Result<Option<String>> {
         let Action::Run { shell, script, directory, timeout } = &step.action else { return Ok(None) };
         self.scripts += 1;

@@ -30,7 +30,7 @@ pub struct Workflow {
     pub jobs: Vec<Job>,
     /// The differences from GitHub that an instructor should know about.
     pub notes: Vec<String>,
-    /// The parts that can't be honoured.
+    /// Describes the parts of the workflow that the runner doesn't support.
     pub refusals: Vec<String>,
     /// The programs that skipped actions would install. The image must have them.
     pub programs: Vec<String>,
@@ -241,7 +241,8 @@ impl JobStep {
     }
 }
 
-/// Fails if a script leaves a program running for later commands. Each command has its own sandbox, which ends with it.
+/// Fails if a script leaves a background program running for later commands. That can't work here, because each command
+/// has its own sandbox, and all programs in the sandbox are killed when the command ends.
 pub fn require_foreground(script: &str) -> Parsed<()> {
     let is_background = |line: &&str| line.trim_end().ends_with(" &") || line.contains(" & sleep");
     match script.lines().find(is_background) {

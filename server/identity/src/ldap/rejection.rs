@@ -11,7 +11,8 @@ use crate::ProviderError;
 const PASSWORD_POLICY_OID: &str = "1.3.6.1.4.1.42.2.27.8.5.1";
 const EXPIRED: &str = "password expired";
 
-/// Returns the control that asks the directory for the reason. It isn't critical, so other directories ignore it.
+/// Returns the LDAP control that asks the directory why a bind failed. The control is marked as non-critical, so
+/// directories that don't support it ignore it.
 pub(super) fn password_policy_request() -> RawControl {
     RawControl { ctype: PASSWORD_POLICY_OID.into(), crit: false, val: None }
 }

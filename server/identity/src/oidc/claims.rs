@@ -59,8 +59,9 @@ fn group_list(claims: &Map<String, Value>, name: &str) -> GroupList {
     if is_elsewhere || is_omitted { GroupList::TooLong } else { GroupList::Missing }
 }
 
-/// Rejects a personal Google account that was registered with an address elsewhere. Its owner may have lost that
-/// address since. Google sets `hd` only for accounts that an institution manages ("Verify the Google ID token").
+/// Rejects a personal Google account with a non-Gmail address, because the account's owner may no longer control that
+/// address. Google sets the `hd` (hosted domain) claim only for accounts that an institution manages. See "Verify the
+/// Google ID token" in Google's documentation.
 fn require_google_owns_address(email: &str, hosted_domain: &str) -> Result<(), ProviderError> {
     let is_gmail = ["@gmail.com", "@googlemail.com"].iter().any(|domain| email.to_lowercase().ends_with(domain));
     if is_gmail || email.is_empty() || !hosted_domain.is_empty() {

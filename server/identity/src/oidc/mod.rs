@@ -169,7 +169,8 @@ impl OpenIdProvider {
 
     /// Requests a device code, and returns it with the PKCE verifier if one was used.
     ///
-    /// RFC 8628 has no PKCE, so it is only used if the provider asks for it. Keycloak does if the client enforces PKCE.
+    /// PKCE isn't part of RFC 8628, so it is only used if the provider asks for it. Keycloak asks for it if the
+    /// client's registration enforces PKCE.
     async fn request_device_code(
         &self,
         metadata: &Metadata,

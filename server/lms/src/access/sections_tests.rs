@@ -120,7 +120,7 @@ fn other_sections_are_not_counted_for_limited_ta() {
 }
 
 #[test]
-fn section_limit_applies_to_how_often_material_was_opened() {
+fn material_open_count_respects_section_limit() {
     let mut class = class();
     let upload_id = class.upload("ines", &[("notes.md", b"words")]);
     let request = v1::CreateMaterialRequest {

@@ -449,7 +449,7 @@ fn several_erasures_are_handled_by_one_scan() {
     let schedule = class.world.store.prefix(Schedule, &[], None, Order::Ascending, usize::MAX).unwrap();
     assert_eq!(schedule.iter().filter(|(key, _)| contains(key, "answers")).count(), 1);
 
-    // The scan passes ada's key before she is erased.
+    // Run one step, so that the scan is already past ada's key when she is erased.
     class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
     assert_eq!(tables_with(&class, "title-of-ada"), [Threads, Idempotency].into());
     erase(&mut class, "ada", false);

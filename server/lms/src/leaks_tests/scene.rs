@@ -34,7 +34,8 @@ impl Scene {
         scene
     }
 
-    /// Adds columns, a result table and a prerequisite for `guarded` that all depend on the assignment `source`.
+    /// Adds calculated columns and a result table, and gives the assignment `guarded` a prerequisite. All of these
+    /// depend on the assignment `source`.
     pub(crate) fn add_formulas(&mut self, source: &str, guarded: &str) {
         let column = |name: &str, formula: String| v1::CalculatedColumn { name: name.into(), formula };
         let columns = vec![column("score", format!("min({source}, 1000)")), column("sent", format!("done({source})"))];

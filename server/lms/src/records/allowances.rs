@@ -1,7 +1,7 @@
-//! Counts a student's allowances.
+//! Calculates how much of each allowance a student has left. An allowance is a budget of units, such as late days.
 //!
-//! Retakes and automatic extensions are refused if their allowance is empty, so they are paid first. Late work shares
-//! the rest, in the order of submission.
+//! Retakes and automatic extensions are charged first, because they are refused if their allowance is empty. The
+//! remaining units pay for late work, in the order of submission.
 
 use std::collections::BTreeMap;
 
@@ -31,7 +31,7 @@ pub(crate) fn assignments(store: &dyn Store, course_id: &str) -> StoreResult<Vec
 /// A course's allowances and the assignments that spend them.
 pub(crate) struct Book {
     course_id: String,
-    /// The units that every student has, starting with the late days.
+    /// Each allowance's name, and the number of units that every student gets. Late days come first.
     sizes: Vec<(String, u32)>,
     /// The allowance that pays for lateness, by assignment number. Assignments that aren't listed spend late days.
     late_allowances: BTreeMap<u32, String>,
@@ -85,7 +85,7 @@ impl Book {
             let units = size.saturating_add(extra);
             AllowanceBalance { name: name.clone(), units, extra, left: units.saturating_sub(paid) }
         };
-        // Waived lateness is free, unless a newer attempt is waiting for a grade.
+        // Work with a waived late deduction spends no units, unless a newer attempt is waiting for a grade.
         let spends = |cell: &Cell| cell.late_days > 0 && !cell.excused && (!cell.late_waived || cell.needs_grading);
         let late = row.cells().filter(|(_, cell)| spends(cell)).map(|(number, cell)| {
             (number, self.late_allowances.get(&number).map_or(LATE_DAYS, String::as_str).to_owned(), cell.late_days)
@@ -94,7 +94,7 @@ impl Book {
     }
 }
 
-/// Returns true if a student has begun a retake, or has a grade for one that takes no submissions.
+/// Returns true if a student has begun a retake. A retake without submissions counts as begun once it is graded.
 fn is_taken(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str, cell: Cell) -> StoreResult<bool> {
     Ok(if cell.excused || audience::is_exempt(store, assignment, user_id)? {
         false
@@ -123,8 +123,8 @@ impl Account {
         self.balances.iter().filter_map(current).collect()
     }
 
-    /// Returns the units that are left, or `None` if the student never had any. Units that pay for the lateness of the
-    /// assignment numbered `except` count as left.
+    /// Returns the units left in an allowance, or `None` if the student never had any. Ignores units spent on late work
+    /// for the assignment whose number is `except`.
     pub(crate) fn left(&self, name: &str, except: Option<u32>) -> Option<u32> {
         let balance = self.balances.iter().find(|balance| balance.name == name && balance.units > 0)?;
         let late = self.late.iter().filter(|(number, from, _)| from == name && Some(*number) != except);

@@ -1,10 +1,12 @@
-//! Decides whom an assignment is for, if it is limited to some sections or excuses some.
+//! Decides an assignment's audience: the students that it is assigned to. An assignment can be limited to some
+//! sections, and can excuse whole sections.
 //!
-//! * The sections that a student was in on the due date decide. A later move adds no overdue work and removes none.
+//! * The audience is based on the sections that a student was in on the due date. Changing section later neither adds
+//!   nor removes overdue work.
 //! * A student outside the audience keeps the assignment if they have work, a grade or their own extension.
 //! * Work that is not assigned counts like excused work, and the student doesn't see it.
 //!
-//! Nothing is stored for each student, so a change of the audience takes effect for everyone at once.
+//! The result isn't stored per student, so a change of the audience takes effect for everyone at once.
 
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 
@@ -16,7 +18,7 @@ use crate::records::{dates, extension};
 use crate::store::keys::key2;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// What a student's sections mean for an assignment.
+/// Whether an assignment applies to a student, based on the student's sections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Status {
     Assigned,
@@ -31,7 +33,7 @@ pub(crate) fn section_ids(assignment: &AssignmentRecord) -> &[String] {
     assignment.settings.as_ref().map_or(&[][..], |settings| settings.sections.as_slice())
 }
 
-/// Returns true if a student's sections can decide whether the assignment counts.
+/// Returns true if the assignment is limited to some sections, or excuses any section.
 pub(crate) fn depends_on_sections(assignment: &AssignmentRecord) -> bool {
     !section_ids(assignment).is_empty() || !assignment.excused_section_ids.is_empty()
 }
@@ -68,12 +70,12 @@ pub(crate) fn status_of(store: &dyn Store, assignment: &AssignmentRecord, user_i
     status(store, assignment, &student, cell)
 }
 
-/// Returns true if the student has the assignment, even if they are excused.
+/// Returns true if the work is assigned to the student, even if they are excused.
 pub(crate) fn includes(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
     Ok(status_of(store, assignment, user_id)? != Status::NotAssigned)
 }
 
-/// Returns the members who have the assignment.
+/// Returns the members that the work is assigned to.
 pub(crate) fn only_included(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -88,7 +90,7 @@ pub(crate) fn only_included(
     Ok(included)
 }
 
-/// Returns true if the student left one of the assignment's sections after it was published.
+/// Returns true if the student left one of the assignment's sections after the assignment was published.
 pub(crate) fn has_left(assignment: &AssignmentRecord, student: &EnrollmentRecord) -> bool {
     let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
     let since = student.former_sections.iter().filter(|former| former.until_ms > published_at_ms);
@@ -100,7 +102,8 @@ pub(crate) fn is_exempt(store: &dyn Store, assignment: &AssignmentRecord, user_i
     Ok(status_of(store, assignment, user_id)? != Status::Assigned)
 }
 
-/// Reads a student's gradebook row, and marks the cells that their sections exempt as excused. Never store this row.
+/// Reads a student's gradebook row. If an assignment doesn't count because of the student's sections, its cell is
+/// marked as excused. Never store the returned row.
 pub(crate) fn row(
     store: &dyn Store,
     course_id: &str,
@@ -121,7 +124,7 @@ pub(crate) fn row(
     Ok(row)
 }
 
-/// Counts the students who have an assignment. Reads the course's students at most once.
+/// Counts the students in an assignment's audience. Reads the course's students at most once.
 #[derive(Default)]
 pub(crate) struct Headcount(Option<Vec<(EnrollmentRecord, Row)>>);
 
@@ -161,7 +164,8 @@ fn sections_when_due<'a>(
     assignment: &AssignmentRecord,
     student: &'a EnrollmentRecord,
 ) -> StoreResult<Vec<&'a String>> {
-    // Staff can publish work that is already due. It is for those who are in the section by then.
+    // Staff can publish work that is already overdue. In that case, use the student's sections at the time of
+    // publication.
     let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
     if student.former_sections.last().is_some_and(|former| former.until_ms > published_at_ms) {
         let inherited = extension::inherited(store, assignment, &student.user_id)?;

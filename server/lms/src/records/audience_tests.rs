@@ -107,7 +107,7 @@ fn staff_lists_count_only_the_audience() {
 }
 
 #[test]
-fn counts_only_for_the_audience() {
+fn assignment_affects_only_grades_of_its_audience() {
     let (mut class, id) = class();
     class.advance(2 * HOUR_MS);
     assert!(has_grade(&class, &id, &class.ada) && !has_grade(&class, &id, &class.bob));
@@ -117,7 +117,7 @@ fn counts_only_for_the_audience() {
 }
 
 #[test]
-fn missing_scores_follow_the_audience() {
+fn changing_audience_updates_missing_work_scores() {
     let (mut class, id) = class();
     class.advance(2 * HOUR_MS);
     assign(&mut class, "ines", &["B"]).unwrap();
@@ -125,7 +125,7 @@ fn missing_scores_follow_the_audience() {
 }
 
 #[test]
-fn submitted_work_stays_with_the_student() {
+fn submitter_keeps_assignment_after_leaving_audience() {
     let (mut class, _) = class();
     class.submit("ada", "lab", "mine", "").unwrap();
     class.move_to("ada", "B");
@@ -144,7 +144,8 @@ fn move_before_due_date_changes_audience() {
     assert!(lists(&class, "ada").contains("cancelled: true"));
 }
 
-/// Otherwise a move would erase one student's zero, and give the other a zero for work that they never saw.
+/// Otherwise a student who leaves the section would lose their zero for missing work, and a student who joins it would
+/// get a zero for work that they never saw.
 #[test]
 fn move_after_due_date_changes_nothing() {
     let (mut class, id) = class();

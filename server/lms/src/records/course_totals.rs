@@ -40,7 +40,8 @@ impl Ledger {
         Ok(Self { assignments, groups, policy, rules, plan })
     }
 
-    /// Reads a student's gradebook row. Work that their sections don't have, or are excused from, is marked as excused.
+    /// Reads a student's gradebook row. An assignment is marked as excused if it is for other sections, or if the
+    /// student's section is excused from it.
     pub(crate) fn row(&self, store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<Row> {
         audience::row(store, course_id, &self.assignments, user_id)
     }
@@ -74,7 +75,7 @@ impl Ledger {
         self.grade(totals, final_override).total
     }
 
-    /// Returns what [`Self::total`] returns, together with the values of the calculated columns.
+    /// Like [`Self::total`], but also returns the values of the calculated columns.
     pub(crate) fn grade(&self, totals: &Totals, final_override: Option<FinalGradeRecord>) -> CourseGrade {
         let final_override = final_override.unwrap_or_default();
         let grade = self.rules.grade(totals, final_override.percent.map(Percent));

@@ -1,7 +1,7 @@
-//! Combines a student's assignment results with their answers to questions into one level.
+//! Combines a student's assignment results and their answers to questions into one mastery level.
 //!
-//! The results are read on demand, so a regrade or a withdrawn grade changes the level at once. Only results that the
-//! student can see count, because the level would reveal the others. Staff get the same level as the student.
+//! The results are read on demand, so a regrade or a withdrawn grade changes the level at once. Results that are hidden
+//! from the student don't count, because the level would reveal them. Staff see the same level as the student.
 
 use lectern_proto::internal::v1::{AssignmentRecord, SkillRecord};
 use lectern_proto::v1;
@@ -15,7 +15,8 @@ use crate::store::keys::key1;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, levels, tables};
 
-/// An assignment has the weight of this many answers. A level needs this weight in total.
+/// One assignment result weighs as much as this many answers. This is also the minimum total weight needed to report a
+/// level.
 const WEIGHT: i64 = 5;
 /// The maximum number of results that count. The newest assignments are kept.
 const MAX_RESULTS: usize = 50;
@@ -44,7 +45,8 @@ impl Coursework {
             return Ok(Self { results });
         }
         for assignment in assignment::published_assignments(view.store, course_id)?.into_iter().rev() {
-            // A quiz already counts through its answers. An anonymous result would identify the student to the staff.
+            // Skip quizzes, whose answers are already counted. Skip anonymously graded work, whose result would
+            // identify the student to the staff.
             if quiz::is_quiz(&assignment) || anonymous::is_active(&assignment) {
                 continue;
             }
@@ -79,7 +81,7 @@ impl Coursework {
         weighted_mean(std::iter::once(answers_estimate(skill)).chain(self.on_topic(&skill.topic).iter().map(estimate)))
     }
 
-    /// Returns how far the results move the level in a skill's topic, in millionths.
+    /// Returns how much the assignment results raise or lower the level in a skill's topic, in millionths.
     pub(crate) fn shift(&self, skill: &SkillRecord) -> i64 {
         self.level(skill).map_or(0, |level| level - answers_estimate(skill).0)
     }

@@ -296,7 +296,8 @@ proptest! {
                 Action::ClearChoice => drop(choose(&mut class, "ada", 0)),
             }
         }
-        // With the early due date, only the receipts say what is on time.
+        // Use the early due date, so that recalculating can't make a late attempt on time. Each attempt then keeps the
+        // status on its receipt.
         class.set_due_date(&id, begun_ms - HOUR_MS);
         let recalculate = v1::RecalculateGradesRequest { course: "cs101".into(), ..Default::default() };
         class.world.run::<v1::RecalculateGradesResponse>("ines", Body::RecalculateGrades(recalculate)).unwrap();

@@ -14,8 +14,10 @@ use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
 
 /// Returns the extension that applies to a student. The result combines the student's own extension, the extensions of
-/// the student's sections and teammates, and the student's course-wide extra time for quizzes. Work for other
-/// sections counts as excused, and each reopened attempt adds an attempt.
+/// the student's sections and teammates, and the student's course-wide extra time for quizzes.
+///
+/// The student counts as excused if the assignment is for other sections. The student also gets one extra attempt for
+/// each quiz attempt that was reopened.
 pub(crate) fn in_effect(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -78,9 +80,9 @@ pub(crate) fn inherited(
     let enrollment = store.record(tables::Enrollments, &key2(&assignment.course_id, user_id))?;
     let Some(enrollment) = enrollment else { return Ok(OverrideSettings::default()) };
     let mut current = of_sections(store, assignment, sections::ids(&enrollment))?;
-    // Changing section never makes open work overdue. In that case, the former section's deadlines stay.
+    // If changing section would have made the work overdue at once, the student keeps the former section's deadlines.
     for former in enrollment.former_sections.iter().rev() {
-        // Staff can set a date that has already passed. It applies to everybody who is in the section by then.
+        // Dates that the staff set after the student moved always apply, even if those dates had already passed.
         let mut set_at_ms = assignment.dates_moved_at_ms.max(Some(assignment.created_at_ms));
         for id in sections::ids(&enrollment) {
             let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
@@ -108,8 +110,8 @@ fn of_sections<'a>(
     Ok(merge_sections(ids.map(|id| read_settings(store, assignment, id)).collect::<StoreResult<Vec<_>>>()?))
 }
 
-/// Returns whether the due date and the closing date in `settings` are later than the class's. A date that hasn't
-/// changed since `before` keeps its answer.
+/// Returns whether the due date and the closing date in `settings` are each later than the class's date. A date that
+/// counted as later in `before` still does if it is unchanged, even if the class's date has moved since.
 pub(crate) fn gives_more_time(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -127,7 +129,8 @@ pub(crate) fn gives_more_time(
     Ok([due_was_later || is_later(settings.due, due), lock_was_later || is_later(settings.lock, lock)])
 }
 
-/// Returns an extension's settings. An extension that gave more time never leaves less than the class has.
+/// Returns an extension's settings. If the extension postponed a date, but the class's date has since moved even later,
+/// the class's date is used instead.
 fn applied(assignment: &AssignmentRecord, record: &OverrideRecord) -> OverrideSettings {
     let (settings, (due, lock)) = (record.settings.unwrap_or_default(), class_dates(assignment));
     let later = |own: Option<OverriddenDate>, is_later: bool, class| {

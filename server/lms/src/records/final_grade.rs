@@ -18,10 +18,11 @@ pub(crate) fn is_set(record: &FinalGradeRecord) -> bool {
     record.percent.is_some() || !record.label.is_empty() || !record.levels.is_empty()
 }
 
-/// Replaces the calculated grades in `total` with the record's label or scheme, if it has one.
+/// Replaces the calculated grades in `total` with the record's label or grading scheme, if it has one.
 ///
-/// `is_lowest` says that the student has the lowest grade of the result table. A scheme then gives its lowest grade
-/// too, so that taking a course pass/fail doesn't get round a hurdle.
+/// `is_lowest` is true if the course's result table gives the student its lowest grade. The student then gets the
+/// scheme's lowest grade too. Otherwise, taking the course pass/fail would bypass a requirement such as a minimum exam
+/// score.
 pub(crate) fn relabel(mut total: CourseTotal, record: FinalGradeRecord, is_lowest: bool) -> CourseTotal {
     if !record.label.is_empty() {
         total.final_level.clone_from(&record.label);

@@ -1,6 +1,7 @@
 //! Students who left a course, whose work is kept but isn't counted.
 //!
-//! Stored counts include everybody, so that leaving and returning needn't update them. Reads subtract these students.
+//! Stored counts include former students, so the counts need no update when a student leaves or returns. Queries
+//! subtract the former students instead.
 
 use lectern_proto::internal::v1::{AssignmentCountsRecord, MaterialRecord};
 
@@ -19,7 +20,8 @@ pub(crate) struct FormerStudents {
 }
 
 impl FormerStudents {
-    /// Reads the course's former students. Returns none if the caller doesn't see the course's stored counts.
+    /// Reads the course's former students. The result is empty for students and section-limited TAs, who don't see the
+    /// course-wide counts.
     pub(crate) fn for_caller(store: &dyn Store, access: &CourseAccess) -> Result<Self> {
         let mut people = Vec::new();
         if access.is_staff() && !access.is_limited() && store.feature_level()? >= levels::FORMER_STUDENTS {

@@ -101,12 +101,14 @@ pub(crate) fn is_machine_graded(record: &GradeRecord) -> bool {
     record.automatic || is_by_checker(record)
 }
 
-/// Returns whether a person typed the score as a number, so that it doesn't follow the assignment's points.
+/// Returns whether a person typed the score as a number. Such a score isn't rescaled automatically when the
+/// assignment's points change.
 pub(crate) fn is_typed(record: &GradeRecord) -> bool {
     !is_machine_graded(record) && !record.by_rubric
 }
 
-/// Returns whether a grade follows the current rules. A frozen grade doesn't, nor does one from below feature level 10.
+/// Returns whether a grade is recalculated under the current grading rules. This is false for frozen grades, and for
+/// grades given below feature level 10.
 pub(crate) fn follows_rules(record: &GradeRecord) -> bool {
     record.points_possible.is_some() && record.frozen.is_none()
 }
@@ -168,7 +170,7 @@ pub(crate) fn next_revision(
     Ok(removed.and_then(|bytes| Some(u64::from_be_bytes(bytes.try_into().ok()?))).unwrap_or(0) + 1)
 }
 
-/// Below feature level 10, returns the late deduction for a score that is being entered for an attempt.
+/// Returns the late deduction for a score that is being entered for an attempt. Applies below feature level 10.
 pub(crate) fn late_deduction(
     store: &dyn Store,
     assignment: &AssignmentRecord,

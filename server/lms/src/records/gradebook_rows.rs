@@ -39,7 +39,7 @@ pub(crate) struct Cell {
     pub late_waived: bool,
     /// Whether the grade is marked as frozen.
     pub frozen: bool,
-    /// Whether an attempt that can count would spend late days.
+    /// Whether any eligible attempt would spend late days if it were the attempt that counts.
     pub wants_late_days: bool,
     /// Whether the work is late, but its late days make it count as on time.
     pub paid_on_time: bool,

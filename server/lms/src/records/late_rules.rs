@@ -14,7 +14,7 @@ pub(crate) fn calendar(course: &CourseRecord, policy: &GradingPolicy) -> Calenda
     Calendar::new(time_zone::get(&course.time_zone), policy.days_off.as_ref())
 }
 
-/// Returns the late rule of an assignment, else of its group, else of the course.
+/// Returns an assignment's late rule. Falls back to the group's rule, and then to the course's rule.
 pub(crate) fn settings(
     store: &dyn Store,
     policy: &GradingPolicy,
@@ -29,7 +29,7 @@ pub(crate) fn settings(
     Ok(late_rule::resolve(policy, group.as_ref(), own))
 }
 
-/// Returns an assignment's late rule, ready for pricing.
+/// Returns an assignment's late rule with the course's calendar, for calculating deductions and late days.
 pub(crate) fn of(
     store: &dyn Store,
     course: &CourseRecord,

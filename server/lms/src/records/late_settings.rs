@@ -22,10 +22,11 @@ const MAX_ALLOWANCES: usize = 20;
 const MAX_HOLIDAYS: usize = 400;
 /// The longest duration in a rule or an extension.
 const MAX_DAYS: u32 = 366;
-/// The most units that an allowance has, or that staff add to one.
+/// The maximum number of units in an allowance. Also limits the extra units that staff can add.
 pub(crate) const MAX_UNITS: u32 = 10_000;
 
-/// Validates a policy that replaces `before`, and keeps its simple late policy in step with its late rule.
+/// Validates a policy that replaces `before`. A policy describes late deductions twice, in the simple `late` field and
+/// in `late_rule`, so this also keeps the two consistent.
 pub(crate) fn check_policy(
     store: &dyn Store,
     course_id: &str,
@@ -68,7 +69,7 @@ pub(crate) fn check_group(store: &dyn Store, course_id: &str, rule: Option<&Late
     check_rule(&policy::read(store, course_id)?.policy.unwrap_or_default(), rule)
 }
 
-/// Validates an assignment's late rule and its cost as a retake.
+/// Validates an assignment's late rule and, if the assignment is a retake, its cost in allowance units.
 pub(crate) fn check_assignment(store: &dyn Store, course_id: &str, settings: &AssignmentSettings) -> Result<()> {
     let policy = policy::read(store, course_id)?.policy.unwrap_or_default();
     check_rule(&policy, settings.late_rule.as_ref())?;
@@ -80,7 +81,7 @@ pub(crate) fn check_assignment(store: &dyn Store, course_id: &str, settings: &As
     }
 }
 
-/// Refuses a name that is none of the course's allowances.
+/// Refuses if the course has no allowance with this name.
 pub(crate) fn require_allowance(policy: &GradingPolicy, name: &str) -> Result<()> {
     if late_rule::allowance_units(policy, name).is_some() {
         return Ok(());

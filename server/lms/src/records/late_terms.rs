@@ -1,4 +1,5 @@
-//! Decides whether students can pay for a submission, and tells a student the terms beforehand.
+//! Checks that students have enough allowance units, such as late days, to pay for late work or a retake. Also tells a
+//! student beforehand what submitting would cost (the *terms*).
 
 use std::collections::BTreeMap;
 
@@ -44,7 +45,8 @@ fn payers(
     user_ids.iter().map(payer).collect()
 }
 
-/// Returns the name of the allowance that can't pay for work submitted at `at_ms`, if the late rule refuses such work.
+/// Checks whether the late rule refuses work submitted at `at_ms` because too few units are left. If so, returns the
+/// name of the allowance.
 pub(crate) fn unpaid_allowance(
     store: &dyn Store,
     course: &CourseRecord,
@@ -67,7 +69,7 @@ pub(crate) fn unpaid_allowance(
     Ok(refused.then_some(rule.settings.allowance))
 }
 
-/// Refuses work at `at_ms` that the late rule accepts only if it is paid for.
+/// Refuses work submitted at `at_ms` if the late rule requires allowance units for it, and too few are left.
 pub(crate) fn require_lateness_paid(
     store: &dyn Store,
     course: &CourseRecord,
@@ -110,7 +112,8 @@ pub(crate) fn require_retake_paid(store: &dyn Store, assignment: &AssignmentReco
     require_paid(store, &assignment.course_id, ids.iter().map(|id| (assignment, id.as_str())).collect())
 }
 
-/// Refuses grades for retakes on paper that their students can't pay for. Other retakes are paid on submitting.
+/// Refuses to grade a retake if the student has too few units left for it. Only checks retakes that take no
+/// submissions, such as paper exams. Other retakes are charged when the student submits.
 pub(crate) fn require_graded_retakes_paid<'a>(
     store: &dyn Store,
     course_id: &str,
@@ -146,7 +149,7 @@ fn retake(assignment: &AssignmentRecord) -> Option<&v1::Retake> {
     assignment.settings.as_ref()?.retake.as_ref()
 }
 
-/// The calling student's terms in a course.
+/// The data needed to show the calling student what late work and retakes cost in a course.
 pub(crate) struct Terms {
     policy: GradingPolicy,
     book: Book,
@@ -154,7 +157,8 @@ pub(crate) struct Terms {
 }
 
 impl Terms {
-    /// Returns `None` for staff, and in a cluster that has no late rules yet.
+    /// Reads the caller's terms. Returns `None` for staff, or if the cluster's feature level doesn't support late
+    /// rules.
     pub(crate) fn of_caller(view: &View<'_>, access: &CourseAccess) -> StoreResult<Option<Self>> {
         if access.is_staff() || view.store.feature_level()? < levels::LATE_RULES {
             return Ok(None);
@@ -184,7 +188,7 @@ impl Terms {
         let rule = late_rules::settings(store, &self.policy, record)?;
         let mut all = Vec::new();
         if mine.due_at_ms.is_some() && !mine.excused && dates::takes_submissions(settings) {
-            // Released programs read only these two fields.
+            // Older clients don't know `late_terms`, and read only these two fields.
             mine.late_policy = late_rule::simple_policy(&rule.steps);
             mine.late_days_left = self.account.left(&rule.allowance, None);
             let units = self.account.left(&rule.allowance, Some(record.number));

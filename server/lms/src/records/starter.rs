@@ -1,5 +1,7 @@
-//! Reads the versions of an assignment's starter files. Replaced versions have rows. The current version is the
-//! assignment's attachments. It has a row too if the assignment was hidden after students could see that version.
+//! Reads the versions of an assignment's starter files.
+//!
+//! The current version is the assignment's attachments. Each replaced version is stored as a table row. The current
+//! version also has a row if students could see it before the assignment was hidden.
 
 use std::collections::BTreeSet;
 

@@ -91,7 +91,8 @@ pub fn to_proto(
     let user_id = user_of(record.submitter.as_ref());
     let (due_at_ms, late) = (anonymous::due_at_ms(view, assignment, &record), lateness::is_late(&record));
     view.record_read(access, &assignment.assignment_id, user_id);
-    // The staff would recognise the student by the reason.
+    // During anonymous grading, hide that staff submitted on the student's behalf. The reason that they gave would
+    // identify the student.
     let is_anonymous = access.is_staff() && anonymous::is_active(assignment);
     let by_staff = match record.by_staff.as_ref().filter(|_| !is_anonymous) {
         Some(it) => Some(v1::StaffSubmission {

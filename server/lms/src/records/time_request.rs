@@ -6,7 +6,7 @@ use lectern_proto::v1;
 use crate::store::keys::key3;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
-/// Returns the key of a student's request, in both of its tables.
+/// Returns the key of a student's request. Both tables for extension requests use this key.
 pub(crate) fn key(assignment: &AssignmentRecord, user_id: &str) -> Vec<u8> {
     key3(&assignment.course_id, user_id, &assignment.assignment_id)
 }

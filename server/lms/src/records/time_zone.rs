@@ -1,7 +1,7 @@
-//! Looks up time zones for apply.
+//! Looks up time zones while commands are applied.
 //!
-//! All nodes must count late days alike, so the zones come from a database inside the program, never from the system.
-//! A newer database can change what apply does. Updating it therefore needs a feature level.
+//! All nodes must count late days identically, so the zones come from a database built into the program, never from the
+//! system. A newer database can change the result of a command, so updating the database needs a new feature level.
 
 use jiff::tz::TimeZone;
 

@@ -203,7 +203,7 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
     Ok(UpdateUserResponse { user: Some(user) })
 }
 
-/// Changes an account's username. Everything else refers to the account by id, and so follows.
+/// Changes an account's username. Other records refer to the account by id, so they need no update.
 fn rename(tx: &mut Tx<'_, '_>, record: &mut UserRecord, user: &mut User, username: &str) -> Result<()> {
     let username = account::validate_username(username)?;
     if username == user.username {

@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn counts_only_the_attempt_that_counts() {
+    fn activity_ignores_replaced_attempts() {
         let mut fixture = CheckFixture::new(graded());
         fixture.add_student("cy");
         submit_and_check(&mut fixture, &[("ada", "zero"), ("ada", "hour"), ("bob", "hour"), ("cy", "day hour")]);
@@ -140,7 +140,7 @@ mod tests {
         assert_eq!(failures(&fixture, "tom"), ["day 1"]);
     }
 
-    /// A test that only one submission fails may be named after the student's file.
+    /// If only one submission fails a test, the test's name may come from that student's file name and identify them.
     #[test]
     fn anonymous_grading_omits_unique_failures() {
         let mut fixture = CheckFixture::new(graded());

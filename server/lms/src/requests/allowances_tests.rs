@@ -54,7 +54,7 @@ fn instructor_adds_units_for_one_student() {
 }
 
 #[test]
-fn rule_closes_after_the_due_date() {
+fn late_rule_closes_assignment_after_due_date() {
     let mut class = Class::new();
     class.change_policy(|policy| policy.late_rule = Some(rule(&[("closes", "2d")]))).unwrap();
     let due = class.world.now_ms + HOUR_MS;
@@ -68,7 +68,7 @@ fn rule_closes_after_the_due_date() {
 }
 
 #[test]
-fn rule_ends_a_running_quiz() {
+fn late_rule_sets_end_of_quiz_attempt() {
     let mut exam = Exam::new();
     let due = exam.class.world.now_ms + 60_000;
     exam.change_assignment(|settings| {
@@ -79,7 +79,7 @@ fn rule_ends_a_running_quiz() {
 }
 
 #[test]
-fn unpaid_work_needs_consent() {
+fn work_needs_approval_when_late_days_run_out() {
     let mut class = Class::new();
     let strict = rule(&[("when-empty", "refuse")]);
     class.change_policy(|policy| (policy.late_days, policy.late_rule) = (3, Some(strict))).unwrap();
@@ -93,7 +93,7 @@ fn unpaid_work_needs_consent() {
 }
 
 #[test]
-fn team_needs_every_members_units() {
+fn late_team_work_needs_units_from_every_member() {
     let mut class = Class::new();
     class.change_policy(|policy| policy.late_rule = Some(rule(&[("when-empty", "refuse"), ("team", "all")]))).unwrap();
     class.team_up();
@@ -142,7 +142,7 @@ fn import_cannot_overspend_retakes() {
 }
 
 #[test]
-fn running_quiz_pays_for_its_retake() {
+fn starting_quiz_retake_spends_a_unit() {
     let mut exam = Exam::new();
     exam.class.set_allowance("retakes", 1).unwrap();
     exam.change_assignment(|settings| settings.retake = Some(retake()));
@@ -171,16 +171,17 @@ fn refuses_invalid_rules() {
 }
 
 #[test]
-fn keeps_an_allowance_that_is_in_use() {
+fn allowance_in_use_cannot_be_removed() {
     let mut class = Class::new();
     class.set_allowance("retakes", 2).unwrap();
     class.assignment("redo", 10, |settings| settings.retake = Some(retake()));
     assert_eq!(class.change_policy(|policy| policy.allowances.clear()).unwrap_err(), "WRONG_STATE");
 }
 
-/// `policy set --late-percent` and released programs change only the simple policy.
+/// `policy set --late-percent` and older clients change only the simple `late` field, so the server must update
+/// `late_rule` to match.
 #[test]
-fn simple_policy_replaces_the_steps() {
+fn changing_simple_policy_updates_late_rule() {
     let mut class = Class::new();
     let hourly = rule(&[("steps", "deduct=1,every=1h"), ("closes", "2d")]);
     let policy = class.change_policy(|policy| policy.late_rule = Some(hourly.clone())).unwrap();
@@ -231,7 +232,7 @@ fn limits_late_days_by_assignment() {
 }
 
 #[test]
-fn added_units_reach_graded_work() {
+fn added_late_days_reduce_existing_deduction() {
     let mut class = Class::new();
     class.change_policy(|policy| policy.late_rule = Some(rule(&[("steps", "deduct=25,every=1d")]))).unwrap();
     class.assignment("hw1", 100, |settings| settings.post_manually = false);
@@ -244,7 +245,7 @@ fn added_units_reach_graded_work() {
 }
 
 #[test]
-fn team_pays_alone_or_together() {
+fn team_option_decides_who_needs_late_days() {
     for (team, expected) in [("each", [10, 8]), ("all", [8, 8])] {
         let mut class = Class::new();
         let rule = rule(&[("steps", "deduct=20,every=1d"), ("team", team), ("latest-counts", "true")]);

@@ -5,9 +5,9 @@
 //! docs/decisions/0005).
 //!
 //! Changes to dates or points are audited. Each submission records the due date that applied at the time of submission.
-//! Postponing the due date makes existing submissions less late (see `rules/settle.rs`). No submission gets later than
-//! its receipt says. An assignment with submissions or grades can't be deleted or
-//! unpublished.
+//! Postponing the due date makes existing submissions less late (see `rules/settle.rs`). Moving the due date earlier
+//! never adds lateness beyond that shown on a submission's receipt. An assignment with submissions or grades can't be
+//! deleted or unpublished.
 
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FileUse, Words};
@@ -153,11 +153,11 @@ pub(crate) fn update_assignment(
     Ok(v1::UpdateAssignmentResponse { assignment: Some(to_proto(&tx.view(), &access, assignment)?) })
 }
 
-/// Queues a recalculation if a setting other than a date has changed that scores depend on.
+/// Queues a recalculation if the update changed a setting that affects scores. Date changes are handled separately.
 fn recalculate(tx: &mut Tx<'_, '_>, before: &AssignmentRecord, after: &AssignmentRecord) -> StoreResult<()> {
     let (Some(old), Some(new)) = (&before.settings, &after.settings) else { return Ok(()) };
     if old.points_possible != new.points_possible {
-        // This recalculation covers any other that the update has queued.
+        // The recalculation for changed points includes any that this update has already queued, so drop those.
         tx.recalculations.clear();
         settle::points_changed(tx, after, old.points_possible)?;
     } else if (&old.late_rule, &old.group, old.points_for_submitting, old.published, &old.sections)
@@ -171,8 +171,8 @@ fn recalculate(tx: &mut Tx<'_, '_>, before: &AssignmentRecord, after: &Assignmen
     Ok(())
 }
 
-/// Resolves the sections that an assignment is for. They decide whose grade it counts for, so only instructors can change
-/// them.
+/// Resolves the sections that an assignment is for. Only instructors can change the sections, because they determine
+/// whose course grade includes the assignment.
 fn resolve_audience(
     store: &dyn Store,
     access: &CourseAccess,

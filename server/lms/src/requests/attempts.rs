@@ -122,7 +122,8 @@ pub(crate) fn choose_attempt(
         (named_student(tx, &access, &assignment, request)?, ChosenBy::Staff, reason)
     } else {
         require_unlocked(tx, &access, &assignment)?;
-        // A late attempt that doesn't count spends nothing, so its units may have been spent elsewhere since.
+        // Check that the student can still pay for a late attempt. The attempt spent no units while it didn't count, so
+        // the student may have spent them on other work.
         let user_id = tx.actor.user_id();
         let key = key3(&assignment.assignment_id, user_id, request.attempt);
         if let Some(chosen) = tx.store.record(tables::Submissions, &key)?.filter(|chosen| chosen.late) {

@@ -111,7 +111,8 @@ fn open_meeting(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<
     Ok(assignment)
 }
 
-/// Returns the id of the section that meets. If none is named, it is a limited TA's only section.
+/// Returns the id of the section that is meeting. If `name` is empty and the caller is limited to exactly one section,
+/// defaults to that section.
 fn room(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<Option<String>> {
     match sections::resolve_optional(store, &access.course, name)? {
         Some(id) if !assists_in(access, &id) => refuse(because::not_your_section(&name)),
@@ -155,7 +156,7 @@ fn find_attendee(
     refuse(because::not_enrolled_as_student(&name, &access.course.slug))
 }
 
-/// Returns true if a check-in may replace this grade: it is for an absence or for missing work.
+/// Returns true if the grade is for an absence or for missing work. A check-in may replace such a grade.
 fn is_absence(grade: &GradeRecord) -> bool {
     grade.check_in.as_ref().map_or(grade.automatic && grade.attempt == 0, |mark| !mark.present)
 }
@@ -166,7 +167,7 @@ fn host_section<'a>(grade: &'a GradeRecord, student: &EnrollmentRecord) -> Optio
     (!section_id.is_empty() && !sections::contains(student, section_id)).then_some(section_id)
 }
 
-/// Gives a student the score for a mark. Feedback stays.
+/// Stores an attendance mark and its score as the student's grade. Keeps any existing feedback.
 fn record(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -200,7 +201,8 @@ fn record(
     let marked = GradeRecord { check_in: Some(mark), ..entered.clone() };
     settle::put_grade(tx, assignment, Some(&entered), &marked)?;
     counts::set_needs_grading(tx, assignment, user_id, false)?;
-    // A guest's grade event only reaches the staff of their own sections.
+    // Notify all staff. For a guest, the grade event only reaches the staff of the guest's own sections, and not the TA
+    // of the host section.
     tx.event(EventKind::Grading, &assignment.course_id, &assignment.assignment_id, Audience::Staff);
     Ok(marked)
 }

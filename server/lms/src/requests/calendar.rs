@@ -57,7 +57,8 @@ fn course_dates(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesR
             return Ok(());
         }
         let student = access.is_student().then(|| view.actor.user_id());
-        // A student who changed sections may have the date in their calendar, so it is cancelled like excused work.
+        // Skip assignments for other sections, unless the student has left such a section. Their calendar may still
+        // have the date, so it must be listed as cancelled, like excused work.
         if let Some(own) = access.enrollment.as_ref().filter(|_| access.is_student())
             && !audience::has_left(&it, own)
             && !audience::includes(view.store, &it, &own.user_id)?

@@ -16,7 +16,7 @@ use crate::store::{Order, StoreExt, decode, validate};
 
 /// The maximum number of entries that one request can write or remove.
 const MAX_BATCH: usize = 500;
-/// The maximum number of entries in a course. This is above the sum of the limits on a course's parts.
+/// The maximum number of entries in a course. This is enough for a course that reaches all of its other limits.
 const MAX_ENTRIES: u32 = 50_000;
 const MAX_FIELDS: usize = 100;
 const MAX_NAME_BYTES: usize = 400;

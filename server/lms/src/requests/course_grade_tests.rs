@@ -98,7 +98,7 @@ fn students_see_only_posted_grades() {
 }
 
 #[test]
-fn closed_work_is_not_open() {
+fn closed_work_is_not_listed_as_open() {
     let mut class = class();
     let past = class.world.now_ms - 1_000;
     class.change_settings("mid", |settings| (settings.due_at_ms, settings.lock_at_ms) = (Some(past), Some(past)));
@@ -106,7 +106,7 @@ fn closed_work_is_not_open() {
 }
 
 #[test]
-fn unaffordable_retake_is_not_open() {
+fn unaffordable_retake_is_not_listed_as_open() {
     let mut class = class();
     class.change_settings("final", |it| it.retake = Some(v1::Retake { allowance: "retakes".into(), units: 1 }));
     for (units, open) in [(1, &["mid", "final"][..]), (0, &["mid"][..])] {
@@ -137,7 +137,7 @@ fn rejects_scheme_in_points() {
 }
 
 #[test]
-fn named_assignment_cannot_be_deleted() {
+fn assignment_used_in_formula_cannot_be_deleted() {
     let mut class = class();
     assert_eq!(delete(&mut class, "mid").unwrap_err(), "WRONG_STATE");
     class.set_policy(GradingPolicy::default()).unwrap();
@@ -174,7 +174,7 @@ fn staff_can_waive_prerequisite() {
 }
 
 #[test]
-fn prerequisite_guards_quiz() {
+fn unmet_prerequisite_blocks_quiz_attempt() {
     let mut class = class();
     class.assignment("quiz", 0, |settings| {
         (settings.submission_types, settings.prerequisite) = (vec![SubmissionType::Quiz.into()], "mid >= 50".into());
@@ -186,7 +186,7 @@ fn prerequisite_guards_quiz() {
 }
 
 #[test]
-fn formulas_require_their_level() {
+fn formulas_require_feature_level() {
     let settings = Some(v1::AssignmentSettings { prerequisite: "1".into(), ..Default::default() });
     let admitted = Some(OverrideSettings { admitted: true, ..OverrideSettings::default() });
     let policy = Some(policy(&[("a", "1")], &[]));

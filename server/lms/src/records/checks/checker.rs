@@ -67,7 +67,8 @@ pub(crate) fn needs_approval(settings: &CheckerSettings) -> bool {
     (settings.has_setup || !settings.image.is_empty()) && !settings.setup_approved
 }
 
-/// Returns the ids of the earlier files that a version's approval was kept from. Empty if it has its own approval.
+/// If a version inherited its approval from earlier files, returns the ids of those files. Returns an empty list if the
+/// version was approved directly.
 pub(crate) fn approved_file_ids(
     store: &dyn Store,
     assignment_id: &str,
@@ -86,8 +87,8 @@ pub(crate) fn runner_file_ids(
     Ok([file_ids(store, assignment_id, record)?, approved_file_ids(store, assignment_id, record)?].concat())
 }
 
-/// Returns true if released runners must not run this version. They would ignore its image, or give the network to
-/// files that nobody approved.
+/// Returns true if older runners must not run this version, because it has an image or an inherited approval. They
+/// would ignore the image, or give network access to files that nobody approved.
 pub(crate) fn needs_new_runner(
     store: &dyn Store,
     assignment_id: &str,

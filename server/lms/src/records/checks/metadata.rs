@@ -12,7 +12,8 @@ use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables};
 /// The maximum number of earlier attempts that tests are told about.
 const MAX_EARLIER_ATTEMPTS: usize = 200;
 
-/// Adds the metadata that can change a score to a check's id. A rerun after an extension therefore runs the tests again.
+/// Hashes the score-relevant metadata into a check's id. An extension therefore changes the id, so a rerun runs the
+/// tests again instead of reusing the old result.
 pub(crate) fn hash(store: &dyn Store, work: &SubmissionRecord, hasher: &mut blake3::Hasher) -> StoreResult<()> {
     let (assignment, dates) = assignment_and_dates(store, work)?;
     hasher.update(submission::user_of(work.submitter.as_ref()).as_bytes()).update(&work.attempt.to_be_bytes());

@@ -14,7 +14,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 pub(crate) const QUOTA_WINDOW_MS: i64 = 24 * 60 * 60 * 1000;
 /// The limit on the rows counted for a queue position.
 const MAX_COUNTED: usize = 1_000;
-/// The limit on the rows read to find a run for a released runner.
+/// The maximum number of queue rows to scan for a run that an older runner (without image support) can handle.
 const MAX_SKIPPED: usize = 50;
 
 /// Looks up a run by id.
@@ -32,7 +32,8 @@ pub(crate) fn quota_key(run: &PublicRunRecord) -> Vec<u8> {
     key3(&run.course_id, &run.user_id, &run.assignment_id)
 }
 
-/// Returns a quota with only the runs that count at `now_ms`. A run can lie in the future after a time correction.
+/// Reads a quota, keeping only the runs that count at `now_ms`. A run's timestamp can be in the future if the cluster
+/// time was corrected backwards.
 pub(crate) fn quota(store: &dyn Store, key: &[u8], now_ms: i64) -> StoreResult<RunQuotaRecord> {
     let mut quota = store.record(tables::RunQuotas, key)?.unwrap_or_default();
     quota.begun_at_ms.retain(|at_ms| (0..QUOTA_WINDOW_MS).contains(&(now_ms - at_ms)));
@@ -44,7 +45,8 @@ pub(crate) fn per_day(settings: &CheckerSettings) -> u32 {
     settings.runs_per_day.unwrap_or(DEFAULT_RUNS_PER_DAY)
 }
 
-/// Returns the run that has waited longest. `prepares` is false for a released runner, which would ignore an image.
+/// Returns the run that has waited longest. `prepares` is false for older runners, which don't support images. For
+/// them, runs that need an image are skipped.
 pub(crate) fn next(store: &dyn Store, prepares: bool) -> StoreResult<Option<PublicRunRecord>> {
     let limit = if prepares { 1 } else { MAX_SKIPPED };
     for (key, _) in store.range(Table::PublicRunQueue, &[], None, Order::Ascending, limit)? {
@@ -75,12 +77,13 @@ pub(crate) fn tests(store: &dyn Store, course_id: &str, assignment_id: &str) -> 
     let mut tests = checker::to_runner(store, &course.slug, &assignment, &checker::newest(store, &record)?)?;
     tests.files.retain(|file| file.name == PUBLIC_TESTS);
     let Some(public) = tests.files.first() else { return Ok(None) };
-    // An instructor can replace the public tests and keep the approval of the others, so they need their own.
+    // The public tests need their own approval, because an instructor can replace them while the checker's other files
+    // stay approved.
     let is_approved = course.trusted_checkers || public.digest == record.approved_public_digest;
     let settings = tests.settings.get_or_insert_default();
     settings.setup_approved &= is_approved;
     settings.history = false;
-    // The solution must leave no trace in a run whose tests the student can read.
+    // Omit the solution and anything derived from it, since students can read the tests of this run.
     (tests.total, tests.samples, tests.approved_files) = (0, None, Vec::new());
     Ok(Some(tests))
 }

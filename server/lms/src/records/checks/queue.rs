@@ -47,7 +47,8 @@ pub(crate) enum Next {
 }
 
 /// Returns the next check. Checks for which `skip` returns true are left for other runners. Reads at most `row_budget`
-/// rows, and reduces the budget by the number of rows read. `prepares` is false for a released runner.
+/// rows, and reduces the budget by the number of rows read. `prepares` is false for older runners, which don't support
+/// images or inherited approvals.
 pub(crate) fn next(
     store: &dyn Store,
     prepares: bool,

@@ -6,7 +6,7 @@ use lectern_proto::v1::{CheckScores, CheckState, TotalSource};
 use crate::records::checks::{check, checker, of_attempt, total};
 use crate::store::{Store, StoreResult};
 
-/// Returns the result of an attempt, if it has one.
+/// Returns an attempt's check result as `(score, total)`, if there is a result.
 pub(crate) fn of_result(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -16,7 +16,7 @@ pub(crate) fn of_result(
     Ok(result(store, assignment, user_id, attempt)?.map(|result| (result.score, total::of_check(&result))))
 }
 
-/// Returns the result of an attempt, if such a result sets the grade.
+/// Returns an attempt's check result as `(score, total)`, but only if the result can be used as the grade.
 pub(crate) fn of_grade(
     store: &dyn Store,
     assignment: &AssignmentRecord,

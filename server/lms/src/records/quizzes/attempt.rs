@@ -37,7 +37,8 @@ pub(crate) fn latest(store: &dyn Store, assignment_id: &str, user_id: &str) -> S
     Ok(rows.into_iter().next().map(|(_, record)| record))
 }
 
-/// Returns how many of a student's attempts continue a reopened one.
+/// Returns how many of a student's attempts are continuations. A continuation resumes an earlier attempt that the staff
+/// reopened.
 pub(crate) fn continuations(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
     if !assignment.has_reopened {
         return Ok(0);

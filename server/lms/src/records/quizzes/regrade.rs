@@ -6,8 +6,11 @@ use lectern_proto::v1::{ItemContent, ItemKind, ItemOption, ItemRegrade, RegradeR
 use crate::records::quizzes::{bank, quiz};
 use crate::store::{Store, StoreResult};
 
-/// Returns the version of a question whose answer key scores it. Also returns the question as if that version had been
-/// asked. An option that the version doesn't have gets position 0, which is never right.
+/// Returns the question version to score an answer against. After a regrade, this may be newer than the version that
+/// the student saw.
+///
+/// Also returns `question` with its option positions translated to that version. An option that the version doesn't
+/// have gets position 0, which is never right.
 pub(crate) fn answer_key(
     store: &dyn Store,
     quiz: &QuizRecord,

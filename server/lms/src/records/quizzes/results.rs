@@ -122,7 +122,7 @@ fn visibility(
         return Ok(Visibility { questions: true, ..Visibility::default() });
     }
     if attempt.reopened {
-        // Its results would give away the answers to the continuation.
+        // The student continues a reopened attempt, so showing its results would give away the answers.
         return Ok(Visibility::default());
     }
     student_visibility(view, &access.course, assignment, quiz, &attempt.user_id)

@@ -134,7 +134,8 @@ fn earned_fraction(
             // student chose that option.
             let counted = chosen.iter().filter(|position| !is_also_right(position) || is_right(**position));
             if has_weights(item) {
-                // Three weights of 33.3333 % must earn all points.
+                // If the positive weights add up to less than 100%, treat their sum as full marks. For example, three
+                // weights of 33.3333% must earn all points.
                 let whole = item.options.iter().map(|option| option.weight.max(0)).sum::<i64>().clamp(1, FULL_WEIGHT);
                 return (counted.map(weight).sum::<i64>().clamp(0, whole), whole);
             }

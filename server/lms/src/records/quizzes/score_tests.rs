@@ -194,7 +194,7 @@ fn weighted(kind: ItemKind, weights: [i64; 4]) -> ItemContent {
 }
 
 #[test]
-fn weights_add_up() {
+fn score_is_sum_of_chosen_weights() {
     let score = |content: &ItemContent, answer: &[u32]| mark(content, answer, typed_answer(""), POINT, &[]).score;
     let choices = weighted(ItemKind::Choices, [750_000, -1_000_000, 250_000, 0]);
     for (answer, expected) in [(&[1_u32][..], 7_500), (&[1, 3, 4], POINT), (&[1, 2, 3], 0), (&[2], 0)] {

@@ -32,7 +32,8 @@ pub(crate) fn ends_at(
     let end = earliest_end(lock)
         .map(|end| dates::after_outages(store, end.saturating_add(extra_ms(&overrides))))
         .transpose()?;
-    // A closing time from the late rule is only among the effective dates.
+    // Fall back to the effective closing date, because the configured dates omit a closing date that comes from the
+    // late rule.
     let lock = dates::configured_due_and_lock(assignment, &overrides).1.or(lock);
     let extended_end = earliest_end(lock).map(|end| extend_deadline(store, attempt, &overrides, end)).transpose()?;
     match end.max(extended_end) {
@@ -99,7 +100,8 @@ pub(crate) fn dates_for_lateness(
     let overrides = with_added_time(store, assignment, attempt)?;
     let usual = dates::with_override(store, course, assignment, &overrides)?;
     if let Some(continuation) = &attempt.continuation {
-        // A continuation is never later than the attempt that it continues.
+        // Reopening an attempt must not add lateness. Move the due date so that the continuation is no more overdue
+        // than the original attempt.
         let moved_ms = ended_ms - continuation.overdue_ms.unwrap_or(0).max(0);
         return Ok(EffectiveDates { due_at_ms: usual.due_at_ms.map(|due| due.max(moved_ms)), ..usual });
     }

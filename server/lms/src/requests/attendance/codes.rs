@@ -15,13 +15,13 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::{because, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// How long a code works by default. A short time makes it less useful to pass on.
+/// How long a code works by default. A short lifetime makes it harder to share the code with absent students.
 const DEFAULT_SECONDS: u32 = 5 * 60;
 const MAX_HOURS: u32 = 12;
 /// How many of a student's newest courses are searched for a code.
 const MAX_COURSES: usize = 100;
 
-/// Creates a room's code, and replaces its earlier one.
+/// Creates a code for a room, replacing the room's previous code.
 pub(crate) fn open_room_code(
     tx: &mut Tx<'_, '_>,
     request: &v1::OpenRoomCodeRequest,
@@ -48,7 +48,8 @@ pub(crate) fn open_room_code(
             tx.delete(tables::RoomCodes, key);
         }
     }
-    // The ids come from the leader's random seed, and no student sees an id of this entry.
+    // Students can't predict the code. The ids come from the leader's random seed, and no student sees any id that this
+    // command generates.
     let code = loop {
         let code = digits(&tx.ids.next_id());
         if !taken.contains(&code) {
@@ -131,7 +132,8 @@ pub(crate) fn check_in(tx: &mut Tx<'_, '_>, request: &v1::CheckInRequest) -> Res
     let grade = match before {
         Some(before) if repeated => before,
         Some(before) if !is_absence(&before) => return refuse(because::graded_before_check_in(&assignment.slug)),
-        // The staff saw that the student isn't in the room. An earlier absence can be made up.
+        // The staff marked the student absent after the code was opened, so the student isn't in the room. Only an
+        // absence from before that can be made up.
         Some(before) if before.check_in.is_some() && grade::given_at_ms(&before) > code.opened_at_ms => {
             return refuse(because::marked_absent(&assignment.slug));
         }
@@ -183,7 +185,7 @@ fn all(store: &dyn Store, prefix: &[u8]) -> StoreResult<Vec<(Vec<u8>, RoomCodeRe
     store.records(tables::RoomCodes, prefix, None, Order::Ascending, usize::MAX)
 }
 
-/// Returns true if a code still works. Like a deadline, its end moves past an outage.
+/// Returns true if a code still works. If the code would expire during an outage, it is extended like a deadline.
 fn is_valid(store: &dyn Store, code: &RoomCodeRecord, now_ms: i64) -> StoreResult<bool> {
     Ok(now_ms <= dates::after_outages(store, code.expires_at_ms)?)
 }

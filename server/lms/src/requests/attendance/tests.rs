@@ -72,7 +72,7 @@ fn rejects_wrong_or_expired_code() {
 }
 
 #[test]
-fn closing_marks_only_the_section_absent() {
+fn closing_code_marks_only_its_section_absent() {
     let mut class = class();
     let code = open(&mut class, "tom", "A").unwrap();
     assert_eq!(close(&mut class, "A"), v1::CloseRoomCodeResponse { closed: 1, marked_absent: 1 });
@@ -92,7 +92,7 @@ fn absence_can_be_made_up_in_another_section() {
     assert_eq!(list(&class, "tom", "B"), [("ada".into(), Presence::Present), ("bob".into(), Presence::Unspecified)]);
 }
 
-/// A friend may have passed the code on.
+/// A student who was marked absent may have got the code from a friend in the room.
 #[test]
 fn code_does_not_undo_absence() {
     let mut class = class();

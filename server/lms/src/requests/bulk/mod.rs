@@ -371,8 +371,8 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
     Ok(Some(grade))
 }
 
-/// Updates the marks that `settle.rs` reads. A rule changes a frozen grade without unfreezing it, so its result is the
-/// previewed one.
+/// Updates the fields that tell `settle.rs` whether to recalculate a grade. A frozen grade stays frozen when a bulk
+/// rule changes it, so that the result matches the preview.
 fn mark_as_derived(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -381,7 +381,8 @@ fn mark_as_derived(
 ) -> StoreResult<()> {
     if let NewGrade::Restored(saved) = &change.after {
         if grade.automatic {
-            // A name would mean that a person set this score for missing work.
+            // Don't record the user who ran the undo. That would make an automatic score for missing work look as if a
+            // person had set it.
             grade.adjusted_by_user_id.clone_from(&saved.adjusted_by_user_id);
         }
         return Ok(());

@@ -153,7 +153,8 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         let automatic = before.automatic && before.attempt == 0;
         let (mut entered_score, mut frozen) = (score + before.points_deducted, before.frozen);
         if grade::follows_rules(&before) && before.attempt > 0 && is_late(view, &before)? {
-            // The deduction may depend on the score. If no score leaves enough, the grade keeps the deduction.
+            // The late deduction may depend on the entered score, so search for an entered score that leaves `score`
+            // after the deduction. If there is none, freeze the grade with its current deduction.
             let found = settle::score_before_deduction(view, &plan.access.course, &assignment, &before, score)?;
             frozen = found.is_none().then(FrozenRecord::default);
             entered_score = found.unwrap_or(entered_score);
@@ -165,13 +166,13 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
     Ok(())
 }
 
-/// Returns true if the receipt of the graded attempt says late.
+/// Returns true if the graded attempt was late according to its receipt.
 fn is_late(view: &View<'_>, grade: &GradeRecord) -> Result<bool> {
     let key = key3(&grade.assignment_id, &grade.user_id, grade.attempt);
     Ok(view.store.record(tables::Submissions, &key)?.is_some_and(|submission| submission.late))
 }
 
-/// Scales the typed scores from `former` points to the assignment's points.
+/// Rescales manually typed scores from the `former` maximum to the assignment's current maximum points.
 fn scale(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, former: i64) -> Result<()> {
     let assignment = plan.assignments[0].clone();
     let scale = |score| points::share(score, former, points_possible(&assignment)).unwrap_or(i64::MAX);

@@ -75,7 +75,8 @@ fn plan_restore(
         Some(before) if before.points_possible.is_none() => {
             Some(refresh_old_grade(view, assignment, before, current.as_ref())?)
         }
-        // An undo is no consent to the rules that froze the grade meanwhile.
+        // If a change of the grading rules has frozen the grade since, keep it frozen. Undoing a bulk change doesn't
+        // mean that the staff want the new rules applied.
         Some(before) if before.frozen.is_none() => match current.as_ref().and_then(|now| now.frozen) {
             Some(mark) => Some(GradeRecord { frozen: Some(FrozenRecord { rubric_score: None, ..mark }), ..before }),
             None => settle::derived(view, course, assignment, before)?,
@@ -109,7 +110,7 @@ fn plan_restore(
     Ok(())
 }
 
-/// Brings a saved grade from below feature level 10 up to date with its quiz and its due date.
+/// Updates a grade that was saved below feature level 10, to reflect later changes to its quiz or due date.
 fn refresh_old_grade(
     view: &View<'_>,
     assignment: &AssignmentRecord,

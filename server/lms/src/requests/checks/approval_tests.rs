@@ -43,7 +43,8 @@ fn corrected_tests_keep_approval() {
     let mut checked = CheckFixture::without_checker();
     assert!(upload(&mut checked, "root", b"first", b"setup"));
     let approved = checked.checker("ines").checker.unwrap().files;
-    // Sending the same files twice must not turn the kept approval into their own.
+    // Each upload inherits the first upload's approval. Uploading the same files twice must not make them count as
+    // directly approved.
     for tests in [b"other", b"third", b"third"] {
         assert!(upload(&mut checked, "ines", tests, b"setup"));
         assert_eq!(checked.checker("ines").checker.unwrap().approved_files, approved);
@@ -54,7 +55,7 @@ fn corrected_tests_keep_approval() {
 }
 
 #[test]
-fn released_runner_skips_kept_approval() {
+fn old_runner_skips_checker_with_inherited_approval() {
     let mut checked = CheckFixture::without_checker();
     upload(&mut checked, "root", b"first", b"setup");
     upload(&mut checked, "ines", b"second", b"setup");

@@ -48,7 +48,8 @@ pub fn list_approvals(view: &View<'_>, _request: &v1::ListApprovalsRequest) -> R
     Ok(response)
 }
 
-/// Trusts a course and approves its waiting checkers, or ends the trust. Approvals that were given stay.
+/// Sets whether a course's checkers are trusted. Trusting a course approves its waiting checkers. Revoking the trust
+/// keeps existing approvals.
 pub(crate) fn trust_checkers(
     tx: &mut Tx<'_, '_>,
     request: &v1::TrustCheckersRequest,

@@ -21,7 +21,7 @@ fn metadata_is_sent_only_on_request() {
 }
 
 #[test]
-fn metadata_separates_identical_work() {
+fn identical_work_with_metadata_gets_separate_checks() {
     let mut fixture = with_metadata();
     fixture.submit("mia", "same");
     fixture.submit("noa", "same");
@@ -73,7 +73,7 @@ fn anonymous_student_gets_pseudonym() {
 }
 
 #[test]
-fn rerun_after_extension_runs_again() {
+fn rerun_after_extension_uses_new_due_date() {
     let mut fixture = with_metadata();
     fixture.submit("mia", "work");
     let lease = fixture.lease("robin", 1).remove(0);

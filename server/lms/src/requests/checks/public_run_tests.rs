@@ -82,7 +82,7 @@ fn run_gives_result_and_no_grade() {
 }
 
 #[test]
-fn submissions_go_first_and_keep_slots() {
+fn submissions_have_priority_over_public_runs() {
     let mut checked = fixture(None);
     let first = queue(&mut checked, "ada");
     checked.submit("bob", "7");
@@ -178,7 +178,7 @@ fn new_public_tests_need_new_approval() {
 }
 
 #[test]
-fn released_runner_skips_image() {
+fn old_runner_skips_run_that_needs_image() {
     let mut checked = fixture(None);
     checked.change("root", CheckerSettings { image: "python:3".into(), setup_approved: true, ..graded() }).unwrap();
     assert_eq!(checked.checker("ada").checker.unwrap().settings.unwrap().image, "python:3");
@@ -188,7 +188,7 @@ fn released_runner_skips_image() {
 
 /// A runner repeats its request if the response was lost.
 #[test]
-fn repeated_lease_has_its_files() {
+fn retried_lease_request_returns_same_files() {
     let mut checked = fixture(None);
     queue(&mut checked, "ada");
     // The checker's trial goes first, and then the run.

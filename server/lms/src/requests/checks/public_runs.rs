@@ -132,7 +132,8 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, run: PublicRunRecord) -> Sto
         CheckState::Failed if run.failure.is_empty() => check.failure = ABANDONED.into(),
         CheckState::Failed => check.failure = run.failure,
         CheckState::Checked => {
-            // A local run shows the same tests, whoever starts it and whenever.
+            // Show only the always-visible tests, regardless of the caller's role or the date. This matches a run on
+            // the student's own machine.
             let reader = Reader { is_grader: false, is_closed: false, is_graded: false };
             let mut report = run.report.unwrap_or_default();
             let max_score = report.max_score;
@@ -163,9 +164,10 @@ fn leased(store: &dyn Store, runner_id: &str) -> StoreResult<Vec<PublicRunRecord
     runner.run_ids.iter().filter_map(|id| public_run::find(store, id).transpose()).collect()
 }
 
-/// Returns the next run for a process that has `free` idle slots and no submission to check.
+/// Returns the next public run for a runner process that has `free` idle slots and no submission to check.
 ///
-/// Runs fill at most half of a process's slots. They take its last slot only if it has no other.
+/// To leave room for submissions, public runs fill at most half of a process's slots. They never take the last idle
+/// slot, unless the process has only one slot in total.
 pub(super) fn next_for(
     view: &View<'_>,
     process: &str,

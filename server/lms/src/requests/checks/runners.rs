@@ -114,7 +114,7 @@ pub(crate) fn lease_checks(tx: &mut Tx<'_, '_>, request: &v1::LeaseChecksRequest
             None => break,
         }
     }
-    // Only a request that found no submission gets runs of public tests.
+    // Submissions have priority, so lease runs of the public tests only if no submission was found.
     if granted.is_empty() && scan_budget > 0 {
         granted = public_runs::lease(tx, &process, request.prepares, max_leases)?;
     }

@@ -147,7 +147,8 @@ fn save_settings(
     let has_new_files = !wanted.upload_id.is_empty();
     let can_inherit = has_new_files && has_same_image;
     let inheritable = if can_inherit { approval::inheritable(tx, assignment_id, &last, request)? } else { 0 };
-    // The same files can't keep more than they had: an approval that was kept from earlier files stays with those.
+    // Uploading the same files again must not turn an inherited approval into a direct one. The approval still belongs
+    // to the earlier files.
     let has_own_approval = is_approved && checker::approved_file_ids(&*tx.store, assignment_id, &last)?.is_empty();
     let (approved, approved_bundle) = if access.course.trusted_checkers || (access.admin && wanted.setup_approved) {
         (true, 0)

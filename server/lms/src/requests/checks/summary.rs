@@ -8,7 +8,8 @@ use crate::records::checks::checker;
 use crate::requests::checks::get_check;
 use crate::store::refusal::{Failure, Result};
 
-/// Summarises the tests of the caller's latest attempt. It is derived from `get_check`, so it reveals nothing more.
+/// Summarises the tests of the caller's latest attempt. The summary is built from the response of `get_check`, so it
+/// can't reveal anything that `get_check` hides.
 pub(crate) fn of_caller(
     view: &View<'_>,
     course: &str,
