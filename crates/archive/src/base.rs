@@ -1,4 +1,5 @@
-//! The base of a course folder: a digest of each field as it was last applied. The cluster stores it.
+//! The base of a course folder: a digest of each field's value when the folder was last applied. The cluster stores the
+//! base. Comparing with it shows whether a field was changed in the folder or on the server.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,9 +9,10 @@ use serde_json::Value;
 use crate::merge::is_set_after_creation;
 use crate::parts::{Kind, Part, PartId, Parts};
 
-/// The name of the entry whose id is the git commit that was last applied. It can't clash with a part's name.
+/// The name of a special entry, which stores the last applied git commit in its `id`. No part can have this name.
 const COMMIT: &str = "commit";
-/// The name of a field that marks an entry whose part was pulled, but never applied. No part has such a field.
+/// The name of a marker field. An entry has this field if its part was pulled but never applied. No real field has this
+/// name.
 const ONLY_PULLED: &str = "only pulled";
 const DIGEST_BYTES: usize = 16;
 
@@ -40,7 +42,7 @@ pub(crate) fn recorded_names(entry: &BaseEntry) -> impl Iterator<Item = &String>
     entry.fields.iter().map(|field| &field.name).filter(|name| name.as_str() != ONLY_PULLED)
 }
 
-/// Returns true if a folder with the entry's part has been applied.
+/// Returns true if the entry's part has been applied from a folder, and not only pulled.
 pub(crate) fn was_applied(entry: &BaseEntry) -> bool {
     recorded(entry, ONLY_PULLED).is_none()
 }
@@ -139,7 +141,7 @@ impl Base {
                     _ if current.get(name) == value || written.is_some_and(|it| it.get(name) == value) => digest(value),
                     Some(old) => recorded(old, name),
                     None if part.id.kind.is_single() => None,
-                    // No value has an empty digest, so the field stays in conflict.
+                    // Record an empty digest. It matches no value, so the field stays in conflict.
                     None => Some(Vec::new()),
                 };
                 Some(BaseField { name: name.into(), digest: digest? })
@@ -161,10 +163,11 @@ impl Base {
         self.entries.retain(|name, _| name == COMMIT || known.contains(name));
     }
 
-    /// Records the result of a pull: the parts of `folder` that have no base get the server's values as their base.
+    /// Records the result of a pull. If a part of `folder` has no base yet, the server's values become its base.
     ///
-    /// Existing entries stay. Otherwise a colleague's older checkout would look like an edit. New entries are marked
-    /// until their part is applied, so that other folders don't seem to have removed it.
+    /// Existing entries are not updated, because the old values in a colleague's checkout would then look like edits.
+    /// New entries are marked `ONLY_PULLED` until their part is applied. Without the mark, a checkout that doesn't have
+    /// the part yet would seem to have removed it.
     pub fn adopt(&mut self, folder: &Parts, live: &Parts, ids: &Ids) {
         let live = live.by_id();
         for (part, position) in with_positions(folder) {

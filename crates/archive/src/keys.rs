@@ -36,7 +36,7 @@ struct Keyed<'a> {
     key: &'a mut String,
     /// The name, prompt or title.
     label: String,
-    /// Everything that identifies the part if it has no base.
+    /// The text used to match this part by content when the base has no id for it.
     content: String,
 }
 
@@ -101,7 +101,8 @@ pub fn match_keys(live: &mut Course, ids: &ServerIds, folder: &Course, base: &Ba
             *part.key = keys_by_id.get(id.as_str()).copied().unwrap_or_default().into();
         }
         let mut taken: BTreeSet<String> = parts.iter().map(|part| part.key.clone()).collect();
-        // The server may have rewritten the content of a part that an interrupted run created, so its label is enough.
+        // Match by content first, then by label alone. The second pass is only for parts that an interrupted run
+        // created, because the server may have rewritten their content.
         for by_label in [false, true] {
             for it in &wanted {
                 if taken.contains(it.key.as_str())

@@ -187,7 +187,7 @@ kind! {
         size: u64,
         /// The BLAKE3 digest in lowercase hexadecimal.
         digest: String,
-        /// True if the file is a program.
+        /// True if the file is executable.
         #[serde(default, skip_serializing_if = "is_default")]
         executable: bool,
     }

@@ -13,7 +13,8 @@ use crate::parts::{Kind, Part, PartId, Parts};
 
 /// The field of the course that stands for the order of its modules.
 pub const MODULE_ORDER: &str = "module order";
-/// The field of a module that stands for the order of its materials. The course has it for the remaining materials.
+/// The name of a module's pseudo-field for the order of its materials. The course has this field too, for the materials
+/// outside of modules.
 pub const MATERIAL_ORDER: &str = "material order";
 
 /// The field of an announcement that the server sets.
@@ -76,9 +77,10 @@ impl Difference {
 pub struct History<'a> {
     /// The state that was last applied.
     pub base: &'a Base,
-    /// The [`fingerprints`] of the course when this folder last pulled it. Editing a pulled value is no conflict.
+    /// The [`fingerprints`] of the course when this folder last pulled it. They let the user edit a pulled value
+    /// without causing a conflict.
     pub pulled: &'a BTreeSet<String>,
-    /// The fields that count only when their part is created.
+    /// The fields that only take effect when their part is first created, such as relative dates.
     pub initial: &'a BTreeSet<(PartId, String)>,
 }
 
@@ -106,7 +108,8 @@ impl History<'_> {
 
     fn side_of_field(&self, id: &PartId, name: &str, folder: &Value, server: &Value) -> Side {
         let base = match self.base.get(id) {
-            // Any other value on the server is from the run or from the screen.
+            // An interrupted run created the part but didn't get to set this field. If the server does have a value,
+            // the run or a user has set it, so it is compared as usual.
             Some(entry) if entry.pending && is_set_after_creation(id.kind, name) && is_unset(server) => {
                 return Side::Folder;
             }
@@ -133,7 +136,8 @@ impl History<'_> {
         }
         let position =
             |key: &str| Some(self.base.get(&PartId::new(order.kind, key)).filter(|it| !it.pending)?.position);
-        // A pulled part may share its position with an applied one. The base then doesn't tell their order.
+        // Require strictly increasing positions. A pulled part may have the same position as an applied part, and in
+        // that case the base doesn't determine their order.
         let is_as_applied = |keys: &[&str]| keys.iter().filter_map(|key| position(key)).is_sorted_by(|a, b| a < b);
         let is_as_pulled = |keys: &[&str]| {
             let positions = keys.iter().map(|key| self.pulled_position(&PartId::new(order.kind, key)));
@@ -205,12 +209,14 @@ fn fingerprint(id: &PartId, field: &str, value: &Value) -> String {
     blake3::hash(text.as_bytes()).to_hex()[..32].to_owned()
 }
 
-/// Returns the fingerprint of a field's value. It covers the field's `base`, so it expires when the field is applied.
+/// Returns the fingerprint of a field's value. The hash includes the field's `base`, so the fingerprint stops matching
+/// once a new value is applied.
 fn field_fingerprint(id: &PartId, field: &str, base: Option<&[u8]>, value: &Value) -> String {
     fingerprint(id, &format!("{field}\n{base:?}"), value)
 }
 
-/// Returns the text before a pulled position. It covers the base's position, so it expires when that changes.
+/// Returns the prefix under which a part's pulled position is stored. The prefix hashes the part's position in the
+/// base, so it stops matching when that position changes.
 fn position_prefix(id: &PartId, base: &Base) -> String {
     let applied = base.get(id).map_or(0, |entry| entry.position);
     format!("{}:", fingerprint(id, "position", &Value::from(applied)))
@@ -235,7 +241,8 @@ pub fn fingerprints(live: &Parts, base: &Base) -> BTreeSet<String> {
     all
 }
 
-/// Gives the fields that count only at creation the values that they have in `live`, if their part exists there.
+/// Copies the `initial` fields from `live` into `folder`, for the parts that already exist. These fields only take
+/// effect when a part is created.
 pub fn settle(folder: &mut Parts, live: &Parts, initial: &BTreeSet<(PartId, String)>) {
     let live = live.by_id();
     for part in &mut folder.0 {

@@ -56,7 +56,7 @@ fn merged(folder: &Parts, live: &Parts) -> Parts {
 }
 
 #[test]
-fn finds_the_side_for_every_kind() {
+fn detects_changed_side_for_every_kind() {
     let (original, base) = (original(), applied());
     for (kind, edit) in EDITS {
         let [one, two] = [1, 2].map(|number| edited(|course| edit(course, number)));
@@ -132,7 +132,7 @@ fn server_change_survives_repeated_applies() {
 }
 
 #[test]
-fn editing_pulled_value_is_no_conflict() {
+fn editing_pulled_value_does_not_conflict() {
     let [live, folder] = [1, 2].map(|number| edited(|it| it.groups[0].weight = number));
     let (base, initial) = (applied(), BTreeSet::new());
     let history = History { base: &base, pulled: &fingerprints(&live, &base), initial: &initial };
@@ -143,7 +143,7 @@ fn editing_pulled_value_is_no_conflict() {
 
 /// The server may change a pulled value again, or change it back.
 #[test]
-fn pulled_value_is_no_edit() {
+fn pulled_value_is_not_a_local_edit() {
     let [folder, live] = [1, 2].map(|number| edited(|it| it.groups[0].weight = number));
     let (base, initial) = (applied(), BTreeSet::new());
     let history = History { base: &base, pulled: &fingerprints(&folder, &base), initial: &initial };
@@ -172,7 +172,7 @@ fn only_applied_parts_can_be_removed() {
 }
 
 #[test]
-fn pulled_order_is_no_edit() {
+fn pulled_order_is_not_a_local_edit() {
     let (swapped, other) = (edited(|it| it.materials.swap(2, 3)), edited(|it| it.materials.swap(3, 4)));
     let (base, initial) = (applied(), BTreeSet::new());
     let history = History { base: &base, pulled: &fingerprints(&swapped, &base), initial: &initial };
@@ -182,7 +182,7 @@ fn pulled_order_is_no_edit() {
 }
 
 #[test]
-fn deleting_pulled_part_is_no_conflict() {
+fn deleting_pulled_part_does_not_conflict() {
     let folder = edited(|it| it.announcements[0].title = "Changed".into());
     let (base, initial) = (applied(), BTreeSet::new());
     let history = History { base: &base, pulled: &fingerprints(&folder, &base), initial: &initial };

@@ -111,7 +111,7 @@ impl Kind {
 pub struct PartId {
     /// The kind of part.
     pub kind: Kind,
-    /// The slug, name or key. The course's settings and its policy have the name of their kind.
+    /// The slug, name or key. For the course's settings and its policy, this is the name of the kind.
     pub key: String,
 }
 
@@ -131,7 +131,7 @@ impl PartId {
         Self::new(Kind::Override, &format!("{assignment}/{section}"))
     }
 
-    /// Returns the id of a saved comment, which its text identifies.
+    /// Returns the id of a saved comment. The id is derived from the comment's text.
     pub fn of_comment(text: &str) -> Self {
         Self::new(Kind::Comment, &blake3::hash(text.trim().as_bytes()).to_hex()[..COMMENT_KEY_DIGITS])
     }
@@ -141,7 +141,7 @@ impl PartId {
         format!("{}:{}", self.kind.name(), self.key)
     }
 
-    /// Returns true if `text` is this part's key or name. An assignment's key also covers its extensions.
+    /// Returns true if `text` is this part's key or name. An extension also matches the key of its assignment.
     pub fn is_named(&self, text: &str) -> bool {
         self.key == text
             || self.name() == text

@@ -14,7 +14,7 @@ use crate::{NEVER, NEW_ACCESS_CODE, normalize};
 const DUE: i64 = 1_791_842_399_000;
 const HOUR: i64 = 3_600_000;
 
-/// Returns a file whose content follows from its name.
+/// Returns a test file whose content is derived from its name.
 pub(crate) fn file(name: &str) -> StoredFile {
     StoredFile::of(name, format!("content of {name}\n").as_bytes())
 }
@@ -172,7 +172,7 @@ pub(crate) fn course() -> Course {
             section: "Lab 1/2".into(),
             unlock: Some(Moved { at: None }),
             due: Some(Moved { at: Some(DUE + 24 * HOUR) }),
-            // The second 02:30 of the night in which the clocks go back.
+            // 02:30 occurs twice on the night when the clocks go back. This is the second occurrence.
             lock: Some(Moved { at: Some(1_792_891_800_000) }),
             extra_attempts: 1,
             admitted: true,

@@ -24,7 +24,7 @@ pub struct Writer<W: Write + Seek> {
     zip: ZipWriter<W>,
     entries: Vec<Entry>,
     paths: BTreeSet<String>,
-    /// The files that wait for their content, by digest.
+    /// The files whose content hasn't been added yet, by digest.
     missing: BTreeMap<String, Vec<Missing>>,
 }
 

@@ -44,7 +44,7 @@ impl ValidityPeriod {
     }
 }
 
-/// The contents of a CA's files, in PEM. There is no `Debug`, because of the key.
+/// The contents of a CA's files, in PEM. Doesn't implement `Debug`, so that the private key can't be logged.
 pub struct AuthorityFiles {
     /// The contents of `ca.pem`.
     pub certificates: String,
@@ -189,7 +189,7 @@ impl Authority {
         self.dir.join(format!("{stem}.pem"))
     }
 
-    /// Appends the chain to this CA and to all earlier CAs to a certificate.
+    /// Builds a certificate's chain: the certificate, then this CA, then all earlier CAs with their cross-signatures.
     pub(crate) fn chain(&self, certificate: &str) -> Result<String, CertsError> {
         let ca = files::read(&self.dir.join("ca.pem"))?;
         Ok(format!("{certificate}{}{}", first_certificate(&ca), self.succession))

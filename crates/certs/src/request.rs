@@ -15,7 +15,7 @@ pub fn generate_key() -> Result<String, CertsError> {
 pub struct SigningRequest(pub(crate) PublicKey);
 
 impl SigningRequest {
-    /// Encodes a request for a private key in PEM. Returns DER.
+    /// Creates a DER-encoded signing request. `key` is the private key in PEM.
     pub fn encode(key: &str) -> Result<Vec<u8>, CertsError> {
         Ok(CertificateParams::default().serialize_request(&KeyPair::from_pem(key)?)?.der().to_vec())
     }

@@ -105,7 +105,7 @@ fn status_text(assignment: &v1::Assignment) -> String {
 
 async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     let response = match fetch(assignment, session).await {
-        // Scripts expect current data, so they still get the error.
+        // Fall back to the saved copy, except with `--json`. Scripts expect current data, so they get the error.
         Err(error) if is_cluster_unavailable(&error) && !session.is_json() => {
             let saved = offline::assignment(session, assignment).await.ok_or(error)?;
             output::note("The server does not answer. This copy was saved earlier and may be out of date.");

@@ -39,7 +39,8 @@ const ISOLATE_COMMAND: &[u8] = b"lectern-check student";
 /// Signs that tests read the submission's git history, from a shell or through a list of arguments.
 const HISTORY_COMMANDS: [&[u8]; 6] = [b"git log", b"git rev-list", b"git shortlog", b"git show", b"\"git\"", b"'git'"];
 
-/// Signs that Gradescope tests read `submission_metadata.json`: directly, through a library, or in code that they fetch.
+/// Strings that suggest that Gradescope tests read `submission_metadata.json`, either directly or through a library.
+/// Git commands count too, because the code that they fetch may read the file.
 const METADATA_SIGNS: [&[u8]; 5] =
     [b"submission_metadata", b"SubmissionMetadata", b"rate_limit", b"git clone", b"git pull"];
 /// Signs that tests report values for Gradescope's leaderboard or Autolab's scoreboard.
@@ -60,7 +61,8 @@ pub struct Bundle {
     pub is_protected: bool,
     /// True if the tests seem to read the submission's git history.
     reads_history: bool,
-    /// A digest of the files that the preparation depends on. While it stays the same, an approval is kept.
+    /// A digest of the files that install the tests' dependencies. An administrator's approval stays valid as long as
+    /// this digest is unchanged.
     pub setup_digest: Vec<u8>,
     /// True if the tests seem to read facts about the submission, such as its time.
     pub reads_metadata: bool,
@@ -200,7 +202,8 @@ pub(crate) fn pack(folders: &[(&str, &Path)], zip: &Path) -> io::Result<()> {
             let file_name =
                 file_name.to_str().ok_or_else(|| io::Error::other(format!("{} is not UTF-8", path.display())))?;
             let name = format!("{name}{file_name}");
-            // Samples are source code. Their build results can be very large.
+            // When packing the instructor's solution or starter code, skip build directories. They can be very large,
+            // and only the source is needed.
             let is_built =
                 !folders[0].0.is_empty() && matches!(file_name, "node_modules" | "target" | ".venv" | ".gradle");
             if metadata.is_dir() && file_name != ".git" && !is_built {
@@ -216,7 +219,7 @@ pub(crate) fn pack(folders: &[(&str, &Path)], zip: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Returns a file's permissions. Windows has none, so any file there may be a program.
+/// Returns a file's Unix permissions. Windows has none, so every file there is treated as executable.
 fn mode(file: &fs::Metadata) -> u32 {
     lectern_platform::fs::mode(file).unwrap_or(0o755)
 }

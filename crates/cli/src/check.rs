@@ -87,7 +87,7 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
         parts.push(Part::Remark(report.limit.clone()));
         shown.push(report.limit.trim());
     }
-    // Tests with the same output may have different hints.
+    // Strip the hints before comparing outputs, because tests with the same output may have different hints.
     let outputs = || report.tests.iter().map(|test| (test, split_hint(&test.output).1.trim()));
     let mut output_counts = BTreeMap::new();
     for (_, output) in outputs().filter(|(test, _)| !test.passed) {
@@ -172,7 +172,7 @@ pub fn to_json(check: &v1::Check) -> Value {
     value
 }
 
-/// Reads the parts of a finished check that a student sees from the output of [`to_json`].
+/// Parses the output of [`to_json`] for a finished check. Only restores the fields that a student sees.
 pub fn from_json(value: &Value) -> v1::Check {
     let string = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let points = |value: &Value| lectern_grading::points::parse(&string(value)).unwrap_or(0);
@@ -208,12 +208,14 @@ pub fn summarise(report: &v1::CheckReport) -> v1::TestSummary {
     v1::TestSummary { pending: false, passed, failed, score: report.score, max_score: report.max_score }
 }
 
-/// Returns true if a test failed. If the checker reports no single tests, a score below the maximum counts as failing.
+/// Returns true if a test failed. If the checker doesn't report individual tests, a score below the maximum counts as
+/// failing.
 pub fn is_failing(tests: &v1::TestSummary) -> bool {
     tests.failed > 0 || (tests.passed == 0 && tests.score < tests.max_score)
 }
 
-/// Returns the result as a fraction: of the points, or of the tests if they have no points.
+/// Returns the points earned and the points possible. If the tests have no points, returns the numbers of passed and
+/// total tests, counting each test as one point.
 pub fn fraction(tests: &v1::TestSummary) -> (i64, i64) {
     if tests.max_score > 0 {
         return (tests.score, tests.max_score);

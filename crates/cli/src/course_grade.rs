@@ -1,4 +1,4 @@
-//! Describes a course grade and how it came about, as text and as JSON. Students and staff read the same words.
+//! Describes a course grade and how it was calculated, as text and as JSON. Students and staff see the same wording.
 
 use lectern_grading::{Percent, contract};
 use lectern_proto::POINT;
@@ -11,7 +11,7 @@ use crate::{format, json, text};
 pub const NOT_CALCULABLE: &str = "cannot be calculated";
 /// The maximum number of open assignments that are listed by name.
 const MAX_LISTED: usize = 12;
-/// The maximum number of ranges that the outlook shows.
+/// The maximum number of score ranges that `outlook` lists.
 const MAX_RANGES: usize = 16;
 
 /// A line of an explanation.
@@ -212,7 +212,8 @@ fn condition(condition: &v1::ExplainedCondition) -> String {
     format!("{subject} is {has} ({comparison} {} needed)", value(condition.needed.as_ref()))
 }
 
-/// Says which grade each percentage on the open work gives. Returns `None` if the course has no grades to name.
+/// Describes which course grade the student would get for each range of scores on the remaining work. Returns `None` if
+/// no range has a named grade.
 fn outlook(ranges: &[v1::GradeRange]) -> Option<String> {
     if ranges.iter().all(|range| range.label.is_empty()) {
         return None;

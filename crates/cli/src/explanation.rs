@@ -18,12 +18,13 @@ pub async fn fetch(course: &str, assignment: &str, user: &str, session: &Session
     Ok(session.call(request).await?.scores)
 }
 
-/// Fetches the explanation of one score. Returns `None` on any error, because older servers explain nothing.
+/// Fetches the explanation of one score. Returns `None` on any error, because older servers don't support this call.
 pub async fn try_fetch(assignment: &AssignmentRef, user: &str, session: &Session) -> Option<v1::ScoreExplanation> {
     fetch(&assignment.course, &assignment.assignment, user, session).await.ok()?.pop()
 }
 
-/// Explains a grade, unless it is simply what a grader gave. Without an explanation, names only the deduction.
+/// Explains how a grade was calculated. Returns `None` if the grader's score wasn't adjusted. If `explanation` is
+/// `None`, describes only the late deduction.
 pub fn of_grade(grade: &v1::Grade, explanation: Option<&v1::ScoreExplanation>) -> Option<String> {
     let Some(explanation) = explanation else { return crate::lateness::describe_deduction(grade) };
     explanation
@@ -47,7 +48,8 @@ pub fn to_json(explanation: &v1::ScoreExplanation) -> Value {
     })
 }
 
-/// Joins the steps into sentences. The consequences of lateness share a sentence with the lateness.
+/// Joins the steps into sentences. The lateness and its consequences form one sentence, such as `2 days late: 1 late
+/// day used, 1 day at 10 %`.
 pub fn describe(explanation: &v1::ScoreExplanation) -> String {
     let mut sentences: Vec<String> = Vec::new();
     let mut previous = Kind::Unspecified;
@@ -109,7 +111,7 @@ fn phrase(step: &v1::ScoreStep) -> String {
     }
 }
 
-/// Formats the lateness in the largest unit that it has begun.
+/// Formats how late the work was, rounded up to whole minutes, hours or days.
 fn lateness(step: &v1::ScoreStep) -> String {
     let minutes = u64::try_from(step.late_ms).unwrap_or(0).div_ceil(60_000);
     match minutes {
@@ -184,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn names_the_limit() {
+    fn explains_which_limit_applied_to_deduction() {
         let hourly = v1::LateStep { deduct: 50, every_seconds: HOUR_SECONDS, floor: 4_000, ..Default::default() };
         let in_points = v1::LateStep { basis: DeductionBasis::Points.into(), maximum: 100, ..hourly };
         let cap = v1::LateStep { cap: Some(4_000), ..Default::default() };

@@ -1,6 +1,6 @@
-//! Describes late rules and allowances, and warns a student before work that costs something.
+//! Describes late rules and allowances, and warns a student if submitting would cost points or units of an allowance.
 //!
-//! The warning is calculated by `lectern_grading::late_quote`, with the same code as the grade.
+//! The cost comes from `lectern_grading::late_quote`, which uses the same code that calculates the grade.
 
 use jiff::tz::TimeZone;
 use lectern_grading::calendar::{Calendar, DAY_SECONDS};
@@ -62,7 +62,8 @@ pub fn describe_step(step: &v1::LateStep, working_days: bool) -> String {
     if step.after_seconds == 0 { cost } else { format!("after {}: {cost}", span(step.after_seconds)) }
 }
 
-/// Describes what late work costs. `budget` names the units that pay first, if there are any.
+/// Describes what late work costs. `budget` describes the allowance, such as late days, that is spent before any points
+/// are deducted.
 fn describe_cost(rule: &v1::LateRule, budget: Option<String>) -> Option<String> {
     let steps: Vec<String> = rule.steps.iter().map(|step| describe_step(step, rule.working_days)).collect();
     let after = if rule.refuse_unpaid {
@@ -140,8 +141,8 @@ pub fn retake_notice(assignment: &v1::Assignment) -> Option<String> {
     Some(format!("Taking this uses {}. You have {left} left.", units(retake.units, &retake.allowance)))
 }
 
-/// Says what work at `at_ms` costs the student and each teammate, in sentences that begin with `subject`, such as
-/// `Submitting now`. Returns `None` if it costs nothing.
+/// Describes what submitting at `at_ms` would cost the student and each teammate. The text begins with `subject`, such
+/// as `Submitting now`. Returns `None` if there is no cost.
 pub fn cost_at(assignment: &v1::Assignment, at_ms: i64, subject: &str) -> Option<String> {
     let terms = assignment.late_terms.as_ref()?;
     let due_ms = assignment.mine?.due_at_ms.filter(|due| at_ms > due + i64::from(terms.grace_seconds) * 1000)?;
@@ -183,7 +184,8 @@ pub fn keeps_on_time_attempt(assignment: &v1::Assignment) -> bool {
     has_one && !rule.is_some_and(|rule| rule.latest_counts)
 }
 
-/// Says what starting a quiz at `now_ms` can cost. An attempt is as late as its end, so `limit_seconds` matters.
+/// Warns of the possible late penalty for starting a quiz at `now_ms`. Lateness is measured at the end of the attempt,
+/// which can be up to `limit_seconds` later.
 pub fn quiz_warning(assignment: &v1::Assignment, limit_seconds: u32, now_ms: i64) -> Option<String> {
     let mine = assignment.mine?;
     let end_ms = (now_ms + i64::from(limit_seconds) * 1000).min(mine.lock_at_ms.unwrap_or(i64::MAX));
@@ -231,7 +233,8 @@ mod tests {
         rule
     }
 
-    /// Returns work for 100 points that was due at time 0, for a team with these late days.
+    /// Returns an assignment that is worth 100 points and due at time 0. `late_days` holds each team member's remaining
+    /// late days.
     fn assignment(rule: v1::LateRule, late_days: &[u32]) -> v1::Assignment {
         let student = Some(v1::PersonRef { name: "Olga".into(), ..Default::default() });
         let payers = late_days.iter().map(|days| v1::LatePayer { student: student.clone(), units: Some(*days) });
@@ -260,14 +263,14 @@ mod tests {
     }
 
     #[test]
-    fn free_work_has_no_warning() {
+    fn no_warning_if_submitting_costs_nothing() {
         let daily = assignment(rule(&[("steps", "deduct=20,every=1d")]), &[1]);
         assert_eq!(cost_at(&daily, 60_000, "This"), None, "grace period");
         assert_eq!(cost_at(&assignment(rule(&[]), &[1]), DAY_MS, "This"), None);
     }
 
     #[test]
-    fn warns_of_refusal() {
+    fn warns_if_late_work_needs_consent() {
         let strict = assignment(rule(&[("when-empty", "refuse")]), &[1]);
         assert!(cost_at(&strict, DAY_MS + 1, "This").unwrap().contains("needs your instructor's consent"));
     }

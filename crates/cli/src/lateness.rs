@@ -60,7 +60,8 @@ pub fn penalty_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentR
         let cost = late_rule::cost_at(found, response.now_ms, "Submitting now")?;
         return Some(format!("{assignment} was due {at} ({ago}). {cost}"));
     }
-    // A cluster below feature level 10 only says what its policy is.
+    // A cluster below feature level 10 doesn't send `late_terms`, so describe its late policy instead of the exact
+    // cost.
     let has_late_days = mine.late_days_left.is_some_and(|days| days > 0);
     if !has_late_days && mine.late_policy.is_none_or(|policy| policy.deduct == 0) {
         return None;

@@ -122,7 +122,7 @@ impl MirrorDir {
         if !private_file::try_lock(&journal) {
             return Err(Error::local_file(format!("another run is using {}; wait until it ends", root.display())));
         }
-        // Windows lets no other handle read a locked file.
+        // Read through the handle that holds the lock. On Windows, no other handle can read a locked file.
         let mut journal_text = String::new();
         journal.read_to_string(&mut journal_text).map_err(|error| Error::io(&path, error))?;
         let mut folder =

@@ -169,11 +169,13 @@ pub fn describe_question(course: &str, asked: &v1::PracticeQuestion) -> String {
     lines.join("\n")
 }
 
-/// Returns the text by which the passage for a missed question is found, or `None` if the answer was right.
+/// Builds the search query for a passage that explains a wrongly answered question. Returns `None` if the answer was
+/// right.
 pub fn passage_query(asked: &v1::PracticeQuestion, answered: &v1::AnswerPracticeResponse) -> Option<String> {
     let result = answered.result.as_ref().filter(|result| !result.right)?;
     let prompt = asked.question.as_ref().map_or("", |question| question.prompt.as_str());
-    // Feedback names the idea that was missed. The question's code would only match similar code.
+    // If there is feedback, leave the question's code out of the query. The feedback names the concept that the student
+    // missed, whereas the code would only match similar code.
     let prompt = if result.feedback.is_empty() { prompt } else { prompt.split("```").next().unwrap_or_default() };
     Some(format!("{}\n{prompt}\n{}", result.feedback, asked.topics.join(" ")))
 }

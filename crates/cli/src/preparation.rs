@@ -1,6 +1,8 @@
-//! Finds the parts of a checker that its preparation depends on, and packs the instructor's samples.
+//! Finds the files that a checker's preparation (installing its dependencies) depends on. Also packs the instructor's
+//! samples: the solution and the starter code.
 //!
-//! The choice of files is a guess. A wrong guess gives no file network access, and runners notice it.
+//! The files are chosen by a heuristic. A wrong guess is safe: it never gives an unapproved file access to the network,
+//! and runners detect the mistake.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -41,7 +43,7 @@ pub struct Entry {
     pub name: String,
     /// The file's size in bytes.
     pub size: u64,
-    /// The start of the file. Empty unless it is a script or lists packages.
+    /// The start of the file's content. Only filled in for scripts and package manifests.
     pub text: String,
 }
 
@@ -86,7 +88,7 @@ pub fn entries(zip: impl Read + Seek) -> Result<Vec<Entry>> {
     Ok(entries)
 }
 
-/// Returns a digest of `setup.sh`, the lists of packages, and the other scripts' lines that install something.
+/// Returns a digest of `setup.sh`, the package manifests, and any install commands in the other scripts.
 pub fn digest(zip: &Path) -> Result<Vec<u8>> {
     let entries = entries(File::open(zip).map_err(|error| Error::io(zip, error))?)?;
     let mut parts: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
@@ -140,7 +142,7 @@ mod tests {
     use crate::bundle::Bundle;
 
     #[test]
-    fn digest_ignores_corrected_tests() {
+    fn setup_digest_ignores_edits_to_tests() {
         let folder = tempfile::tempdir().unwrap();
         let with = |name: &str, text: &str| {
             std::fs::write(folder.path().join(name), text).unwrap();

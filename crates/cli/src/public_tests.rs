@@ -57,7 +57,8 @@ impl Run {
         Ok(Self { command, scratch, image })
     }
 
-    /// Fails if the tests name an image. It can be gigabytes, so the student has to ask for its download.
+    /// Fails if the tests need a container image. An image can take gigabytes, so it is only downloaded if the student
+    /// asks for it.
     pub fn require_no_image(&self) -> Result<()> {
         if self.image.is_empty() {
             return Ok(());
@@ -66,7 +67,8 @@ impl Run {
         Err(Error::local_file(format!("the tests need the image {image}; `check run --remote=false` downloads it")))
     }
 
-    /// Runs the tests, and lets the runner print the result and ask its questions. Returns false if they couldn't run.
+    /// Runs the tests. The runner prints the result and prompts the user itself. Returns false if the tests couldn't
+    /// run.
     pub async fn print(self, as_json: bool) -> Result<bool> {
         let Self { mut command, scratch: _scratch, .. } = self;
         command.args(as_json.then_some("--json"));

@@ -334,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn question_is_shown_with_selection_and_score_and_right_answer() {
+    fn question_shows_selection_score_and_right_answer() {
         let question = v1::Question {
             number: 2,
             kind: ItemKind::Choices.into(),

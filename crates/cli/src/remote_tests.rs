@@ -8,14 +8,14 @@ use lectern_proto::v1;
 use crate::args::AssignmentRef;
 use crate::{Error, Result, Session, check};
 
-/// The pause between two looks at a run.
+/// How often to poll a run's status.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How long to wait for the cluster to delete a run. The run expires anyway.
 const CANCEL_TIMEOUT: Duration = Duration::from_secs(2);
 /// Tells the student what happens to their files.
 pub const PRIVACY: &str = "Your work is deleted there after the run, and your instructor can't see it.";
 
-/// A run that counts towards the quota, and whose files are not sent yet.
+/// A test run whose files haven't been uploaded yet. It already counts towards the student's quota.
 pub struct RemoteRun {
     assignment: AssignmentRef,
     files: Vec<LocalFile>,
@@ -27,7 +27,7 @@ impl RemoteRun {
     pub async fn begin(assignment: &AssignmentRef, files: Vec<LocalFile>, session: &Session) -> Result<Self> {
         let AssignmentRef { course, assignment: slug } = assignment.clone();
         let request = v1::BeginPublicRunRequest { course, assignment: slug, files: declare(&files, &|_| {}).await? };
-        // A new command begins a new run, so this write bypasses the retry journal.
+        // Bypass the retry journal, because repeating the command should start a new run instead of resuming this one.
         let begun = session.client().call(request).await.map_err(|error| {
             if error.is_unknown_call() {
                 let message = "the server is too old to run tests without a submission; submit your work to test it";
@@ -38,8 +38,8 @@ impl RemoteRun {
         Ok(Self { assignment: assignment.clone(), files, upload: begun.upload.unwrap_or_default() })
     }
 
-    /// Sends the files and waits for the result. The cluster ends a run that takes too long. `on_wait` gets each state
-    /// before the result.
+    /// Uploads the files and waits for the result, calling `on_wait` with each intermediate state. The cluster stops a
+    /// run that takes too long.
     pub async fn finish(&self, session: &Session, on_wait: impl Fn(&v1::Check)) -> Result<v1::PublicRun> {
         let run_id = &self.upload.upload_id;
         upload(session.client(), self.upload.clone(), &self.files, &|_| {}).await?;

@@ -51,7 +51,8 @@ fn with_hash_of(name: &str, hashed: &str) -> String {
     let safe_stem: String = safe_stem.trim_matches([' ', '.', '~']).chars().take(MAX_STEM_CHARS).collect();
     let hash = blake3::hash(hashed.as_bytes()).to_hex();
     let name = format!("{}~{}{extension}", safe_stem.trim_end_matches([' ', '.']), &hash[..HASH_DIGITS]);
-    // The suffix doesn't change the part before the first dot, as in `nul.tar.gz`.
+    // The name may still be a Windows device name. Windows only looks at the part before the first dot, and the suffix
+    // leaves that part of `nul.tar.gz` unchanged.
     names::avoid_device(System::Windows, name)
 }
 

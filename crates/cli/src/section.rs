@@ -1,6 +1,6 @@
 //! Limits a list to one section.
 //!
-//! The filter runs in the program, so it works for every list and with older servers.
+//! The filtering is done by the client, so it works for every list and with older servers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ use lectern_proto::v1;
 use crate::args::AssignmentRef;
 use crate::{Error, Result, Session, assignment, pages, text};
 
-/// The feature level from which assignments and announcements can be for some sections.
+/// The minimum feature level for limiting assignments and announcements to specific sections.
 const AUDIENCE_LEVEL: u32 = 10;
 
 /// A section and its members.
@@ -140,7 +140,8 @@ impl SectionArg {
         Ok(())
     }
 
-    /// Returns the message for an empty list: `otherwise`, unless the option was given.
+    /// Returns the message for an empty list. With `--section`, the message refers to the section. Without it, the
+    /// message is `otherwise`.
     pub fn empty_message(&self, otherwise: &'static str) -> &'static str {
         if self.section.is_some() { "Nothing in this section." } else { otherwise }
     }

@@ -52,7 +52,8 @@ pub struct StarterDownloads {
 }
 
 impl StarterDownloads {
-    /// Returns the `/`-separated paths of the programs. On Windows, the files themselves don't record this.
+    /// Returns the `/`-separated paths of the executable files. Windows has no executable bit, so this can't be read
+    /// from the saved files.
     pub fn executables(&self) -> Vec<String> {
         let attached = self.downloads.iter().filter(|download| download.file.executable);
         let unpacked = self.unpacked.iter().filter(|file| file.executable && !file.kept_existing);
@@ -150,7 +151,8 @@ pub fn at(path: &Path, assignment: &AssignmentRef) -> Result<Option<WorkFolder>>
     Ok(found.filter(|found| found.assignment == *assignment))
 }
 
-/// Looks for an assignment's working folder: around the current directory, then where `begin` last created it.
+/// Looks for an assignment's working folder. Tries the current directory and its ancestors, then a subfolder named
+/// after the assignment, then the path where `begin` last created the folder.
 pub async fn locate(assignment: &AssignmentRef, session: &Session) -> Option<PathBuf> {
     let here = std::env::current_dir().ok()?;
     let last = offline::read(session, &format!("folder {assignment}")).await;
@@ -312,7 +314,7 @@ mod tests {
         assert_eq!(starter(SubmissionType::Files, &["py"]), (true, not_taken));
     }
 
-    /// A correction must not block the push of a student who hasn't merged it.
+    /// If the staff correct a starter file, a student who still has the old version must be able to push.
     #[test]
     fn omits_earlier_starter_files() {
         let dir = tempfile::tempdir().unwrap();

@@ -263,7 +263,7 @@ fn is_model_written(answer: &v1::TutorAnswer) -> bool {
 
 fn excerpt_location(excerpt: &v1::Excerpt) -> String {
     let citation = excerpt.citation.clone().unwrap_or_default();
-    // The sections of a syllabus or an announcement already begin with its title.
+    // Don't repeat the title. In a syllabus or an announcement, the section's name already begins with it.
     let title = if excerpt.section.starts_with(&format!("{}: ", citation.material_title)) {
         excerpt.section.clone()
     } else if excerpt.section == citation.material_title {

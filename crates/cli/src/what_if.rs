@@ -20,7 +20,8 @@ pub struct Projection {
     pub dropped: Vec<bool>,
 }
 
-/// Appends the assignments of other sections that formulas use, as excused work.
+/// Returns `grades` with the `not_assigned` assignments appended as excused work. Those assignments are for other
+/// sections, but the course's formulas refer to them.
 pub fn with_not_assigned(grades: &[v1::MyGrade], not_assigned: &[v1::GradebookColumn]) -> Vec<v1::MyGrade> {
     let excused = not_assigned.iter().map(|column| v1::MyGrade {
         assignment_id: column.assignment_id.clone(),

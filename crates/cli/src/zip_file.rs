@@ -30,7 +30,7 @@ pub struct Unpacked {
     pub digest: [u8; 32],
     /// True if a file already existed at this path and was not replaced.
     pub kept_existing: bool,
-    /// True if the archive marks the file as a program.
+    /// True if the archive marks the file as executable.
     pub executable: bool,
 }
 

@@ -62,8 +62,8 @@ impl AttemptError {
         Self { kind: FailureKind::NotApplied, status: None, reason: UNREACHABLE.into(), message }
     }
 
-    /// Creates the error for a failed request for a node's cluster id. That request comes first, so the call itself was
-    /// never sent.
+    /// Creates the error for when a node's cluster id can't be fetched. The id is fetched before the actual call, so
+    /// that call was never sent.
     fn cluster_check_failed(address: &str, status: &Status) -> Self {
         let message = format!("{address}: {}", status_message(status));
         Self { kind: FailureKind::NotApplied, status: None, reason: UNREACHABLE.into(), message }

@@ -31,7 +31,8 @@ impl Dirs {
         let base = etcetera::choose_base_strategy().map_err(|error| {
             ClientError::usage(format!("no home directory: {error}; set LECTERN_CONFIG_DIR and LECTERN_STATE_DIR"))
         })?;
-        // Windows has no state directory. Its data directory roams to other machines, and tokens must not.
+        // Windows has no state directory, so use the local data directory. The regular data directory is synced to
+        // other machines, which must not happen to tokens.
         let state = base.state_dir().unwrap_or_else(|| base.cache_dir());
         Ok(Self {
             config: env_path("LECTERN_CONFIG_DIR").unwrap_or_else(|| base.config_dir().join("lectern")),

@@ -141,8 +141,8 @@ impl Queued {
     }
 }
 
-/// Returns true if the cluster didn't accept or refuse the request, in which case the work should be queued. Returns
-/// false for certificate errors.
+/// Returns true if the cluster neither accepted nor refused the request, in which case the work should be queued.
+/// Returns false for certificate errors.
 pub fn is_cluster_unavailable(error: &ClientError) -> bool {
     match error {
         ClientError::Unreachable { reason, .. } => reason != "UNTRUSTED",
@@ -433,7 +433,8 @@ impl Outbox {
 
 /// Copies a file and syncs the copy, so that queued work survives a power failure.
 ///
-/// `fs::copy` would keep a read-only flag, and Windows can only sync a file that is open for writing.
+/// This avoids `fs::copy`, which preserves the read-only flag. A read-only copy couldn't be synced on Windows, where
+/// syncing needs write access.
 fn copy_file(from: &Path, to: &Path) -> io::Result<()> {
     let mode = if lectern_platform::fs::is_executable(from) { 0o700 } else { 0o600 };
     let mut copy = lectern_platform::fs::options_with_mode(mode).write(true).create_new(true).open(to)?;

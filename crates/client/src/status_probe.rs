@@ -6,7 +6,8 @@ use lectern_proto::v1::GetStatusResponse;
 
 use crate::{Client, ClientError};
 
-/// How long a node that didn't answer is asked last. Without this, a firewalled leader would delay every probe.
+/// After a node fails to answer, it is tried last for this long. Otherwise, a leader behind a firewall would delay
+/// every probe.
 const AVOID_FOR: Duration = Duration::from_secs(40);
 
 /// One node's view of the cluster.

@@ -57,16 +57,16 @@ pub struct NewPush {
     pub commit: String,
     /// The id of the latest submission that the commit builds on, or empty if there is none.
     pub follows: String,
-    /// The pack with the commit's history, if there is one.
+    /// The git packfile with the commit's history, if there is one.
     pub pack: Option<LocalFile>,
-    /// The attempt whose objects the pack omits, or 0.
+    /// An earlier attempt whose git objects are left out of the packfile, or 0 if there is none.
     pub base_attempt: u32,
     /// True if the branch is called `master`.
     pub master: bool,
 }
 
 impl NewSubmission {
-    /// Returns true if the work has a pack, but the cluster didn't accept it in this pledge.
+    /// Returns true if the submission has a git packfile that the cluster left out of this pledge.
     pub fn is_pack_left_out(&self, pledge: &v1::Pledge) -> bool {
         self.pack().is_some() && pledge.upload.as_ref().is_some_and(|upload| upload.files.len() == self.files.len())
     }
@@ -253,7 +253,7 @@ async fn withdraw(client: &Client, pledge_id: &str) {
     }
 }
 
-/// Withdraws the pledge of a push that lost against another submission.
+/// Withdraws the pledge if a git push was refused because another submission arrived first.
 async fn withdraw_if_behind(client: &Client, error: &ClientError, keys: &Keys) {
     if error.is_refused_for("STALE_REVISION") {
         withdraw(client, &keys.pledge_id).await;

@@ -47,7 +47,7 @@ pub fn merge_citations(citations: &[v1::Citation]) -> (Vec<v1::Citation>, Vec<us
     for citation in citations {
         let overlaps = |existing: &v1::Citation| {
             let shares = existing.pages.iter().any(|page| citation.pages.contains(page));
-            // Only materials have an id.
+            // Compare the titles too, because sources other than materials, such as the syllabus, have no id.
             (&existing.material_id, &existing.material_title) == (&citation.material_id, &citation.material_title)
                 && (shares || existing.pages == citation.pages)
         };
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_syllabus_and_announcement_apart() {
+    fn syllabus_and_announcement_citations_are_not_merged() {
         let cite = |title: &str| v1::Citation { material_title: title.into(), ..v1::Citation::default() };
         assert_eq!(merge_citations(&[cite("Syllabus"), cite("Announcement"), cite("Syllabus")]).1, [1, 2, 1]);
     }

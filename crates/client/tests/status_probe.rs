@@ -11,7 +11,7 @@ async fn sample(cluster: &Cluster, probe: &mut StatusProbe, prefer_leader: bool)
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn asks_one_node() {
+async fn probe_normally_asks_only_one_node() {
     let cluster = Cluster::start(3);
     cluster.world().leader = Some(2);
     let mut probe = StatusProbe::new(cluster.client(&[0, 1, 2]));
@@ -20,7 +20,7 @@ async fn asks_one_node() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn looks_past_partitioned_node() {
+async fn asks_next_node_if_first_is_partitioned() {
     let cluster = Cluster::start(3);
     cluster.world().leader = Some(2);
     cluster.world().partitioned = Some(0);

@@ -196,8 +196,8 @@ async fn rerun_does_not_duplicate_text_submission() {
     assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 2);
 }
 
-/// The old version of the work is submitted twice. The first reply is lost, so the journal from the first submission
-/// still exists at the second.
+/// The old version of the work is submitted twice. The reply to the first submission is lost, so its journal still
+/// exists when that version is submitted again.
 #[tokio::test(flavor = "multi_thread")]
 async fn resubmitted_old_version_becomes_latest() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());

@@ -58,8 +58,8 @@ impl<'a> Comparison<'a> {
         self.expected.starts_with('^') || PATTERN_SIGNS.iter().any(|sign| self.expected.contains(sign))
     }
 
-    /// Returns the expected output. A regular expression is converted to text that it matches, with the line breaks of
-    /// `actual`. Returns `None` if the expression allows too many texts.
+    /// Returns the expected output as plain text. If the test expects a regular expression, builds a sample text that
+    /// matches it, with lines broken as in `actual`. Returns `None` if the expression is too general for that.
     pub fn expected_text(&self, actual: &str) -> Option<String> {
         if !self.is_pattern() {
             return Some(self.expected.into());
@@ -117,7 +117,8 @@ pub(crate) fn without_prompts<'a>(actual: &'a str, expected: &str, prompts: &[&s
     if rest.len() < actual.len() || !prompts.is_empty() {
         return rest;
     }
-    // Other languages print their prompts like any other text.
+    // Outside Python, prompts are printed like any other text, so they can't be identified in the code. Guess that the
+    // text up to the first `:` or `?` is a prompt.
     let first_line = |text: &'_ str| text.lines().next().unwrap_or_default().to_owned();
     match first_line(actual).find([':', '?']) {
         Some(at) if !first_line(expected).contains([':', '?']) && !actual[..at].contains(char::is_numeric) => {
@@ -127,7 +128,8 @@ pub(crate) fn without_prompts<'a>(actual: &'a str, expected: &str, prompts: &[&s
     }
 }
 
-/// Returns the number of actual lines before the part that the test compares. Many tests allow such lines.
+/// Returns how many lines the program printed before the part that the test compares. Many tests ignore such leading
+/// lines.
 pub(crate) fn leading_lines(actual: &[&str], first_expected: &str) -> usize {
     let shape = |line: &str| -> Vec<String> {
         tokens(line)

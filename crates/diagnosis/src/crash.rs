@@ -24,7 +24,8 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
             explanation += " `argv` holds the command's arguments, which are not the same as typed input.";
         } else if error.message.starts_with("IndexError") {
             let head = program.enclosing(statement).into_iter().find(|it| it.is_loop());
-            // If the index is used as the loop gives it, the loop goes too far.
+            // If the index is the unmodified loop variable, the loop's range is probably too long, so list the loop
+            // first.
             let mut indexes = statement.code().text.split('[').skip(1).filter_map(|rest| rest.split(']').next());
             let is_loop_first = head.is_some_and(|head| indexes.all(|index| head.mentions(index)));
             let at = if is_loop_first { 0 } else { lines.len() };
@@ -55,8 +56,8 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
     })
 }
 
-/// Finds the statement among `origins` that gave `user` a value of the wrong type. Returns it with the end of a sentence
-/// about it.
+/// Finds the statement in `origins` that produced the wrongly typed value used by the statement `user`. Also returns a
+/// phrase that describes the found statement, such as "is a likely source of `None`".
 fn source_of_wrong_type<'s, 'a>(
     message: &str,
     user: &Statement<'a>,
@@ -85,7 +86,8 @@ fn source_of_wrong_type<'s, 'a>(
         let is_converted = || origins.iter().any(|other| source_has(other, &format!("int({}", it.keyword())));
         it.assignment().is_some_and(|(_, source)| source.mask.starts_with("input(")) && !is_converted()
     };
-    // If the line joins a string literal to a number, the input is not to blame.
+    // If the line concatenates a string literal and a number, the error comes from that literal and not from
+    // unconverted input.
     let joins_literal =
         (message.contains('+') || message.contains("concatenate")) && user.code().mask.contains(['"', '\'']);
     let is_about_string = message.contains("str") || message.contains("sequence");
@@ -129,7 +131,7 @@ pub(crate) fn diagnose_limit(output: &str, program: &Program<'_>) -> Option<Diag
 
 pub(crate) fn diagnose_exit_code(output: &str, program: &Program<'_>) -> Option<Diagnosis> {
     let message = output.lines().rfind(|line| line.starts_with("The program ended with exit code "))?;
-    // If anything else was printed, that says more than the exit code.
+    // Only explain the exit code if nothing else was printed. Any other output is more informative.
     let (before, _) = output.split_once("Input:\n").or_else(|| output.split_once(message))?;
     if !before.trim().is_empty() {
         return None;

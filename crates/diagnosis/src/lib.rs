@@ -1,10 +1,10 @@
 //! Explains why a test failed, from the test's output and the student's files. It uses rules and no language model.
 //!
 //! Start with [`diagnose`]. [`explain_error`] explains an error message without any files, and [`TestQuestion`] is the
-//! message that takes a failed test to the tutor.
+//! message that asks the tutor about a failed test.
 //!
-//! A diagnosis points and asks. It only shows code and values that are in the files or the output, so it can't give a
-//! solution away. The student's code is read, and never run.
+//! A diagnosis points to suspicious lines and asks the student a guiding question. It only shows code and values that
+//! are in the files or the output, so it can't give a solution away. The student's code is read, and never run.
 
 mod assertion;
 mod comparison;
@@ -28,7 +28,7 @@ pub use question::TestQuestion;
 
 use crate::program::Program;
 
-/// Starts the first line of a failed test's output, if the instructor has a hint for the test.
+/// The prefix of the instructor's hint. If a failed test has a hint, it is the first line of the test's output.
 pub const HINT_PREFIX: &str = "Hint from your instructor: ";
 
 /// The `style` of a tutor's answer that consists only of a diagnosis.
@@ -86,7 +86,7 @@ pub enum Cause {
     Case,
     /// The output has a float in place of an integer.
     Float,
-    /// The output has other words, signs or number formats.
+    /// The output differs in wording, punctuation or number format.
     Wording,
     /// The output has a wrong value.
     Value,
@@ -128,9 +128,9 @@ pub struct Diagnosis {
     pub cause: Cause,
     /// What happened.
     pub summary: String,
-    /// The lines of the test's output that show it: the error message, or the first difference.
+    /// The lines of the test's output that show the failure: the error message, or the first difference.
     pub evidence: Vec<String>,
-    /// What that means. May be empty.
+    /// What the failure means. May be empty.
     pub explanation: String,
     /// The lines to look at, the most likely first.
     pub lines: Vec<CodeLine>,
@@ -145,7 +145,7 @@ pub fn diagnose(output: &str, files: &[SourceFile]) -> Diagnosis {
     let (hint, output) = split_hint(output);
     let program = Program::new(files);
     let comparison = Comparison::parse(output);
-    // The compared texts are data. They may mention errors that never happened.
+    // Don't search the expected and actual outputs for error messages. They may mention errors that never happened.
     let messages = comparison.as_ref().map_or(output, |comparison| comparison.preamble);
     let found = missing_file::diagnose(messages, files)
         .or_else(|| crash::diagnose_limit(messages, &program))

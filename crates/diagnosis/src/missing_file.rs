@@ -6,7 +6,7 @@ use crate::{Cause, Diagnosis, SourceFile, quote};
 const TEXT_FILE: &str = "submission.txt";
 /// The maximum number of submitted files to list.
 const MAX_LISTED: usize = 8;
-/// Messages about a missing file, as the texts before and after its name.
+/// Patterns of error messages about a missing file. Each holds the text before and after the file's name.
 const MESSAGES: [(&str, &str); 8] = [
     ("can't open file '", "'"),
     ("No rule to make target '", "'"),
@@ -55,12 +55,13 @@ pub(crate) fn diagnose(output: &str, files: &[SourceFile]) -> Option<Diagnosis> 
 fn missing_path(line: &str, files: &[SourceFile]) -> Option<String> {
     let between = |(before, after): &(&str, &str)| Some(line.split_once(before)?.1.split_once(after)?.0.to_owned());
     if let Some((_, rest)) = line.split_once("No module named '") {
-        // If the student's own code imports the module, the traceback explains more.
+        // If the student's own code imports the module, don't report a missing file. Explaining the traceback is more
+        // helpful.
         let module = rest.split(['\'', '.']).next()?;
         let imports = [format!("import {module}"), format!("from {module}")];
         let is_own_import = files.iter().any(|file| imports.iter().any(|import| file.text.contains(import)));
         return (!is_own_import).then(|| format!("{module}.py"));
     }
-    // A missing header is a mistake in an `#include`, which the compiler's message points at.
+    // Skip C headers. A missing header is a mistake in an `#include`, and is explained as a compiler error.
     MESSAGES.iter().find_map(between).filter(|path| !path.is_empty() && path.rsplit('.').next() != Some("h"))
 }

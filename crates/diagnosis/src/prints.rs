@@ -85,7 +85,8 @@ fn match_template(template: &[Part], line: &[&str], position: usize) -> Option<(
         let values = template.iter().map(|part| if let Part::Value(value) = part { Some(value.clone()) } else { None });
         return Some((4 * fixed + 1 + usize::from(is_whole), std::iter::repeat_n(None, start).chain(values).collect()));
     }
-    // A value may have several tokens. Then the statement is known, but not its expressions.
+    // A value that spans several tokens prevents an exact match, so fall back to matching only the fixed text. This
+    // identifies the statement, but not which expression produced each token.
     let mut rest = line.iter();
     let has_all_text = template.iter().filter(is_text).all(|part| rest.any(|token| matches(part, token)));
     (fixed > 0 && has_all_text).then(|| (2 * fixed, Vec::new()))

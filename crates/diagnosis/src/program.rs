@@ -14,9 +14,9 @@ const C_LIKE: [&str; 6] = ["c", "h", "cc", "cpp", "hpp", "java"];
 const MAX_STATEMENT_LINES: usize = 20;
 /// The maximum number of statements that are read.
 const MAX_STATEMENTS: usize = 20_000;
-/// The maximum number of statements in the history of a value.
+/// The maximum number of statements to collect when tracing where a value came from.
 const MAX_ORIGINS: usize = 12;
-/// Names that show that code reads its input.
+/// Identifiers whose presence shows that a program reads its input.
 const READERS: [&str; 13] = [
     "input",
     "stdin",
@@ -211,8 +211,8 @@ impl<'a> Program<'a> {
         self.statements.iter().find(|it| it.defined_function() == Some(name))
     }
 
-    /// Returns the statements that give `name` the value that it has in `user`, nearest first. For a function, these
-    /// are its `return` statements, or its head if it has none.
+    /// Returns the statements that define `name` as seen from the statement `user`, nearest first. If `name` is a
+    /// function, returns its `return` statements, or its `def` line if it has none.
     pub fn definitions(&self, name: &str, user: &Statement<'a>) -> Vec<&Statement<'a>> {
         if let Some(head) = self.function(name) {
             let returns: Vec<_> = self.body(head).into_iter().filter(|it| it.keyword() == "return").collect();
@@ -220,7 +220,8 @@ impl<'a> Program<'a> {
         }
         let (before, after): (Vec<_>, Vec<_>) =
             self.same_file(user).into_iter().filter(|it| it.assigns(name)).partition(|it| it.index < user.index);
-        // A later assignment only matters in a loop, or if `user` is in a function that is called after it.
+        // An assignment below `user` only matters if `user` can run after it, which requires `user` to be in a loop or
+        // a function.
         let is_nested = user.indent > 0;
         before.into_iter().rev().chain(after.into_iter().filter(|_| is_nested)).collect()
     }
@@ -246,7 +247,8 @@ impl<'a> Program<'a> {
         }
     }
 
-    /// If `expression` is an element of a list that is written out in the code, returns that statement and the elements.
+    /// If `expression` is an element of a list literal, returns the statement that defines the list, and the list's
+    /// elements.
     pub fn list_behind(&self, expression: &str, user: &Statement<'a>) -> Option<(&Statement<'a>, Vec<&str>)> {
         let mut name = expression.split('[').next()?.trim();
         // Follow a few steps, as from `coin` through `for coin in coins` to `coins = [...]`.

@@ -1,4 +1,4 @@
-//! The message that takes a failed test to the tutor.
+//! The message that asks the tutor about a failed test.
 //!
 //! It is an ordinary Markdown message in a private thread. So the student and the staff can read exactly what the tutor
 //! gets, and the tutor needs no access to submissions or tests.
@@ -33,8 +33,8 @@ impl TestQuestion {
     /// The words that are sent if the student adds none.
     pub const DEFAULT_WORDS: &'static str = "Why did this test fail?";
 
-    /// Builds a question that fits in a message. If the diagnosis points at files, only those are included. If a file
-    /// is missing, only the names of the others are.
+    /// Builds a question that fits in a message. If the diagnosis points at specific files, only those files are
+    /// included. If the test failed because of a missing file, the submitted files are listed without their contents.
     pub fn new(words: &str, test: &str, output: &str, files: &[SourceFile]) -> Self {
         let diagnosis = diagnose(output, files);
         let is_named = |file: &&SourceFile| diagnosis.lines.iter().any(|line| line.file == file.name);

@@ -12,7 +12,7 @@ const MAX_CHECKED: usize = 100;
 /// A statement that is likely to be the mistake.
 pub(crate) struct Suspect<'s, 'a> {
     statement: &'s Statement<'a>,
-    /// A sentence that says why. It never includes a correction.
+    /// A sentence that explains why the statement is suspicious. It never includes a correction.
     reason: String,
 }
 
@@ -24,7 +24,8 @@ impl Suspect<'_, '_> {
     }
 }
 
-/// Looks for a suspect behind a wrong or missing value. `steps` are the statements that the value depends on.
+/// Looks for the statement that probably caused a wrong or missing value. `steps` are the statements that the value
+/// depends on.
 pub(crate) fn find<'s, 'a>(
     program: &'s Program<'a>,
     print: &'s Statement<'a>,
@@ -65,7 +66,7 @@ fn reversed_operator<'s, 'a>(statement: &'s Statement<'a>) -> Option<Suspect<'s,
     is_reversed.then_some(Suspect { statement, reason })
 }
 
-/// Recognises a remainder that is divided by a number that it can't reach.
+/// Recognises a division of a remainder that always gives 0, as in `rest = n % 60` followed by `rest // 60`.
 fn zero_quotient<'s, 'a>(program: &'s Program<'a>, user: &Statement<'a>) -> Option<Suspect<'s, 'a>> {
     operands(user.code().text, "//").find_map(|(name, divisor)| {
         let statement = latest_definition(program, name, user)?;
@@ -83,7 +84,8 @@ fn zero_quotient<'s, 'a>(program: &'s Program<'a>, user: &Statement<'a>) -> Opti
     })
 }
 
-/// Recognises a quotient that is subtracted from its own dividend. The two have different units.
+/// Recognises a quotient that is subtracted from its own dividend, which mixes up units. An example is `hours = minutes
+/// // 60` followed by `minutes -= hours`.
 fn subtracted_quotient<'s, 'a>(program: &'s Program<'a>, statement: &'s Statement<'a>) -> Option<Suspect<'s, 'a>> {
     let code = statement.code().mask;
     let (total, part) = operands(code, "-=").chain(operands(code, "-")).find(|(total, part)| {
@@ -104,7 +106,7 @@ fn rounded_quotient<'s, 'a>(statement: &'s Statement<'a>) -> Option<Suspect<'s, 
     matches!(arguments[..], [only] if only.mask.contains('/')).then_some(Suspect { statement, reason })
 }
 
-/// Recognises a counter that is printed in every round of a loop, but starts at 0 only before the loop.
+/// Recognises a counter that is printed in every iteration of a loop, but is never reset inside the loop.
 fn running_total<'s, 'a>(
     program: &'s Program<'a>,
     statement: &'s Statement<'a>,
@@ -131,17 +133,18 @@ fn late_start<'s, 'a>(program: &'s Program<'a>, statement: &'s Statement<'a>) ->
     (is_index || is_count).then(|| Suspect { statement, reason: format!("{} starts at 1.", quote(name)) })
 }
 
-/// Recognises a step that only runs if a value is greater than a limit other than 0. Equal values are easy to forget.
+/// Recognises a `>` that should probably be `>=` in the condition around `step`. Students often forget the case of
+/// equal values. Comparisons with 0 or 1 are ignored.
 fn strict_comparison<'s, 'a>(program: &'s Program<'a>, step: &Statement<'a>) -> Option<Suspect<'s, 'a>> {
     let statement = program.enclosing(step).into_iter().next().filter(|it| it.is_condition())?;
     let (value, _) = operands(statement.code().mask, ">").find(|(_, limit)| !matches!(*limit, "0" | "1"))?;
-    // Searching for a maximum uses `>` on purpose, and doesn't change the value that it tests.
+    // Require the block to change the tested value. This excludes a search for a maximum, which uses `>` on purpose.
     let is_reduced = program.body(statement).iter().any(|it| it.assigns(value));
     let reason = format!("The condition in line {} is false if both sides are equal.", statement.line);
     is_reduced.then_some(Suspect { statement, reason })
 }
 
-/// Recognises a line that repeats the calculation of the line before it, as after copying that line.
+/// Recognises a line that repeats the previous line's calculation, which suggests a copy-and-paste mistake.
 fn repeated_calculation<'s, 'a>(program: &'s Program<'a>, statement: &'s Statement<'a>) -> Option<Suspect<'s, 'a>> {
     let before = program.previous(statement)?;
     let ((target, first), (_, second)) = (before.assignment()?, statement.assignment()?);
@@ -151,7 +154,8 @@ fn repeated_calculation<'s, 'a>(program: &'s Program<'a>, statement: &'s Stateme
     is_repeated.then_some(Suspect { statement, reason })
 }
 
-/// Recognises a variable that is never read. The suspect is the next of `users`, which may have been meant to read it.
+/// Recognises a variable that is never read. Blames the first statement in `users` after the definition, because that
+/// statement was probably meant to read the variable.
 fn unused_variable<'s, 'a>(
     program: &'s Program<'a>,
     definition: &'s Statement<'a>,
@@ -163,28 +167,29 @@ fn unused_variable<'s, 'a>(
         return None;
     }
     let next_user = users.filter(|it| it.line > definition.line).min_by_key(|it| it.line);
-    // In a loop, the value is more likely meant for the next round, under another name.
+    // In a loop, blame the definition itself. It was probably meant to update a variable for the next iteration, but
+    // assigns to the wrong name.
     let is_in_loop = program.enclosing(definition).iter().any(|it| it.is_loop());
     let statement = if is_in_loop { definition } else { next_user? };
     Some(Suspect { statement, reason: format!("{} from line {} is never used.", quote(name), definition.line) })
 }
 
-/// Returns true if a condition only skips a printed value that is 0, or compares two names with `>=`. Such a condition
-/// is rarely the mistake.
+/// Returns true for two kinds of condition that are rarely the mistake: a check that the printed value isn't 0, and a
+/// comparison of two variables with `>=`.
 pub(crate) fn is_plain_guard(head: &Statement<'_>, print: &Statement<'_>) -> bool {
     let is_name = |text: &str| text.chars().all(is_operand_char) && number(text).is_none();
     let compares_names = operands(head.code().mask, ">=").any(|(left, right)| is_name(left) && is_name(right));
     (head.keyword() == "if" && compares_names) || tested_for_zero(head).is_some_and(|value| prints(print, value))
 }
 
-/// Returns the value that an `if` requires not to be 0, as in `if count > 0`.
+/// If `head` checks that a value is non-zero, returns that value: `count` for `if count > 0`.
 pub(crate) fn tested_for_zero<'s>(head: &'s Statement<'_>) -> Option<&'s str> {
     let condition = head.code().mask.strip_prefix("if ")?.trim_matches([' ', '(', ')', ':']);
     let Some(at) = condition.find(['<', '>', '!', '=']) else { return Some(condition) };
     matches!(condition[at..].replace(' ', "").as_str(), ">0" | "!=0" | ">=1").then(|| condition[..at].trim())
 }
 
-/// Returns true if a print statement has all names of `expression`.
+/// Returns true if the print statement mentions every identifier in `expression`.
 pub(crate) fn prints(print: &Statement<'_>, expression: &str) -> bool {
     names(expression).all(|name| names(print.code().text).any(|it| it == name))
 }

@@ -140,9 +140,9 @@ fn string_end(body: &str, delimiter: &str) -> usize {
     body.len()
 }
 
-/// Splits a line of output into numbers, words and single signs.
+/// Splits a line of output into numbers, words and single punctuation characters.
 pub(crate) fn tokens(line: &str) -> Vec<&str> {
-    /// Longer lines are compared by their start, which bounds the time for matching print statements.
+    /// Ignore any further tokens in a line, to bound the time spent matching print statements.
     const MAX_TOKENS: usize = 400;
     let is_digit = |c: char| c.is_ascii_digit();
     let digits = |text: &str| text.len() - text.trim_start_matches(is_digit).len();

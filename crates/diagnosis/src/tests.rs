@@ -12,8 +12,8 @@ fn line_numbers(diagnosis: &Diagnosis) -> Vec<usize> {
     diagnosis.lines.iter().map(|line| line.number).collect()
 }
 
-/// Returns the mistakes in a set of broken submissions that the diagnosis misses. A diagnosis is right if its first line
-/// is one with the mistake, or if it has the labelled cause.
+/// Diagnoses a set of broken submissions, and returns the cases that were diagnosed wrongly. A diagnosis is right if
+/// the first line that it points at contains the mistake, or if its cause matches the case's label.
 fn misses(submissions: &str) -> Vec<String> {
     let mut misses = Vec::new();
     for line in submissions.lines() {
@@ -30,12 +30,12 @@ fn misses(submissions: &str) -> Vec<String> {
 }
 
 #[test]
-fn diagnoses_tuning_submissions() {
+fn diagnoses_submissions_in_tuning_set() {
     let misses = misses(include_str!("../submissions/tuning.jsonl"));
     assert!(misses.len() <= 1, "{}", misses.join("\n"));
 }
 
-/// Don't tune the rules on these. They measure how well the rules work on new mistakes.
+/// These submissions are held out to measure how well the rules work on new mistakes. Don't tune the rules on them.
 #[test]
 fn diagnoses_unseen_submissions() {
     let misses = misses(include_str!("../submissions/unseen.jsonl"));
@@ -67,7 +67,7 @@ Hint from your instructor: A day has 24 hours.";
 }
 
 #[test]
-fn wrong_later_round_points_at_update() {
+fn blames_loop_update_if_later_iteration_is_wrong() {
     let code =
         "rest = int(input())\nfor size in sizes:\n    n = rest // size\n    print(n, 'of', size)\n    rest -= size\n";
     let diagnosis = explain("a.py", code, "Expected:\n2 of 10\n1 of 5\nActual:\n2 of 10\n3 of 5");
@@ -126,7 +126,7 @@ fn pytest_assertion_points_at_function() {
 }
 
 #[test]
-fn missing_file_names_similar_one() {
+fn suggests_similar_name_for_missing_file() {
     let output = "python3: can't open file '/autograder/submission/a.py': [Errno 2] No such file or directory";
     assert!(explain("hw1/a.py", "", output).explanation.contains("inside that folder"));
     assert!(
@@ -136,13 +136,13 @@ fn missing_file_names_similar_one() {
 
 /// A program may print the word `ValueError` on purpose.
 #[test]
-fn compared_output_is_not_an_error() {
+fn ignores_error_names_in_compared_output() {
     let diagnosis = explain("a.py", "print('ValueError: no')", "Expected:\nValueError: yes\nActual:\nValueError: no");
     assert_eq!(diagnosis.cause, Cause::Wording);
 }
 
 #[test]
-fn unknown_failure_is_admitted() {
+fn unrecognised_failure_has_unknown_cause() {
     let diagnosis = explain("a.py", "print(1)", "Your essay is too short.");
     assert_eq!((diagnosis.cause, diagnosis.lines.len()), (Cause::Unknown, 0));
 }

@@ -7,9 +7,9 @@ use crate::suspects::{self, is_increment, is_plain_guard, may_skip_elements, pri
 use crate::syntax::{is_name_char, makes_float, names, number, tokens};
 use crate::{Cause, CodeLine, Diagnosis, clip, quote};
 
-/// The maximum number of functions that are checked for being called.
+/// The maximum number of functions to examine when looking for one that is never called.
 const MAX_FUNCTIONS: usize = 100;
-/// The maximum number of statements in a loop that are checked for being updates.
+/// The maximum number of statements to examine when looking for a loop's variable updates.
 const MAX_LOOP_STATEMENTS: usize = 100;
 /// The maximum number of names or values in one statement that are traced.
 const MAX_TARGETS: usize = 4;
@@ -54,7 +54,7 @@ pub(crate) fn diagnose(comparison: &Comparison<'_>, program: &Program<'_>) -> Op
     };
     let (expected, mut actual): (Vec<&str>, Vec<&str>) = (expected.lines().collect(), actual.lines().collect());
     let mut skipped = leading_lines(&actual, expected.first()?);
-    // If the expected lines are all there, the test failed because of the other ones.
+    // If the expected lines are all there, the extra leading lines must have failed the test, so don't skip them.
     if actual[skipped..].starts_with(&expected) && skipped > 0 {
         skipped = 0;
     }
@@ -119,7 +119,8 @@ fn no_output(comparison: &Comparison<'_>, program: &Program<'_>) -> Diagnosis {
         let name = head.defined_function().unwrap_or_default();
         let body = program.body(head);
         let is_call = |it: &Statement<'_>| {
-            // Search the text, because a call may be inside an f-string. A name that stands alone calls nothing.
+            // Search the unmasked text, because a call may be inside an f-string. A statement that consists of only the
+            // function's name is not a call.
             let mentions = names(it.code().text).any(|it| it == name) && it.code().mask != name;
             mentions && it.defined_function() != Some(name) && !body.iter().any(|inner| std::ptr::eq(*inner, it))
         };
@@ -237,7 +238,8 @@ impl<'s, 'a> Difference<'s, 'a> {
         found.unwrap_or_else(|| self.wrong_value())
     }
 
-    /// Recognises that another statement, which has a condition, would have printed the expected text.
+    /// Recognises that a different statement would have printed the expected text, but was skipped because of its
+    /// condition.
     fn skipped_print(&self) -> Option<Diagnosis> {
         let skipped = find_printer(self.program, &self.expected, self.position)?.statement;
         let is_other = self.printer.as_ref().is_some_and(|printer| !std::ptr::eq(printer.statement, skipped));
@@ -255,7 +257,7 @@ impl<'s, 'a> Difference<'s, 'a> {
 
     fn extra_line(&self) -> Diagnosis {
         let (plain, other) = self.conditions();
-        // If the condition looks right, the loop's earlier rounds have left a wrong value.
+        // If the condition looks right, suspect the loop's updates: an earlier iteration probably left a wrong value.
         let updates = if plain.is_empty() { Vec::new() } else { self.loop_updates() };
         let lines = [to_lines(other), updates, to_lines(plain), self.print_line()].concat();
         let explanation = "Your program prints a line that the test doesn't expect.";
@@ -342,8 +344,8 @@ impl<'s, 'a> Difference<'s, 'a> {
         }
     }
 
-    /// Returns true if the differing value is a variable that starts like the word after it, as in `hours, "h"`. Then
-    /// the value is printed in the right place.
+    /// Returns true if the differing value comes from a variable whose name starts with the label printed after it, as
+    /// in `hours, "h"`. This suggests that the value is printed in the right place.
     fn is_named_after_label(&self) -> bool {
         let name_and_label = self.expression().zip(self.actual.get(self.position + 1));
         name_and_label.is_some_and(|(name, label)| name.chars().all(is_name_char) && name.starts_with(label))
@@ -360,8 +362,8 @@ impl<'s, 'a> Difference<'s, 'a> {
         finding(Cause::Float, explanation, lines, "Where does the value first become a float?")
     }
 
-    /// Recognises a line about the wrong element of a list that the program loops over. `remaining` holds the
-    /// expected lines from this one on.
+    /// Recognises that a loop over a list printed a line for the wrong element. `remaining` holds the expected lines,
+    /// starting at the line that differs.
     fn list_mistake(&self, remaining: &[&str]) -> Option<Diagnosis> {
         let printer = self.printer.as_ref()?;
         let (position, (list, elements)) = (self.position..self.expected.len())
@@ -414,7 +416,7 @@ impl<'s, 'a> Difference<'s, 'a> {
         let origins = self.origins();
         if let Some((name, head)) = self.unchanged_variable(&origins) {
             let explanation = format!("{explanation} It depends on {}, which the loop never changes.", quote(name));
-            // The update may be there, but after the loop.
+            // The student may have written the update, but placed it after the loop.
             let late_updates =
                 self.program.same_file(head).into_iter().filter(|it| it.line > head.line && it.assigns(name));
             let lines = [to_lines(late_updates.chain([head])), self.print_line()].concat();
@@ -426,7 +428,7 @@ impl<'s, 'a> Difference<'s, 'a> {
         for wrong in self.origins_of_other_wrong_values() {
             steps.sort_by_key(|step| !wrong.iter().any(|it| std::ptr::eq(*it, *step)));
         }
-        // A value that a loop counts up depends mostly on the loop's condition.
+        // A counter's final value depends mostly on the condition of its `while` loop, so list that condition early.
         let counting_loop = steps.first().and_then(|step| self.program.enclosing(step).into_iter().next());
         if let Some(head) = counting_loop.filter(|head| head.keyword() == "while") {
             steps.insert(usize::from(!is_increment(steps[0])), head);
@@ -451,7 +453,8 @@ impl<'s, 'a> Difference<'s, 'a> {
         expressions.map(|expression| self.program.origins(expression, printer.statement)).collect()
     }
 
-    /// If a loop's first rounds are right, returns the lines that carry a value from one round to the next.
+    /// If a loop's first iterations printed the right output, returns the lines that update variables for the next
+    /// iteration.
     fn loop_updates(&self) -> Vec<CodeLine> {
         let head = self.enclosing().into_iter().rfind(|it| it.is_loop()).filter(|_| self.follows_right_lines);
         let Some(head) = head else { return Vec::new() };
@@ -464,8 +467,8 @@ impl<'s, 'a> Difference<'s, 'a> {
         to_lines(self.program.body(head).into_iter().take(MAX_LOOP_STATEMENTS).filter(is_update))
     }
 
-    /// If a loop's first rounds are right, looks for an input variable that the value depends on and the loop never
-    /// changes. Returns it with the loop's head.
+    /// Looks for an input variable that the wrong value depends on, but that the loop never updates. Only applies if
+    /// the loop's first iterations printed the right output. Returns the variable and the loop's head.
     fn unchanged_variable(&self, origins: &[&'s Statement<'a>]) -> Option<(&'s str, &'s Statement<'a>)> {
         let head = self.enclosing().into_iter().rfind(|it| it.is_loop()).filter(|_| self.follows_right_lines)?;
         let body = self.program.body(head);
@@ -485,7 +488,7 @@ fn sorted<'t>(items: &[&'t str]) -> Vec<&'t str> {
     items
 }
 
-/// Returns the largest difference between two numbers that rounding to the shorter one's digits explains.
+/// Returns how far apart two numbers can be if the one with fewer decimals is just the other one rounded.
 fn rounding_error(a: &str, b: &str) -> f64 {
     let decimals = |number: &str| number.split_once('.').map_or(0, |(_, decimals)| decimals.len());
     let fewest = i32::try_from(decimals(a).min(decimals(b))).unwrap_or(i32::MAX);

@@ -1,7 +1,7 @@
-//! Marks the formulas of a page whose layout can't be recovered.
+//! Replaces formulas with a placeholder on a page whose layout can't be recovered.
 //!
 //! The text parser reads 2⁸ as `28`, and doesn't say which glyph became which character. So if a digit is raised or
-//! lowered anywhere on the page, every formula with that digit is marked.
+//! lowered anywhere on the page, every formula that contains that digit is replaced.
 
 use std::collections::BTreeSet;
 
@@ -9,14 +9,16 @@ use lectern_extract::FORMULA_MARK;
 
 use crate::accents::Glyph;
 
-/// A smaller difference between two baselines is imprecision, in ems of the larger glyph.
+/// The minimum baseline offset of a raised or lowered digit, in ems of the larger glyph. Smaller offsets are just
+/// imprecise positioning.
 const MIN_OFFSET: f32 = 0.12;
-/// A larger difference between two baselines separates lines, in ems of the smaller glyph.
+/// The maximum baseline offset of a raised or lowered digit, in ems of the smaller glyph. Glyphs that are further apart
+/// are on separate lines.
 const MAX_OFFSET: f32 = 0.9;
 /// The widest gap between neighbours, in ems of the larger glyph.
 const MAX_GAP: f32 = 0.8;
 
-/// Replaces each formula in `text` that may be misread with a mark.
+/// Replaces each formula in `text` that may have been misread with `FORMULA_MARK`.
 pub fn mark(text: &str, glyphs: &[Glyph]) -> String {
     let digits = displaced_digits(glyphs);
     let mark_line = |line: &str| {
@@ -47,13 +49,14 @@ fn displaced_digits(glyphs: &[Glyph]) -> BTreeSet<char> {
 fn is_displaced(digit: &Glyph, other: &Glyph) -> bool {
     let (smaller, larger) = (digit.size.min(other.size), digit.size.max(other.size));
     let gap = (digit.left - other.left - other.width).max(other.left - digit.left - digit.width);
-    // A smaller digit is the script, and is found itself.
+    // If the neighbour is a smaller digit, this digit is the base, like the 2 in 2⁸. The neighbour is the displaced
+    // one, and is checked separately.
     let is_base = other.letter.is_numeric() && other.size < 0.86 * digit.size;
     let offset = (digit.baseline - other.baseline).abs();
     !is_base && gap < MAX_GAP * larger && (MIN_OFFSET * larger..MAX_OFFSET * smaller).contains(&offset)
 }
 
-/// Returns true for a word that ends a formula.
+/// Returns true if the word is ordinary prose, and therefore not part of a formula.
 fn is_prose(word: &str) -> bool {
     let is_foreign = word.chars().filter(|c| c.is_alphabetic() && !c.is_ascii()).count() > 1;
     let letters = word.trim_matches(|c: char| c.is_ascii_punctuation()).to_lowercase();

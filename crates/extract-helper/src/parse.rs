@@ -71,7 +71,8 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
     }
 }
 
-/// Restores the formulas of a page, and marks its pictures. If that fails, marks the formulas.
+/// Restores the formulas of a page, and inserts placeholders for its pictures. If that fails, replaces the formulas
+/// with placeholders.
 fn restore_layout<'a>(
     document: &PdfDocument,
     index: usize,

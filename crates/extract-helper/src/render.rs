@@ -28,7 +28,7 @@ pub fn render(file: &Path, wanted: PageImage) -> Result<Vec<u8>, Failure> {
         if png.get_ref().len() <= MAX_IMAGE_BYTES {
             return Ok(png.into_inner());
         }
-        // Photographs compress badly.
+        // The PNG is too large, which happens with photographs because they compress badly. Scale down and try again.
         image = image.thumbnail(image.width() * 3 / 4 + 1, image.height() * 3 / 4 + 1);
     }
 }
@@ -36,7 +36,7 @@ pub fn render(file: &Path, wanted: PageImage) -> Result<Vec<u8>, Failure> {
 fn picture(bytes: &[u8], format: ImageFormat, wanted: PageImage) -> Result<RgbaImage, Failure> {
     let damaged = |error: image::ImageError| failure(FailureKind::Damaged, &error);
     let mut decoder = ImageReader::with_format(Cursor::new(bytes), format).into_decoder().map_err(damaged)?;
-    // Cameras store photographs unrotated.
+    // Cameras store a photograph's rotation as metadata, so it has to be applied here.
     let orientation = decoder.orientation().unwrap_or(Orientation::NoTransforms);
     let mut image = DynamicImage::from_decoder(decoder).map_err(damaged)?;
     image.apply_orientation(orientation);

@@ -14,7 +14,7 @@ use office_oxide::docx::DocxDocument;
 
 use crate::parse::failure;
 
-/// A page ends with the first line that reaches this size.
+/// The target size of a page. The page ends after the line that brings it to this size.
 const PAGE_BYTES: usize = 3000;
 /// The start of an encrypted document, and of a document in Word's old format.
 const COMPOUND_FILE: [u8; 4] = [0xd0, 0xcf, 0x11, 0xe0];
@@ -70,18 +70,19 @@ fn with_marks(bytes: &[u8]) -> Option<Vec<u8>> {
     Some(copy.into_inner())
 }
 
-/// Replaces the text of each equation that has fractions, scripts, brackets or other structure with a mark. The parser
-/// only joins an equation's `m:t` elements, so it would read ½ as `12`.
+/// Replaces an equation with a placeholder if it has structure, such as fractions, superscripts or brackets. The parser
+/// only concatenates an equation's `m:t` elements, so it would read ½ as `12`.
 fn mark_equations(xml: &str) -> String {
-    // Every structure has at least one of these arguments.
+    // An equation with structure contains at least one of these end tags.
     const ARGUMENT_ENDS: [&str; 5] = ["</m:e>", "</m:num>", "</m:den>", "</m:sub>", "</m:sup>"];
-    // The parser also joins the lines of a displayed formula.
+    // Separate the lines of a displayed formula with semicolons, because the parser would run them together.
     let xml = xml.replace("</m:oMath><m:oMath>", "<m:t>; </m:t></m:oMath><m:oMath>");
     let mut marked = String::with_capacity(xml.len());
     for piece in xml.split_inclusive(EQUATION_END) {
         match piece.strip_suffix(EQUATION_END) {
             Some(body) if ARGUMENT_ENDS.into_iter().any(|end| body.contains(end)) => {
-                // The parser skips unknown elements, and renaming keeps the XML well-formed.
+                // Hide the equation's text by renaming its elements. The parser skips unknown elements, and the XML
+                // stays well-formed.
                 let hidden = body.replace("<m:t>", "<m:x>").replace("<m:t ", "<m:x ").replace("</m:t>", "</m:x>");
                 marked.extend([hidden.as_str(), "<m:t>", FORMULA_MARK, "</m:t>", EQUATION_END]);
             }
@@ -107,11 +108,11 @@ fn mark_pictures(xml: &str) -> String {
     marked
 }
 
-/// Unescapes the parser's Markdown, and raises or lowers the text in its `<sup>` and `<sub>` tags.
+/// Unescapes the parser's Markdown, and converts the text in `<sup>` and `<sub>` tags to superscripts and subscripts.
 fn plain_text(markdown: &str) -> String {
     let markdown = markdown.replace("</sup><sup>", "").replace("</sub><sub>", "");
     let mut parts = Vec::new();
-    // A typed `>` is escaped, so only the parser's own tags match.
+    // The parser escapes any `>` in the document's text, so this only matches tags that the parser generated.
     for piece in markdown.split_inclusive("</sup>").flat_map(|piece| piece.split_inclusive("</sub>")) {
         let raised = piece.strip_suffix("</sup>").and_then(|rest| rest.rsplit_once("<sup>"));
         let lowered = piece.strip_suffix("</sub>").and_then(|rest| rest.rsplit_once("<sub>"));

@@ -11,7 +11,8 @@ use crate::pdf;
 
 const HELPER: &str = env!("CARGO_BIN_EXE_lectern-extract");
 
-/// Returns the operators that draw `text` in `size`, at `x` and `rise` points above the baseline of the first line.
+/// Returns the PDF operators that draw `text` in font size `size`. The text starts at `x`, and lies `rise` points above
+/// the first line's baseline.
 fn text(x: f32, rise: f32, size: u8, text: &str) -> String {
     format!("BT /F1 {size} Tf {x} {} Td ({text}) Tj ET ", 700.0 + rise)
 }
@@ -37,7 +38,7 @@ fn draw(bytes: &[u8], page: u32) -> Result<Vec<u8>, ExtractError> {
 }
 
 #[test]
-fn keeps_scripts() {
+fn keeps_subscripts_and_superscripts() {
     let power = [text(72.0, 0.0, 10, "It has 2"), text(120.0, 3.6, 7, "8"), text(131.0, 0.0, 10, "values")];
     assert_eq!(read(&power).text, "It has 2⁸ values");
     let both = [text(72.0, 0.0, 10, "x"), text(78.0, 3.6, 7, "Q+1"), text(78.0, -2.5, 7, "1")];
@@ -59,7 +60,7 @@ fn underline_is_not_a_fraction() {
 }
 
 #[test]
-fn marks_whole_formula_that_is_not_understood() {
+fn unreadable_formula_is_replaced_entirely() {
     let page = [
         text(72.0, 0.0, 10, "Then A = ["),
         text(132.0, 6.0, 10, "1 2"),

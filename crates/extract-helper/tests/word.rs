@@ -40,7 +40,7 @@ fn keeps_text_as_typed() {
 }
 
 #[test]
-fn fraction_becomes_a_mark() {
+fn fraction_is_replaced_with_placeholder() {
     let half = "<m:f><m:num><m:r><m:t>1</m:t></m:r></m:num><m:den><m:r><m:t>2</m:t></m:r></m:den></m:f>";
     for (equation, expected) in [(half, "(⟦formula⟧)"), ("<m:r><m:t>x+1</m:t></m:r>", "(x+1)")] {
         let paragraph = format!("(</w:t></w:r><m:oMath>{equation}</m:oMath><w:r><w:t>)");
@@ -49,7 +49,7 @@ fn fraction_becomes_a_mark() {
 }
 
 #[test]
-fn keeps_scripts_and_marks_pictures() {
+fn keeps_superscripts_and_marks_pictures() {
     let power = r#"2</w:t></w:r><w:r><w:rPr><w:vertAlign w:val="superscript"/></w:rPr><w:t>8"#;
     let picture = "(</w:t><w:pict></w:pict><w:t>)";
     for (paragraph, expected) in [(power, "2⁸"), (picture, "(⟦picture⟧)")] {

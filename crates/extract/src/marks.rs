@@ -1,17 +1,18 @@
-//! Marks for the parts of a PDF page that have no text.
+//! Marks: placeholders for the parts of a PDF page that can't be shown as text.
 
-/// Stands for a formula that could not be turned into text. No part of the formula remains, since a part may be false.
+/// The placeholder for a formula that could not be turned into text. It replaces the whole formula, since a fragment
+/// could be misleading.
 pub const FORMULA_MARK: &str = "⟦formula⟧";
 
 /// Stands for a picture or a drawing.
 pub const PICTURE_MARK: &str = "⟦picture⟧";
 
-/// The version of the text that is extracted from PDFs. Text of an older version may contain false formulas, so indexes
-/// extract it again.
+/// The version of PDF text extraction. Older versions may have misread formulas, so search indexes extract a document
+/// again if its text has an older version.
 pub const TEXT_VERSION: u8 = 1;
 
-/// Prepares the text of page `number` for quoting. Drops the marks of pictures between lines, and refers to the page in
-/// place of any other mark.
+/// Prepares the text of page `number` for quoting. Removes the picture placeholders that are on a line of their own,
+/// and replaces all other placeholders with a reference to the page.
 pub fn quotable(text: &str, number: u32) -> String {
     let lines = text.split_inclusive('\n').filter(|line| line.trim() != PICTURE_MARK);
     let text = lines.collect::<String>().replace(FORMULA_MARK, &format!("(formula on page {number})"));

@@ -30,11 +30,11 @@ pub(super) struct Task {
     pub settings: Element,
     html: String,
     pub kind: TaskKind,
-    /// The earliest release of the modules that list it.
+    /// The earliest release time of the modules that list this task.
     module_release: Option<i64>,
-    /// When students see it: 0 for now, or [`NEVER`]. Set when it is converted.
+    /// When students can first see the task: 0 for immediately, or [`NEVER`] if it is hidden. Set during conversion.
     pub release: i64,
-    /// The files with the questions that it asks.
+    /// The files that hold the task's quiz questions.
     pub question_files: Vec<String>,
 }
 
@@ -57,7 +57,8 @@ impl Task {
 }
 
 impl<R: Read + Seek> Converter<R> {
-    /// Adds a task and names it, unless it was added under its assignment's identifier.
+    /// Adds a task and gives it a slug. If a task with the same resource or assignment identifier was already added,
+    /// that task is reused.
     pub(super) fn add_task(&mut self, resource: &str, task: Task) {
         let id = task.settings.attribute("identifier").to_owned();
         let known = [resource, &*id].into_iter().find_map(|id| self.targets.by_id.get(id).copied());
@@ -230,7 +231,7 @@ impl<R: Read + Seek> Converter<R> {
     }
 }
 
-/// Translates an assignment that has only the standard's fields to Canvas's settings.
+/// Translates an assignment that has only Common Cartridge fields into Canvas's settings format.
 fn canvas_settings(standard: &Element) -> Element {
     let formats = standard.descendants("format");
     let types =

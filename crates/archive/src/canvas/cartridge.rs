@@ -45,7 +45,7 @@ pub(super) struct Resource {
     pub files: Vec<String>,
     /// The identifiers of the resources that belong to it.
     pub dependencies: Vec<String>,
-    /// True if it only replaces another resource for systems that can't read that one.
+    /// True if this resource is only a fallback, for systems that can't read the resource that it stands in for.
     pub is_fallback: bool,
     /// True if the manifest marks it as meant for instructors only.
     pub is_for_staff: bool,
@@ -66,7 +66,8 @@ impl Resource {
 
     /// Returns the files of the resources that belong to this one.
     pub(super) fn dependent_files<'a>(&self, by_id: &HashMap<&str, &'a Self>) -> Vec<&'a String> {
-        // Canvas writes one dependency with two files. The limits keep the work proportional to the manifest.
+        // Canvas writes only one dependency, with two files. Cap both counts, so that the work stays proportional to
+        // the manifest's size.
         let resources = self.dependencies.iter().take(10).filter_map(|id| by_id.get(id.as_str()).copied());
         resources.flat_map(|resource| resource.files.iter().take(10)).collect()
     }
@@ -200,7 +201,7 @@ impl<R: Read + Seek> Cartridge<R> {
         }
         let file = self.zip.by_index(entry.index).map_err(|error| format!("it can't be read: {error}"))?;
         let mut bytes = Vec::new();
-        // The limits apply to the declared sizes, so a file must not unpack to more.
+        // The size limits were checked against the declared sizes, so a file must not unpack to more than it declares.
         file.take(entry.size + 1).read_to_end(&mut bytes).map_err(|error| format!("it is damaged: {error}"))?;
         if bytes.len() as u64 == entry.size { Ok(bytes) } else { Err("it is damaged: its size is wrong".into()) }
     }

@@ -106,7 +106,8 @@ impl<R: Read + Seek> Converter<R> {
         values::body(&page.markdown, usize::MAX)
     }
 
-    /// Converts a syllabus or a description. If it is too long for that, it becomes a page, and a link replaces it.
+    /// Converts a syllabus or a description. A text that exceeds the size limit is moved to a new page, and is replaced
+    /// by a link to that page.
     pub(super) fn convert_body(&mut self, html: &str, source: &Source, title: &str) -> String {
         let markdown = self.convert_html(html, source);
         if markdown.len() <= MAX_BODY_BYTES {

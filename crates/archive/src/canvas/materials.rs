@@ -29,7 +29,7 @@ pub(super) struct Document {
     pub earliest: i64,
     /// True if students could find it without a link.
     pub is_listed: bool,
-    /// The module that it goes to if no module of Canvas has it. Empty for none.
+    /// The name of the fallback module, used if no Canvas module lists this document. Empty if there is no fallback.
     pub shelf: &'static str,
 }
 

@@ -39,7 +39,7 @@ use values::Names;
 /// A difference between the course in Canvas and the converted course.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Note {
-    /// True if something is missing. False if it arrived in another form.
+    /// True if something was left out. False if it was converted with changes.
     pub is_left_out: bool,
     /// The thing concerned: its path in the course folder if it has one, or else its title in Canvas.
     pub subject: String,
@@ -139,9 +139,9 @@ struct Converter<R> {
     course: Course,
     notes: Notes,
     targets: Targets,
-    /// The future materials.
+    /// The pages and files that will become materials.
     documents: Vec<Document>,
-    /// The future assignments.
+    /// The assignments, quizzes and graded discussions that will become Lectern assignments.
     tasks: Vec<Task>,
     names: AllNames,
     /// The addresses of the web links and external tools, by their resource's identifier.
@@ -158,7 +158,7 @@ impl<R: Read + Seek> Converter<R> {
         self.read_settings(manifest, &settings);
         let rules = self.read_file_rules();
         let by_id: HashMap<&str, &Resource> = resources.iter().map(|it| (it.id.as_str(), it)).collect();
-        // Quizzes come first, because New Quizzes also exports each of them as an assignment.
+        // Add quizzes first, because Canvas's New Quizzes tool exports each quiz a second time, as an assignment.
         for resource in resources.iter().filter(|resource| resource.is_quiz()) {
             self.add_quiz(resource, &by_id);
         }

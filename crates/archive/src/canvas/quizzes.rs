@@ -46,7 +46,8 @@ impl<R: Read + Seek> Converter<R> {
             None => self.standard_meta(&file),
         };
         let mut settings = meta.child("assignment").unwrap_or(&meta).clone();
-        // The first child with a name counts, so the quiz only fills in what its assignment lacks.
+        // Append the quiz's settings after the assignment's. Lookups return the first match, so the assignment's
+        // settings take precedence.
         settings.children.extend(meta.children.iter().filter(|child| child.children.is_empty()).cloned());
         let html = meta.value("description").to_owned();
         if resource.kind.ends_with("question-bank") {
@@ -56,7 +57,7 @@ impl<R: Read + Seek> Converter<R> {
         }
     }
 
-    /// Builds the settings of a quiz that has only the standard's fields.
+    /// Builds the settings of a quiz that has only Common Cartridge fields, without Canvas's extensions.
     fn standard_meta(&mut self, file: &str) -> Element {
         let root = self.contents.cartridge.xml(file).unwrap_or_default();
         let quiz = root.child("assessment").unwrap_or(&root);
@@ -184,7 +185,7 @@ impl<R: Read + Seek> Converter<R> {
         if scores == ResultsWhen::AfterClose || answers == ResultsWhen::AfterClose {
             self.notes.changed(subject, "the results that Canvas showed later are shown when the quiz closes");
         }
-        // Lectern asks for a code too, but a folder never contains one.
+        // Access codes are never stored in a course folder, so a quiz that had one in Canvas gets a new code.
         let access_code = if meta.value("access_code").is_empty() { "" } else { NEW_ACCESS_CODE };
         if !access_code.is_empty() {
             self.notes.changed(subject, "it gets a new access code");
@@ -243,7 +244,7 @@ impl<R: Read + Seek> Converter<R> {
                         self.notes.left_out(subject, "the repetition of a question that it asked twice");
                         continue;
                     }
-                    // The cluster reads 0 as the question's own points.
+                    // If an entry has 0 points, the cluster uses the question's own points.
                     let points = if *points > 0 { (*points).min(values::MAX_POINTS) } else { own };
                     entries.push(QuizEntry { item, pool: None, points });
                     count += 1;

@@ -22,7 +22,8 @@ const SHELVES: [&str; 4] = ["Pages", "Files", "Pictures", ANNOUNCEMENTS];
 impl<R: Read + Seek> Converter<R> {
     /// Adds the modules and the materials to the course.
     pub(super) fn finish_materials(&mut self, outlines: &[Outline]) {
-        // A material has one module. It goes to the one that showed it first.
+        // A Lectern material belongs to only one module. If several Canvas modules list it, choose the module that
+        // released it first.
         let mut homes: Vec<Option<(i64, usize)>> = vec![None; self.documents.len()];
         for (module, outline) in outlines.iter().enumerate() {
             for &(document, is_published) in &outline.documents {
@@ -40,7 +41,8 @@ impl<R: Read + Seek> Converter<R> {
             }
             for &(document, is_published) in &outline.documents {
                 if homes[document].take_if(|(_, home)| *home == module).is_some() {
-                    // The module's own date is not repeated, so that releasing the module is one edit.
+                    // Don't copy the module's release date to its materials. The staff can then release them all by
+                    // editing only the module.
                     let own = if is_published { self.documents[document].earliest } else { NEVER };
                     order.push((document, Some(module + 1), own));
                 }
@@ -85,7 +87,8 @@ impl<R: Read + Seek> Converter<R> {
         }
     }
 
-    /// Returns the time at which students could first reach each document. `homes` has the date of its module.
+    /// Returns the time at which students could first reach each document. `homes` holds the release time and index of
+    /// each document's module.
     fn releases(&self, homes: &[Option<(i64, usize)>]) -> Vec<i64> {
         let earliest = |index: usize| self.documents[index].earliest.max(homes[index].map_or(0, |(at, _)| at));
         let linked = |source: &Source, at: i64| {
@@ -105,7 +108,7 @@ impl<R: Read + Seek> Converter<R> {
         for (file, at) in first_asked {
             queue.extend(linked(&Source::Questions(file.clone()), at));
         }
-        // Dijkstra's algorithm, where a path costs its latest date.
+        // Run Dijkstra's algorithm over the links. The cost of a path is the latest release time along it.
         let mut releases = vec![NEVER; self.documents.len()];
         while let Some(Reverse((at, index))) = queue.pop() {
             if at < releases[index] {

@@ -79,7 +79,8 @@ fn criterion(element: &Element, keys: &mut Names) -> Criterion {
     Criterion { key, title, description, points, scoring, levels, extra: false }
 }
 
-/// Returns the title and the description of a criterion or a level. A title that is cut is repeated in full.
+/// Returns the title and the description of a criterion or a level. If the title has to be truncated, the description
+/// includes the full title.
 fn texts(element: &Element, fallback: &str) -> (String, String) {
     let (short, long) = (element.value("description"), element.value("long_description"));
     // Canvas stores some descriptions as HTML.
@@ -92,7 +93,7 @@ fn texts(element: &Element, fallback: &str) -> (String, String) {
     (values::title(short, fallback), values::body(&description, MAX_DESCRIPTION_BYTES))
 }
 
-/// Scales the criteria from `from` points in all to exactly `to`.
+/// Scales the criteria's points so that their total changes from `from` to exactly `to`.
 fn scale(criteria: &mut [Criterion], from: i64, to: i64) {
     // Round down to hundredths of a point.
     let part = |points: i64, from: i64, to: i64| {

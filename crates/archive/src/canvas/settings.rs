@@ -80,7 +80,8 @@ impl<R: Read + Seek> Converter<R> {
         let file = self.settings_file("assignment_groups.xml");
         let mut listed: Vec<&Element> = file.children.iter().collect();
         listed.sort_by_key(|group| group.value("position").parse::<u32>().unwrap_or(u32::MAX));
-        // Canvas keeps the weights while weighting is turned off. A partial export doesn't say whether it is.
+        // Canvas exports group weights even if weighting is turned off. A partial export lacks that setting, so assume
+        // that weighting is on.
         let is_weighted = settings.children.is_empty() || settings.value("group_weighting_scheme") == "percent";
         let mut slugs = HashMap::new();
         for element in listed {
@@ -114,10 +115,10 @@ impl<R: Read + Seek> Converter<R> {
     }
 }
 
-/// Parses a list of names, each with the fraction from which it applies.
+/// Parses a grading scheme: a list of grade names, each with its minimum score as a fraction.
 fn parse_scheme(data: &str) -> Result<Vec<Level>, String> {
     let rows: Vec<(String, serde_json::Number)> = serde_json::from_str(data).map_err(|error| error.to_string())?;
-    // A fraction in ten-thousandths is a percentage in hundredths.
+    // No scaling is needed: one ten-thousandth equals one hundredth of a percent.
     let level = |(name, from): &(String, serde_json::Number)| scheme::Level {
         name: values::line(name, values::MAX_TITLE_BYTES),
         from: Percent(values::points(&from.to_string())),

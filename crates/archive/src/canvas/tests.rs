@@ -92,7 +92,8 @@ fn converts_both_shapes_of_assignments() {
     assert_eq!((exported.group.as_deref(), &*exported.allowed_extensions[0]), (Some("homework"), "py"));
     assert_eq!(exported.description, "Edit [this](../../materials/Main.py).");
     assert_eq!((&*commons.description, &*commons.submission_types[0], commons.published), ("Write.", "text", false));
-    // The copy of its description for other systems is not a page.
+    // The export has a fallback copy of the assignment's description for other systems. That copy must not become a
+    // page.
     assert!(converted.course.materials.iter().all(|it| !it.slug.contains("essay")));
 }
 
@@ -233,7 +234,7 @@ fn damaged_and_unknown_files_are_listed() {
 }
 
 #[test]
-fn rejects_other_files() {
+fn rejects_files_that_are_not_exports() {
     let error = |file: Cursor<Vec<u8>>| convert(file).err().unwrap().to_string();
     assert!(error(Cursor::new(b"text".to_vec())).contains("not a zip file"));
     assert!(error(zipped("a.txt\ntext")).contains("no imsmanifest.xml"));

@@ -2,7 +2,8 @@
 
 use jiff::tz::{self, TimeZone};
 
-/// The names in `ActiveSupport::TimeZone::MAPPING` that are not the last part of their IANA name.
+/// The Rails zone names (`ActiveSupport::TimeZone::MAPPING`) that need a lookup table. Other names, such as `Berlin`,
+/// equal the last part of their IANA name.
 const ALIASES: [(&str, &str); 36] = [
     ("Eastern Time (US & Canada)", "America/New_York"),
     ("Central Time (US & Canada)", "America/Chicago"),

@@ -114,7 +114,7 @@ fn patch_table(table: &mut dyn TableLike, old: &Fields, new: &Fields) {
             Some(item) => patch_item(item, name, old.get(name), value),
             None => drop(table.insert(name, to_item(name, value))),
         }
-        // A date replaces its relative form.
+        // An absolute date replaces the relative one: setting `due` removes `due_in_days`.
         remove(table, &format!("{name}_in_days"));
     }
     for name in old.keys().filter(|name| !new.contains_key(name.as_str())) {
@@ -154,14 +154,16 @@ fn patch_tables(tables: &mut ArrayOfTables, old: &[&Fields], new: &[&Fields]) {
             continue;
         };
         patch_table(&mut table, before, fields);
-        // A key that was derived from a title or file name must survive a change of that title or name.
+        // Without an explicit key, the key is derived from the title or file name. The edit may have changed those, so
+        // write the key out to keep it stable.
         if let Some(key) = fields.get("key").filter(|_| before != *fields && !table.contains_key("key")) {
             table.insert("key", to_item("key", key));
         }
         patched.push(table);
     }
     if !is_same_order {
-        // Tables are printed by position. A table without one follows its predecessor.
+        // `toml_edit` prints tables in the order of their stored positions, and a table without a position follows its
+        // predecessor. To get the new order, give only the first table a position.
         let first = tables.get(0).and_then(Table::position);
         patched.iter_mut().for_each(clear_positions);
         if let Some(table) = patched.first_mut() {

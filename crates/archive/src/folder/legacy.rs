@@ -105,7 +105,8 @@ pub(super) fn read(source: &mut dyn Source, today: &Today) -> Result<Folder> {
     folder.people = People { users, enrollments, instructor, demo_student };
     normalize(&mut folder.course);
 
-    // This format has no other dates, so a date that it leaves out is also left alone.
+    // This format has only relative dates, which apply only when a part is created. Mark omitted dates as relative too,
+    // so that they don't clear a date on the server.
     let (course, mut relative) = (&folder.course, Vec::new());
     relative.extend(course.modules.iter().map(|it| (PartId::new(Kind::Module, &it.key), "release_at")));
     relative.extend(course.materials.iter().map(|it| (PartId::new(Kind::Material, &it.slug), "release_at")));

@@ -32,8 +32,8 @@ pub(super) fn find(path: &str, first_line: usize, text: &str) -> Vec<Link> {
     links
 }
 
-/// Returns a warning for each link that the programs can't follow. They look up a link's last name among the course's
-/// file names and slugs.
+/// Returns a warning for each link that Lectern's clients can't follow. Clients resolve a link by looking up its last
+/// path component among the course's file names and slugs.
 pub(super) fn warnings(links: &[Link], course: &Course) -> Vec<String> {
     let starter_files = course.assignments.iter().flat_map(|it| &it.attachments);
     let files = course.materials.iter().map(|it| &it.file).chain(starter_files);

@@ -59,11 +59,11 @@ pub trait Source {
     /// Returns a file's content.
     fn read(&mut self, path: &str) -> io::Result<Vec<u8>>;
 
-    /// Returns true if a file is a program.
+    /// Returns true if a file is executable.
     fn is_executable(&self, path: &str) -> bool;
 }
 
-/// A folder in memory, without programs.
+/// An in-memory folder. None of its files are executable.
 impl Source for BTreeMap<String, Vec<u8>> {
     fn paths(&self) -> Vec<String> {
         self.keys().cloned().collect()
@@ -83,7 +83,7 @@ impl Source for BTreeMap<String, Vec<u8>> {
 pub struct Today {
     /// The current time.
     pub now_ms: i64,
-    /// The user's time zone. It applies only to a folder of the first format that names no zone.
+    /// The user's time zone. Only used for a legacy-format folder that doesn't set a zone.
     pub zone: TimeZone,
 }
 
@@ -100,7 +100,7 @@ pub struct Folder {
     pub course: Course,
     /// Where the content of each of the course's files is, by digest.
     pub contents: BTreeMap<String, Location>,
-    /// The dates that are relative to today. They count only when their part is created.
+    /// The date fields that were given relative to today. They only take effect when their part is first created.
     pub relative_dates: BTreeSet<(PartId, String)>,
     /// The people that `course load` enrols.
     pub people: People,
@@ -116,7 +116,7 @@ pub struct Folder {
 pub struct Location {
     /// The path in the folder.
     pub path: String,
-    /// The number of bytes before the content, which are a page's front matter.
+    /// The byte offset at which the content starts. For a page, this skips the front matter.
     pub offset: usize,
 }
 
@@ -134,7 +134,7 @@ pub struct People {
     pub demo_student: Option<String>,
 }
 
-/// The choices that a folder's author made, and that an update keeps.
+/// How the author arranged and wrote the folder's files. Updating the folder preserves these choices.
 #[derive(Clone, Debug, Default)]
 struct Layout {
     /// All paths, in lower case, because some file systems ignore case.

@@ -41,7 +41,8 @@ pub(super) fn front_matter(text: &str) -> Result<FrontMatter<'_>, &'static str> 
     if fence == TOML_FENCE { Err("the settings have no closing +++ line") } else { Ok(FrontMatter::default()) }
 }
 
-/// Tells front matter from a text between two horizontal rules.
+/// Returns true if the text between two `---` lines looks like YAML. It could also be prose between two horizontal
+/// rules.
 fn looks_like_yaml(text: &str) -> bool {
     let first = text.lines().find(|line| !line.trim().is_empty() && !line.starts_with('#'));
     let is_key = |key: &str| key.chars().all(|c| c.is_alphanumeric() || "_-".contains(c));
@@ -69,7 +70,7 @@ pub(super) fn is_page(path: &str) -> bool {
     matches!(extension(path).as_str(), "md" | "markdown")
 }
 
-/// Returns the key of a material that sets none: the name of its file, or that of its directory for an index page.
+/// Returns a material's default key, which comes from its file name. An index page uses its directory's name instead.
 pub(super) fn default_key(path: &str) -> String {
     let is_index = matches!(stem(path).to_lowercase().as_str(), "index" | "readme") && path.matches('/').count() > 1;
     slugify(if is_index { path.rsplit('/').nth(1).unwrap_or_default() } else { stem(path) })

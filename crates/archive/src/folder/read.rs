@@ -66,7 +66,7 @@ pub fn read(source: &mut dyn Source, today: &Today) -> std::result::Result<Folde
     reader.finish()
 }
 
-/// A TOML table and its place.
+/// A TOML table and its location in the folder.
 #[derive(Clone)]
 struct Table {
     path: String,
@@ -110,7 +110,8 @@ impl Reader<'_> {
         after.take_while(|path| path.starts_with(directory)).cloned().collect()
     }
 
-    /// Returns a problem at the line of a setting, or else at that of the closest table around it.
+    /// Creates a problem that points to a setting's line. If the setting has no line, points to the closest enclosing
+    /// table.
     fn problem_at(&self, path: &str, mut pointer: &str, message: impl Into<String>) -> Problem {
         let Some(lines) = self.lines.get(path) else { return Problem::new(path, message) };
         while !pointer.is_empty() && !lines.contains_key(pointer) {
@@ -128,7 +129,8 @@ impl Reader<'_> {
         let (field, rest) = fault.field.split_at(fault.field.find('/').unwrap_or(fault.field.len()));
         let mut exact = format!("{pointer}/{}{rest}", schema::setting_name(fault.part.kind, field));
         if field.is_empty() {
-            // The parsers of questions and quizzes name the setting first, or in backticks.
+            // Look for the setting's name in the error message. The question and quiz parsers put the name either first
+            // or in backticks.
             let words = [fault.message.split([' ', ':']).next(), fault.message.split('`').nth(1)];
             let is_named = |it: &&String| it.starts_with(&exact) && words.contains(&it.rsplit('/').next());
             let named = self.lines.get(path).and_then(|lines| lines.keys().find(is_named)).cloned();
@@ -216,7 +218,7 @@ impl Reader<'_> {
             .map_err(|_| self.problem(table, name, format!("`{name}`: write a list of texts, such as [\"a\", \"b\"]")))
     }
 
-    /// Converts a table to a part. The caller reads the settings in `others`.
+    /// Converts a table to a part. Skips the settings named in `others`, which the caller reads itself.
     fn part(&mut self, id: PartId, table: &Table, others: &[&str], defaults: Fields) -> Result<Part> {
         let mut settings = table.fields.clone();
         for (name, field) in schema::dates(id.kind) {

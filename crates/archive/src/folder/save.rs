@@ -14,7 +14,8 @@ use crate::{Problem, Result};
 /// Writes and removes files in `dir`, which is created if needed. `content` returns the bytes of a stored file.
 pub fn save(dir: &Path, files: &Files, mut content: impl FnMut(&StoredFile) -> io::Result<Vec<u8>>) -> Result<()> {
     check_names(System::CURRENT, files)?;
-    // Removals come first, because a file can replace a directory. A new folder is complete once it has a course file.
+    // Remove files first, because a new file may need the path of an old directory. Write the course file last, so that
+    // a partly written new folder doesn't look complete.
     let mut ordered: Vec<(&String, &Content)> = files.iter().collect();
     ordered.sort_by_key(|&(path, new)| (*new != Content::Removed, path.as_str() == COURSE_FILE));
     for (name, new) in ordered {

@@ -21,7 +21,7 @@ pub const NO_VALUE: &str = "none";
 /// A setting's name in a folder, the field that stores it, and its type.
 type Setting = (&'static str, &'static str, Type);
 
-/// The time that a day without a time stands for.
+/// Whether a date without a time means the start or the end of that day.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Edge {
     Start,
@@ -40,7 +40,7 @@ enum Type {
     Moment(Edge),
     /// A date of an extension, which can be `"none"`.
     Moved(Edge),
-    /// The options of a late rule. The text is the allowance that it spends by default.
+    /// The options of a late rule. The string names the allowance that the rule spends by default.
     Late(&'static str),
     Scheme,
     Weekdays,
@@ -160,7 +160,7 @@ fn settings(kind: Kind) -> &'static [Setting] {
     }
 }
 
-/// Returns the name that a folder has for a part's field.
+/// Returns the name under which a part's field appears in the folder's files.
 pub fn setting_name(kind: Kind, field: &str) -> &str {
     match (settings(kind).iter().find(|setting| setting.1 == field), field) {
         (Some(setting), _) => setting.0,
@@ -170,7 +170,7 @@ pub fn setting_name(kind: Kind, field: &str) -> &str {
     }
 }
 
-/// Formats a field's value on one line, as a folder has it.
+/// Formats a field's value on one line, in the syntax of the folder's files.
 pub fn describe_value(kind: Kind, field: &str, value: &Value, zone: &TimeZone) -> String {
     let written = match settings(kind).iter().find(|setting| setting.1 == field) {
         Some((.., Type::Flag)) if value.is_null() => Value::Bool(false),
@@ -204,8 +204,8 @@ pub(super) fn dates(kind: Kind) -> impl Iterator<Item = (&'static str, &'static 
     settings(kind).iter().filter(|setting| matches!(setting.2, Type::Moment(_))).map(|setting| (setting.0, setting.1))
 }
 
-/// Converts a part's settings to its fields. The caller reads the settings in `others`. An error is the name of a
-/// setting and a message.
+/// Converts a part's settings to its fields. Skips the settings named in `others`, which the caller reads itself. On
+/// failure, returns the invalid setting's name and a message.
 pub(super) fn read(kind: Kind, table: &Fields, others: &[&str], zone: &TimeZone) -> Result<Fields, (String, String)> {
     read_table(settings(kind), table, others, zone)
 }

@@ -170,7 +170,7 @@ fn update_fills_and_empties_a_folder() {
 }
 
 #[test]
-fn reads_first_format() {
+fn reads_legacy_format() {
     let course = "[course]\nslug = 'a'\ncode = 'A'\ntitle = 'A'\nassignments = ['hw.toml']\n[[module]]\nname = 'Week 1'\n\
                   [[module.material]]\nslug = 'notes'\ntitle = 'Notes'\nfile = 'n.md'\n";
     let task = "slug = 'hw'\ntitle = 'H'\npoints = '5'\nsubmission_types = ['text']\ndue_in_days = 1\n";

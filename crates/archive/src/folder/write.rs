@@ -29,7 +29,7 @@ pub fn write(course: &Course) -> Result<Files> {
     changes(&Layout::default(), &Entries::new(), &Parts::of(&course)?)
 }
 
-/// Returns the files to write and remove, so that a folder that holds `old` holds `new`.
+/// Returns the files to write and remove in order to change the folder's course from `old` to `new`.
 pub fn update(folder: &Folder, old: &Parts, new: &Parts) -> Result<Files> {
     changes(&folder.layout, &render(&folder.layout, old)?, new)
 }
@@ -210,7 +210,8 @@ impl<'a> Renderer<'a> {
                 path.clone()
             } else {
                 let directory = old_path.map_or(MATERIALS, |path| &path[..path.len() - file_name(path).len()]);
-                // The reader would skip a file that has the name of a backup.
+                // If the file's name looks like junk, such as an editor's backup, the reader would skip the file. Use
+                // the key as its name instead.
                 let name = if is_junk(&file.name) { key.clone() } else { file.name.clone() };
                 self.free_path(|number| match number {
                     1 => format!("{directory}{name}"),
@@ -278,7 +279,7 @@ impl<'a> Renderer<'a> {
             }
         }
         settings.insert("section".into(), Value::Object(sections));
-        // An empty late rule is a rule.
+        // Drop empty settings, except for `late`: an empty late rule is not the same as having no rule.
         settings.retain(|name, value| name == "late" || !is_empty(value));
         self.entries.insert(task, Entry::Markdown(settings, part.text("description").into()));
         self.files(&format!("{directory}{STARTER}"), part.get("attachments"));

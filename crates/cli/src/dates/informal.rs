@@ -18,10 +18,11 @@ const MONTHS: [&str; 12] = [
     "november",
     "december",
 ];
-/// A coming date without a year may be this many days in the past. People also enter work that was due last week.
+/// A date without a year usually means its next occurrence, but may lie up to this many days in the past. This lets
+/// people enter work that was due last week.
 const RECENT_DAYS: i64 = 30;
 
-/// Whether a weekday, or a date without a year, lies ahead or behind.
+/// Whether to interpret a weekday, or a date without a year, as being in the future or in the past.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Direction {
     Future,
@@ -92,7 +93,7 @@ fn parse_date(words: &[&str], today: Date, direction: Direction) -> Option<Date>
     }
 }
 
-/// Parses `17:00`, `5pm`, `5:30pm` or `noon`. The day's last minute means its last second.
+/// Parses `17:00`, `5pm`, `5:30pm` or `noon`. 23:59 is treated as 23:59:59.
 fn parse_time(word: &str) -> Option<Time> {
     let word = if word == "noon" { "12:00" } else { word };
     let (clock, offset) = match (word.strip_suffix("am"), word.strip_suffix("pm")) {

@@ -41,7 +41,8 @@ impl fmt::Display for ErrorHelp {
     }
 }
 
-/// Explains the messages that contain all of `signs`. In each table, the first matching rule applies.
+/// A rule that explains any error message containing all the substrings in `signs`. In each table, the first matching
+/// rule applies.
 #[derive(Debug)]
 pub(crate) struct Rule {
     signs: &'static [&'static str],
@@ -70,7 +71,7 @@ fn find_rule(rules: &'static [Rule], message: &str) -> Option<&'static Rule> {
 pub(crate) struct FoundError<'a> {
     pub message: &'a str,
     pub rule: &'static Rule,
-    /// The places that the message names, the nearest to the error first.
+    /// The source locations in the message, starting with the one nearest to the error.
     pub locations: Vec<Location>,
 }
 
@@ -87,7 +88,7 @@ pub fn explain_error(text: &str) -> Option<ErrorHelp> {
     })
 }
 
-/// Finds an error message as a program prints it.
+/// Finds an error message in the exact format that a compiler or a program prints.
 pub(crate) fn find_error(text: &str) -> Option<FoundError<'_>> {
     find_exception(text).or_else(|| find_compiler_error(text)).or_else(|| {
         let (message, rule) = text.lines().find_map(|line| Some((line, find_rule(c::RUNTIME, line)?)))?;

@@ -1,4 +1,4 @@
-//! Explanations of Python's exceptions. The signs are parts of the messages of Python 3.10 and later.
+//! Explanations of Python's exceptions. The rules match the wording of the error messages in Python 3.10 and later.
 
 use super::{Rule, rule};
 

@@ -1,7 +1,7 @@
 //! Recognises fractions, roots and overlines by their horizontal bars.
 //!
-//! The parts of a formula are drawn one after the other, and its bar is as wide as they are. That tells it from an
-//! underline and from the rule of a table.
+//! The symbols above and below such a bar are drawn consecutively, and fill the bar's width. This distinguishes the bar
+//! from an underline or a table border.
 
 use std::ops::Range;
 
@@ -14,7 +14,7 @@ use super::symbol::{self, Symbol};
 
 /// The maximum thickness of a bar, in points.
 const MAX_THICKNESS: f64 = 2.5;
-/// The maximum number of comparisons for a page. A page that would need more is a drawing.
+/// The maximum number of comparisons per page. A page that would need more is assumed to be a drawing.
 const MAX_COMPARISONS: usize = 20_000_000;
 
 /// Replaces the symbols of each fraction, root and overline with one symbol.
@@ -24,7 +24,8 @@ pub fn apply(symbols: &mut Vec<Symbol>, shapes: &[Shape]) {
         shape.kind == ShapeKind::Straight && size.height < MAX_THICKNESS && size.width > size.height.max(1.0) * 2.0
     };
     let mut bars: Vec<Rect> = shapes.iter().filter(is_bar).map(|shape| shape.bounds).collect();
-    // An inner bar is never wider than the outer one.
+    // Handle narrow bars first, so that nested formulas are built from the inside out. An inner bar is never wider than
+    // the outer one.
     bars.sort_by(|one, other| one.width().total_cmp(&other.width()));
     bars.truncate(MAX_COMPARISONS / symbols.len().max(1));
     for bar in bars {
@@ -94,7 +95,7 @@ impl Bar {
         if symbols[at].text() != "√" || (sign.x1 - self.left).abs().max((sign.y0 - self.y).abs()) > 0.2 * size {
             return None;
         }
-        // The index ends above the hook of the sign.
+        // Find the root's index, such as the 3 of a cube root. It ends above the hook of the root sign.
         let is_in_index = |symbol: &&Symbol| {
             symbol.size < 0.65 * size
                 && symbol.bounds.center().x > sign.x0 - 1.5 * size
@@ -122,7 +123,7 @@ impl Bar {
         let is_fraction = is_centred(top)
             && is_centred(bottom)
             && (self.is_filled_by(top) || self.is_filled_by(bottom))
-            // An underline is closer to the baseline.
+            // Exclude underlines, which are closer to the baseline than a fraction bar is.
             && self.y - anchor.baseline(anchor.size) > 0.17 * anchor.size
             && self.y - symbol::bounds(top).y1 < 0.8 * anchor.size;
         if !is_fraction {

@@ -1,4 +1,4 @@
-//! Corrects the characters of mathematical fonts, which PDFs often name wrongly.
+//! Corrects the characters of mathematical fonts. PDFs often map these fonts' glyphs to the wrong Unicode characters.
 
 use std::collections::{HashMap, HashSet};
 
@@ -8,16 +8,18 @@ use hayro::hayro_syntax::object::{Array, Dict, Name, Stream};
 use hayro::hayro_syntax::page::Page;
 use lectern_math::styled;
 
-/// Stands for a character that is certainly not what the PDF says.
+/// The placeholder for a glyph that the PDF definitely maps to the wrong character.
 pub const MISNAMED: char = '\u{fffd}';
-/// Forms that are nested more deeply are not searched for fonts.
+/// The maximum nesting depth of PDF form objects that are searched for fonts.
 const MAX_DEPTH: usize = 8;
 
-/// The ASCII characters at whose codes TeX's fonts have other symbols, and those symbols.
+/// TeX's fonts store mathematical symbols at ASCII codes. Each of these tables maps the ASCII characters in its first
+/// string to the symbols in its second.
 const TEX_SYMBOLS: (&str, &str) = ("0123689bcdefghijknpr!)(,;:>?[^_", "′∞∈∋\u{338}∀∃⌊⌋⌈⌉{}⟨⟩|‖∖√∇→⇒⇐⇔∅¬⊤⊥∪∧∨");
 const TEX_EXTENSION: (&str, &str) = ("PXQYRZSTpqrs", "∑∑∏∏∫∫⋃⋂√√√√");
 const TEX_ITALIC: (&str, &str) = ("`@~", "ℓ∂\u{20d7}");
-/// The characters that Office on Windows gives to the large operators and accents of Cambria Math.
+/// Office on Windows exports Cambria Math's large operators and accents as unrelated characters. This table maps them
+/// back.
 const OFFICE: (&str, &str) =
     ("\u{dcd}\u{dd1}\u{db1}\u{5ec}\u{ddc}\u{de0}\u{dad}\u{d24}", "∑∏∫∫\u{302}\u{302}\u{304}\u{304}");
 
@@ -28,8 +30,10 @@ pub enum MathFont {
     TexExtension,
     TexItalic,
     Blackboard,
-    /// A font with Unicode's mathematical characters. macOS leaves the glyphs of scripts unnamed, and parsers then take
-    /// their codes for ASCII. In that case this holds the character and width of each glyph that does have a name.
+    /// A font with Unicode's mathematical characters.
+    ///
+    /// In PDFs from macOS, subscript and superscript glyphs have no Unicode mapping, so parsers misread their codes as
+    /// ASCII. For such a font, the list holds the character and width of each glyph that does have a mapping.
     Unicode(Option<Vec<(String, f32)>>),
 }
 
@@ -51,7 +55,8 @@ impl MathFont {
         }
     }
 
-    /// Returns what a glyph shows. `text` is its name in the PDF. Its `width` and `height` are in thousandths of an em.
+    /// Returns the text that a glyph really shows. `text` is the text that the PDF maps it to. The glyph's `width` and
+    /// `height` are in thousandths of an em.
     pub fn correct(&self, text: String, width: f32, height: f64) -> String {
         let mut chars = text.chars();
         let Some(c) = chars.next() else { return text };
@@ -60,7 +65,7 @@ impl MathFont {
             Self::Unicode(Some(named)) if !named.iter().any(|it| it.0 == text && (it.1 - width).abs() < 0.5) => {
                 MISNAMED
             }
-            // Office names each letter twice.
+            // Office maps each mathematical letter to two copies of its character.
             Self::Unicode(_) if second == Some(c) && c > '\u{ffff}' => c,
             _ if second.is_some() || c.is_whitespace() => return text,
             Self::Unicode(_) => match c {
@@ -144,7 +149,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tables_line_up() {
+    fn replacement_tables_have_matching_lengths() {
         for (from, to) in [TEX_SYMBOLS, TEX_EXTENSION, TEX_ITALIC, OFFICE] {
             assert_eq!(from.chars().count(), to.chars().count());
         }
@@ -158,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn unnamed_script_is_not_taken_for_ascii() {
+    fn unmapped_glyph_is_not_read_as_ascii() {
         let font = MathFont::Unicode(Some(vec![("2".into(), 554.0)]));
         assert_eq!(font.correct("2".into(), 554.0, 660.0), "2");
         assert_eq!(font.correct("2".into(), 673.0, 470.0), MISNAMED.to_string());

@@ -1,4 +1,4 @@
-//! Identifies the glyphs that the renderer cannot name, with the text parser's help.
+//! Uses the text parser to identify the glyphs that the renderer can't map to a character.
 
 use std::collections::HashMap;
 
@@ -10,7 +10,7 @@ use super::symbol::is_unknown;
 
 /// Parts of the names of fonts whose character codes are not ASCII. The parser reads TeX's ∑ as `X`, for example.
 const SYMBOL_FONTS: [&str; 10] = ["CMSY", "CMBSY", "CMEX", "CMMI", "MSAM", "MSBM", "MATH", "SYMBOL", "DING", "XSY"];
-/// A smaller font size is the pixel size of a bitmap font, in points.
+/// The smallest plausible font size, in points. A smaller value is really the size of one pixel of a bitmap font.
 const MIN_FONT_SIZE: f64 = 1.5;
 
 /// A character as the text parser read it.
@@ -31,7 +31,7 @@ fn is_incomplete(glyph: &Glyph) -> bool {
     (is_unknown(&glyph.text) && !glyph.text.contains(MISNAMED)) || !glyph.has_outline
 }
 
-/// Completes glyphs from the characters that the parser found at the same places.
+/// Fills in the glyphs' missing text and sizes, using the characters that the text parser found at the same positions.
 pub fn identify(ink: &mut Ink, parsed: &[ParsedChar]) {
     #[allow(clippy::cast_possible_truncation, reason = "only used as a key, and saturates")]
     let cell = |point: Point| (point.x.floor() as i32, point.y.floor() as i32);
@@ -49,7 +49,8 @@ pub fn identify(ink: &mut Ink, parsed: &[ParsedChar]) {
         let corners = [(-0.4, -0.4), (-0.4, 0.4), (0.4, -0.4), (0.4, 0.4)];
         let near = corners.iter().filter_map(|offset| grid.get(&cell(glyph.origin + *offset))).flatten();
         let mut found = near.filter(|(origin, _)| origin.distance(glyph.origin) < 0.4).map(|(_, it)| *it);
-        // Overlaid glyphs start at the same place, so the parser's character may be the other one.
+        // Ignore the match for a zero-width glyph. It starts at the same position as the glyph that it overlays, so the
+        // parser's character could belong to either.
         let found = found.next().filter(|_| glyph.advance > 0.0);
         if !glyph.has_outline {
             glyph.size = if glyph.size < MIN_FONT_SIZE { typical_size } else { glyph.size };
@@ -63,13 +64,15 @@ pub fn identify(ink: &mut Ink, parsed: &[ParsedChar]) {
     }
 }
 
-/// Returns the character that `parsed` stands for, if that is certain. `text` is the renderer's name for it.
+/// Returns the character that `parsed` stands for, or `None` if it is uncertain. `text` is the renderer's text for the
+/// same glyph.
 fn trusted(parsed: &ParsedChar, text: &str) -> Option<char> {
     let font = parsed.font.rsplit('+').next().unwrap_or_default().to_uppercase();
     match parsed.letter {
         '~' if font.contains("CMMI") => Some('\u{20d7}'),
         letter if !letter.is_ascii() || !SYMBOL_FONTS.iter().any(|name| font.contains(name)) => Some(letter),
-        // Office moves the Symbol font to private characters. Its digits and most of its signs are in their ASCII places.
+        // Office maps the Symbol font to Unicode's private use area. The font's digits and most of its punctuation have
+        // their usual ASCII codes, so the parser reads those correctly.
         letter @ '('..='?' if font.starts_with("SYMBOL") && !text.is_empty() => Some(letter),
         _ => None,
     }

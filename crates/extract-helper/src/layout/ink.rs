@@ -1,7 +1,8 @@
 //! Records what a PDF page draws, and where.
 //!
 //! The text parser reports neither the shapes of glyphs nor the order in which they are drawn, and it drops TeX's large
-//! brackets. So the page is also run through the renderer's interpreter, with a device that only takes notes.
+//! brackets. So the page is also run through the renderer's interpreter, with an output device that records the drawing
+//! operations instead of painting them.
 
 use std::collections::HashMap;
 
@@ -17,7 +18,7 @@ use super::fonts::{self, MathFont};
 
 /// The size of the em square in the outlines of glyphs.
 const UNITS_PER_EM: f64 = 1000.0;
-/// A filled path up to this height may be a part of a formula, in points.
+/// The maximum height, in points, of a filled path that can be part of a formula.
 const MAX_FORMULA_HEIGHT: f64 = 150.0;
 
 /// The contents of a page in drawing order. Coordinates are in points, and `y` grows downwards.
@@ -145,7 +146,7 @@ impl<'a> Device<'a> for Recorder {
                 }
                 (outline, width.map_or(outline.x1, f64::from), font.is_some())
             }
-            // These glyphs are programs, and have no outline.
+            // Type 3 glyphs are drawing programs without an outline, so assume a typical size.
             FontGlyph::Type3(_) => (Rect::new(0.0, 0.0, 500.0, 700.0), 500.0, false),
         };
         let upright = x_scale > 0.0 && skew.abs() < 0.02 * x_scale;

@@ -1,8 +1,9 @@
-//! Splits the symbols of a page into lines. A line includes its scripts, and all rows of a matrix.
+//! Splits the symbols of a page into lines. A line includes its scripts (subscripts and superscripts), and all rows of
+//! a matrix.
 
 use super::symbol::{self, Symbol};
 
-/// The maximum number of symbols that may leave a line before the line goes on.
+/// The maximum number of consecutive symbols above or below a line before the text must return to the baseline.
 const MAX_DETOUR: usize = 40;
 
 /// Splits `symbols`, which are in drawing order, into lines.
@@ -25,8 +26,8 @@ pub fn split(mut symbols: &[Symbol]) -> Vec<Vec<Symbol>> {
     lines
 }
 
-/// If line `at` is really a script or a limit that was drawn out of order, returns the line and the index of the symbol
-/// that it belongs to.
+/// Checks whether line `at` is really a subscript, a superscript or an operator's limit that was drawn out of order. If
+/// so, returns the line and index of the symbol that it belongs to.
 fn owner(lines: &[Vec<Symbol>], at: usize) -> Option<(usize, usize)> {
     const REACH: usize = 6;
     let stray = &lines[at];
@@ -43,7 +44,7 @@ fn owner(lines: &[Vec<Symbol>], at: usize) -> Option<(usize, usize)> {
     near.find_map(|line| Some((line, lines[line].iter().position(is_base)?)))
 }
 
-/// The part of a line that is already known.
+/// The state of the line that is being collected.
 struct Line<'a> {
     /// The largest symbol on the baseline.
     anchor: &'a Symbol,
@@ -103,7 +104,7 @@ impl<'a> Line<'a> {
             || (gap < 12.0 && self.bracket.is_some_and(is_enclosed))
     }
 
-    /// Returns true if `next` is where a script or a limit of the last symbol would be.
+    /// Returns true if `next` is positioned like a subscript, superscript or limit of the line's last symbol.
     fn is_near(&self, next: &Symbol, size: f64) -> bool {
         let last = self.last;
         let (back, up, down) = if last.is_large_operator() { (3.0, 1.2, 1.2) } else { (0.1, 0.7, 0.6) };
@@ -112,13 +113,14 @@ impl<'a> Line<'a> {
         next.left > last.left - back * size && heights.contains(&next.bounds.center().y)
     }
 
-    /// Returns the number of symbols that stand above or below the line before it goes on, as under `lim`. Returns 0 if
-    /// it doesn't go on.
+    /// Counts the leading symbols that lie above or below the line, such as those under `lim`. Returns 0 if the line
+    /// doesn't continue after them.
     fn detour(&self, symbols: &[Symbol]) -> usize {
         let (size, mut right) = (self.anchor.size, self.right);
         for (at, symbol) in symbols.iter().enumerate().take(MAX_DETOUR) {
             if symbol.is_level(self.anchor) {
-                // The next cell of a table is further away.
+                // The line only continues if this symbol is close by. After a wider gap, it starts the next cell of a
+                // table.
                 return if (self.right - 0.2 * size..right + 0.45 * size).contains(&symbol.left) { at } else { 0 };
             }
             // An upper limit is drawn before its operator, so it may start further away.

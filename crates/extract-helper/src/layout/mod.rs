@@ -31,7 +31,7 @@ use lectern_extract::{FORMULA_MARK, PICTURE_MARK};
 pub use identify::{ParsedChar, identify, needs_parser};
 pub use ink::{Ink, record};
 
-/// Lines that are further apart belong to different paragraphs.
+/// The line spacing, in ems, above which two lines belong to different paragraphs.
 const PARAGRAPH_GAP: f64 = 1.7;
 
 /// A line of text with its place on the page.
@@ -51,8 +51,8 @@ impl Line {
     }
 }
 
-/// Returns the text of a page. `parsed` is the text parser's version. If the glyphs can't be read, `marked` supplies
-/// that version with its formulas marked.
+/// Returns the text of a page. `parsed` is the text parser's output. If the glyphs can't be read, falls back to
+/// `marked`, which must return that output with placeholders for its formulas.
 pub fn page_text(ink: &Ink, parsed: &str, marked: impl FnOnce() -> String) -> String {
     let mut symbols = symbol::from_glyphs(&ink.glyphs);
     let is_legible =
@@ -68,7 +68,8 @@ pub fn page_text(ink: &Ink, parsed: &str, marked: impl FnOnce() -> String) -> St
         lines.push(Line { text, bounds: symbol::bounds(symbols), baseline, size });
     }
     lines.dedup_by(|line, before| line.text == FORMULA_MARK && before.text == FORMULA_MARK);
-    // Right-to-left scripts are drawn in reverse, which only the parser undoes.
+    // Right-to-left text is drawn in reverse order. Only the text parser corrects that, so use its output for such a
+    // page.
     let is_reversed = symbols.iter().any(|symbol| symbol.text().contains(is_right_to_left));
     match (is_legible && !is_reversed, pictures.is_empty()) {
         (true, true) if !has_formula => parsed.to_owned(),
@@ -83,8 +84,8 @@ fn is_right_to_left(c: char) -> bool {
     matches!(c, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}')
 }
 
-/// Returns the index of the line that the mark of `picture` precedes: its first label, or else the line below it.
-/// Returns the number of lines if there is neither.
+/// Returns the line index at which to insert the placeholder for `picture`. This is the picture's first label, or else
+/// the line below the picture, or else the end of the page.
 fn place_of(picture: Rect, lines: &[Line]) -> usize {
     let below =
         lines.iter().enumerate().filter(|(_, it)| it.bounds.y0 > picture.center().y && it.bounds.x0 < picture.x1);
@@ -94,7 +95,7 @@ fn place_of(picture: Rect, lines: &[Line]) -> usize {
 
 /// Joins lines into a page, with a mark for each picture. Pictures in the same place share a mark.
 fn join(lines: &[Line], pictures: &[Rect], page: Rect) -> String {
-    // The text on the background of a slide is not a label.
+    // Handle slide backgrounds separately, so that the text on them isn't mistaken for a picture's labels.
     let (backgrounds, pictures): (Vec<Rect>, Vec<Rect>) = pictures.iter().partition(|it| it.area() > 0.6 * page.area());
     let places = pictures.iter().map(|picture| place_of(*picture, lines));
     let places: HashSet<usize> = places.chain(backgrounds.iter().map(|_| lines.len())).collect();

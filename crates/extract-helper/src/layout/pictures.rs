@@ -9,11 +9,13 @@ use lectern_math::Part;
 use super::ink::{Ink, Shape, ShapeKind};
 use super::symbol::Symbol;
 
-/// Shapes that are closer belong together.
+/// The maximum gap between two shapes of the same group.
 const MAX_GAP: f64 = 7.0;
-/// Further shapes join the last group, which bounds the work for a page of scattered dots.
+/// The maximum number of groups. Once it is reached, further shapes join the last group. This bounds the work for a
+/// page of scattered dots.
 const MAX_GROUPS: usize = 300;
-/// The share of its area that text may cover in a drawing, and in a drawing of only straight lines. Tables have more.
+/// The maximum fraction of a drawing's area that text may cover. Tables have more text than this. The stricter limit
+/// below is for drawings made only of straight lines.
 const MAX_TEXT_IN_DRAWING: f64 = 0.12;
 const MAX_TEXT_IN_CHART: f64 = 0.025;
 
@@ -30,7 +32,7 @@ struct Group {
 /// struck out are marked as damaged.
 pub fn find(ink: &Ink, symbols: &mut Vec<Symbol>) -> Vec<Rect> {
     let is_straight = |shape: &&Shape| shape.kind == ShapeKind::Straight;
-    // A frame or a background would join everything within it.
+    // Leave out frames and backgrounds, which would merge all the shapes inside them into one group.
     let is_background = |shape: &&Shape| {
         let (size, page) = (shape.bounds.size(), ink.page.size());
         is_straight(shape) && (size.width > 0.6 * page.width || size.height > 0.6 * page.height)
@@ -52,7 +54,7 @@ pub fn find(ink: &Ink, symbols: &mut Vec<Symbol>) -> Vec<Rect> {
         if text <= 0.0 && insert_inline(group.bounds, symbols) {
             continue;
         }
-        // Smaller shapes are bullets and buttons.
+        // Ignore small shapes, such as bullets and buttons.
         let is_large = size.min_side() >= 20.0 || (size.width >= 24.0 && size.height >= 7.0);
         if is_large && (group.has_image || text < MAX_TEXT_IN_DRAWING) {
             pictures.push(group.bounds);
@@ -66,7 +68,7 @@ pub fn find(ink: &Ink, symbols: &mut Vec<Symbol>) -> Vec<Rect> {
     pictures
 }
 
-/// Returns the shapes that are not brackets or root signs of a formula. Marks those formulas as damaged.
+/// Filters out the shapes that are brackets or root signs, and marks the formulas that they belong to as damaged.
 fn without_brackets(shapes: &[Shape], symbols: &mut [Symbol]) -> Vec<Shape> {
     let (mut others, mut checked) = (Vec::new(), 0);
     for shape in shapes {
@@ -116,7 +118,8 @@ fn text_share(area: Rect, symbols: &[Symbol]) -> f64 {
     inside.map(|symbol| symbol.bounds.area()).sum::<f64>() / area.area().max(1.0)
 }
 
-/// If a picture follows a word on its line, as a pasted formula does, adds its mark there and returns true.
+/// Inserts a placeholder into `symbols` if the picture follows a word on the same line, like a pasted image of a
+/// formula. Returns true if it was inserted.
 fn insert_inline(picture: Rect, symbols: &mut Vec<Symbol>) -> bool {
     let is_before = |symbol: &Symbol| {
         let size = symbol.size;

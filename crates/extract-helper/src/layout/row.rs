@@ -1,20 +1,20 @@
-//! Writes a row of symbols as text: a line, a script, or a part of a fraction.
+//! Converts a row of symbols to text. A row is a line, a script (a subscript or superscript), or a part of a fraction.
 
 use lectern_extract::FORMULA_MARK;
 use lectern_math::{Part, is_function_name, is_prose, linear};
 
 use super::symbol::{self, Symbol};
 
-/// Scripts that are nested more deeply are not understood.
+/// The maximum nesting depth of subscripts and superscripts. A deeper formula is treated as unreadable.
 const MAX_DEPTH: usize = 6;
-/// A wider gap is a space.
+/// A gap wider than this many ems counts as a space.
 const WORD_GAP: f64 = 0.14;
 /// Relations that may have a note above or below them.
 const RELATIONS: &str = "=→⇒⇔≤≥≈∼";
 /// Long arrows, which TeX puts together from two glyphs.
 const LONG_ARROWS: [(&str, &str); 5] = [("⇐⇒", "⇔"), ("=⇒", "⇒"), ("⇐=", "⇐"), ("−→", "→"), ("←−", "←")];
 
-/// A symbol on the baseline, with its scripts.
+/// A symbol on the baseline, with its subscripts and superscripts.
 #[derive(Default)]
 struct Item<'a> {
     /// `None` if the scripts stand alone, like the number of a footnote.
@@ -57,7 +57,7 @@ pub fn line_text(symbols: &[Symbol]) -> (String, bool) {
         && symbols[0].damaged
         && next.is_prose()
     {
-        // Bullets often come from fonts of ornaments.
+        // An unknown symbol before a line of prose is probably a bullet from a dingbat font.
         (bullet.parts[0], bullet.damaged) = (Part::Text("•".into()), false);
     }
     let is_formula = words.iter().any(|word| word.damaged)
@@ -66,7 +66,7 @@ pub fn line_text(symbols: &[Symbol]) -> (String, bool) {
     (write(mark_damage(words)), is_formula)
 }
 
-/// Replaces each damaged word with a mark, together with the rest of its formula.
+/// Replaces each formula that contains a damaged (unreadable) word with a single placeholder.
 fn mark_damage(words: Vec<Word>) -> Vec<Word> {
     let mut damaged: Vec<bool> = words.iter().map(|word| word.damaged).collect();
     for at in 1..words.len() {
@@ -92,7 +92,7 @@ impl Word {
         let word = text.trim_matches(|c: char| ".,;:()“”".contains(c));
         let is_plain = self.parts.iter().all(|part| matches!(part, Part::Text(_)))
             && word.chars().all(|c| c.is_alphabetic() || "’'-".contains(c));
-        // Words of other scripts have none of the vowels that `is_prose` looks for.
+        // Accept words in non-Latin alphabets too. They have none of the vowels that `is_prose` looks for.
         let is_foreign =
             word.chars().filter(|c| matches!(c, '\u{370}'..='\u{1fff}' | '\u{3040}'..='\u{d7ff}')).count() > 2;
         !self.damaged && is_plain && (is_foreign || is_prose(&word.to_lowercase()))
@@ -186,7 +186,8 @@ fn takes_limits(symbol: &Symbol) -> bool {
     symbol.is_large_operator() || symbol.is_one_of(RELATIONS)
 }
 
-/// Attaches `scripts` to the last item. Marks it as damaged if they are something else, such as the rows of a matrix.
+/// Attaches `scripts` to the last item as subscripts and superscripts. If they turn out to be something else, such as
+/// the rows of a matrix, marks the item as damaged.
 fn attach(items: &mut [Item<'_>], scripts: &[Symbol], anchor: &Symbol) {
     let start = items.iter().rposition(|item| item.spaces > 0).unwrap_or(0);
     let word: String = items[start..].iter().filter_map(|item| item.base).map(Symbol::text).collect();

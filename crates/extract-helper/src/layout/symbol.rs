@@ -11,7 +11,7 @@ use super::ink::Glyph;
 const AXIS: f64 = 0.25;
 const LARGE_OPERATORS: &str = "∑∏∐∫∬∭∮⋃⋂⋁⋀⨁⨂";
 const BRACKETS: &str = "([{⟨⌊⌈)]}⟩⌋⌉|‖";
-/// Other forms of characters, and the pieces of tall brackets.
+/// Maps variant characters, and the pieces that tall brackets are drawn from, to their plain forms.
 const VARIANTS: [(&str, char); 11] = [
     ("⎛⎜⎝\u{f8eb}\u{f8ec}\u{f8ed}", '('),
     ("⎞⎟⎠\u{f8f6}\u{f8f7}\u{f8f8}", ')'),
@@ -23,7 +23,8 @@ const VARIANTS: [(&str, char); 11] = [
     ("∥", '‖'),
     ("\u{2329}\u{3008}", '⟨'),
     ("\u{232a}\u{3009}", '⟩'),
-    // Plain mode writes the middle dot as a dash, which would read as a minus.
+    // Use the dot operator, because the terminal UI's plain mode shows a middle dot as a dash, which looks like a
+    // minus.
     ("·", '⋅'),
 ];
 /// Accents that stand alone, and their combining forms.
@@ -51,7 +52,7 @@ pub struct Symbol {
     /// The horizontal space that the symbol takes, in points.
     pub left: f64,
     pub right: f64,
-    /// The bounding box of its ink.
+    /// The bounding box of the symbol's visible outline.
     pub bounds: Rect,
     /// Its baseline, or its middle if it is `centred`.
     pub y: f64,
@@ -61,14 +62,15 @@ pub struct Symbol {
     /// The number of space characters that were drawn before it.
     pub spaces: usize,
     pub upright: bool,
-    /// True if it is unknown, or contains something unknown.
+    /// True if the symbol, or any part of it, couldn't be recognised.
     pub damaged: bool,
-    /// True if the text parser would misread it.
+    /// True if the symbol is mathematical notation that the text parser would misread.
     pub is_math: bool,
 }
 
 impl Symbol {
-    /// Returns the symbol that replaces `symbols`, on the baseline of the largest. It is damaged if `part` is `None`.
+    /// Merges `symbols` into one symbol, which takes the baseline of the largest of them. The result is marked as
+    /// damaged if `part` is `None`.
     pub fn group(symbols: &[Self], part: Option<Part>) -> Self {
         let anchor = anchor(symbols);
         let (left, right) = extent(symbols);
@@ -117,7 +119,7 @@ impl Symbol {
         (self.baseline(size) - anchor.baseline(size)) / size
     }
 
-    /// Returns true if the symbol has the size of a script of `anchor`.
+    /// Returns true if the symbol is small enough to be a subscript or superscript of `anchor`.
     pub fn is_smaller(&self, anchor: &Self) -> bool {
         self.size < 0.86 * anchor.size
     }
@@ -150,8 +152,8 @@ pub fn extent(symbols: &[Symbol]) -> (f64, f64) {
     symbols.iter().fold((f64::MAX, f64::MIN), |(left, right), symbol| (left.min(symbol.left), right.max(symbol.right)))
 }
 
-/// Returns true if `text` doesn't say which character a glyph is. Braces above and below a formula count too, since
-/// they have no place in a line.
+/// Returns true if a glyph's `text` doesn't identify a character. Overbraces and underbraces also count as unknown,
+/// since they can't be written in a line of text.
 pub fn is_unknown(text: &str) -> bool {
     let is_private = |c: char| matches!(c, '\u{e000}'..='\u{f8ea}' | '\u{f8ff}');
     text.is_empty()
@@ -214,7 +216,7 @@ fn from_glyph(glyph: &Glyph, spaces: usize) -> Symbol {
     }
     let (bottom, top) = ((symbol.y - glyph.bounds.y1) / glyph.size, (symbol.y - glyph.bounds.y0) / glyph.size);
     if symbol.damaged && glyph.is_math && top < 0.2 && top - bottom > 0.55 {
-        // TeX's large brackets hang below their baseline.
+        // An unknown glyph that hangs below its baseline is probably one of TeX's large brackets.
         symbol.part = Part::Text("|".into());
     }
     if let Some(raise) = script_raise(&symbol, bottom, top) {
@@ -225,8 +227,8 @@ fn from_glyph(glyph: &Glyph, spaces: usize) -> Symbol {
     symbol
 }
 
-/// Recognises a font's own superscripts and subscripts, which have the baseline and size of ordinary text. `bottom` and
-/// `top` are the heights of the ink. Returns how far the glyph is raised.
+/// Recognises a font's dedicated superscript and subscript glyphs, which report the same baseline and size as ordinary
+/// text. `bottom` and `top` give the vertical extent of the outline. Returns how far the glyph is raised.
 fn script_raise(symbol: &Symbol, bottom: f64, top: f64) -> Option<f64> {
     let is_alphanumeric = symbol.text().len() == 1 && symbol.text().starts_with(|c: char| c.is_ascii_alphanumeric());
     let (is_sign, is_parenthesis) = (symbol.is_one_of("+-−="), symbol.is_one_of("()"));
@@ -239,7 +241,8 @@ fn script_raise(symbol: &Symbol, bottom: f64, top: f64) -> Option<f64> {
     }
 }
 
-/// Replaces italic letters, which few terminal fonts have, and variants.
+/// Returns the plain form of a character in `VARIANTS` or of a mathematical italic letter. Few terminal fonts have
+/// those letters.
 fn plain_form(c: char) -> char {
     if matches!(c, 'ℎ' | '\u{1d434}'..='\u{1d467}' | '\u{1d6e2}'..='\u{1d71b}') {
         return std::iter::once(c).nfkc().next().unwrap_or(c);
@@ -279,7 +282,8 @@ fn overlay(symbols: &mut [Symbol], at: usize) -> bool {
         }
         crosses_neighbour |= is_crossed;
     }
-    // TeX draws the slash first. As a combining character, it would cross out the symbol before the relation.
+    // Mark a negation slash that couldn't be merged as damaged. TeX draws the slash before its relation, so as a
+    // combining character it would cross out the wrong symbol.
     if crosses_neighbour && symbols[at].is_one_of("\u{338}") {
         symbols[at].damaged = true;
     }

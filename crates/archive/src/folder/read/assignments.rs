@@ -13,7 +13,7 @@ use crate::kinds::{Rubric, StoredFile};
 use crate::parts::{Fault, Fields, Kind, NEW_ACCESS_CODE, Part, PartId, Parts};
 use crate::{Problem, Result};
 
-/// Holds an assignment's points until its quiz or rubric gives them.
+/// The placeholder for an assignment's points until they are calculated from its quiz or rubric.
 const NO_POINTS: &str = "0";
 
 impl Reader<'_> {
