@@ -243,7 +243,8 @@ pub(crate) fn write_record(
     write_audit(tx, &course, before, after, reason)
 }
 
-/// Returns a student's latest changes of section, including this one.
+/// Returns the sections that a student was in before each of their most recent moves. Includes the move from `before`
+/// to `after`, if there is one.
 fn former_sections(
     tx: &Tx<'_, '_>,
     before: Option<&EnrollmentRecord>,

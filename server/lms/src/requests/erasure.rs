@@ -79,7 +79,7 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     tx.put_raw(tables::UsersByName, key1(&user.username), user.user_id.clone().into_bytes());
     accounts::index_sis_id(tx, &before.sis_user_id, &user);
     record.user = Some(user.clone());
-    // A former username that somebody else has now must stay in that person's entries.
+    // Erase former usernames too, unless another account now has the name. That account's audit entries must keep it.
     let mut names = Vec::new();
     for former in std::mem::take(&mut record.former_usernames) {
         names.extend(account::by_username(tx.store, &former)?.is_none().then_some(former));

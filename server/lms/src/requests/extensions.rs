@@ -241,7 +241,7 @@ fn accept(
     let (submission, counted) = team_work::submit_for_recorded_team(tx, assignment, submission)?;
     let members = submission.member_user_ids.iter().map(String::as_str).filter(|member| *member != user_id);
     let user_ids: Vec<&str> = members.chain([user_id]).collect();
-    // From feature level 10, the submission itself has removed them.
+    // Remove the scores for missing work. From feature level 10, storing the submission has already done so.
     level9::missing::remove_scores(tx, &access.course, assignment, &user_ids, &trail::late_work_accepted())?;
     Ok((submission, counted))
 }

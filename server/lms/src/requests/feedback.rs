@@ -156,7 +156,8 @@ fn replace_files(
         Vec::new()
     } else {
         let session = uploads::course_session(tx, &assignment.course_id, &row.upload_id)?;
-        // Ignore modes. Below feature level 10, the session has none, and older nodes can't see them in the row.
+        // Ignore the `executable` flag. Below feature level 10, the upload session doesn't store the flag, and older
+        // nodes can't read it from the request.
         let without_mode = |file: &FileDeclaration| FileDeclaration { executable: false, ..file.clone() };
         if session.files.iter().map(without_mode).ne(row.files.iter().map(without_mode)) {
             return refuse(because::other_feedback_files());

@@ -131,7 +131,7 @@ fn rejects_invalid_grades() {
 }
 
 #[test]
-fn labels_need_their_level() {
+fn labels_require_feature_level() {
     for request in [label("I"), pass_from(5_000)] {
         assert_eq!(levels::required_level(&Body::SetFinalGrade(request)), levels::FINAL_LABELS);
     }

@@ -56,7 +56,7 @@ pub(crate) fn set_grade_with_reason(
     };
     let (also, mut also_scores): (Vec<_>, Vec<_>) = also.into_iter().unzip();
     if !settle::is_active(&*tx.store)? {
-        // Responses are part of the state.
+        // Responses are stored in the replicated state, so leave out this field as older nodes do.
         also_scores.clear();
     }
     Ok(v1::SetGradeResponse { grade: Some(grade::to_proto(tx.store, &assignment, &record)?), also, also_scores })
@@ -113,7 +113,8 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
     Ok(response)
 }
 
-/// Returns the assignments of other sections that a formula uses. A program needs them to calculate "what if".
+/// Returns the assignments that a formula uses but that are only assigned to other sections. Clients need these to
+/// calculate what-if grades.
 fn not_assigned(view: &View<'_>, access: &CourseAccess, ledger: &Ledger) -> Result<Vec<v1::GradebookColumn>> {
     let mut columns = Vec::new();
     for (index, assignment) in ledger.assignments.iter().enumerate() {

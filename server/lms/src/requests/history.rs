@@ -13,7 +13,8 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{StoreExt, StoreResult, levels, tables};
 
-/// Returns a student's attempts back to the latest one with packs, and the versions of the starter files.
+/// Returns a page of a student's attempts, newest first, and the versions of the starter files. A page ends early at an
+/// attempt that has git packs.
 pub fn get_history(view: &View<'_>, request: &v1::GetHistoryRequest) -> Result<v1::GetHistoryResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
@@ -72,7 +73,8 @@ fn first_attempt(
     Ok(Some(found))
 }
 
-/// Returns true if the caller may read an attempt in the student's history. The student may not have taken part in it.
+/// Returns true if the caller may read an attempt in the student's history. The history can include team attempts that
+/// were submitted without this student.
 fn may_read(
     view: &View<'_>,
     access: &CourseAccess,

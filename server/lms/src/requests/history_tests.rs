@@ -16,7 +16,7 @@ type Result<T> = std::result::Result<T, String>;
 
 const WORK: (&str, &[u8]) = ("a.py", b"print(1)");
 
-/// Returns a class with a third student, Carl, whose `hw1` takes files.
+/// Returns a class in which `hw1` accepts files. The class has a third student, Carl.
 fn class() -> Class {
     let mut class = Class::new();
     let (carl, course_id) = (class.world.person("carl", AccountRights::default()), class.course_id.clone());
@@ -156,7 +156,7 @@ fn chain_restarts_after_twenty_packs() {
 }
 
 #[test]
-fn history_ends_at_latest_pack() {
+fn history_page_ends_at_attempt_with_pack() {
     let mut class = class();
     push(&mut class, "ada", 1);
     push(&mut class, "ada", 2);
@@ -171,7 +171,7 @@ fn history_ends_at_latest_pack() {
 #[test]
 fn one_of_two_simultaneous_pushes_wins() {
     let mut class = team_class();
-    // The first round races on an empty history.
+    // In the first round, both pushes start from an empty history.
     for round in 0..2 {
         let (of_ada, of_bob) = (next_push(&class, "ada", round), next_push(&class, "bob", 10 + round));
         let ada = upload(&mut class, "ada", of_ada).unwrap();
@@ -205,7 +205,7 @@ fn new_member_continues_team_history() {
 }
 
 #[test]
-fn pack_counts_for_its_pusher() {
+fn pack_is_charged_to_student_who_pushed() {
     let mut class = team_class();
     push(&mut class, "ada", 1);
     assert_eq!([&class.ada, &class.bob].map(|user_id| used_bytes(&class, user_id)), [5_008, 0]);
@@ -303,7 +303,7 @@ fn runner_gets_history_only_on_request() {
 }
 
 #[test]
-fn modes_start_at_level_ten() {
+fn file_modes_require_feature_level_10() {
     for level in [9, 10] {
         let mut checked = CheckFixture::new(graded());
         checked.class.world.set_feature_level(level);
@@ -371,7 +371,7 @@ fn course_deletion_covers_packs_and_starters() {
 }
 
 #[test]
-fn correction_keeps_earlier_starter() {
+fn correcting_starter_files_keeps_earlier_version() {
     let mut class = class();
     class.change_settings("hw1", |settings| settings.published = false);
     update(&mut class, Some("draft with the solution"), |_| {}).unwrap();
@@ -390,7 +390,7 @@ fn correction_keeps_earlier_starter() {
 }
 
 #[test]
-fn unpublishing_keeps_seen_starter() {
+fn unpublishing_keeps_starter_files_that_students_saw() {
     let mut class = class();
     let publish = |class: &mut Class, starter: Option<&str>, published: bool| {
         update(class, starter, |request| request.settings.as_mut().unwrap().published = published).unwrap();
@@ -418,7 +418,7 @@ fn starter_version_records_settings() {
     update(&mut class, None, |request| request.settings.as_mut().unwrap().allowed_extensions = vec!["py".into()])
         .unwrap();
     assert!(!is_notified(&class, "ada"));
-    // Both versions list one file. Uploading it again must not delete it.
+    // Both versions refer to the same stored file. Uploading its content again must not delete that file.
     update(&mut class, Some("one"), |_| {}).unwrap();
     let starters = history(&class, "ada").starters;
     assert_eq!(starters.iter().map(|it| it.allowed_extensions.len()).collect::<Vec<_>>(), [0, 1]);

@@ -131,7 +131,7 @@ fn add_student_items(
     let late_work = late_work::pending_assignment_ids(view.store, &access.course.course_id, view.actor.user_id())?;
     let totals = ledger.totals(&marks);
     (course.current_score, course.current_possible, ..) = course_totals::sums(&totals);
-    // The column `score` need not be a percentage.
+    // Omit a total that comes from the calculated column `score`, because it might not be a percentage.
     let total = ledger.total(&totals, None);
     course.current_percent = total.current.filter(|_| !total.is_score);
     for assignment in &ledger.assignments {

@@ -255,7 +255,7 @@ fn refuses_update_of_stale_revision() {
     assert_eq!(send().unwrap_err(), "STALE_REVISION");
 }
 
-/// Nodes of release 0.2.0 must store the same record.
+/// Release 0.2.0 has no revisions for materials, and old and new nodes must store identical records.
 #[test]
 fn has_no_revisions_below_level_10() {
     let mut class = Class::new();

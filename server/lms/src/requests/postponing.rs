@@ -15,7 +15,7 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{StoreExt, tables};
 
-/// The most assignments that one command postpones.
+/// The maximum number of assignments that one command postpones.
 const MAX_ASSIGNMENTS: usize = 50;
 
 /// Moves the dates of one or several assignments.
@@ -45,9 +45,10 @@ pub(crate) fn postpone_dates(
     Ok(v1::PostponeDatesResponse { overrides })
 }
 
-/// Moves the dates by `seconds`. `whom` names the student or section, and the reason. The caller checks permissions.
+/// Moves a student's or section's dates by `seconds`. `whom` supplies the student or section, and the reason. The
+/// caller must check permissions.
 ///
-/// A closing time from the late rule follows the due date by itself.
+/// If the closing time comes from the late rule, it is relative to the due date and needs no update.
 pub(super) fn postpone(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,

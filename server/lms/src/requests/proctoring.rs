@@ -1,7 +1,8 @@
-//! Watches a running quiz or exam, adds time to attempts, and reopens them.
+//! Lets staff monitor a running quiz or exam, add time to attempts, and reopen attempts.
 //!
-//! Reopening never changes a submission or its receipt. It starts a *continuation*: the next attempt, with the same
-//! questions and answers. The continuation uses up no attempt, and replaces the earlier score when it ends.
+//! Reopening never changes a submission or its receipt. It starts a *continuation*: a new attempt with the same
+//! questions and answers. A continuation doesn't count towards the attempt limit. When it ends, its score replaces the
+//! score of the reopened attempt.
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, AttemptQuestionRecord, ContinuationRecord, EnrollmentRecord, QuizAttemptRecord, Words,
@@ -22,10 +23,10 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{because, trail};
 use crate::store::{Order, Store, StoreExt, limits, lookup, validate};
 
-/// The maximum time that one command gives (one week).
+/// The maximum time that one command can give to an attempt (one week).
 const MAX_SECONDS: u32 = 7 * 24 * 60 * 60;
 
-/// Lists the students who have a quiz, with the state of their latest attempt. Staff only.
+/// Lists the students to whom a quiz is assigned, with the state of their latest attempt. Staff only.
 pub fn list_examinees(view: &View<'_>, request: &v1::ListExamineesRequest) -> Result<v1::ListExamineesResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
@@ -122,7 +123,8 @@ pub(crate) fn reopen_quiz_attempts(
     Ok(v1::ReopenQuizAttemptsResponse { examinees, now_ms: tx.now_ms() })
 }
 
-/// Starts the continuation of an attempt that has ended. If `seconds` is 0, it lasts for the time that was left.
+/// Starts a new attempt that continues a finished attempt. If `seconds` is 0, the student gets the time that was left
+/// when the earlier attempt ended.
 fn continue_attempt(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -184,7 +186,7 @@ fn continue_attempt(
 /// The students that a command is for.
 struct Selected {
     students: Vec<EnrollmentRecord>,
-    /// Whether the caller named them one by one.
+    /// Whether the request lists the students by name.
     is_named: bool,
 }
 
@@ -268,7 +270,8 @@ fn names(store: &dyn Store, examinees: &[v1::Examinee]) -> Result<Words> {
     grade::names_for_audit(store, ids.into_iter())
 }
 
-/// Writes one audit entry for all students. If there is only one, the subject names them.
+/// Writes a single audit entry for all affected students. If there is only one student, the entry's subject includes
+/// the username.
 fn write_audit(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,

@@ -139,7 +139,7 @@ fn continuation_replaces_earlier_score() {
 }
 
 #[test]
-fn continuation_uses_no_attempt() {
+fn continuation_does_not_count_towards_attempt_limit() {
     let mut exam = Exam::new();
     exam.take("ada", &[]);
     reopen(&mut exam, named("ada"), 5).unwrap();

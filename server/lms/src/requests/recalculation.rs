@@ -55,7 +55,7 @@ pub(crate) fn recalculate_grades(
 }
 
 /// Explains a student's scores. Students get only their own posted scores. While an assignment is graded anonymously,
-/// staff must name the assignment and the student's number.
+/// staff must specify the assignment and identify the student by anonymous number.
 pub fn explain_scores(view: &View<'_>, request: &v1::ExplainScoresRequest) -> Result<v1::ExplainScoresResponse> {
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
     if !settle::is_active(view.store)? {
@@ -79,7 +79,7 @@ pub fn explain_scores(view: &View<'_>, request: &v1::ExplainScoresRequest) -> Re
     let explained = visible.iter().zip(settle::explain(view, &access.course, &visible, &user_id)?);
     let scores = explained.filter(|(_, steps)| !steps.is_empty()).map(|(assignment, mut steps)| {
         if oversees && anonymous::is_active(assignment) {
-            // The student's own dates and late days could tell who they are.
+            // Hide the student's individual dates and late days, which could identify the student.
             steps
                 .retain(|it| !matches!(it.kind(), ScoreStepKind::Late | ScoreStepKind::Spent | ScoreStepKind::Excused));
         }

@@ -18,7 +18,7 @@ use crate::store::words::because;
 const MAX_LISTED_STUDENTS: usize = 10;
 const HEADER: [&str; 6] = ["sis_user_id", "login_id", "full_name", "section", "final_score", "final_grade"];
 
-/// Returns the final grades, or `None` while a change of rules has reached only some of them.
+/// Returns the final grades, or `None` while grades are still being recalculated after a rule change.
 pub fn settled_final_grades(
     view: &View<'_>,
     request: &v1::GetFinalGradesRequest,

@@ -247,7 +247,8 @@ fn set_score(
     else {
         return grades::set_grade_with_reason(tx, &request, Some(&reason)).map(drop);
     };
-    // A teammate with a smaller deduction must not end above the score that the grader named.
+    // Grade each member separately. Otherwise, a teammate with a smaller late deduction would end up with more than the
+    // granted score.
     let student = anonymous::student_by_name(&tx.view(), access, assignment, &request.user)?;
     grading::set_one_grade(tx, access, assignment, &student, &request, Some(&reason))?;
     for user_id in team::graded_with(&*tx.store, access, assignment, &student.user_id, request.attempt)? {

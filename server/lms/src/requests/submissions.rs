@@ -98,7 +98,7 @@ pub(crate) fn submit(tx: &mut Tx<'_, '_>, request: &v1::SubmitRequest) -> Result
     pushes::require_latest(tx, work.session.as_ref())?;
     require_unlocked(&target, work.at_ms)?;
     if pledge.is_none() {
-        // With a pledge, the student was admitted when the upload began.
+        // If there is a pledge, the assignment's prerequisite was already checked when the upload began.
         admission::require(&*tx.store, &target.assignment, tx.actor.user_id())?;
     }
     require_attempts_left(tx, &target)?;
@@ -206,8 +206,8 @@ fn require_unlocked(target: &SubmissionTarget, at_ms: i64) -> Result<()> {
     Err(because::not_open_yet(&slug, &when).with("unlock_at_ms", unlock).into())
 }
 
-/// Returns true if work at `at_ms` becomes a late-work request: the assignment has closed, or the student can't pay for
-/// the lateness.
+/// Returns true if work submitted at `at_ms` becomes a late-work request. This happens if the assignment has closed, or
+/// if the student's allowance (e.g. late days) doesn't cover the lateness.
 fn needs_consent(tx: &Tx<'_, '_>, target: &SubmissionTarget, at_ms: i64) -> StoreResult<bool> {
     let SubmissionTarget { access, assignment, dates, .. } = target;
     let user_id = tx.actor.user_id();

@@ -24,11 +24,11 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
 
-/// The longest reason or answer.
+/// The maximum size of a student's reason or an instructor's answer.
 const MAX_TEXT_BYTES: usize = 2_000;
 
-/// Stores the caller's request, and grants it if the late rule allows that. A request for no time withdraws the pending
-/// one.
+/// Stores the caller's extension request, and grants it immediately if the late rule allows. Requesting 0 seconds
+/// withdraws the caller's pending request.
 pub(crate) fn request_time(tx: &mut Tx<'_, '_>, request: &v1::RequestTimeRequest) -> Result<v1::RequestTimeResponse> {
     let access = tx.course(&request.course, Role::Student)?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
@@ -61,7 +61,8 @@ pub(crate) fn request_time(tx: &mut Tx<'_, '_>, request: &v1::RequestTimeRequest
         due_at_ms: rule.calendar.add(due_ms, request.seconds),
         ..TimeRequestRecord::default()
     };
-    // An extension lets a new attempt replace a posted grade, and only the staff may allow that.
+    // Don't grant the request automatically if a posted grade keeps new attempts from counting. The extension would let
+    // a new attempt replace that grade, which only staff may allow.
     if !attempt_lock::holds_all(&*tx.store, &assignment, &record.user_id)?
         && is_short(&*tx.store, &assignment, &extensions, &rule.calendar, &record)?
         && pay(tx, &assignment, &policy, &extensions, &mut record)?
@@ -163,8 +164,10 @@ fn current_due_ms(store: &dyn Store, assignment: &AssignmentRecord, user_id: &st
     due.ok_or_else(|| because::no_due_date_to_move(&assignment.slug).into())
 }
 
-/// Returns true if the wanted date is within the rule's limit. The limit counts from the date of the student's section,
-/// so that several requests, or those of teammates, don't add up to more.
+/// Returns true if the requested date is within the limit for automatic extensions.
+///
+/// The limit is measured from the due date of the student's section, ignoring individual extensions. So students can't
+/// exceed it through repeated requests or their teammates' requests.
 fn is_short(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -178,7 +181,8 @@ fn is_short(
     Ok(record.seconds <= rule.automatic_seconds && latest_ms.is_some_and(|latest_ms| record.due_at_ms <= latest_ms))
 }
 
-/// Pays for an automatic extension. Returns false if the student has too few units.
+/// Charges an automatic extension to the student's allowance (e.g. late days). Returns false if too little of the
+/// allowance is left.
 fn pay(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -204,7 +208,7 @@ fn pay(
     Ok(true)
 }
 
-/// Moves the student's due date to the one in the record. A due date that has become even later stays.
+/// Moves the student's due date to the date in `record`, unless their current due date is already later.
 fn grant(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,

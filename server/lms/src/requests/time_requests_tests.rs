@@ -90,7 +90,7 @@ fn student_learns_of_refusal() {
 }
 
 #[test]
-fn decision_needs_the_current_request() {
+fn decision_on_outdated_request_is_refused() {
     let mut class = class_with(&[]);
     let seen = ask(&mut class, "ada", "hw1", 1, "flu").unwrap();
     class.world.now_ms += 1;
@@ -131,7 +131,7 @@ fn automatic_extensions_add_up_to_the_limit() {
 }
 
 #[test]
-fn empty_allowance_leaves_it_to_staff() {
+fn request_stays_pending_if_allowance_is_insufficient() {
     let mut class = class_with(&[("auto-extend", "7d"), ("auto-allowance", "permits")]);
     assert_eq!(ask(&mut class, "ada", "hw1", 48, "").unwrap().paid.unwrap().units, 1);
     assert_eq!(ask(&mut class, "ada", "hw1", 1, "again").unwrap().state(), Pending);
@@ -141,7 +141,7 @@ fn empty_allowance_leaves_it_to_staff() {
 }
 
 #[test]
-fn refuses_late_or_unwanted_requests() {
+fn refuses_disabled_excessive_or_late_requests() {
     let mut class = class_with(&[("requests", "false")]);
     assert_eq!(ask(&mut class, "ada", "hw1", 1, "flu").unwrap_err(), "WRONG_STATE");
     class.assignment("hw2", 10, |_| {});

@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn suspended_worker_stays_out() {
+    fn suspended_worker_cannot_rejoin() {
         let mut class = Class::new();
         admit(&mut class, WorkerKind::Tutor, "first").unwrap();
         let state = Some(UserState::Suspended.into());

@@ -1,7 +1,7 @@
-//! Moves a course's dates when its time zone changes, so that they keep their times of day.
+//! Moves a course's dates when its time zone changes, so that they keep their local times of day.
 //!
-//! This is part of the course's update. In separate writes, an interruption would leave some dates moved and no way to
-//! tell which.
+//! All dates move within the command that updates the course. With a separate write for each date, an interruption
+//! would leave only some dates moved, with no way to tell which.
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -42,7 +42,8 @@ impl Mover {
         self.moved > before
     }
 
-    /// If the new zone skips the local time, returns the time after the gap. Returns `None` outside the calendar.
+    /// Returns the instant with the same local time in the new zone, or `None` if the date is out of range. If the new
+    /// zone skips that local time (e.g. for daylight saving), returns the time after the gap.
     fn convert(&self, ms: i64) -> Option<i64> {
         let local = Timestamp::from_millisecond(ms).ok()?.to_zoned_datetime(self.from.clone()).datetime();
         Some(self.to.to_ambiguous_zoned_datetime(local).compatible().ok()?.timestamp().as_millisecond())
@@ -216,14 +217,14 @@ mod tests {
     }
 
     #[test]
-    fn dates_stay_by_default() {
+    fn zone_change_moves_no_dates_by_default() {
         let mut class = class();
         assert_eq!(change_zone(&mut class, "America/Los_Angeles", false), 0);
         assert_eq!(dates(&class), [WINTER_MS, SUMMER_MS, WINTER_MS].map(Some));
     }
 
     #[test]
-    fn keeping_times_needs_new_level() {
+    fn keeping_local_times_requires_feature_level() {
         assert_eq!(levels::required_level(&request("UTC", true)), levels::KEEP_TIMES);
         assert_eq!(levels::required_level(&request("UTC", false)), levels::FLOOR);
     }

@@ -77,7 +77,7 @@ fn extension_triggers_sweep_of_affected_student_only() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    // Bob's work is no longer late, but only a sweep that visits him notices.
+    // Bob's work is flagged as late although it isn't. If the sweep visited him, it would clear the flag.
     class.submission(&hw1, &bob, 1, true);
     class.set_due_date(&hw1, class.world.now_ms + 2 * HOUR_MS);
     class.world.now_ms += 3 * HOUR_MS;

@@ -1,7 +1,8 @@
 //! Keeps a course's formulas valid: its calculated columns, its result table and its prerequisites.
 //!
-//! A change is refused only for the errors that it causes. A formula can also break without being changed, for example
-//! when a group outgrows a list of weights. Its values then can't be calculated, but other changes still succeed.
+//! A change is only refused if it introduces new errors. A formula can also break without being edited, for example
+//! when a group gets more assignments than the formula has weights. The broken formula can't be evaluated, but doesn't
+//! block other changes.
 
 use std::mem::discriminant;
 
@@ -159,7 +160,8 @@ fn check_table(policy: &GradingPolicy) -> Result<()> {
     })
 }
 
-/// Refuses a changed scheme that would have no effect, or whose boundaries look like points.
+/// Refuses a changed grading scheme if the result table doesn't use it, or if its boundaries appear to be in points
+/// instead of percentages.
 fn check_scheme(before: &GradingPolicy, after: &GradingPolicy) -> Result<()> {
     let Some(top) = after.levels.first() else { return Ok(()) };
     let is_unused = !after.results.is_empty() && after.results.iter().all(|row| row.label != results::LETTER);
@@ -191,7 +193,7 @@ fn refuse_lost_name(problem: &FormulaProblem) -> Result<()> {
 struct Course {
     policy: GradingPolicy,
     groups: Vec<AssignmentGroup>,
-    /// Includes the unpublished ones.
+    /// All assignments, including unpublished ones.
     assignments: Vec<AssignmentRecord>,
 }
 

@@ -69,7 +69,8 @@ pub(crate) fn add_attempt(
         counts::set_needs_grading(tx, assignment, &user_id, true)?;
     }
     let mut counted = checks::arrival::queue_check(tx, assignment, &submission, counted)?;
-    // Most work is on time and has no grade yet, so there is nothing to derive. A quiz is settled with its score.
+    // Skip deriving the grade in the common case: work that is on time and ungraded. A quiz's grade is derived
+    // separately, once the attempt is scored.
     if is_derived && needs_settling && !quiz::is_quiz(assignment) {
         settle::work_changed(tx, assignment, &user_id, true)?;
         let settled = effective_attempt::of(&*tx.store, &assignment_id, &user_id)?.counted;

@@ -1,6 +1,7 @@
-//! Adds a `git push` to a submission: its commit, its pack, and the condition that nobody has submitted meanwhile.
+//! Attaches the commit and pack of a `git push` to a submission. The push is refused if another submission has arrived
+//! in the meantime.
 //!
-//! The pack travels as the last file of the upload, but is not one of the submitted files. Receipts and the
+//! The pack is sent as the last file of the upload, but is not one of the submitted files. Receipts and the
 //! assignment's limits on files therefore ignore it.
 
 use lectern_proto::internal::v1::{CourseRecord, GitRecord, PushRecord, UploadRecord};
@@ -59,7 +60,8 @@ pub(crate) fn add(
     Ok(session)
 }
 
-/// Returns the packs that a new pack builds on, or `None` if the attempt can't be extended. Attempt 0 has no packs.
+/// Returns the packs of `attempt`, or `None` if a new pack can't build on them. An `attempt` of 0 means that the new
+/// pack has no base, so the list is empty.
 fn base_packs(tx: &Tx<'_, '_>, session: &UploadRecord, attempt: u32) -> StoreResult<Option<Vec<String>>> {
     if attempt == 0 {
         return Ok(Some(Vec::new()));

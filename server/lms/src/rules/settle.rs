@@ -1,8 +1,12 @@
 //! Writes grades. From feature level 10, no other module does.
 //!
-//! A command stores its facts and then calls this module, which derives the student's grades
-//! (`lectern_grading::derive`) and writes what differs. The grade record, the attempt that counts, each attempt's
-//! lateness and the gradebook row are caches of that result.
+//! A command stores its *facts*, such as an attempt or an entered score, and then calls this module to *settle* the
+//! student's work. Settling derives the grades from the facts and the current rules (`lectern_grading::derive`), and
+//! writes any differences. The grade record, the attempt that counts, each attempt's lateness and the gradebook row are
+//! caches of that result.
+//!
+//! A rule change only lowers a posted grade if the command explicitly allows it (gives *consent*). Otherwise the grade
+//! is *frozen* at its current value.
 //!
 //! ```text
 //! a score, an attempt ──► this file ───┐
@@ -32,7 +36,8 @@ use student::{Cause, Student};
 use write::Summary;
 pub(crate) use write::{put_grade, remove_grade};
 
-/// Returns true if grades are derived. Below that feature level, `level9/` calculates them.
+/// Returns true if the cluster's feature level lets this module derive grades. At lower levels, `level9/` calculates
+/// them.
 pub(crate) fn is_active(store: &dyn Store) -> StoreResult<bool> {
     Ok(store.feature_level()? >= levels::DERIVED_GRADES)
 }
@@ -49,15 +54,16 @@ pub(crate) fn enter(
     let user_id = record.user_id.clone();
     settle_one(tx, course, assignment, &user_id, &Cause::Given(&record))?;
     if assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some()) {
-        // A retake on paper is paid for once it has a score, which leaves less for late work.
+        // A retake without a submission (e.g. on paper) is charged to the student's allowance once it has a score. That
+        // leaves less of the allowance for late work, so settle again.
         settle_one(tx, course, assignment, &user_id, &Cause::Refresh)?;
     }
     Ok(grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.unwrap_or(record))
 }
 
-/// Settles a student's work after an attempt, a choice or a quiz result has changed.
+/// Updates a student's grades after a change to their attempts, their chosen attempt or a quiz result.
 ///
-/// Unless `lower` is set, a posted automatic score is frozen instead of falling.
+/// If a posted automatic score would fall, it is frozen at its current value, unless `lower` is set.
 pub(crate) fn work_changed(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -68,7 +74,8 @@ pub(crate) fn work_changed(
     settle_one(tx, &course, assignment, user_id, &Cause::Work { lower, replace_person: false })
 }
 
-/// Settles a quiz after a person has scored written answers. The quiz's score replaces a typed one.
+/// Updates a quiz grade after a person has scored written answers. The quiz's score replaces any manually entered
+/// score.
 pub(crate) fn answers_scored(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
     let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?.unwrap_or_default();
     settle_one(tx, &course, assignment, user_id, &Cause::Work { lower: true, replace_person: true })
@@ -98,7 +105,8 @@ fn settle_one(
     summary.finish(tx, course)
 }
 
-/// Freezes a grade if `score`, its new rubric score, would lower it. Returns true in that case.
+/// Freezes a grade at its current value if the new rubric total `score` would lower the grade. Returns true in that
+/// case.
 pub(crate) fn freeze_if_lower(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -119,7 +127,8 @@ pub(crate) fn freeze_if_lower(
     Ok(true)
 }
 
-/// Returns `record` as it would be stored as a new score. Returns `None` if the student would have no grade.
+/// Returns the grade that would result from entering `record`, without storing it. Returns `None` if the student would
+/// have no grade.
 pub(crate) fn derived(
     view: &View<'_>,
     course: &CourseRecord,
@@ -135,8 +144,8 @@ pub(crate) fn derived(
     }))
 }
 
-/// Returns the score to enter so that `points` are left after the late deduction from the attempt that `grade` is for.
-/// Returns `None` if no valid score does that.
+/// Returns the score to enter so that `points` remain after the late deduction, or `None` if there is no such valid
+/// score. The deduction is calculated for `grade.attempt`.
 pub(crate) fn score_before_deduction(
     view: &View<'_>,
     course: &CourseRecord,

@@ -28,7 +28,8 @@ pub(crate) fn update(
         if forget {
             unused.extend(delete_rows(tx, &before.assignment_id)?);
         } else if was_open && !(starter::is_same(&*tx.store, &old, &new)? && is_open(&*tx.store, after, tx.now_ms())?) {
-            // Hiding the assignment saves the version too. Later, it couldn't be told from a draft that nobody saw.
+            // Also save the version when the assignment becomes hidden. A later update couldn't tell whether students
+            // ever saw these files.
             save(tx, &before.assignment_id, old)?;
         }
     }
@@ -48,7 +49,8 @@ fn save(tx: &mut Tx<'_, '_>, assignment_id: &str, version: StarterVersionRecord)
         Some((_, last)) if starter::is_same(&*tx.store, &last, &version)? => (count - 1, last),
         _ => (count, version),
     };
-    // Beyond the limit, the newest version is overwritten. Clones still share the earlier ones with it.
+    // Once the limit is reached, the replaced version is not saved. Students' clones still have the earlier versions in
+    // common with the new history.
     if index < starter::MAX_REPLACED {
         let key = key2(assignment_id, u32::try_from(index).unwrap_or(u32::MAX));
         tx.put(tables::StarterVersions, key, &StarterVersionRecord { replaced_at_ms: tx.now_ms(), ..version });

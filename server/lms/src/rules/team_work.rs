@@ -71,8 +71,8 @@ pub(crate) fn submit_for_recorded_team(
     Ok(submitter_result.expect("the submitter is a member"))
 }
 
-/// Lets a student's teams spend more units on late work, after the student was given more. Returns the students whose
-/// grades can change.
+/// Raises the allowance (e.g. late days) available to a student's team submissions, after the student's own allowance
+/// was increased. Returns the students whose grades can change.
 pub(crate) fn raise_team_units(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> StoreResult<BTreeSet<String>> {
     let mut affected = BTreeSet::from([user_id.to_owned()]);
     for assignment in allowances::assignments(&*tx.store, course_id)? {

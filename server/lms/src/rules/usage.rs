@@ -156,7 +156,7 @@ pub(crate) fn free_text(tx: &mut Tx<'_, '_>, course_id: &str, student: Option<&s
     Ok(())
 }
 
-/// Adds a file that the course already pays for to its owner's usage.
+/// Adds a file to its owner's usage. The course's usage already includes the file.
 pub(crate) fn add_owned_file(tx: &mut Tx<'_, '_>, file: &FileRecord) -> StoreResult<()> {
     change(tx, &file.course_id, &file.owner_user_id, |usage| usage.bytes = usage.bytes.saturating_add(file.size))
 }

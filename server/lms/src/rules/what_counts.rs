@@ -1,5 +1,5 @@
-//! Records choices of the attempt that counts, and ends them when a new attempt arrives. `settle.rs` decides in all
-//! other cases.
+//! Records an explicit choice of which attempt counts, and clears the choice when a new attempt arrives. If there is no
+//! such choice, `settle.rs` selects the attempt.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, SubmissionRecord};
 use lectern_proto::v1::{ChosenBy, Counted, CountsBecause};
@@ -90,7 +90,7 @@ pub(crate) fn choose(
     }
     let key = key2(&assignment.assignment_id, user_id);
     let before = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
-    // Without a choice, the attempt stays until settling selects another.
+    // If the choice is being cleared, the current attempt keeps counting until `settle` selects another.
     let unchosen = CountedRecord { attempt: before.counted.attempt, ..CountedRecord::default() };
     let record = record.filter(|record| record.chosen_at_ms.is_some()).unwrap_or(unchosen);
     tx.put(tables::Counted, key.clone(), &record);

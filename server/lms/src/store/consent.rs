@@ -1,4 +1,4 @@
-//! Finds the consent to lower posted grades in a command.
+//! Determines whether a command allows posted grades to be lowered.
 
 use lectern_proto::internal::v1::command::Body;
 

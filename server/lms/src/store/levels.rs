@@ -77,17 +77,17 @@ pub const FINAL_LABELS: u32 = 10;
 pub const WORKER_TOKENS: u32 = 10;
 /// From this level, a push stores its git history, replaced starter files are kept, and files can be executable.
 pub const GIT_HISTORY: u32 = 10;
-/// From this level, a node that finishes its join with a second token uses that token up.
+/// From this level, if a node resumes an unfinished join with a different token, that token counts as used too.
 pub const ONE_TIME_JOINS: u32 = 10;
-/// A change of a course's time zone can keep the times of day of its dates.
+/// From this level, a course's dates can keep their local times of day when its time zone changes.
 pub const KEEP_TIMES: u32 = 10;
-/// From this level, a course stores the base of its folder, and modules and materials have revisions.
+/// From this level, a course stores the merge base for its folder, and modules and materials have revisions.
 pub const COURSE_FOLDERS: u32 = 10;
 /// From this level, runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
 /// From this level, a question's options can have weights.
 pub const OPTION_WEIGHTS: u32 = 10;
-/// From this level, assignments, announcements and excuses can be for some sections.
+/// From this level, assignments, announcements and excuses can be limited to specific sections.
 pub const AUDIENCES: u32 = 10;
 /// From this level, administrators can change usernames.
 pub const USERNAME_CHANGES: u32 = 10;
@@ -102,16 +102,18 @@ pub const FORMULAS: u32 = 10;
 /// From this level, mail also reports announcements, moved dates and decisions, and tells staff about questions and
 /// requests.
 pub const MORE_MAIL: u32 = 10;
-/// From this level, a provider can leave a user's groups unknown, and its SIS ids match regardless of leading zeros.
+/// From this level, an identity provider can omit a user's groups, and the provider's SIS ids are matched regardless of
+/// leading zeros.
 pub const PROVIDER_CLAIMS: u32 = 10;
-/// From this level, coursework counts towards mastery, practice gets no harder after a miss, and the tutor's answers
-/// record its confidence.
+/// From this level, coursework counts towards mastery, practice gets no harder after a wrong answer, and the tutor
+/// records its confidence in each answer.
 pub const ADAPTIVE_TUTOR: u32 = 10;
 /// From this level, students can join a team that has saved a draft, until the team submits.
 pub const JOIN_AFTER_DRAFT: u32 = 10;
 /// From this level, students can run the public tests on a runner.
 pub const PUBLIC_RUNS: u32 = 10;
-/// From this level, checkers have images and trial runs, approvals outlast corrections, and courses can be trusted.
+/// From this level, checkers have images and trial runs, and corrected tests can inherit an approval for network
+/// access. Courses can be marked as trusted, which approves their tests automatically.
 pub const PREPARATION: u32 = 10;
 /// From this level, tests can read a submission's metadata, and a check can take 40 minutes.
 pub const CHECK_CONTRACTS: u32 = 10;

@@ -163,7 +163,8 @@ tables! {
     OpenQuizAttempts = 64: [ASSIGNMENT, USER] => Raw(U32),
     /// Exam attempts in progress. The value is the course id.
     RunningExams = 65: [USER, ASSIGNMENT] => Raw(Text),
-    /// A code for the whole course uses `NO_ID` as the section id. Opening a code deletes the course's expired ones.
+    /// A code for the whole course uses `NO_ID` as the section id. A course's expired codes are deleted when it gets a
+    /// new code.
     RoomCodes = 112: [COURSE, ASSIGNMENT, Id("section_id")] => RoomCodeRecord,
     StudentAllowances = 70: [COURSE, USER] => StudentAllowancesRecord,
     /// Requests for an extension.
@@ -208,9 +209,9 @@ tables! {
     Markings = 145: [ASSIGNMENT, USER, U32("attempt")] => MarkingRecord,
     GradingHolds = 146: [ASSIGNMENT, Id("grader_id")] => GradingHoldRecord,
     GradersOf = 147: [ASSIGNMENT, USER] => Raw(Text),
-    /// Comments shared by all graders use `NO_ID` as the grader id.
-    /// The base of a course's folder.
+    /// The merge base for syncing a course with its folder.
     CourseBase = 106: [COURSE, Text("name")] => CourseBaseRecord,
+    /// Comments shared by all graders use `NO_ID` as the grader id.
     SavedComments = 148: [COURSE, Id("grader_id"), Id("comment_id")] => SavedCommentRecord,
     LineComments = 149: [ASSIGNMENT, USER, U32("attempt"), Id("comment_id")] => LineCommentRecord,
     Accesses = 155: [COURSE, Time("day"), Id("reader_id"), Id("student_id"), ASSIGNMENT] => AccessRecord,

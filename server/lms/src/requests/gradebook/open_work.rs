@@ -23,10 +23,10 @@ impl Gradebook<'_> {
         let mut open = OpenWork::default();
         for (index, (column, assignment)) in (0..).zip(self.columns.iter().zip(&self.ledger.assignments)) {
             let cell = row.cell(assignment.number);
-            // Only dates count for anonymous work, so that the row doesn't reveal who has submitted.
+            // Under anonymous grading, ignore submissions and scores, so that the row doesn't reveal who has submitted.
             let is_anonymous = anonymous::is_active(assignment);
             let (is_submitted, is_graded) = (!is_anonymous && cell.attempts > 0, !is_anonymous && cell.score.is_some());
-            // A score without a submission may be the one for missing work, which a submission still replaces.
+            // Work can have a score and still be open: a submission would replace the score for missing work.
             let takes_submissions = || assignment.settings.as_ref().is_some_and(dates::takes_submissions);
             if cell.excused || is_submitted || (is_graded && !takes_submissions()) {
                 continue;
@@ -43,7 +43,8 @@ impl Gradebook<'_> {
     }
 }
 
-/// Returns the extension if the student's due or closing date is later than the class's and still ahead.
+/// Returns the student's extension if it is still running: their due or closing date is later than that of the class,
+/// and hasn't passed.
 fn open_extension(column: u32, own: &EffectiveDates, class: &EffectiveDates, now_ms: i64) -> Option<OpenExtension> {
     let is_open = |own: Option<i64>, class: Option<i64>| {
         class.is_some_and(|class| own.is_none_or(|own| own > class && own >= now_ms))

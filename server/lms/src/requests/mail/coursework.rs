@@ -15,10 +15,10 @@ use crate::store::keys::key2;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, tables};
 
-/// An automatic grade that changes this soon after a submission is that submission's result.
+/// If an automatic grade changes within this time after a submission, assume that the submission caused the change.
 const OWN_RESULT_MS: i64 = 60 * 60 * 1000;
-/// Moved dates are only reported if the assignment is open or due this soon. Otherwise, replanning a term would send
-/// an email for every assignment.
+/// A date change is only emailed if the assignment is open, or is due within this time. Otherwise, replanning a term
+/// would send an email for every assignment.
 const UPCOMING_MS: i64 = 14 * 24 * 60 * 60 * 1000;
 
 /// Returns an email about a posted grade that is new or has changed.

@@ -1,7 +1,7 @@
 //! Derives the emails to send from the state.
 //!
-//! Users get no email about something they have already read. This module finds the tasks. Its siblings find each
-//! task's recipients.
+//! Users get no email about something they have already read. This module finds the *tasks*: events that may require
+//! emails. The other modules in `mail/` find each task's recipients.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, EnrollmentRecord};
 use lectern_proto::v1::{CourseState, MailKind, User};
@@ -249,13 +249,14 @@ impl TaskContext<'_> {
         Ok((found, last.map(|(_, member)| member.user_id.clone())))
     }
 
-    /// Returns a member's access to the course. Being an administrator adds nothing.
+    /// Returns a member's access to the course, ignoring any administrator rights.
     pub fn access(&self, member: &EnrollmentRecord) -> CourseAccess {
         let enrollment = Some(member.clone()).filter(enrollment::grants_access);
         CourseAccess { course: self.course.clone(), enrollment, admin: false }
     }
 
-    /// Returns a mail id that names the course, so that deleting the course's work finds the record.
+    /// Builds a mail id that contains the course id. When the course's work is deleted, the records of its sent emails
+    /// are found by that course id.
     pub fn mail_id(&self, prefix: &str, id: &str) -> String {
         format!("{prefix}-{}-{id}", self.course.course_id)
     }

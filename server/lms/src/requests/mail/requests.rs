@@ -1,5 +1,5 @@
-//! Emails about requests for late work and extensions: to the instructors while one is pending, and to the student once
-//! it is decided.
+//! Emails about late-work requests and extension requests. Instructors are emailed about a pending request, and the
+//! student is emailed about the decision.
 
 use lectern_proto::internal::v1::{AssignmentRecord, ExtensionRequestRecord};
 use lectern_proto::v1::TimeRequestState;
@@ -11,7 +11,8 @@ use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, limits, tables};
 
-/// Returns the emails about a late-work request, or about the extension requests for an assignment. `id` names either.
+/// Returns the emails about a late-work request, or about an assignment's extension requests. `id` is the id of the
+/// late-work request or of the assignment.
 pub(super) fn emails(ctx: &TaskContext<'_>, id: &str) -> Result<Batch> {
     if let Some(request) = ctx.store.record(tables::ExtensionRequests, &key2(&ctx.course.course_id, id))? {
         return late_work_emails(ctx, &request);
@@ -19,8 +20,10 @@ pub(super) fn emails(ctx: &TaskContext<'_>, id: &str) -> Result<Batch> {
     ctx.assignment(id)?.map_or(Ok(Batch::default()), |assignment| extension_emails(ctx, &assignment))
 }
 
-/// Instructors get one email for the requests that arrived since their last one. A request that the late rule granted
-/// needs no email, because the student saw the answer at once.
+/// Returns the emails about an assignment's extension requests.
+///
+/// An instructor gets a single email for all requests that arrived since the previous email. If the late rule granted a
+/// request automatically, no email is needed, because the student saw the answer at once.
 fn extension_emails(ctx: &TaskContext<'_>, assignment: &AssignmentRecord) -> Result<Batch> {
     let id = &assignment.assignment_id;
     let (prefix, limit) = (key1(&ctx.course.course_id), limits::STUDENTS_COUNTED);

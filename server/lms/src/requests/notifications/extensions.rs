@@ -1,4 +1,5 @@
-//! Notifications about requests for an extension. A granted request needs none, because it changes the student's dates.
+//! Notifications about extension requests. Granted requests are left out, because the student is already notified of
+//! the changed dates.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +13,7 @@ use crate::requests::time_requests;
 use crate::store::keys::{key1, key2};
 use crate::store::{Order, StoreExt, StoreResult, limits, tables};
 
-/// The most pending requests that are counted in a course.
+/// The maximum number of pending requests to count per course.
 const MAX_COUNTED: usize = 500;
 
 /// Returns an instructor's notifications: one for each assignment with pending requests.

@@ -86,8 +86,8 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
     Ok(v1::UpdateItemResponse { version: put_version(tx, item, content), old_key_quizzes })
 }
 
-/// Returns the slugs of the quizzes that have asked a question. Samples each quiz's attempts, which finds all but very
-/// rarely drawn questions.
+/// Returns the slugs of the quizzes whose attempts include this question. Only a sample of the attempts is read, so a
+/// quiz that very rarely draws the question can be missed.
 fn quizzes_that_asked(store: &dyn Store, item: &ItemRecord) -> Result<Vec<String>> {
     const SAMPLE: usize = 300;
     let mut slugs = Vec::new();

@@ -191,8 +191,8 @@ fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade
     refuse(refusal)
 }
 
-/// Adds a regrade to the quiz, replacing earlier regrades of the same question. `AlsoRight` regrades accumulate instead
-/// of replacing each other or a new key.
+/// Adds a regrade to the quiz, replacing earlier regrades of the same question. As an exception, an `AlsoRight` regrade
+/// keeps earlier `AlsoRight` and `NewKey` regrades.
 fn record_regrade(quiz: &mut QuizRecord, regrade: ItemRegrade) {
     let adds = regrade.rule() == RegradeRule::AlsoRight;
     quiz.regrades.retain(|it| {

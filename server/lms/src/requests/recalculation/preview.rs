@@ -1,7 +1,7 @@
-//! Previews changes of rules, one page of students at a time.
+//! Previews how changes to the grading rules would affect grades, one page of students at a time.
 //!
-//! Each page runs the real commands on an overlay, and then their batches for that page's students. It compares the
-//! gradebook rows before and after.
+//! For each page, the real commands run on a temporary overlay. The recalculations that they trigger then run for that
+//! page's students. Finally, the old and new gradebook rows are compared.
 
 use std::cmp::Ordering;
 
@@ -39,7 +39,7 @@ const PAGE: usize = 500;
 /// The maximum number of changes in one preview.
 const MAX_CHANGES: usize = 1_000;
 
-/// Returns how some writes would change the grades of one page of students. Staff only.
+/// Returns how the requested changes would affect the grades of one page of students. Staff only.
 pub fn preview_rule_changes(
     view: &View<'_>,
     request: &v1::PreviewRuleChangesRequest,
@@ -58,7 +58,7 @@ pub fn preview_rule_changes(
     let students = batches::next_students(view.store, course_id, &[], &after, PAGE)?;
     let last = students.last().map_or("", |last| &last.user_id);
     preview::run(view, |tx| {
-        // The changes come after every real log entry.
+        // Use a very high log index, so that the previewed changes count as newer than every real log entry.
         tx.context.index = u64::MAX / 2;
         for change in &request.changes {
             tx.context.index += 1;
@@ -118,10 +118,10 @@ fn apply_change(tx: &mut Tx<'_, '_>, change: &v1::RuleChange) -> Result<bool> {
     }
 }
 
-/// Runs the jobs that the changes have scheduled to rescore work. Skips batches outside the page, which covers the user
-/// ids after `after`, up to `last`.
+/// Runs the rescoring jobs that the previewed changes have scheduled. Skips batches outside the current page, which
+/// covers the user ids in `(after, last]`.
 fn run_jobs(tx: &mut Tx<'_, '_>, (after, last): (&str, &str)) -> Result<()> {
-    // Moves a job's cursor to the page. Returns false if it is beyond the page.
+    // Advances a job's cursor to the start of the page. Returns false if the cursor is already past the page's end.
     let seek = |assignment_id: &str, cursor: &mut Vec<u8>| {
         if !after.is_empty() {
             *cursor = std::mem::take(cursor).max(key3(assignment_id, after, u32::MAX));
@@ -176,9 +176,9 @@ impl State<'_> {
 struct Comparison<'a> {
     before: State<'a>,
     after: State<'a>,
-    /// The assignments that are published afterwards, with their former points.
+    /// The assignments that are published after the changes, each with its points possible before the changes.
     columns: Vec<(AssignmentRecord, i64)>,
-    /// Whether grades that were frozen before count as frozen by the changes.
+    /// If true, the preview reports all frozen grades. Otherwise it only reports newly frozen grades.
     counts_all_frozen: bool,
     response: v1::PreviewRuleChangesResponse,
 }
@@ -247,7 +247,8 @@ impl<'a> Comparison<'a> {
     }
 }
 
-/// Returns whether a score rises or falls, as a share of the points possible. Becoming missing is a fall.
+/// Returns whether a score rises or falls, as a fraction of the points possible. If the work becomes missing, the score
+/// counts as falling.
 fn direction((old, old_possible): (Cell, i64), (new, new_possible): (Cell, i64)) -> Ordering {
     match (old.score, new.score) {
         (None, None) => Ordering::Equal,

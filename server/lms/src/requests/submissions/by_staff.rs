@@ -25,7 +25,7 @@ pub(crate) fn submit_for_student(
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = grade::gradable_assignment(&*tx.store, &access, &request.assignment)?;
     if anonymous::is_active(&assignment) {
-        // Whoever submits the work can later recognise it.
+        // The staff member who submits the work knows whose it is, which defeats anonymous grading.
         access.require_instructor()?;
     }
     let student = enrollment::require_student(&*tx.store, &access, &request.user)?;

@@ -52,7 +52,7 @@ fn stated_time_decides_lateness() {
 }
 
 #[test]
-fn names_the_staff_member() {
+fn submission_records_staff_member() {
     let mut class = class();
     submit(&mut class, "tom", request()).unwrap();
     let by_staff = submission(&class, "ada").by_staff.unwrap();

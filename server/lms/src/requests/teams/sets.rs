@@ -218,8 +218,8 @@ pub(crate) fn saturating_u32(count: usize) -> u32 {
 
 /// Adds the calling student to a team, creating the team if it doesn't exist.
 ///
-/// Once a team has submitted, only staff can add members. A student who joins a team with a draft can read it, and so
-/// can't leave again.
+/// Once a team has submitted, only staff can add members. Students can still join a team that has only saved a draft.
+/// They can't leave again, because they may have read the draft.
 pub(crate) fn join_team(tx: &mut Tx<'_, '_>, request: &v1::JoinTeamRequest) -> Result<v1::JoinTeamResponse> {
     let (access, set) = open_for_sign_up(tx, &request.course, &request.team_set)?;
     let user_id = tx.actor.user_id().to_owned();

@@ -1,7 +1,8 @@
-//! Approvals, which let a checker's preparation use the network.
+//! Approvals, which allow network access while a runner prepares a checker's tests.
 //!
-//! An approval belongs to a bundle. A corrected bundle can keep it, but gets no network itself: runners go on preparing
-//! from the approved files. So the server need not trust the digest that the instructor's program sends.
+//! An approval applies to one bundle (a checker's uploaded files). A corrected bundle inherits the approval if its
+//! setup digest is unchanged. The server doesn't have to trust this client-supplied digest: runners still prepare from
+//! the approved files, so the corrected files never get network access.
 
 use lectern_proto::internal::v1::CheckerVersionRecord;
 use lectern_proto::v1::{CheckerSettings, SetCheckerRequest};
@@ -13,7 +14,7 @@ use crate::store::keys::{key1, key2};
 use crate::store::levels::PREPARATION;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
-/// Returns the approved bundle that newly uploaded tests can be prepared from, or 0 if there is none.
+/// Returns the version of the bundle whose approval newly uploaded tests can inherit, or 0 if there is none.
 pub(crate) fn inheritable(
     tx: &Tx<'_, '_>,
     assignment_id: &str,
@@ -33,8 +34,9 @@ pub(crate) fn inheritable(
     })
 }
 
-/// Sets the approval on every version that uses the files of `bundle` and no other image. Checks may still be waiting
-/// for an earlier version with those files.
+/// Grants or revokes the approval of all checker versions that use the files of `bundle`. Earlier versions are
+/// included, because they may still have waiting checks. A version that names an image other than `image` is not
+/// granted approval.
 pub(crate) fn set(
     tx: &mut Tx<'_, '_>,
     assignment_id: &str,
@@ -54,7 +56,8 @@ pub(crate) fn set(
     if approved { Ok(()) } else { bundle::release_approved(tx, assignment_id, bundle) }
 }
 
-/// Makes a version's checks wait for an approval of its own files. A trusted course has that approval already.
+/// Drops a version's inherited approval, so that its checks wait until its own files are approved. In a trusted course,
+/// the files are approved immediately.
 pub(crate) fn require(
     tx: &mut Tx<'_, '_>,
     assignment_id: &str,

@@ -51,7 +51,7 @@ pub(crate) fn delete_unused(tx: &mut Tx<'_, '_>, assignment_id: &str, version: u
     release_approved(tx, assignment_id, version)
 }
 
-/// Takes a reference to an approved bundle, which runners prepare later tests from.
+/// Takes a reference to an approved bundle. Runners need its files to prepare the bundles that inherit its approval.
 pub(crate) fn hold_approved(tx: &mut Tx<'_, '_>, assignment_id: &str, version: u32) -> StoreResult<()> {
     let mut bundle = checker::version(&*tx.store, assignment_id, version)?;
     bundle.open += 1;
@@ -59,7 +59,7 @@ pub(crate) fn hold_approved(tx: &mut Tx<'_, '_>, assignment_id: &str, version: u
     Ok(())
 }
 
-/// Drops a bundle's reference to the earlier bundle that its approval was kept from, if it has one.
+/// If this bundle inherited its approval from an earlier bundle, drops the reference to that earlier bundle.
 pub(crate) fn release_approved(tx: &mut Tx<'_, '_>, assignment_id: &str, version: u32) -> StoreResult<()> {
     let mut bundle = checker::version(&*tx.store, assignment_id, version)?;
     if bundle.approved_bundle == 0 {

@@ -7,7 +7,8 @@
 //! ```
 //!
 //! A runner leases a run as it leases a check, and can't tell them apart. Every state has a time limit, so a run is
-//! deleted even if its owner and its runner both vanish. The quota's row names the run, and outlives it.
+//! deleted even if its owner and its runner both vanish. The owner's quota row holds the id of their latest run, and is
+//! kept after that run is deleted.
 
 use lectern_proto::internal::v1::{
     CheckLeaseRecord, PublicRunRecord, ScheduleRecord, UploadRecord, schedule_record::What,
@@ -97,7 +98,8 @@ pub(crate) fn grant(tx: &mut Tx<'_, '_>, mut run: PublicRunRecord, process: &str
     Ok(Some(lease))
 }
 
-/// Ends a lease. Without a report the run is tried again or fails. An empty `failure` means that the runner was lost.
+/// Ends a run's lease. If there is no report, the run is retried, or fails after `MAX_TRIES` tries. An empty `failure`
+/// then means that the runner stopped responding.
 pub(crate) fn end_lease(
     tx: &mut Tx<'_, '_>,
     run: PublicRunRecord,
@@ -108,12 +110,12 @@ pub(crate) fn end_lease(
         Some(report) => set_state(tx, PublicRunRecord { report: Some(report.clone()), ..run }, CheckState::Checked),
         None if run.tries < MAX_TRIES => set_state(tx, run, CheckState::Waiting),
         None if failure.is_empty() => abandon(tx, run),
-        // The student's code can cause such a failure, so the run counts.
+        // The student's code may have caused this failure, so the run still counts towards the quota.
         None => set_state(tx, PublicRunRecord { failure: failure.into(), ..run }, CheckState::Failed),
     }
 }
 
-/// Fails a run that no runner has finished, and gives it back to the quota.
+/// Marks a run as failed because no runner finished it. The run no longer counts towards the quota.
 fn abandon(tx: &mut Tx<'_, '_>, run: PublicRunRecord) -> StoreResult<()> {
     let key = public_run::quota_key(&run);
     if let Some(mut quota) = tx.store.record(tables::RunQuotas, &key)? {

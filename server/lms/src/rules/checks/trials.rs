@@ -1,7 +1,7 @@
 //! Trial runs. A runner tries each new checker version once, without a submission, and reports what it finds.
 //!
-//! A trial goes before all checks, since it prepares the tests and pins their image. It may take an hour, so its lease
-//! is long, but ends when its runner process is gone.
+//! Trials take priority over checks, because a trial prepares the tests and pins their image. A trial may take an hour,
+//! so it gets a long lease. The lease ends early if the runner process is gone.
 
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::{CheckLeaseRecord, CheckerRecord, FileRecord, FileUse};
@@ -14,13 +14,13 @@ use crate::store::keys::{NO_ID, key1, key2};
 use crate::store::levels::PREPARATION;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
-/// The maximum number of trials that wait. The oldest gives way.
+/// The maximum number of queued trials. If the queue is full, the oldest trial is dropped.
 const MAX_WAITING: usize = 200;
 /// The number of leases without a result after which a trial fails.
 const MAX_TRIES: u32 = 3;
 /// How long a lease lasts if its runner process stays alive.
 const LEASE_MS: i64 = 3 * 60 * 60 * 1000;
-/// The maximum number of problems, and of notes, that are stored.
+/// The maximum number of problems stored for a trial. Notes have the same limit.
 const MAX_FINDINGS: usize = 20;
 /// The maximum length of a finding.
 const MAX_FINDING_BYTES: usize = 5_000;
@@ -57,7 +57,7 @@ pub(crate) fn dequeue(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<(
     leases::change_runner(tx, NO_ID, |all| all.trial_assignment_ids.retain(|id| id != assignment_id))
 }
 
-/// Returns the first checker whose trial none of the `alive` processes is running.
+/// Returns the first checker whose queued trial isn't already running on a process in `alive`.
 pub(crate) fn next(store: &dyn Store, alive: &[String], now_ms: i64) -> StoreResult<Option<CheckerRecord>> {
     for assignment_id in queued(store)? {
         let Some(record) = store.record(tables::Checkers, &key1(&assignment_id))? else { continue };
@@ -107,7 +107,8 @@ pub(crate) fn tests(store: &dyn Store, record: &CheckerRecord) -> StoreResult<Ch
     Ok(tests)
 }
 
-/// Records a runner's report. Without a result, the trial waits again. Returns false if the runner has no such lease.
+/// Records a runner's report on a trial. If the report has no result, the trial is requeued. Returns false if the
+/// runner doesn't hold the lease.
 pub(crate) fn report(tx: &mut Tx<'_, '_>, request: &ReportCheckRequest) -> StoreResult<bool> {
     let Some(mut record) = tx.store.record(tables::Checkers, &key1(&request.check_id))? else { return Ok(false) };
     let lease = record.trial_lease.take();

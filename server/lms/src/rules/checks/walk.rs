@@ -145,7 +145,7 @@ fn update_attempt(
         tx.event(EventKind::Submission, &course.course_id, &assignment.assignment_id, audience);
     }
     if entry.walk() == CheckWalk::Resume && settle::is_active(&*tx.store)? {
-        // New settings are a change of rules, not a new result. They must not lower a posted grade.
+        // Changing the checker's settings counts as a rule change, so it must not lower a posted grade.
         let read = |tx: &Tx<'_, '_>| grade::grade(&*tx.store, &assignment.assignment_id, user_id);
         if read(tx)?.as_ref().is_some_and(grade::is_by_checker) {
             settle::rules_changed_now(tx, course, assignment, user_id)?;

@@ -1,4 +1,4 @@
-//! Prices and stores single grades.
+//! Calculates the late deduction for a single grade, and stores the grade.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord};
 

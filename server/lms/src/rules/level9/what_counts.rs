@@ -1,4 +1,4 @@
-//! Changes which attempt counts, and moves the late days to it.
+//! Changes which attempt counts, and spends the student's late days on that attempt instead.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, SubmissionRecord};
 

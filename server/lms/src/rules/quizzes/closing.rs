@@ -93,7 +93,7 @@ pub(crate) fn reschedule(
     Ok(())
 }
 
-/// Reschedules the open attempts of all quizzes in a course, because a late rule may close them at another time.
+/// Reschedules the open attempts of all quizzes in a course, because a changed late rule can move their closing times.
 pub(crate) fn reschedule_for_late_rule(tx: &mut Tx<'_, '_>, course: &CourseRecord) -> Result<()> {
     for assignment in crate::records::assignment::published_assignments(&*tx.store, &course.course_id)? {
         reschedule(tx, course, &assignment, None)?;

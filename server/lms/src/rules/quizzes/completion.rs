@@ -43,7 +43,8 @@ pub(crate) fn complete(
     tx.delete(tables::OpenQuizAttempts, attempt::open_attempt_key(&attempt));
     exams::end(tx, &attempt);
     submit(tx, course, assignment, &attempt, ended)?;
-    // If the highest score counts, another attempt must not lower a posted grade. A continuation replaces a score.
+    // If the highest score counts, a new attempt must not lower a posted grade. The exception is the continuation of a
+    // reopened attempt, which replaces that attempt's score.
     let lower = attempt.continuation.is_some()
         || quiz.settings.as_ref().is_some_and(|it| matches!(it.keep(), KeepScore::Latest | KeepScore::Average));
     update_grade(tx, assignment, &quiz, &attempt.user_id, lower)?;

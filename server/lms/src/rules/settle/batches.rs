@@ -1,7 +1,8 @@
-//! Settles many students after a change of rules, in batches.
+//! Recalculates many students' grades after a rule change, in batches.
 //!
-//! A handler only queues a recalculation. Its first batch runs when the command has stored all its changes, so a small
-//! course is up to date with the response. Further batches run as jobs, even if the course is completed meanwhile.
+//! A handler only queues a recalculation. The first batch runs once the command has stored all its changes, so a small
+//! course is up to date by the time the response is sent. Further batches run as jobs, even if the course is completed
+//! meanwhile.
 
 use std::collections::BTreeSet;
 
@@ -77,7 +78,8 @@ pub(crate) fn job(course_id: &str) -> ScheduledRecalculation {
     ScheduledRecalculation { course_id: course_id.into(), ..ScheduledRecalculation::default() }
 }
 
-/// Queues a recalculation for the end of the command. Does nothing below the feature level or in a completed course.
+/// Queues a recalculation to start at the end of the command. Does nothing below feature level 10 or in a completed
+/// course.
 pub(crate) fn queue(
     tx: &mut Tx<'_, '_>,
     mut job: ScheduledRecalculation,
@@ -100,7 +102,7 @@ pub(crate) fn queue(
     Ok(())
 }
 
-/// Takes the queued recalculations. `lower` is the command's consent.
+/// Takes the queued recalculations. `lower` says whether the command allows them to lower posted grades.
 pub(crate) fn take(tx: &mut Tx<'_, '_>, lower: bool) -> Vec<ScheduledRecalculation> {
     let index = tx.context.index;
     tx.recalculations.drain(..).map(|job| ScheduledRecalculation { index, lower, ..job }).collect()
@@ -122,8 +124,8 @@ pub(crate) fn start(tx: &mut Tx<'_, '_>, lower: bool) -> Result<()> {
     Ok(())
 }
 
-/// Stops running recalculations from lowering posted grades that `job` covers. They would apply the new rules, which
-/// their consent wasn't for.
+/// Revokes the permission to lower posted grades from any running recalculation that overlaps with `job`. Its remaining
+/// batches will use the new rules, but the permission was only given for the earlier change.
 fn withdraw_consent(tx: &mut Tx<'_, '_>, job: &ScheduledRecalculation) -> StoreResult<()> {
     let prefix = key1(&job.course_id);
     for (key, running) in tx.store.records(tables::Recalculations, &prefix, None, Order::Ascending, usize::MAX)? {
@@ -168,7 +170,7 @@ fn schedule_rest(tx: &mut Tx<'_, '_>, mut job: ScheduledRecalculation) {
     schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Recalculation(job)) });
 }
 
-/// Returns up to `limit` enrolments after `after_user_id`. If `user_ids` isn't empty, returns only theirs.
+/// Returns up to `limit` enrolments after `after_user_id`. If `user_ids` isn't empty, only those users are included.
 pub(crate) fn next_students(
     store: &dyn Store,
     course_id: &str,

@@ -54,7 +54,7 @@ impl<'a> Rules<'a> {
         Ok(self.assignments.get_or_init(|| assignments))
     }
 
-    /// Returns the units that a student's late work can spend.
+    /// Returns the allowances (e.g. late days) that a student can spend on late work.
     pub(super) fn bank(&self, store: &dyn Store, user_id: &str) -> StoreResult<Bank> {
         if let Some(book) = self.allowances.get() {
             return book.for_late_work(store, user_id);
@@ -129,8 +129,9 @@ impl<'a> Facts<'a> {
             facts.add_quiz(store, user_id, replace_person, &mut work)?;
         } else {
             work.selection = facts.selection(&work, best_counts);
-            // New results arrive through `checks/scores.rs`. But if a rule makes another attempt count, that attempt's
-            // result must be previewed and can be frozen.
+            // `checks/scores.rs` normally enters test results. But a rule change can make a different attempt count.
+            // Read the results here in that case, so that the new score shows up in previews and the grade can be
+            // frozen if it would fall.
             let is_frozen = facts.given.is_none() && facts.grade.as_ref().is_some_and(|grade| grade.frozen.is_some());
             let reads_results =
                 checker.is_some_and(|checker| !checker.stopped) && (is_frozen || matches!(cause, Cause::Rules(_)));
@@ -150,7 +151,7 @@ impl<'a> Facts<'a> {
         Ok((facts, work))
     }
 
-    /// Returns the grade whose facts apply.
+    /// Returns the grade that is being entered, or else the stored grade.
     pub(super) fn record(&self) -> Option<&GradeRecord> {
         self.given.as_ref().or(self.grade.as_ref())
     }
@@ -201,7 +202,7 @@ impl<'a> Facts<'a> {
             let mut is_done = all || rows.is_empty();
             for (key, submission) in rows {
                 on_time_ms = on_time_ms.max((!submission.late).then_some(submission.submitted_at_ms));
-                // The remaining attempts arrived before an on-time attempt was submitted.
+                // Stop once all unread attempts are older than an on-time attempt, which takes precedence over them.
                 is_done |= on_time_ms.is_some_and(|on_time_ms| submission.stamped_at_ms <= on_time_ms);
                 after = Some(key);
                 self.submissions.insert(submission.attempt, submission);
@@ -222,7 +223,8 @@ impl<'a> Facts<'a> {
         Ok(())
     }
 
-    /// Returns the score that a person or the tests gave. Automatic scores are no facts.
+    /// Returns the score that a person or the tests gave. Ignores automatic scores (e.g. for missing work), because
+    /// they are outputs of the derivation, not inputs.
     fn given_score(&self, store: &dyn Store, user_id: &str) -> StoreResult<Option<Given>> {
         let Some(grade) = self.record().filter(|grade| !grade.automatic) else { return Ok(None) };
         let source = self.source(grade);
@@ -236,7 +238,8 @@ impl<'a> Facts<'a> {
         Ok(Some(Given { source, attempt: grade.attempt, raw, waived: grade.late_waived }))
     }
 
-    /// Adds the attempts. Reads the dates and the late rule only if a receipt says late.
+    /// Adds the attempts to `work`. Only reads the dates and the late rule if an attempt was late when it was
+    /// submitted.
     fn add_attempts(&self, store: &dyn Store, rules: &Rules<'_>, user_id: &str, work: &mut Work) -> StoreResult<()> {
         let mut dates = None;
         if self.submissions.values().any(|submission| submission.late) {
@@ -258,7 +261,7 @@ impl<'a> Facts<'a> {
     }
 
     fn selection(&self, work: &Work, best_counts: bool) -> Selection {
-        // A posted grade holds back later attempts, until an extension makes one of them on time.
+        // A posted grade keeps later attempts from counting, until an extension turns one of them from late to on time.
         let is_released = |choice: &CountedRecord| {
             let is_extended = |it: &Attempt| it.number > choice.attempt && it.receipt_late && !work.is_late(it);
             choice.chosen_by() == ChosenBy::Posting && work.attempts.iter().any(is_extended)
@@ -282,7 +285,7 @@ impl<'a> Facts<'a> {
         Ok(())
     }
 
-    /// Adds the results of a quiz. While written answers wait for a person, the earlier grade stays.
+    /// Adds a quiz's results to `work`. The earlier grade is kept while written answers still need manual scoring.
     fn add_quiz(&mut self, store: &dyn Store, user_id: &str, replace_person: bool, work: &mut Work) -> StoreResult<()> {
         let keep = quiz::read(store, self.assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default().keep();
         let prefix = key2(&self.assignment.assignment_id, user_id);

@@ -157,7 +157,7 @@ pub(super) fn apply(class: &mut Class, request: impl FnOnce(&Class) -> Request) 
     send(class, request);
     class.advance(0);
     let actual = scores(class);
-    // A score that only follows its points isn't listed.
+    // The preview doesn't list scores that were merely scaled to the new points possible, so scale them here.
     for (key, former) in former_points.into_iter().filter(|(key, former)| *former != points(class, key)) {
         let scaled = lectern_grading::points::share(expected[&key], former, points(class, &key));
         expected.extend(scaled.map(|scaled| (key, scaled)));

@@ -101,7 +101,7 @@ fn outage_extension_clears_lateness() {
 }
 
 #[test]
-fn receipt_limits_lateness() {
+fn lateness_never_exceeds_that_on_receipt() {
     let mut class = class(0);
     let begun_ms = class.world.now_ms;
     class.submit("bob", "hw1", "in time", "").unwrap();

@@ -33,8 +33,8 @@ enum Event {
 }
 
 impl Event {
-    /// Returns the event's queue. Events in one queue keep their order, since they overwrite each
-    /// other or decide receipts.
+    /// Returns the index of the event's queue. Events share a queue, and so keep their order, if they overwrite each
+    /// other or their order affects a receipt.
     fn queue(self) -> usize {
         match self {
             Self::Submit(..) | Self::Due(..) | Self::Extend(..) => 0,
@@ -89,8 +89,10 @@ fn any_event() -> impl Strategy<Value = Event> {
     ]
 }
 
-/// Runs the events. `picks` decides which queue goes next. A grade is for the attempt that was last before it in
-/// `events`, or else for the first attempt, and waits until that attempt exists.
+/// Runs the events, using `picks` to choose the queue that supplies each next event.
+///
+/// A `Grade` event applies to the latest attempt that precedes it in `events`, or to the first attempt if none does.
+/// The event is delayed until that attempt has been submitted.
 fn run(events: &[Event], picks: &[usize]) -> Class {
     let mut class = Class::new();
     for slug in SLUGS {
@@ -136,16 +138,17 @@ fn gradebook(class: &Class) -> Vec<Cell> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 64, rng_seed: RngSeed::Fixed(37), ..ProptestConfig::default() })]
 
-    /// Each change of rules also checks its own preview.
+    /// Also checks that each rule change matches its preview.
     #[test]
-    fn order_never_matters(
+    fn grades_do_not_depend_on_event_order(
         events in prop::collection::vec(any_event(), 1..24),
         picks in prop::array::uniform2(prop::collection::vec(0_usize..60, 24)),
     ) {
         let mut results = Vec::new();
         for picks in &picks {
             let mut class = run(&events, picks);
-            // Ending a waiver moves late days. Nobody can consent to that, so it can freeze a grade.
+            // Removing a late waiver can take late days away from other work. That request has no option to lower
+            // posted grades, so the other grade may be frozen. Unfreeze it before comparing.
             if gradebook(&class).iter().any(|cell| cell.frozen) {
                 prop_assert!(events.iter().any(|event| matches!(event, Event::Post(_))));
                 apply(&mut class, |_| recalculate(true));

@@ -11,45 +11,46 @@ use crate::records::retention;
 use crate::rules::settle::facts::{Facts, Rules};
 use crate::store::refusal::Result;
 
-/// Why a student's work is settled.
+/// The reason for recalculating a student's grades.
 pub(super) enum Cause<'a> {
     /// A grader, a rubric or tests gave this score.
     Given(&'a GradeRecord),
-    /// An attempt, a choice or a quiz result changed, so an automatic score is a new score.
+    /// An attempt, the choice of attempt or a quiz result changed. A resulting automatic score is treated as newly
+    /// entered.
     Work {
         /// Whether the automatic score may fall even if it is posted.
         lower: bool,
-        /// Whether a quiz's score replaces a typed one.
+        /// Whether a quiz's score replaces a manually entered score.
         replace_person: bool,
     },
     /// The rules changed.
     Rules(RuleChange),
     /// Time has passed, or other work of the student has changed.
     Refresh,
-    /// The work is only read.
+    /// Nothing changed. The grades are only derived in order to explain them.
     Explain,
 }
 
-/// The terms of a change of rules.
+/// Options for applying a rule change.
 #[derive(Clone, Copy, Default)]
 pub(super) struct RuleChange {
-    /// If posted grades may fall, the log index of the consent.
+    /// The log index of the command that allowed posted grades to fall, or `None` if they must not fall.
     pub lower_since: Option<u64>,
     pub unfreeze: bool,
     /// The points possible before the change, if they changed.
     pub former_points: Option<i64>,
 }
 
-/// How far a stored grade may move.
+/// How a stored grade is protected during a recalculation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Guard {
-    /// It follows the rules.
+    /// The grade may rise or fall.
     Free,
-    /// It is frozen if it would fall.
+    /// The grade is posted. If the rules would lower it, it is frozen instead.
     Posted,
-    /// It stays frozen if it would fall.
+    /// The grade is already frozen, and stays frozen if the rules would lower it.
     Frozen,
-    /// It is from below feature level 10, and no rule has changed.
+    /// The grade must not change: it was stored below feature level 10, and no rule has changed.
     Fixed,
 }
 
@@ -60,7 +61,7 @@ pub(super) struct Student<'a> {
     pub user_id: String,
     pub cells: Vec<Facts<'a>>,
     pub works: Vec<Work>,
-    /// The assignment whose automatic score counts as a new score, or 0.
+    /// The number of the assignment whose automatic score is treated as newly entered, or 0 if there is none.
     pub new_work: u32,
     guards: Vec<Guard>,
     /// The points possible that each stored grade is out of.
@@ -170,7 +171,8 @@ impl<'a> Student<'a> {
         stored.is_some_and(|stored| derive::falls((stored, self.former_points[at]), (outcome.score, work.possible)))
     }
 
-    /// Returns the score that a grade keeps when it is frozen. A score that is a share still follows the points.
+    /// Returns the score that a grade keeps when it is frozen. If the points possible have changed, the score is scaled
+    /// to match, unless it came from a person or a quiz.
     fn frozen_score(&self, at: usize) -> Option<Score> {
         let stored = self.cells[at].stored_score()?;
         if matches!(stored.source, Source::Person | Source::Quiz) {
@@ -211,11 +213,12 @@ fn guard(facts: &Facts<'_>, work: &Work, cause: &Cause<'_>, is_target: bool) -> 
     let posted = |lower: bool| if grade.posted && !lower { Guard::Posted } else { Guard::Free };
     match *cause {
         Cause::Given(_) if is_target => Guard::Free,
-        // The points for missing work end with the first attempt.
+        // Don't protect a score for missing work, because the first attempt must remove it.
         Cause::Work { .. } if is_target && grade.automatic && grade.attempt == 0 => Guard::Free,
         Cause::Work { lower, .. } if is_target && (grade.automatic || work.given.is_none()) => posted(lower),
         Cause::Rules(RuleChange { lower_since, unfreeze, .. }) => {
-            // Other commands may have frozen the grade between the consent and this batch.
+            // Ignore a freeze that happened after lowering was allowed. Another command may have frozen the grade
+            // before this batch reached it.
             let is_frozen = grade.frozen.is_some_and(|frozen| lower_since.is_none_or(|since| frozen.index < since));
             if (is_old || is_frozen) && !(unfreeze && is_target) {
                 Guard::Frozen

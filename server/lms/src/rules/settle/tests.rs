@@ -18,8 +18,8 @@ use crate::store::keys::key2;
 use crate::store::lookup;
 use crate::store::tables::Table;
 
-/// Returns a class in which Ada and Bob submitted `hw1` a day late, at 20 % a day. Both have 90 less 20, and only Ada's
-/// grade is posted.
+/// Returns a class in which Ada and Bob submitted `hw1` a day late, with a deduction of 20 % per day. Both have 90
+/// points minus a deduction of 20. Only Ada's grade is posted.
 fn late_class(level: u32) -> Class {
     let mut class = Class::new();
     class.world.set_feature_level(level);
@@ -55,7 +55,7 @@ fn steps(class: &Class, who: &str, user: &str) -> Result<Vec<(ScoreStepKind, i64
 }
 
 #[test]
-fn milder_policy_reaches_graded_work() {
+fn milder_late_policy_raises_existing_grades() {
     let mut class = late_class(10);
     let level = |name: &str, from| v1::GradingLevel { name: name.into(), from };
     let levels = vec![level("B", 8_000), level("F", 0)];
@@ -77,7 +77,7 @@ fn posted_grade_falls_only_with_consent() {
 }
 
 #[test]
-fn frozen_grade_thaws() {
+fn only_some_changes_unfreeze_grade() {
     type Change = fn(&mut Class);
     let changes: [(Change, _); 6] = [
         (|class| set_grade(class, "hw1", "ada", 1, 91, false), (61, false)),
@@ -148,7 +148,7 @@ fn level_9_is_unchanged() {
 }
 
 #[test]
-fn freed_late_days_reach_other_work() {
+fn refunded_late_days_apply_to_other_work() {
     let mut class = Class::new();
     for (slug, points) in [("survey", 0), ("hw1", 10), ("hw2", 10)] {
         class.assignment(slug, points, |_| {});
@@ -164,14 +164,14 @@ fn freed_late_days_reach_other_work() {
     set_grade(&mut class, "hw1", "ada", 1, 10, true);
     assert_eq!(score(&class, "hw2", "ada"), Some((10, false)));
 
-    // The posted grade keeps the day when the waiver ends.
+    // Once the grade for hw2 is posted, it keeps the late day, even if the waiver for hw1 is removed.
     post(&mut class, "hw2");
     set_grade(&mut class, "hw1", "ada", 1, 10, false);
     assert_eq!(["hw1", "hw2"].map(|slug| score(&class, slug, "ada").unwrap()), [(9, false), (10, true)]);
 }
 
 #[test]
-fn typed_scores_can_be_scaled() {
+fn manually_entered_scores_can_be_scaled() {
     let mut class = late_class(10);
     let points = update(&class, "hw1", false, |it| it.points_possible = 1_000 * POINT);
     let alone = preview(&class, std::slice::from_ref(&points));
@@ -188,7 +188,7 @@ fn typed_scores_can_be_scaled() {
     assert_eq!(both(&class), unscaled);
 }
 
-/// With a floor, the deduction depends on the score.
+/// If the late policy has a minimum score, the size of the deduction depends on the entered score.
 #[test]
 fn curve_gives_previewed_score() {
     let mut class = late_class(10);
@@ -202,7 +202,7 @@ fn curve_gives_previewed_score() {
 }
 
 #[test]
-fn tests_follow_points() {
+fn checker_scores_scale_with_points_possible() {
     let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "7");
     checked.check_all();
@@ -214,9 +214,9 @@ fn tests_follow_points() {
     }
 }
 
-/// An extension makes a later attempt count, whose tests are worse.
+/// An extension makes a later attempt count. That attempt has worse test results.
 #[test]
-fn other_attempt_needs_consent() {
+fn switching_attempt_lowers_grade_only_with_consent() {
     for (lower, expected) in [(false, (9, true)), (true, (4, false))] {
         let mut checked = CheckFixture::new(graded());
         checked.submit("ada", "9");
@@ -248,9 +248,9 @@ fn rubric_by_tests() -> (CheckFixture, v1::CheckerSettings) {
     (checked, settings)
 }
 
-/// An extension makes a later attempt count, whose tests are worse.
+/// An extension makes a later attempt count. That attempt has worse test results.
 #[test]
-fn other_attempts_rubric_needs_consent() {
+fn switching_attempt_lowers_rubric_grade_only_with_consent() {
     let (mut checked, _) = rubric_by_tests();
     checked.submit("ada", "9");
     checked.class.advance(3 * HOUR_MS);
@@ -265,7 +265,7 @@ fn other_attempts_rubric_needs_consent() {
 
 /// A steeper deduction makes the earlier attempt the best one.
 #[test]
-fn best_attempts_rubric_needs_consent() {
+fn new_best_attempt_lowers_grade_only_with_consent() {
     let (mut checked, settings) = rubric_by_tests();
     checked.change("ines", v1::CheckerSettings { best_counts: true, ..settings }).unwrap();
     checked.submit("ada", "4");
@@ -280,7 +280,7 @@ fn best_attempts_rubric_needs_consent() {
 }
 
 #[test]
-fn checker_settings_lower_nothing_posted() {
+fn checker_settings_never_lower_posted_grades() {
     let mut checked = CheckFixture::new(v1::CheckerSettings { best_counts: true, ..graded() });
     for text in ["9", "4"] {
         checked.submit("ada", text);
@@ -295,7 +295,7 @@ fn checker_settings_lower_nothing_posted() {
 }
 
 #[test]
-fn quiz_follows_which_score_is_kept() {
+fn changing_keep_score_setting_recalculates_quiz_grade() {
     for (lower, expected) in [(false, (2, true)), (true, (1, false))] {
         let mut exam = Exam::new();
         exam.take("ada", &[chosen(&[2])]);
@@ -315,7 +315,7 @@ fn quiz_follows_which_score_is_kept() {
 }
 
 #[test]
-fn previews_given_late_days() {
+fn previews_granting_late_days() {
     let mut class = late_class(10);
     let (course, user, allowance) = ("cs101".into(), "ada".into(), lectern_grading::late_rule::LATE_DAYS.into());
     let request = v1::GiveUnitsRequest { course, user, allowance, units: 1, ..Default::default() };
@@ -365,7 +365,7 @@ fn rubric_change_freezes_posted_grade() {
 }
 
 #[test]
-fn regrades_by_corrected_key() {
+fn regrade_uses_corrected_answer_key() {
     for (lower, bob) in [(false, (2, true)), (true, (0, false))] {
         let mut exam = Exam::new();
         exam.take("ada", &[chosen(&[1])]);
@@ -390,7 +390,7 @@ fn regrades_by_corrected_key() {
 }
 
 #[test]
-fn regrade_names_its_score() {
+fn regrade_accepts_score_before_or_after_deduction() {
     // The team is a day late, and only Bob has a late day left.
     for (score, entered_score, expected) in [(Some(9), None, [9, 9]), (None, Some(9), [7, 9])] {
         let mut class = Class::new();
@@ -441,8 +441,8 @@ fn due_of_ada(class: &Class) -> Option<i64> {
 }
 
 #[test]
-fn class_overtakes_extension() {
-    // An earlier date, such as for an early sitting, stays.
+fn later_class_due_date_supersedes_extension() {
+    // An override that was earlier than the original due date, e.g. for an early exam sitting, still applies.
     for (own_hours, expected_hours) in [(2, 5), (9, 9), (0, 0)] {
         let mut class = Class::new();
         class.assignment("hw1", 10, |_| {});
@@ -455,7 +455,7 @@ fn class_overtakes_extension() {
 }
 
 #[test]
-fn new_section_keeps_work_open() {
+fn changing_section_does_not_make_work_overdue() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     class.set_policy(GradingPolicy { missing_percent: Some(0), ..Default::default() }).unwrap();
@@ -486,7 +486,7 @@ fn submitting_earns_points() {
     assert_eq!(both(&class), [(10, true), (4, false)]);
 }
 
-/// Returns `late_class` with 600 more students, who all have a posted 90 less 20.
+/// Returns `late_class` with 600 more students. Each has a posted grade of 90 points minus a deduction of 20.
 fn large_class() -> Class {
     let mut class = late_class(10);
     let course_id = class.course_id.clone();
@@ -510,7 +510,8 @@ fn large_course_settles_in_batches() {
     send(&mut class, request);
     assert_eq!((is_pending(&class), score(&class, "hw1", "s599")), (true, Some((70, false))));
 
-    // This freezes the grade before its batch runs. The batch still has the consent.
+    // Submitting freezes this student's grade before the recalculation reaches it. The recalculation is still allowed
+    // to lower the grade.
     class.submit("s599", "hw1", "again", "").unwrap();
     class.advance(0);
     assert_eq!((is_pending(&class), score(&class, "hw1", "s599")), (false, Some((60, false))));

@@ -28,7 +28,7 @@ pub(crate) fn put_grade(
     after: &GradeRecord,
 ) -> StoreResult<()> {
     tx.put(tables::Grades, key2(&assignment.assignment_id, &after.user_id), after);
-    // The gradebook doesn't show feedback files.
+    // Skip the gradebook update if nothing that it shows has changed, e.g. if only the feedback files differ.
     let shown = |grade: &GradeRecord| (grade.revision, grade.posted, grade.frozen, grade.points_possible);
     if before.map(shown) == Some(shown(after)) {
         return Ok(());
@@ -250,7 +250,7 @@ impl<'a> Writer<'_, 'a> {
                 let list = if self.outcome.counted == 0 { &mut work.not_due } else { &mut work.submitted };
                 list.push(user_id.into());
             }
-            // The student's own work explains a new automatic score.
+            // No audit entry is needed if the student's own work caused the new automatic score.
             (_, Some(after)) if self.is_new_work && after.automatic && after.frozen.is_none() => {}
             _ => return report_grade(tx, self.course, assignment, (before, after.as_ref()), is_eased),
         }
@@ -306,7 +306,8 @@ impl<'a> Writer<'_, 'a> {
             let settings = quiz::read(&*tx.store, assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default();
             posts &= settings.scores() == ResultsWhen::AfterAttempt;
         }
-        // The score for missing work may be posted even if a quiz hides its scores.
+        // The score for missing work may be posted even if a quiz hides its scores. The grade that replaces it must not
+        // inherit that posted state.
         let inherited = before.filter(|before| posts || before.attempt > 0);
         let (posted, posted_at_ms) = grade::posting_state(posts, inherited, tx.now_ms());
         Ok(GradeRecord {
@@ -325,7 +326,8 @@ impl<'a> Writer<'_, 'a> {
     }
 }
 
-/// Returns the log index for the mark that freezes this grade.
+/// Returns the log index to record when freezing this grade. An already frozen grade keeps its index, and a grade from
+/// below feature level 10 gets 0.
 pub(super) fn frozen_index(tx: &Tx<'_, '_>, grade: &GradeRecord) -> u64 {
     match (grade.frozen, grade.points_possible) {
         (Some(frozen), _) => frozen.index,

@@ -50,7 +50,7 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
     let (number, missed_difficulty) = before.map_or((1, 0), |before| (before.number + 1, before.missed_difficulty));
     let mut draw = Draw::new(&*tx.store, &tx.context, &access.course.course_id, &user_id, number)?;
     let mut items = Vec::new();
-    // After a miss, allow a harder question only if there is no other.
+    // After a wrong answer, only pick a harder question if none of the same or lower difficulty is available.
     let ceilings = if missed_difficulty == 0 { u32::MAX..=u32::MAX } else { missed_difficulty..=MAX_DIFFICULTY };
     for ceiling in ceilings {
         items = candidates(&*tx.store, &access.course.course_id, &mut draw, |item| {
@@ -185,7 +185,7 @@ struct TopicState {
     skill: Skill,
     topic: Topic,
     answered_at_ms: Option<i64>,
-    /// How far the student's coursework moves their level in the topic, in millionths.
+    /// The adjustment to the student's level in this topic, based on their assignment results. In millionths.
     shift: i64,
 }
 

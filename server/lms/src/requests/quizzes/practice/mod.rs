@@ -15,7 +15,7 @@
 //! * Mastery must not reveal scores that a quiz hides. While scores are hidden, the answers don't affect mastery. They
 //!   are deferred until the scores are shown.
 //! * Assignments count too, but are never stored in the model (`records/coursework.rs`).
-//! * After a miss, the next question is no harder, unless there is no such question.
+//! * After a wrong answer, the next question is no harder, unless only harder questions are available.
 //! * The work per command is bounded. A command processes one attempt or one practice question, plus a few deferred
 //!   attempts (`LessonRecord`).
 

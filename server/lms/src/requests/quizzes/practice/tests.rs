@@ -216,7 +216,8 @@ fn deferred_answers_are_applied_at_next_quiz_submission() {
     assert_eq!(answers, [1]);
 }
 
-/// Returns Ada's topics after she had 25 pending updates for a quiz that never shows its scores.
+/// Gives Ada 25 pending mastery updates for a quiz that never shows its scores. Then reveals her score in another quiz,
+/// starts a practice question and returns her mastery.
 fn mastery_behind_hidden_scores(feature_level: u32) -> Vec<TopicMastery> {
     let mut exam = with_hidden_scores();
     let ada = exam.class.ada.clone();
@@ -320,7 +321,7 @@ fn release_all_difficulties(class: &mut Class) {
 }
 
 #[test]
-fn practice_gets_no_harder_after_a_miss() {
+fn practice_gets_no_harder_after_wrong_answer() {
     let mut class = Class::new();
     release_all_difficulties(&mut class);
     let mut before = next(&mut class, "ada", "").unwrap();
@@ -336,7 +337,7 @@ fn practice_gets_no_harder_after_a_miss() {
 }
 
 #[test]
-fn easiest_question_follows_a_miss_if_all_are_harder() {
+fn practice_falls_back_to_easiest_harder_question() {
     let mut class = Class::new();
     let graded = [items(1, "loops"), items(2, "trees")].concat().into_iter().zip([1, 5, 3]);
     add_items(&mut class, graded.map(|(item, difficulty)| ItemContent { difficulty, ..item }).collect()).unwrap();
@@ -371,7 +372,7 @@ fn first_page(class: &Class, who: &str, page_size: u32) -> v1::ListMasteryRespon
 }
 
 #[test]
-fn posted_grade_sets_level() {
+fn posted_grade_affects_mastery() {
     let mut class = graded_class();
     let percent = |class: &Class, who: &str| mastery(class, who, "").unwrap()[0].percent;
     assert_eq!((percent(&class, "ada"), percent(&class, "bob")), (Some(21), Some(86)));
@@ -381,7 +382,7 @@ fn posted_grade_sets_level() {
 }
 
 #[test]
-fn assignment_without_topics_sets_overall_style() {
+fn grade_without_topics_affects_overall_explanation_style() {
     let mut class = graded_class();
     class.change_settings("hw1", |settings| settings.topics.clear());
     let (ada, bob) = (first_page(&class, "ada", 0), first_page(&class, "bob", 0));
@@ -438,7 +439,7 @@ fn only_visible_test_results_count() {
 }
 
 #[test]
-fn chosen_style_survives_practice() {
+fn practice_keeps_chosen_explanation_style() {
     let mut class = class();
     let style = v1::ExplanationStyle::Questions;
     let set = Body::SetExplanationStyle(v1::SetExplanationStyleRequest { course: "cs101".into(), style: style.into() });

@@ -30,7 +30,8 @@ pub fn list_mastery(view: &View<'_>, request: &v1::ListMasteryRequest) -> Result
     let (course_id, user_id) = (&access.course.course_id, &resolve_user(view, &access, &request.user)?);
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let coursework = Coursework::read(view, course_id, user_id)?;
-    // A topic that has only coursework has no stored skill.
+    // Start with an empty skill for each coursework topic. A skill is only stored once the student has answered a
+    // question on the topic.
     let key = |topic: &str| key3(course_id, user_id, topic);
     let mut skills: BTreeMap<Vec<u8>, SkillRecord> =
         coursework.topics().map(|topic| (key(topic), empty_skill(topic))).collect();
