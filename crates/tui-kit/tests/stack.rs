@@ -367,7 +367,7 @@ fn cluster_panel_stays_docked_across_screens() {
 }
 
 #[test]
-fn cluster_key_is_text_while_typing() {
+fn typing_does_not_trigger_cluster_shortcut() {
     let mut app = harness();
     app.cluster(Some(cluster_status(3, 1, &[])));
     app.keys("enter C");
@@ -446,7 +446,7 @@ fn disabled_action_is_hidden_but_explains_itself() {
 }
 
 #[test]
-fn narrow_bar_keeps_back_and_help() {
+fn narrow_key_bar_still_shows_back_and_help() {
     let mut app = harness();
     app.size = (58, 12);
     app.assert_shows("d delete  enter open  esc back  ? help  : find");

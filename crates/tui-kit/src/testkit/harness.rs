@@ -234,7 +234,8 @@ pub fn check_scopes(scopes: &'static [Scope]) {
     }
 }
 
-/// Returns true if another key can replace the action's Alt keys, also in a text field. On a Mac, Alt types characters.
+/// Returns true if the action doesn't depend on the Alt key, which types characters on a Mac. If the action is
+/// available in text fields, its alternative key must not be one that edits text.
 fn works_without_alt(action: &Action) -> bool {
     let has_alt = |key: &str| key.contains("alt-");
     let is_typed = |key: &str| action.in_text && key.parse::<Chord>().is_ok_and(Chord::edits_text);

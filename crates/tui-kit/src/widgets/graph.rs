@@ -115,7 +115,7 @@ fn round_up(value: u64) -> u64 {
     [1, 2, 5, 10].into_iter().map(|step| power.saturating_mul(step)).find(|top| *top >= value).unwrap_or(value)
 }
 
-/// Writes the age of the first and the last column of `plot` into the border below it.
+/// Labels the time axis in the border below `plot`, such as `2 min ago` on the left and `now` on the right.
 pub fn view_time_axis(plot: Rect, canvas: &mut Canvas<'_>) {
     let (style, seconds) = (canvas.ctx.theme.dim, i64::from(plot.width) * BUCKET_MS / 1000);
     let oldest =

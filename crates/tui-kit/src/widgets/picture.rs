@@ -1,7 +1,7 @@
 //! A picture that is ready to be drawn in the terminal.
 //!
-//! Scaling and encoding take too long for the event loop, so effects do both with [`Picture::decode`]. Drawing repeats
-//! them only if the picture no longer fits.
+//! Scaling and encoding are too slow for the event loop, so a background task does both by calling [`Picture::decode`].
+//! The picture is only scaled and encoded again during drawing if it no longer fits.
 
 use std::fmt;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -36,7 +36,8 @@ pub enum Framing {
     Inline,
     /// The whole image, as large as the screen allows.
     Whole,
-    /// A strip of an image that is as wide as the screen. Strips are counted from 0, and overlap by half.
+    /// One horizontal strip of the image, zoomed to the screen's width. Strips are numbered from 0, and each overlaps
+    /// half of the previous strip.
     Strip(u32),
 }
 
@@ -47,7 +48,7 @@ pub struct Window {
     pub size: Size,
     /// The size of a cell in pixels.
     pub cell: Size,
-    /// The way to show pictures.
+    /// How this terminal displays pictures.
     pub graphics: Graphics,
 }
 
@@ -61,7 +62,7 @@ impl Window {
         Self { size: Size::new(columns, rows), cell, graphics: Graphics::current() }
     }
 
-    /// Returns the cells that a picture may take.
+    /// Returns the maximum size of a picture, in cells.
     fn bounds(self, framing: Framing) -> Size {
         let (width, height) = (self.size.width, self.size.height.saturating_sub(RESERVED_ROWS));
         let (width, height) = match framing {
@@ -96,7 +97,8 @@ struct Prepared {
 struct Encoded {
     /// `None` if the terminal has no graphics, or if encoding failed.
     pixels: Option<Protocol>,
-    /// The picture in half blocks. Unlike pixels, they can be cut and covered.
+    /// The picture drawn with half-block characters. Unlike `pixels`, this version can be cropped by scrolling or
+    /// covered by a dialog.
     blocks: Buffer,
 }
 
@@ -107,7 +109,7 @@ impl Picture {
         Ok(Self::prepare(Arc::new(image), framing, window))
     }
 
-    /// Prepares another part of the same image.
+    /// Returns a picture of this image with a different framing, without decoding the image again.
     #[must_use]
     pub fn reframe(&self, framing: Framing, window: Window) -> Self {
         Self::prepare(Arc::clone(&self.0.source), framing, window)
@@ -118,7 +120,8 @@ impl Picture {
         let (max_width, max_height) = pixels(bounds, cell);
         let strip_height = scale(max_height, source.width(), max_width).max(2);
         let (shown, strips) = match framing {
-            // A slide that nearly fits is shown whole.
+            // Only split an image that is much taller than the screen. An image that nearly fits, such as a slide, is
+            // shown whole.
             Framing::Strip(index) if source.height() > strip_height + strip_height / 2 => {
                 let (last_top, step) = (source.height() - strip_height, strip_height / 2);
                 let top = index.saturating_mul(step).min(last_top);
@@ -132,17 +135,17 @@ impl Picture {
         Self(Arc::new(Prepared { source, shown, window, size, strips, encoded }))
     }
 
-    /// Returns the number of strips that the image has. It is 1 if all of it is shown.
+    /// Returns the number of strips that the image is split into, or 1 if the whole image is shown.
     pub fn strips(&self) -> u32 {
         self.0.strips
     }
 
-    /// Returns the cells that the picture takes within `bounds`.
+    /// Returns the picture's size in cells, scaled down to fit `bounds`.
     pub fn size_within(&self, bounds: Size) -> Size {
         shrink(self.0.size, bounds)
     }
 
-    /// Draws the picture in `size` cells at the top left of `area`, without its first `skipped` rows.
+    /// Draws the picture at the top left of `area`, scaled to `size` cells. Omits the top `skipped` rows.
     pub fn view(&self, size: Size, skipped: u16, area: Rect, canvas: &mut Canvas<'_>) {
         let area = area.intersection(canvas.buf.area);
         if area.is_empty() {
@@ -208,11 +211,12 @@ fn encode(image: &DynamicImage, size: Size, window: Window) -> Encoded {
     };
     let pixels = match window.graphics {
         Graphics::Kitty => {
-            // Programs in one terminal share the ids of images.
+            // All programs in a terminal share one set of image ids, so include the process id to avoid collisions.
             let id = (std::process::id() << 12) | (NEXT_ID.fetch_add(1, Ordering::Relaxed) & 0xfff);
             Kitty::new(fitted(height), size, id, false, true, false).map(Protocol::Kitty).ok()
         }
-        // Sixels come in bands of six rows, and a band must not reach into the next line.
+        // Sixel images consist of bands that are six pixels high. Round the height down, so that the last band doesn't
+        // spill into the text below.
         Graphics::Sixel => Sixel::new(fitted((height / 6 * 6).max(1)), size, false).map(Protocol::Sixel).ok(),
         Graphics::Iterm2 => Iterm2::new(fitted(height), size, false).map(Protocol::ITerm2).ok(),
         Graphics::Blocks | Graphics::Off => None,
@@ -251,7 +255,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn writes_each_protocol() {
+    fn draws_picture_with_each_graphics_protocol() {
         for (graphics, start) in [(Graphics::Kitty, "\x1b_G"), (Graphics::Sixel, "\x1bP"), (Graphics::Iterm2, "]1337;")]
         {
             let buf = draw(&flag(16, 16, Framing::Whole, graphics), 0, graphics);
@@ -260,14 +264,14 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn cut_or_covered_picture_uses_blocks() {
+    fn partly_hidden_picture_uses_block_characters() {
         let picture = flag(16, 16, Framing::Whole, Graphics::Sixel);
         assert_eq!(draw(&picture, 3, Graphics::Sixel)[(0, 0)].bg, Color::Rgb(0, 0, 255));
         assert_eq!(draw(&picture, 0, Graphics::Sixel.under_dialog())[(0, 0)].bg, Color::Rgb(255, 0, 0));
     }
 
     #[test]
-    fn strips_cover_a_tall_page() {
+    fn tall_page_is_split_into_strips() {
         let first = flag(40, 100, Framing::Strip(0), Graphics::Blocks);
         assert_eq!(first.strips(), 4);
         assert_eq!(draw(&first, 0, Graphics::Blocks)[(0, 9)].bg, Color::Rgb(255, 0, 0));

@@ -48,7 +48,7 @@ pub struct Page {
 /// The cleaned content of a loaded page.
 struct LoadedPage {
     text: String,
-    /// The marks of formulas and pictures.
+    /// The styled ranges of the page's formula and picture placeholders.
     marks: Vec<Run>,
     scanned: bool,
 }
@@ -144,7 +144,7 @@ impl Source for Book {
     }
 }
 
-/// Returns the styles of the marks in a page's text.
+/// Finds the `⟦formula⟧` and `⟦picture⟧` placeholders in a page's text, and returns a styled range for each.
 fn marks(text: &str) -> Vec<Run> {
     let mark_at = |at: usize| [FORMULA_MARK, PICTURE_MARK].into_iter().find(|mark| text[at..].starts_with(mark));
     let ranges = text.match_indices('⟦').filter_map(|(at, _)| Some(at..at + mark_at(at)?.len()));

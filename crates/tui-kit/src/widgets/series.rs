@@ -6,7 +6,8 @@ use std::collections::VecDeque;
 pub const BUCKET_MS: i64 = 2_000;
 /// The number of buckets to keep, which covers eight minutes.
 const MAX_BUCKETS: usize = 240;
-/// The longest time that one sample can stand for. A longer gap, such as a suspended laptop leaves, stays empty.
+/// The longest gap that `record_span` fills with one sample. A longer gap, for example while a laptop was suspended,
+/// stays empty.
 const MAX_SPAN_MS: i64 = 60_000;
 
 /// A time series that keeps the largest sample in each bucket. Buckets without a sample are `None`.
@@ -26,7 +27,8 @@ impl Series {
         }
     }
 
-    /// Records a sample that has held since `since_ms`. It also fills the empty buckets that began after that time.
+    /// Records a value for the period from `since_ms` to `at_ms`. Empty buckets that start within the period get the
+    /// value too, unless the period is longer than `MAX_SPAN_MS`.
     pub fn record_span(&mut self, since_ms: i64, at_ms: i64, value: u64) {
         self.record(at_ms, value);
         if at_ms - since_ms <= MAX_SPAN_MS {
@@ -150,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn span_fills_gap_unless_it_is_long() {
+    fn record_span_fills_only_short_gaps() {
         let mut series = Series::default();
         series.record(0, 1);
         series.record_span(0, 6_000, 2);

@@ -5,7 +5,8 @@ use ratatui::text::{Line, Span};
 use super::series::Series;
 use crate::render_context::RenderContext;
 
-/// Marks a leader in a series of roles. A series keeps the maximum of each time bucket, so a short term is visible.
+/// The value for a leader in a series of roles. A series keeps the maximum of each time bucket, and this is the highest
+/// value, so even a brief leadership shows up.
 pub const LEADER: u64 = 2;
 /// Marks a node that is up and is not the leader.
 pub const FOLLOWER: u64 = 1;

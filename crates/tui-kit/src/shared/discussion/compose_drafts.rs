@@ -73,8 +73,8 @@ impl ComposeDraft {
         self.sending.failure()
     }
 
-    /// Returns the `Unsaved` warning to show for the `current` text if its screen closed now. `description` names the
-    /// text for the user.
+    /// Returns the warning, if any, to show when the user tries to close the screen. `current` holds the screen's text,
+    /// and `description` names that text for the user.
     pub(super) fn unsaved(&self, description: &str, current: &Change) -> Option<Unsaved> {
         let is_saved = self.saved.as_ref().is_some_and(|(_, saved)| saved == current);
         match (is_saved, self.is_under_way()) {

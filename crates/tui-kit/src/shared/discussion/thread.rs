@@ -81,7 +81,8 @@ pub struct ThreadScreen<P> {
     title: String,
     conversation: LiveQuery<Conversation>,
     scroll: Scroll,
-    /// Set when the tutor's quotation arrives, so that the next frame shows its start. The best passage comes first.
+    /// Set when the tutor answers by quoting passages. The next frame then scrolls to the start of that answer, because
+    /// the best passage comes first.
     scrolls_to_answer: Cell<bool>,
     reply_editor: Editor,
     writing: bool,
@@ -152,7 +153,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
         self.reply_editor.set_read_only(true);
     }
 
-    /// Sends a reply that asks the tutor for another style.
+    /// Sends `reply`, which asks the tutor to repeat its answer in another style, such as with an example.
     fn restyle(&mut self, reply: &str, cx: &mut Cx<'_, P>) {
         self.reply_editor.set_text(reply);
         self.send(cx);

@@ -18,12 +18,12 @@ pub const HAND_OVER: Action =
 /// Opens the pages cited in the tutor's last answer, one per key press.
 pub const CITED: Action =
     Action::new("cited", &["o"], "cited page", "Open a page that the tutor cites. Press it again for the next one.");
-/// Asks for the tutor's last answer with an example.
+/// Asks the tutor to repeat its last answer with an example.
 pub const WITH_EXAMPLE: Action =
     Action::new("with-example", &["W"], "with example", "Get the tutor's answer again, with an example.");
-/// Asks for the tutor's last answer in full.
+/// Asks the tutor for a longer version of its last answer.
 pub const LONGER: Action = Action::new("longer", &["L"], "longer", "Get the tutor's answer again, in full.");
-/// Asks for the tutor's last answer in short.
+/// Asks the tutor for a shorter version of its last answer.
 pub const BRIEFER: Action = Action::new("briefer", &["B"], "briefer", "Get the tutor's answer again, short.");
 /// Endorses the last answer, or withdraws the endorsement.
 pub const ENDORSE: Action =

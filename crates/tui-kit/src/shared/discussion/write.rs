@@ -290,7 +290,7 @@ impl<P: SharedScreens> WriteScreen<P> {
         };
     }
 
-    /// Addresses the announcement to the next section. After the last one, it is for the whole course again.
+    /// Addresses the announcement to the next section. After the last section, cycles back to the whole course.
     fn select_next_section(&mut self, names: Result<Vec<String>, Failure>, cx: &mut Cx<'_, P>) {
         match names {
             Ok(_) if self.draft.is_under_way() => {}

@@ -1,4 +1,4 @@
-//! The screen that lists the links and pictures of a text, and follows them.
+//! The screen that lists a document's links and pictures, and lets the user open them.
 
 use std::collections::HashSet;
 use std::marker::PhantomData;
@@ -22,7 +22,7 @@ use crate::widgets::{Outcome, Part};
 /// List the links and pictures of a text.
 pub const SHOW_LINKS: Action =
     Action::new("links", &["u"], "links", "List the links and pictures of this text.").in_bar();
-/// The action of a screen that shows a text with links.
+/// The action group for screens that show a document with links.
 pub const LINKS: Group = Group { name: "links", title: "Links", actions: &[SHOW_LINKS] };
 
 const COPY: Action = Action::new("copy", &["y"], "copy address", "Copy the address of the link.").in_bar();
@@ -37,15 +37,16 @@ pub struct LinksScreen<P> {
     attachments: Vec<v1::FileRef>,
     /// The link to follow once the course's materials have loaded.
     following: Option<(RequestId, String)>,
-    /// The request that opens a web page, and its address.
+    /// The pending request to open a web page, and the page's URL.
     browsing: Option<(RequestId, String)>,
     saver: Saver,
     program: PhantomData<fn() -> P>,
 }
 
 impl<P: SharedScreens> LinksScreen<P> {
-    /// Lists the links of `view`, a text of the course with the slug `course`. Selects the first link that is visible or
-    /// further down. `attachments` are the files that belong to the text.
+    /// Creates a list of the links in `view`. Selects the first link that the user hasn't scrolled past.
+    ///
+    /// `course` is the slug of the document's course, and `attachments` are the files attached to the document.
     pub fn new(course: &str, view: &MarkdownView, attachments: Vec<v1::FileRef>) -> Self {
         let mut links = view.links();
         let selected = links.iter().find(|link| !link.is_passed).or(links.last()).map(|link| link.target.clone());

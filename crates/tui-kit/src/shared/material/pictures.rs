@@ -1,4 +1,4 @@
-//! Loads pictures: those within a Markdown text, and the one that fills the reader.
+//! Loads pictures, either to show them inside a Markdown document or to fill the reader screen.
 
 use std::collections::HashSet;
 
@@ -20,10 +20,11 @@ use crate::widgets::markdown::MarkdownView;
 use crate::widgets::picture::{Framing, Picture, Window};
 use crate::{placeholders, text};
 
-/// The maximum number of pictures shown within one text. The others keep their marks, and open from the list of links.
+/// The maximum number of pictures shown inside one document. Further pictures appear only as text placeholders, but the
+/// user can open them from the list of links.
 const MAX_INLINE_PICTURES: usize = 60;
 
-/// A request for a picture, or for the picture of a page.
+/// A request for an image file, or for a PDF page rendered as an image.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PictureRequest {
     /// The course's slug.
@@ -32,9 +33,9 @@ pub struct PictureRequest {
     pub material: String,
     /// The page, counted from 1.
     pub page: u32,
-    /// The part to show.
+    /// Which part of the image to show, and at what size.
     pub framing: Framing,
-    /// Another part of the same page, if one is loaded. The server is then not asked.
+    /// A picture of this page that is already loaded, if any. Its image is reused, which saves a request to the server.
     pub loaded: Option<Picture>,
 }
 
@@ -61,22 +62,24 @@ pub(super) fn is_picture(material: &v1::Material) -> bool {
     material.file.as_ref().is_some_and(|file| lectern_extract::is_picture(&file.name))
 }
 
-/// Loads the pictures of a Markdown text from the course's materials, one after the other. Pictures on the web are never
-/// fetched, since that would tell their site who is reading.
+/// Loads a Markdown document's pictures from the course's materials, one at a time. Pictures on the web are never
+/// fetched, because the request would reveal the reader to the web site.
 #[derive(Debug, Default)]
 pub struct InlinePictures {
     course: String,
-    /// The addresses that were already looked at.
+    /// Every picture address that has been queued so far, so that no picture is loaded twice.
     known: HashSet<String>,
-    /// The addresses that remain to be loaded, last first.
+    /// The addresses that remain to be loaded. The next one is at the end.
     waiting: Vec<String>,
     materials: Vec<v1::Material>,
-    /// The request in flight, and the address of its picture. The address is empty while the materials are listed.
+    /// The request in flight, and the address of the picture that it loads. The address is empty for the initial
+    /// request, which lists the course's materials.
     pending: Option<(RequestId, String)>,
 }
 
 impl InlinePictures {
-    /// Starts loading the new pictures of `view`, a text of the course with the slug `course`.
+    /// Starts loading the pictures in `view` that haven't been queued yet. `course` is the slug of the document's
+    /// course.
     pub fn load<P: SharedScreens>(&mut self, course: &str, view: &MarkdownView, cx: &mut Cx<'_, P>) {
         if Graphics::current() == Graphics::Off {
             return;
@@ -98,7 +101,8 @@ impl InlinePictures {
         self.pending.as_ref().is_some_and(|(pending, _)| *pending == request)
     }
 
-    /// Handles the answer to the request in flight. A picture that can't be loaded keeps its mark.
+    /// Handles the response to the request in flight, and requests the next picture. If a picture fails to load, only
+    /// its text placeholder is shown.
     pub fn received<P: SharedScreens>(&mut self, message: P::Message, view: &mut MarkdownView, cx: &mut Cx<'_, P>) {
         let Some((_, address)) = self.pending.take() else { return };
         match P::into_shared(message) {
@@ -119,14 +123,15 @@ impl InlinePictures {
     }
 }
 
-/// A page or a picture that fills the reader.
+/// A PDF page or an image file, shown as a picture that fills the reader screen.
 #[derive(Debug)]
 pub(super) struct PagePicture {
-    /// The page and the part that the user wants to see.
+    /// The page and framing that the user wants to see.
     wanted: PictureRequest,
-    /// The request in flight, with its page and part. There is at most one, so that a held key doesn't queue work.
+    /// The request in flight, with its page number and framing. Only one request runs at a time, so that holding down a
+    /// key doesn't build up a backlog.
     pending: Option<(RequestId, u32, Framing)>,
-    /// The last answer, with its page and part.
+    /// The page number, framing and result of the last finished request.
     shown: Option<(u32, Framing, Result<Picture, Failure>)>,
 }
 
@@ -144,7 +149,7 @@ impl PagePicture {
         }
     }
 
-    /// Switches between the whole page and the full width.
+    /// Toggles between fitting the whole page on the screen and zooming to the screen's width.
     pub fn toggle_zoom(&mut self) {
         self.wanted.framing = if self.wanted.framing == Framing::Whole { Framing::Strip(0) } else { Framing::Whole };
     }
@@ -178,7 +183,7 @@ impl PagePicture {
         self.shown.as_ref().filter(|(page, ..)| *page == self.wanted.page)?.2.as_ref().ok()
     }
 
-    /// Requests the wanted page and part, unless it is shown or a request is in flight.
+    /// Requests the picture described by `wanted`, unless that picture is already shown or a request is in flight.
     pub fn fetch<P: SharedScreens>(&mut self, cx: &mut Cx<'_, P>) {
         let (page, framing) = (self.wanted.page, self.wanted.framing);
         let is_shown = self.shown.as_ref().is_some_and(|shown| (shown.0, shown.1) == (page, framing));
@@ -194,7 +199,8 @@ impl PagePicture {
         }
     }
 
-    /// Draws the picture below a row that starts with `title`. `other_way` says how else to see it.
+    /// Draws the picture below a header that starts with `title`. If the terminal can only show a rough preview, the
+    /// header includes `other_way`, a hint on how else to view the picture.
     pub fn view(&self, title: &str, other_way: &str, area: Rect, canvas: &mut Canvas<'_>) {
         let (theme, graphics) = (canvas.ctx.theme, canvas.ctx.graphics);
         let mut facts = vec![Line::styled(title.to_owned(), theme.title)];

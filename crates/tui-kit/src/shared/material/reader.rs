@@ -43,7 +43,7 @@ pub const PREVIOUS_HEADING: Action =
 pub const SHOW_PAGE: Action =
     Action::new("page-picture", &["z"], "picture/text", "Show the page with its formulas and pictures, or its text.")
         .in_bar();
-/// Switch between the whole page and the full width.
+/// Toggle between fitting the whole page on the screen and zooming to the screen's width.
 pub const ZOOM: Action =
     Action::new("zoom", &["="], "zoom", "Fit the whole picture on the screen, or only its width.").in_bar();
 
@@ -205,7 +205,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
                     requested.take_while(|number| *number <= answer.total).map(|number| (number, String::new())),
                 );
                 pages.extend(answer.pages.into_iter().map(|page| (page.number, page.text)));
-                // A blank line between two pages would tear a formula or a table.
+                // Join the pages without a blank line, which would break a formula or table that spans two pages.
                 let lines = pages.values().map(|page| page.strip_suffix('\n').unwrap_or(page));
                 view.set(&lines.collect::<Vec<_>>().join("\n"));
                 if !self.start_anchor.is_empty() {

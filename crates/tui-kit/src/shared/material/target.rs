@@ -1,7 +1,7 @@
-//! Finds what a link in a course's text leads to.
+//! Resolves the links in a course's documents.
 //!
-//! Texts are written in a folder or on another site, and link by relative paths. Materials have no folders, so only the
-//! end of a path counts.
+//! Authors write documents in a local folder or on another site, so links often use relative paths. The server doesn't
+//! store materials in folders, so a link is matched only by the last segments of its path.
 
 use lectern_proto::v1;
 use percent_encoding::percent_decode_str;
@@ -13,7 +13,7 @@ use crate::render_context::is_web_address;
 pub(super) enum Target<'a> {
     /// A web page or a mail address.
     Web,
-    /// A heading of the same text.
+    /// A heading in the document that contains the link.
     Heading(String),
     /// A material, and the fragment of the link, which may be empty.
     Material(&'a v1::Material, String),
@@ -23,7 +23,7 @@ pub(super) enum Target<'a> {
     Assignment(String),
     /// The course's syllabus.
     Syllabus,
-    /// Nothing that the user can see.
+    /// The target doesn't exist, or the user isn't allowed to see it.
     Missing,
 }
 
@@ -50,7 +50,7 @@ pub(super) fn resolve<'a>(address: &str, materials: &'a [v1::Material], attachme
             return Target::Assignment(folder.into());
         }
     }
-    // In a course folder, the syllabus is above all other texts.
+    // The syllabus is at the root of a course folder, so other documents link to it through `..`.
     if name == "syllabus.md" && folder == ".." {
         return Target::Syllabus;
     }

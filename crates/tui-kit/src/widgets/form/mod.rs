@@ -58,7 +58,7 @@ pub struct Invalid {
     pub field: String,
 }
 
-/// The name of the toggle that shows the fields below it.
+/// The field name of the "More settings" toggle, which shows or hides the fields below it.
 const MORE: &str = "more-settings";
 
 /// A vertical list of fields, one of which has the focus.
@@ -88,13 +88,13 @@ impl Form {
         Self::new(fields)
     }
 
-    /// Returns the fields that are not folded away.
+    /// Returns the fields that the "More settings" toggle isn't hiding.
     fn shown(&self) -> &[Field] {
         let is_fold = |field: &Field| field.name == MORE && matches!(field.input, Input::Toggle(false));
         self.fields.iter().position(is_fold).map_or(&self.fields[..], |at| &self.fields[..=at])
     }
 
-    /// Focuses a field, and unfolds the form if it hides that field.
+    /// Focuses a field. If the field is hidden, turns on "More settings" to reveal it.
     fn focus_at(&mut self, index: usize) {
         self.focused = index;
         if index > 0 && index >= self.shown().len() {

@@ -251,7 +251,7 @@ proptest::proptest! {
 }
 
 #[test]
-fn past_date_reads_weekday_as_last_one() {
+fn past_date_field_picks_most_recent_weekday() {
     let mut form = Form::new([Field::past_date("sent", "Sent at")]);
     form.set("sent", "fri 17:00");
     assert!(render_form(&form, 80, 24).contains("Fri 20 Nov 17:00"));

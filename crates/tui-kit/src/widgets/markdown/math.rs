@@ -1,6 +1,7 @@
-//! Hides formulas from the Markdown parser, whose rules would eat their stars, signs and backslashes.
+//! Hides formulas from the Markdown parser, which would treat characters such as `*` and `\` as markup.
 //!
-//! The parser's own option for mathematics is not enough: it finds lists and table cells first, also inside a formula.
+//! The parser's own math option is not enough. The parser looks for lists and table cells before it looks for formulas,
+//! so it can split a formula apart.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -8,7 +9,8 @@ use std::ops::Range;
 
 use pulldown_cmark::{Event, LinkType, Options, Parser, Tag};
 
-/// Surrounds the index of a hidden formula. Unicode reserves this character for a program's internal use.
+/// A formula's placeholder is the formula's index between two of these characters. Unicode reserves the character for a
+/// program's internal use.
 const FENCE: char = '\u{fdd0}';
 
 /// A formula that was taken out of a document.
@@ -18,7 +20,7 @@ pub struct Formula {
     pub typed: String,
     /// The formula in Unicode, if it could be converted.
     pub converted: Option<String>,
-    /// True if the formula stands on lines of its own.
+    /// True if the formula is displayed on separate lines instead of inline.
     pub display: bool,
 }
 
@@ -71,7 +73,7 @@ impl Formulas {
     }
 }
 
-/// Returns the parts of `markdown` in which a dollar sign is just a character.
+/// Returns the ranges of `markdown`, such as code, in which a dollar sign doesn't start a formula.
 fn code_ranges(markdown: &str, options: Options) -> Vec<Range<usize>> {
     let is_code = |event: &Event<'_>| {
         matches!(
@@ -86,7 +88,7 @@ fn code_ranges(markdown: &str, options: Options) -> Vec<Range<usize>> {
     events.filter(|(event, _)| is_code(event)).map(|(_, range)| range).collect()
 }
 
-/// Removes the quote marks from each line but the first.
+/// Removes the leading block quote markers (`>`) from every line except the first.
 fn strip_quote_marks(text: &str) -> String {
     let lines = text.split('\n').enumerate();
     let lines = lines.map(|(at, line)| if at == 0 { line } else { line.trim_start_matches(['>', ' ']) });

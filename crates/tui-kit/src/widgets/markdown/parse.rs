@@ -18,7 +18,7 @@ const MAX_DEPTH: usize = 12;
 /// The maximum width of a footnote's name. The limit matters because each block of the footnote stores a copy of the
 /// name.
 const MAX_FOOTNOTE_WIDTH: usize = 40;
-/// The indentation of a formula that stands on lines of its own.
+/// The indentation of a display formula, which is shown on separate lines.
 const FORMULA_INDENT: &str = "    ";
 
 /// A block-level element, such as a paragraph, a heading or a table.
@@ -44,7 +44,7 @@ pub struct Block {
 /// A link or a picture in a block.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Link {
-    /// The words of the link, or the mark of the picture.
+    /// The byte range of the link's text, or of the picture's placeholder.
     pub range: Range<usize>,
     /// The address, as it was written.
     pub target: String,
@@ -150,13 +150,14 @@ pub fn blocks(markdown: &str, style: Style) -> Vec<Block> {
     builder.blocks
 }
 
-/// Returns true if the emphasis at `range` has an operand on both sides, as in `2*3*4`. Its stars are then kept.
+/// Returns true if the emphasis at `range` is really multiplication, because it has an operand on both sides, as in
+/// `2*3*4`. The asterisks must then stay in the text.
 fn is_arithmetic(markdown: &str, range: &Range<usize>) -> bool {
     markdown[..range.start].ends_with(|c: char| c.is_ascii_alphanumeric() || c == ')')
         && markdown[range.end..].starts_with(|c: char| c.is_ascii_alphanumeric() || c == '(')
 }
 
-/// Returns the colours of `source`, which is written in `language`.
+/// Returns the syntax highlighting for `source`, which is written in `language`.
 pub fn syntax_runs(language: &Language, source: &str) -> Vec<Run> {
     let (mut runs, mut start) = (Vec::new(), 0);
     for (line, tokens) in source.split('\n').zip(code::tokenize(language, source)) {
@@ -173,15 +174,15 @@ pub fn syntax_runs(language: &Language, source: &str) -> Vec<Run> {
 struct Builder {
     style: Style,
     formulas: Rc<Formulas>,
-    /// True if the last thing added was a formula on lines of its own.
+    /// True if the last thing added was a display (not inline) formula.
     after_formula: bool,
-    /// The language that the open code block names.
+    /// The language tag of the current code block.
     language: String,
     /// The offset where the text of an open `<sup>` or `<sub>` starts.
     script_start: Option<usize>,
-    /// The anchors that wait for the next block with text.
+    /// Anchor names that will be attached to the next block that has text.
     anchors: Vec<String>,
-    /// True while inside an `<a>` tag that is hidden. It is then the last of `links`.
+    /// True while inside an HTML `<a>` element whose tags aren't shown. Its link is the last entry in `links`.
     in_anchor: bool,
     blocks: Vec<Block>,
     open: Option<Block>,
@@ -250,7 +251,7 @@ impl Builder {
         }
     }
 
-    /// Handles an `<a>` tag, which is a link or names a place.
+    /// Handles an opening `<a>` tag, which can start a link or define a named link target.
     fn start_anchor(&mut self, tag: &str) {
         let names = ["name", "id"].map(|name| html::attribute(tag, name));
         self.anchors.extend(names.into_iter().filter(|name| !name.is_empty()));
@@ -260,10 +261,11 @@ impl Builder {
         self.in_anchor = true;
     }
 
-    /// Raises or lowers the text since `<sup>` or `<sub>`.
+    /// Converts the text since the opening `<sup>` or `<sub>` tag to superscript or subscript.
     fn end_script(&mut self, is_above: bool) {
         let Some(start) = self.script_start.take() else { return };
-        // The offsets of an enclosing or enclosed link must stay valid.
+        // Skip the conversion if a link starts or ends in this text. Replacing the text would invalidate the link's
+        // byte offsets.
         let has_link = self.open.as_ref().and_then(|block| block.links.last()).is_some_and(|it| it.range.end > start);
         let opened_inside = self.links.iter().chain(&self.images).any(|(_, at)| *at > start);
         if has_link || opened_inside {
@@ -285,7 +287,7 @@ impl Builder {
         block.text.split_off(start)
     }
 
-    /// Records that the text from `start` on leads to `target`.
+    /// Records a link to `target` that covers the text from offset `start` to the current end.
     fn add_link(&mut self, start: usize, target: String, is_picture: bool) {
         if let Some(block) = self.open.as_mut().filter(|_| !target.is_empty() && !target.starts_with("data:")) {
             block.links.push(Link { range: start..block.text.len(), target, is_picture });
@@ -535,7 +537,7 @@ impl Builder {
         for (mut piece, formula) in formulas.split(content) {
             if self.after_formula {
                 piece = piece.trim_start();
-                // Punctuation after a formula stays on its line.
+                // Keep punctuation on the same line as the formula that it follows.
                 let starts_line =
                     piece.starts_with(|c: char| !".,;".contains(c)) || (piece.is_empty() && formula.is_some());
                 if starts_line {

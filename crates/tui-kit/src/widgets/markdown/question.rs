@@ -1,7 +1,7 @@
 //! Renders the text of a quiz question.
 //!
-//! A question is not Markdown, because its stars, underscores and backticks may be what it asks about. Only formulas and
-//! fenced code blocks are recognised. Code between backticks is coloured, and keeps its backticks.
+//! A question isn't parsed as Markdown, because asterisks, underscores and backticks may be part of its content. Only
+//! formulas and fenced code blocks are recognised. Code between backticks is coloured, and the backticks stay visible.
 
 use std::ops::Range;
 

@@ -268,7 +268,7 @@ fn huge_tables_are_drawn_as_text() {
 }
 
 #[test]
-fn long_table_stays_a_table() {
+fn long_table_does_not_fall_back_to_text() {
     let markdown = table_of(8, "|1|2|3|4|5|6|7|8|", 3_000);
     assert_eq!(message_lines(&markdown).last().unwrap(), "1  2  3  4  5  6  7  8");
 }
@@ -303,7 +303,7 @@ fn unknown_formula_stays_as_typed() {
 }
 
 #[test]
-fn keeps_arithmetic_outside_formulas() {
+fn arithmetic_is_not_parsed_as_markup() {
     assert_eq!(text_lines("2*3*4, 2**3**2, *b* and 2<sup>8</sup>", 40, false), ["2*3*4, 2**3**2, b and 2⁸"]);
 }
 
@@ -334,14 +334,14 @@ fn row_text(buf: &Buffer, y: u16) -> String {
 }
 
 #[test]
-fn only_web_links_are_marked_for_the_terminal() {
+fn only_web_links_become_terminal_hyperlinks() {
     let buf = cells(&hypertext("- [a](https://x.y/é) [b](file:///etc) c"), 20, 1);
     assert!(buf[(2, 0)].symbol().ends_with(";https://x.y/%C3%A9\x1b\\a\x1b]8;;\x1b\\"), "{buf:?}");
     assert_eq!([3, 4, 6].map(|x| buf[(x, 0)].symbol()), [" ", "b", "c"]);
 }
 
 #[test]
-fn wide_view_has_contents_beside_the_text() {
+fn wide_view_shows_table_of_contents() {
     let mut view =
         hypertext(&format!("# One\n\n{}\n\n## Two, too\n\n## Three\n\n{}", "word ".repeat(60), "x\n\n".repeat(9)));
     let buf = cells(&view, 200, 8);
@@ -352,7 +352,7 @@ fn wide_view_has_contents_beside_the_text() {
 }
 
 #[test]
-fn picture_appears_below_its_mark() {
+fn picture_appears_below_its_placeholder() {
     let mut view = hypertext("![A flag](flag.png)\n\nAfter");
     view.set_picture("flag.png".into(), flag(16, 16, Framing::Inline, Graphics::Blocks));
     let buf = cells(&view, 40, 8);

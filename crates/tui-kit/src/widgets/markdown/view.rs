@@ -1,4 +1,4 @@
-//! A scrollable Markdown document, with its contents at the side, its pictures and its links.
+//! A scrollable view of a Markdown document, with pictures, links and a table of contents at the side.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -17,21 +17,21 @@ use crate::widgets::reading::ink::{Piece, Row, Run};
 use crate::widgets::reading::{DrawnRow, MAX_TEXT_WIDTH, ReadingState, ScrollLimit, Source};
 use crate::widgets::{Outcome, Part};
 
-/// The contents are shown only if this many columns remain for the text.
+/// The table of contents is shown only if it leaves at least this many columns for the text.
 const MIN_TEXT_WIDTH: u16 = 84;
 const MIN_CONTENTS_WIDTH: u16 = 24;
 const MAX_CONTENTS_WIDTH: u16 = 44;
-/// The columns between the text and the contents.
+/// The gap between the text and the table of contents, in columns.
 const GUTTER: u16 = 4;
 
 /// A link or a picture in a document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Link {
-    /// The words that stand for the link in the document.
+    /// The link's visible text.
     pub text: String,
     /// The address, as it was written.
     pub target: String,
-    /// True if the target is shown in the document.
+    /// True for an embedded picture, false for an ordinary link.
     pub is_picture: bool,
     /// True if the link is above the visible part of the document.
     pub is_passed: bool,
@@ -86,7 +86,7 @@ pub struct MarkdownView {
     document: Document,
     pub(super) reading: ReadingState,
     style: Style,
-    /// The entries of the contents in the last frame, with the blocks that they lead to.
+    /// Where each entry of the table of contents was last drawn, and the index of the block that the entry links to.
     entries: RefCell<Vec<(Rect, usize)>>,
 }
 
@@ -98,8 +98,8 @@ impl MarkdownView {
         view
     }
 
-    /// Creates an empty view that hides the addresses of links. Its screen must offer them, using
-    /// [`MarkdownView::links`].
+    /// Creates an empty view that hides the addresses of links. The screen must give the user another way to reach the
+    /// links, using [`MarkdownView::links`].
     pub fn with_links() -> Self {
         Self::with_style(Style::Hypertext)
     }
@@ -147,7 +147,7 @@ impl MarkdownView {
         links
     }
 
-    /// Shows `picture` below each mark that has the address `target`.
+    /// Shows `picture` below every picture placeholder whose address is `target`.
     pub fn set_picture(&mut self, target: String, picture: Picture) {
         self.document.pictures.insert(target, picture);
         self.reading.invalidate_layout();
@@ -170,7 +170,8 @@ impl MarkdownView {
 
     /// Scrolls to the heading or anchor that a link's fragment names. Returns false if there is none.
     pub fn go_to_anchor(&mut self, anchor: &str) -> bool {
-        // Sites differ in how they write the spaces and punctuation of a heading.
+        // Compare only letters and digits. Sites treat spaces and punctuation differently when they turn a heading into
+        // an anchor.
         let letters = |text: &str| text.to_lowercase().chars().filter(|c| c.is_alphanumeric()).collect::<String>();
         let wanted = letters(anchor);
         let blocks = &self.document.blocks;
@@ -246,7 +247,7 @@ impl MarkdownView {
         }
     }
 
-    /// Lists the headings, and highlights the one that the block `top` belongs to.
+    /// Draws the table of contents. Highlights the heading of the section that contains the block at index `top`.
     fn view_contents(&self, area: Rect, top: usize, canvas: &mut Canvas<'_>) {
         let (theme, headings) = (canvas.ctx.theme, &self.document.headings);
         let level = |at: usize| if let Kind::Heading(level) = self.document.blocks[at].kind { level } else { 1 };
@@ -287,7 +288,7 @@ impl Part for MarkdownView {
         self.reading.paste(pasted, &self.document);
     }
 
-    /// Scrolls with the mouse wheel, or to the heading that was clicked in the contents.
+    /// Handles the mouse. The wheel scrolls, and a click in the table of contents jumps to that heading.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
         let at = Position::new(event.column, event.row);
         let clicked = self.entries.borrow().iter().find(|(row, _)| row.contains(at)).map(|(_, section)| *section);

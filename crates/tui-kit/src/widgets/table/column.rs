@@ -20,9 +20,9 @@ pub enum Width {
 
 /// The default minimum width of a `Fill` column. Other columns are dropped to make room for this width.
 const MIN_FILL_WIDTH: u16 = 8;
-/// A table grows beyond this width only to show truncated content. In a wider row, the eye loses the line.
+/// A table grows beyond this width only to show truncated content, because very wide rows are hard to follow.
 const MAX_PADDED_WIDTH: u16 = 120;
-/// The growth priority of a column that only gains padding.
+/// The growth priority of a `Fill` column whose content already fits, so that extra width would only be padding.
 const PADDING_RANK: u8 = 3;
 /// The gap between two columns.
 pub(super) const GAP: u16 = 2;

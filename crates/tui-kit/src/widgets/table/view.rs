@@ -87,7 +87,7 @@ impl<R> Table<R> {
         focused: bool,
     ) {
         let ctx = canvas.ctx;
-        // A screen shows one cursor, so only the focused table marks its selection.
+        // Only the focused table marks its selected row, so that a screen with several tables shows a single cursor.
         let is_selected = focused && at == self.cursor.selected();
         let pointer = if is_selected { ctx.glyphs.pointer } else { "" };
         let mut before = text::pad(pointer, POINTER_WIDTH.into(), "");
