@@ -54,7 +54,8 @@ pub async fn save_history(
     run(&mut in_folder(&["symbolic-ref", "HEAD", "refs/heads/main"]))?;
     let mut fetch = in_folder(&["fetch", "--quiet", "--update-head-ok", "--no-recurse-submodules", "--no-auto-gc"]);
     run(fetch.arg(source.git_dir()).arg("+main:main"))?;
-    // Git refuses to list unsafe paths in the index. The history is still readable then.
+    // This fails if the commit has unsafe paths, which git refuses to put in the index. Ignore the error, since the
+    // history is readable without an index.
     let _ = run(&mut in_folder(&["read-tree", "HEAD"]));
     Ok(())
 }

@@ -14,7 +14,7 @@ use crate::service::{self, Caller, Service};
 /// The maximum length of a command line from git.
 const MAX_LINE_BYTES: usize = 4096;
 
-/// Handles git's remote helper commands for an assignment. `remote` is the user's name for it.
+/// Handles git's remote helper commands for an assignment. `remote` is the name of the git remote, such as `origin`.
 pub async fn run(remote: String, assignment: &AssignmentRef, session: &Session) -> Result<()> {
     loop {
         let line = read_line()?;

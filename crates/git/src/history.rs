@@ -140,9 +140,9 @@ async fn read_from_old_cluster(
 mod tests {
     use super::*;
 
-    /// Students can write any comment, and the result is passed to git.
+    /// The commit id is parsed from a comment that students control, and is then passed to git as an argument.
     #[test]
-    fn comment_names_only_commit_ids() {
+    fn accepts_only_commit_id_from_comment() {
         let commit = "2be396420af1c9de0000000000000000deadbeef";
         let attempt = |comment: &str| v1::HistoryAttempt { comment: comment.into(), ..Default::default() };
         assert_eq!(pushed_commit(&attempt(&format!("git commit {commit}"))), Some(commit));

@@ -21,7 +21,7 @@ impl Local {
         std::env::var_os("GIT_DIR")?;
         let output = run(&mut inherited_git(&["rev-parse", "--show-object-format", "--git-common-dir"])).ok()?;
         let (object_format, common_dir) = output.split_once('\n')?;
-        // Old versions of git print an unknown option back.
+        // Old versions of git don't know this option, and echo it instead of printing a format. Assume SHA-1 then.
         let object_format = if object_format == "sha256" { "sha256" } else { "sha1" };
         Some(Self { common_dir: lectern_platform::fs::canonicalize(common_dir.as_ref()).ok()?, object_format })
     }

@@ -42,7 +42,7 @@ pub struct Connection {
 }
 
 impl Connection {
-    /// Records the state of a history whose `main` branch was rebuilt.
+    /// Captures the state of a student's history. `main` is the branch that was rebuilt from that history.
     pub fn new(assignment: &AssignmentRef, history: &History, main: Main) -> Self {
         Self {
             assignment: assignment.to_string(),
@@ -83,7 +83,8 @@ impl Connection {
 struct Options {
     /// The user accepts the late penalty.
     late: bool,
-    /// The user wants to replace a commit that is not stored. Git doesn't tell the hook about `--force`.
+    /// The user wants to replace an attempt whose commit the cluster didn't store. This needs a push option, because
+    /// git doesn't tell the hook about `--force`.
     force: bool,
 }
 
@@ -140,7 +141,8 @@ fn require_no_loss(commit: &str, connection: &Connection, force: bool) -> Result
     if connection.shared {
         return Err(Error::local_file(format!("this push would drop your team's attempt {attempt}. {advice}")));
     }
-    // If the latest commit is stored, git has seen the branch and sends such a push only with `--force`.
+    // If the latest commit is stored, the user's git has already compared the push with it. Git would have refused this
+    // push unless the user passed `--force`.
     if unstored.is_none() || force {
         return Ok(());
     }

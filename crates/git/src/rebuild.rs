@@ -29,7 +29,8 @@ const TEXT_FILE: &str = "submission.txt";
 pub struct Main {
     /// The commit of the latest attempt, or `None` if there is no attempt.
     pub tip: Option<String>,
-    /// The commit that the latest attempt was pushed from, if its history is missing. `tip` then stands in for it.
+    /// The commit that the latest attempt was pushed from, if the cluster has no usable pack for that commit. In that
+    /// case, `tip` is a commit generated from the submitted files.
     pub unstored: Option<String>,
     /// The number and commit of the attempt that the next pack can build on.
     pub base: Option<(u32, String)>,
@@ -44,7 +45,7 @@ pub struct Rebuild<'a> {
     pub history: History,
     /// The commit of each starter version. Empty until it is needed.
     starters: Vec<String>,
-    /// Whether each pack that was tried could be read, by file id.
+    /// Maps the file id of each pack loaded so far to whether git could read the pack.
     packs: BTreeMap<String, bool>,
     /// The object id of each submitted file that was stored, by digest.
     blobs: BTreeMap<Vec<u8>, String>,
@@ -108,14 +109,16 @@ impl<'a> Rebuild<'a> {
             let path = self.repository.scratch().join(local_name(pack));
             let mut index = self.repository.git(&["index-pack", "--stdin", "--fix-thin"]);
             let is_intact = match run(index.env("LC_ALL", "C").stdin(open(&path)?)) {
-                // Going on would hide commits that other clones have.
+                // The pack may be intact. Treating it as damaged would build a branch without commits that other clones
+                // already have.
                 Err(error) if is_local_fault(&error) => return Err(error),
                 result => result.is_ok(),
             };
             self.packs.insert(pack.file_id.clone(), is_intact);
             fs::remove_file(&path).map_err(|error| Error::io(path, error))?;
         }
-        // A pack is only the student's claim, so check that it has the commit with all its ancestors and files.
+        // The student uploaded the packs, so don't trust them. Check that they contain the commit with all its
+        // ancestors and files.
         let peeled = format!("{commit}^{{commit}}");
         let is_complete = packs.iter().all(|pack| self.packs[&pack.file_id])
             && run(&mut self.repository.git(&["rev-parse", "--verify", &peeled])).is_ok_and(|id| id == commit)
@@ -165,7 +168,8 @@ impl<'a> Rebuild<'a> {
     }
 }
 
-/// Returns true if git failed because of this machine, and not because of its input. A killed git prints no reason.
+/// Returns true if git failed because of this machine, and not because of its input. A failure without a `fatal:`
+/// message also counts, since it suggests that git was killed.
 fn is_local_fault(error: &Error) -> bool {
     const FAULTS: [&str; 6] = ["no space left", "quota", "file too large", "memory", "input/output", "too many open"];
     let message = error.to_string().to_lowercase();
@@ -273,7 +277,7 @@ mod tests {
     }
 
     #[test]
-    fn only_bad_input_counts_as_damage() {
+    fn distinguishes_damaged_pack_from_local_fault() {
         let repository = Repository::create("sha1").unwrap();
         assert!(!is_local_fault(&repository.run_with_input(&["index-pack", "--stdin"], b"PACK").unwrap_err()));
         for message in ["git failed: ", "git failed: fatal: write error: Disk quota exceeded"] {
@@ -282,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn text_deletes_no_files() {
+    fn text_only_attempt_keeps_earlier_files() {
         let repository = Repository::create("sha1").unwrap();
         let (first, _) = commit(&repository, &root(&repository), &["a.py"], "", &[]);
         assert_eq!(commit(&repository, &first, &[], "An essay.", &[]).1, ["644 a.py", "644 submission.txt"]);

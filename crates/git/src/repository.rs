@@ -16,8 +16,8 @@ pub const EMAIL: &str = "lectern@localhost";
 
 /// The repository's git configuration. User and system settings can't override it.
 ///
-/// The `protect` settings have different defaults on each system, and decide which paths a generated commit can have.
-/// With one thread, a repeated push gives the same pack, so its upload can resume.
+/// `protectHFS` and `protectNTFS` decide which paths a generated commit can have. They are set here because their
+/// defaults vary by system. `threads = 1` makes packing deterministic, so that a repeated push can resume its upload.
 const CONFIG: &str = "[core]
 \thooksPath = hooks
 \tfsync = none

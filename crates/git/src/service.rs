@@ -119,7 +119,8 @@ async fn serve_fetch(
     let (first_starter, starter) = (&starters[0], &starters[starters.len() - 1]);
     let main = rebuild.main().await?;
     let tip = match (&main.unstored, &caller.local) {
-        // A clone that still has the pushed commit gets that commit, so a pull changes nothing there.
+        // The cluster didn't store the pushed commit, but the user's repository still has it. Serve that commit instead
+        // of the generated one, so that a pull changes nothing.
         (Some(commit), Some(local)) if local.lend(commit, repository)? => commit,
         _ => main.tip.as_ref().unwrap_or(starter),
     };
@@ -180,8 +181,9 @@ async fn prepare_push(repository: &Repository, assignment: &AssignmentRef, sessi
     let history = History::read(assignment, "", 0, session).await?;
     let mut rebuild = Rebuild::new(repository, assignment, history, session);
     let main = rebuild.main().await?;
-    // With these branches, the user's git refuses a push that is behind. If the latest commit is not stored, they would
-    // also stop its author, so the hook decides instead.
+    // Advertise the branches, so that the user's git refuses a push that is behind. Skip this if the latest pushed
+    // commit is not stored. The tip is then a generated commit, which even the author of that push lacks, so the hook
+    // does the check instead.
     if let (Some(tip), None) = (&main.tip, &main.unstored) {
         repository.set_branch("main", tip)?;
         repository.set_branch("master", tip)?;

@@ -38,7 +38,7 @@ pub async fn build(
         commits.push(commit_version(repository, assignment, &folder, &executables, version.since_ms, commits.last())?);
         previous = Some((folder, version));
     }
-    // Over ssh, the folder takes up memory.
+    // Delete the last folder right away. On the ssh server, temporary files take up memory.
     if let Some((folder, _)) = previous {
         fs::remove_dir_all(&folder).map_err(|error| Error::io(&folder, error))?;
     }
@@ -123,7 +123,8 @@ pub fn is_unchanged(commit: &str) -> Result<bool> {
 mod tests {
     use super::*;
 
-    /// The root's id comes from the commands of release 0.2.0. If these ids change, existing clones can't pull.
+    /// The expected id of the root commit was produced with the git commands that release 0.2.0 runs. If any of these
+    /// ids change, existing clones can't pull.
     #[test]
     fn commit_ids_never_change() {
         let (repository, assignment) = (Repository::create("sha1").unwrap(), AssignmentRef::new("cs101", "hw1"));

@@ -60,7 +60,8 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
         }
         _ => {}
     };
-    // Include the latest submission, so that pushing an earlier commit again creates a new attempt.
+    // Include the latest submission's id in the idempotency key, so that pushing an earlier commit again creates a new
+    // attempt.
     let key_seed = format!("{} {commit} {}", found.assignment_id, connection.follows);
     let (client, dirs) = (session.client(), session.profiles().dirs());
     let outcome = submit_work_once(client, dirs, &session.owner(), &new_submission, &key_seed, &on_stage).await?;

@@ -19,7 +19,7 @@ pub const DAY_MS: i64 = 86_400_000;
 #[derive(Clone, Debug)]
 pub struct Calendar {
     zone: TimeZone,
-    /// From 1 for Monday to 7 for Sunday. Never the whole week.
+    /// The days of the weekend, numbered from 1 for Monday to 7 for Sunday. Never contains all seven days.
     weekend: BTreeSet<u32>,
     holidays: BTreeSet<Date>,
 }
@@ -101,7 +101,7 @@ impl Calendar {
 
     fn add_days(&self, from_ms: i64, days: i64) -> i64 {
         let moved = || self.local(from_ms)?.checked_add(Span::new().try_days(days).ok()?).ok();
-        // The calendar ends with the year 9999.
+        // Date arithmetic fails beyond the year 9999. Fall back to 24-hour days there.
         moved().map_or(from_ms.saturating_add(days.saturating_mul(DAY_MS)), |time| time.timestamp().as_millisecond())
     }
 
@@ -156,7 +156,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn later_is_never_less_late(due in 0..400 * DAY_MS, late in 0..40 * DAY_MS, more in 0..2 * HOUR_MS) {
+        fn lateness_never_decreases_over_time(due in 0..400 * DAY_MS, late in 0..40 * DAY_MS, more in 0..2 * HOUR_MS) {
             let (calendar, due) = (berlin(None), at("2026-01-01T00:00Z") + due);
             prop_assert!(calendar.elapsed_ms(due, due + late) <= calendar.elapsed_ms(due, due + late + more));
             prop_assert!(calendar.working_ms(due, due + late) <= calendar.working_ms(due, due + late + more));

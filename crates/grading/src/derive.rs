@@ -1,10 +1,11 @@
-//! Derives a student's scores from facts and the current rules.
+//! Derives a student's scores from the recorded attempts and grades, and from the current rules.
 //!
 //! [`derive()`] sees no history, so the order of submitting, grading and changing rules can't affect its result.
 //!
-//! * An attempt's due date is the later of the current one and the one on its receipt.
-//! * A person's score overrides tests and quizzes. Those override the points for submitting and for missing work.
-//! * Only the attempt that counts spends late days. Work spends them in the order of submission, after frozen grades.
+//! * An attempt's due date is the current due date or the due date on its receipt, whichever is later.
+//! * A grader's score overrides test and quiz results, which override the points for submitting and for missing work.
+//! * Only the attempt that counts spends allowance units, such as late days. Frozen grades reserve their units first.
+//!   The other assignments then spend units in the order of submission.
 //!
 //! Every node must derive the same scores, so changing a result here needs a feature level.
 
@@ -17,7 +18,7 @@ pub use explain::explain;
 use crate::late_rule::{Price, Rule};
 use crate::points;
 
-/// The units that a student can spend on late work, by allowance.
+/// Maps the name of each late allowance to the number of units, such as late days, that a student can spend.
 pub type Bank = BTreeMap<String, u32>;
 
 /// The facts and rules for one student's work on one assignment.
@@ -29,7 +30,7 @@ pub struct Work {
     pub rule: Rule,
     /// The grace period after each due date.
     pub grace_ms: i64,
-    /// Excused work is priced as usual, but spends nothing.
+    /// Whether the student is excused. The late deduction is calculated as usual, but no allowance units are spent.
     pub excused: bool,
     /// The attempts, in any order. Those that can't count and have no score may be left out.
     pub attempts: Vec<Attempt>,
@@ -37,13 +38,13 @@ pub struct Work {
     pub selection: Selection,
     /// The score that was recorded for an attempt.
     pub given: Option<Given>,
-    /// If set, the result of the attempt that counts is a score from this source.
+    /// The source of the attempts' results (tests or a quiz), or `None` if the results aren't used as scores.
     pub results: Option<Source>,
     /// Whether submitting earns all points.
     pub points_for_submitting: bool,
     /// The points for missing work, if the work is overdue.
     pub missing: Option<i64>,
-    /// If set, the work keeps this score and its units.
+    /// The frozen score, if any. It is not recalculated, and keeps the allowance units that it spent.
     pub frozen: Option<Score>,
 }
 
@@ -73,7 +74,7 @@ pub struct Attempt {
 pub enum Raw {
     /// A number of points.
     Points(i64),
-    /// A score and its total. The share follows the points possible, up to twice as many.
+    /// A score and the total that it is out of. It is scaled to the points possible, and capped at 200 %.
     Share(i64, i64),
 }
 
@@ -85,9 +86,10 @@ pub enum Selection {
     OnTime,
     /// The attempt with this number.
     Chosen(u32),
-    /// The best result after deductions, and the latest of equals. Falls back to `OnTime` until there is a result.
+    /// The attempt with the best result after deductions. The latest attempt wins a tie. Falls back to `OnTime` until
+    /// there is a result.
     Best,
-    /// The best result after deductions, and the first of equals.
+    /// The attempt with the best result after deductions. The earliest attempt wins a tie.
     FirstBest,
     /// The last attempt.
     Last,
@@ -157,7 +159,8 @@ pub struct Outcome {
 pub fn derive(works: &[Work], bank: &Bank) -> Vec<Outcome> {
     let mut bank = bank.clone();
     let mut held: Vec<u32> = works.iter().map(Work::reserved_units).collect();
-    // Each work has its turn, and before that a claim for each late attempt that it replaced.
+    // Hand out units in the order of submission. Each assignment gets one turn, which decides its outcome. Each late
+    // attempt that was replaced gets an earlier turn, which only reserves units for the assignment.
     let mut turns = Vec::new();
     for (at, work) in works.iter().enumerate() {
         work.spend(&mut bank, held[at]);
@@ -182,11 +185,11 @@ pub fn derive(works: &[Work], bank: &Bank) -> Vec<Outcome> {
     outcomes
 }
 
-/// Returns true if a score falls, both in points and as a share of the points possible. Each score comes with its
-/// points possible. Removing the points for missing work is no fall.
+/// Returns true if a score decreases, both in points and as a share of the points possible. Each argument is a score
+/// and its points possible. Removing a score counts as a decrease, unless it was the score for missing work.
 pub fn falls((before, possible_before): (Score, i64), (after, possible): (Option<Score>, i64)) -> bool {
     let Some(after) = after else { return before.source != Source::Missing };
-    // Scaling rounds to the last digit, and so does each deduction.
+    // Scaling and deductions are both rounded, so tolerate a difference of 1 in the last digit.
     let scaled = points::share(before.points(), possible_before, possible).filter(|_| possible != possible_before);
     after.points() < before.points() && scaled.is_none_or(|scaled| after.points() < scaled - 1)
 }
@@ -222,12 +225,14 @@ impl Work {
         self.is_late_by(attempt, attempt.due_ms)
     }
 
-    /// Returns true if an attempt that can count would use units. They also decide the price of excused work.
+    /// Returns true if any attempt that can count would use allowance units. This includes excused work, which spends
+    /// no units but whose deduction still depends on them.
     pub fn wants_units(&self) -> bool {
         self.candidates().iter().any(|attempt| self.units(attempt, u32::MAX) > 0)
     }
 
-    /// Returns the lowest score up to `max` that leaves exactly `points` after the deduction from `score`'s attempt.
+    /// Reverses the late deduction for the attempt in `score`. Returns the lowest entered score, up to `max`, that
+    /// leaves exactly `points` after the deduction.
     pub fn entered_for(&self, score: &Score, points: i64, max: i64) -> Option<i64> {
         let left = |entered: i64| entered - self.price(&Score { entered, ..*score }).deducted;
         let (mut low, mut high) = (points, max);
@@ -276,8 +281,8 @@ impl Work {
         self.candidates().iter().filter(|attempt| self.is_late(attempt)).map(|attempt| attempt.submitted_ms).min()
     }
 
-    /// Returns the time and the units of each late attempt that the counted attempt replaced. A resubmission keeps
-    /// these units, so it neither loses them to other work nor takes any from it.
+    /// Returns the submission time and the units of each late attempt that the counted attempt replaced. These units
+    /// stay reserved, so that resubmitting doesn't move units between this assignment and others.
     fn earlier_claims(&self) -> Vec<(i64, u32)> {
         let [counted] = self.candidates()[..] else { return Vec::new() };
         if self.excused || self.frozen.is_some() {
@@ -292,7 +297,7 @@ impl Work {
     /// Returns the attempts that can count. If there are several, their results decide.
     fn candidates(&self) -> Vec<&Attempt> {
         let with_results = || self.attempts.iter().filter(|attempt| attempt.result.is_some());
-        // A quiz can't show one attempt's score and keep another attempt.
+        // If a quiz score is frozen, the attempt that earned it must remain the attempt that counts.
         let frozen_quiz = self.frozen.filter(|frozen| frozen.source == Source::Quiz);
         let only = match (self.selection, frozen_quiz) {
             (Selection::Chosen(number), _) => self.attempt(number),
@@ -306,10 +311,10 @@ impl Work {
         only.or_else(|| self.latest_on_time()).into_iter().collect()
     }
 
-    /// Returns the latest attempt that is on time, or else the latest.
+    /// Returns the latest attempt that is on time, or the latest attempt if all are late.
     ///
-    /// An extension never brings back an attempt that the student had replaced. So the receipts decide first, and the
-    /// current due date can only select a later attempt.
+    /// An extension must not bring back an attempt that the student had replaced. An attempt is therefore first
+    /// selected by the due dates on the receipts. The current due date can only move that selection to a later attempt.
     fn latest_on_time(&self) -> Option<&Attempt> {
         let mut attempts: Vec<&Attempt> = self.attempts.iter().collect();
         attempts.sort_by_key(|attempt| (attempt.submitted_ms, attempt.number));
@@ -332,7 +337,7 @@ impl Work {
             let (entered, units) = (result.points(self.possible), self.units(attempt, available));
             let late_ms = if attempt.waived { 0 } else { self.late_ms(attempt) };
             let points = entered - self.rule.price(entered, self.possible, late_ms, units).deducted;
-            // Without points, tests still have a best share.
+            // If the assignment is worth 0 points, all attempts tie on points. Compare their test percentages instead.
             let share = if self.possible == 0 { result.points(i64::from(u32::MAX)) } else { 0 };
             let number = i64::from(attempt.number);
             (points, share, if self.selection == Selection::FirstBest { -number } else { number })
@@ -376,7 +381,8 @@ impl Work {
         points::share(sum, count, 1).map(Raw::Points)
     }
 
-    /// Prices a score. If it isn't for the attempt that counts, it benefits from the `units` that the work spends.
+    /// Applies the late deduction to a score. `units` are the allowance units spent on this assignment. They reduce the
+    /// deduction even if the scored attempt isn't the attempt that counts.
     fn score(&self, Given { source, attempt, raw, waived }: Given, units: u32) -> Score {
         let units = self.attempt(attempt).map_or(0, |attempt| self.units(attempt, units));
         let score = Score { source, attempt, entered: raw.points(self.possible), deducted: 0, waived, units };

@@ -7,9 +7,9 @@ use crate::late_rule::Rule;
 /// The cost of a late submission for a student or a team.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Quote {
-    /// The cost for each payer, in their order.
+    /// The cost for each student, in the same order as the `payers` passed to `quote`.
     pub shares: Vec<Share>,
-    /// True if the work needs the staff's consent, because a payer has too few units.
+    /// True if the work needs the staff's consent, because a student has too few allowance units, such as late days.
     pub refused: bool,
 }
 
@@ -18,17 +18,18 @@ pub struct Quote {
 pub struct Share {
     /// The units that the student spends.
     pub units: u32,
-    /// The deduction from full marks. A lower score never loses more.
+    /// The deduction if the work earns full marks. This is an upper bound for the deduction from any lower score.
     pub deducted: i64,
 }
 
-/// Returns the units that a team can spend, if the rule makes all members pay.
+/// Returns the allowance units of the team member who has the fewest, which limits what the team can spend. Returns
+/// `None` for a single student, or if the rule doesn't require every member to spend units.
 pub fn team_units(rule: &Rule, payers: &[LatePayer]) -> Option<u32> {
     let fewest = payers.iter().map(|payer| payer.units.unwrap_or(0)).min();
     fewest.filter(|_| rule.settings.all_members_pay && payers.len() > 1)
 }
 
-/// Prices work that is `late_ms` late and worth `possible`.
+/// Calculates the cost of submitting `late_ms` late to an assignment worth `possible` points.
 pub fn quote(rule: &Rule, payers: &[LatePayer], possible: i64, late_ms: i64) -> Quote {
     let team_limit = team_units(rule, payers).unwrap_or(u32::MAX);
     let share = |payer: &LatePayer| {

@@ -1,11 +1,11 @@
-//! Prices late work. The grade and the warning before a late submission both use this code.
+//! Calculates late deductions. The grade and the warning before a late submission both use this code.
 //!
-//! Pricing has three stages:
+//! A student may have an *allowance* of *units*, such as late days, that pay for lateness. There are three stages:
 //!
-//! 1. [`Rule::late_ms`] measures the lateness on the rule's clock.
-//! 2. [`Rule::units_spent`] says how many units of an allowance the work uses. This never depends on the score, so
-//!    grading one assignment doesn't move another's grade.
-//! 3. [`Rule::price`] applies the steps to the lateness that the units haven't paid for.
+//! 1. [`Rule::late_ms`] measures the lateness, skipping days off if the rule says so.
+//! 2. [`Rule::units_spent`] decides how many units the work uses. This never depends on the score, so grading one
+//!    assignment doesn't change the grade of another.
+//! 3. [`Rule::price`] applies the rule's deduction steps to the lateness that the units haven't paid for.
 
 use lectern_proto::v1::{
     AssignmentGroupSettings, AssignmentSettings, DeductionBasis, GradingPolicy, LateInterval, LatePolicy, LateRule,
@@ -31,7 +31,8 @@ pub fn resolve(
     own.or_else(|| group?.late_rule.as_ref()).cloned().unwrap_or_else(|| of_course(policy))
 }
 
-/// Returns the course's rule. A policy without a rule spends late days and then deducts by its `late` setting.
+/// Returns the course's late rule. If the policy has none, builds a rule that spends late days first and then applies
+/// the policy's `late` deduction.
 pub fn of_course(policy: &GradingPolicy) -> LateRule {
     let simple = || LateRule { steps: steps_of(policy.late), allowance: LATE_DAYS.into(), ..LateRule::default() };
     policy.late_rule.clone().unwrap_or_else(simple)
@@ -80,7 +81,7 @@ pub struct Price {
     pub deducted: i64,
     /// The lateness that the allowance hasn't paid for.
     pub unpaid_ms: i64,
-    /// The step that applies, if any has begun.
+    /// The step of the rule that applies, or `None` if the work isn't late enough for any step.
     pub step: Option<LateStep>,
     /// How many times the step's `deduct` was taken.
     pub intervals: u32,
@@ -100,7 +101,8 @@ pub enum Limit {
 }
 
 impl Rule {
-    /// Returns the lateness on the rule's clock. Work after the due date is at least 1 ms late, even on a day off.
+    /// Returns the lateness, skipping days off if the rule counts only working days. Work after the due date is at
+    /// least 1 ms late, even on a day off.
     ///
     /// The caller decides whether the grace period makes the work on time.
     pub fn late_ms(&self, due_ms: i64, submitted_ms: i64) -> i64 {
@@ -128,7 +130,8 @@ impl Rule {
         Some(self.settings.allowance.as_str()).filter(|name| !name.is_empty())
     }
 
-    /// Returns how many units the work spends if the student has enough. Returns 0 if units would gain nothing.
+    /// Returns how many units the work would spend from an unlimited allowance. Returns 0 if spending units wouldn't
+    /// benefit the student.
     pub fn units_wanted(&self, late_ms: i64, possible: i64) -> u32 {
         if self.allowance().is_none() {
             return 0;
@@ -137,7 +140,7 @@ impl Rule {
         let free_ms = if *refuse_unpaid || *paid_is_on_time {
             Some(0)
         } else {
-            // Lateness is free until the first step that takes something from full marks.
+            // No units are needed for the time before the first step that would lower a perfect score.
             let costs = |step: &&LateStep| deduction(step, possible, possible, 1).0 > 0;
             steps.iter().find(costs).map(begins_ms)
         };
@@ -145,8 +148,8 @@ impl Rule {
         if *max_units == 0 { wanted } else { wanted.min(*max_units) }
     }
 
-    /// Returns how many of the `available` units the work spends. It spends none if they are too few to lower the
-    /// deduction from full marks, as under a flat deduction.
+    /// Returns how many of the `available` units the work spends. Returns 0 if they wouldn't reduce the deduction from
+    /// a perfect score. For example, covering only part of the lateness doesn't reduce a flat deduction.
     pub fn units_spent(&self, late_ms: i64, possible: i64, available: u32) -> u32 {
         let units = self.units_wanted(late_ms, possible).min(available);
         let deducted = |units| self.price(possible, possible, late_ms, units).deducted;
@@ -169,7 +172,7 @@ impl Rule {
         self.settings.refuse_unpaid && self.unpaid_ms(late_ms, units) > 0
     }
 
-    /// Prices work that has the score `entered` and spends `units`.
+    /// Calculates the deduction from the score `entered`, after `units` have paid for part of the lateness.
     pub fn price(&self, entered: i64, possible: i64, late_ms: i64, units: u32) -> Price {
         let unpaid_ms = self.unpaid_ms(late_ms, units);
         let Some(step) = self.settings.steps.iter().rev().find(|step| unpaid_ms > begins_ms(step)) else {
@@ -242,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn nearest_rule_wins() {
+    fn most_specific_rule_wins() {
         let policy = GradingPolicy { late: Some(DAILY), ..GradingPolicy::default() };
         let capped = |max_units| Some(LateRule { max_units, ..LateRule::default() });
         let group = AssignmentGroupSettings { late_rule: capped(1), ..AssignmentGroupSettings::default() };
@@ -266,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn last_begun_step_applies() {
+    fn last_step_reached_sets_deduction() {
         let capped = |days, cap| LateStep { after_seconds: days * DAY_SECONDS, cap: Some(cap), ..LateStep::default() };
         let first = LateStep { deduct: 1_000, floor: 4_000, ..LateStep::default() };
         let rule = rule(&[first, capped(2, 4_000), capped(5, 100)]);
@@ -275,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn deducts_by_basis() {
+    fn deduction_follows_basis_and_maximum() {
         let of = |basis: DeductionBasis, deduct| rule(&[LateStep { basis: basis.into(), deduct, ..daily() }]);
         assert_eq!(score(&of(DeductionBasis::Earned, 1_000), 50, 30, 0), 40);
         assert_eq!(score(&of(DeductionBasis::Points, 300), 50, 30, 0), 44);
@@ -284,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn intervals_count_from_the_step() {
+    fn intervals_count_from_start_of_step() {
         let steeper = LateStep { after_seconds: 2 * DAY_SECONDS, base: 2_000, deduct: 2_500, ..daily() };
         let rule = rule(&[daily(), steeper]);
         assert_eq!([48, 49, 73].map(|hours| score(&rule, 100, hours, 0)), [80, 55, 30]);
@@ -292,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn units_are_spent_only_for_gain() {
+    fn spends_units_only_if_student_benefits() {
         let wanted = |rule: &Rule, possible| rule.units_wanted(3 * DAY_MS, possible * POINT);
         assert_eq!([100, 0].map(|possible| wanted(&rule(&[daily()]), possible)), [3, 0]);
         assert_eq!(wanted(&rule(&[LateStep { after_seconds: DAY_SECONDS, ..daily() }]), 100), 2);
@@ -304,14 +307,14 @@ mod tests {
     }
 
     #[test]
-    fn too_few_units_are_kept() {
+    fn keeps_units_that_cannot_reduce_deduction() {
         let spent = |step, available| rule(&[step]).units_spent(3 * DAY_MS, 100 * POINT, available);
         let flat = LateStep { every_seconds: 0, ..daily() };
         assert_eq!([spent(daily(), 2), spent(flat, 2), spent(flat, 3)], [2, 0, 3]);
     }
 
     #[test]
-    fn paid_work_can_be_on_time() {
+    fn late_days_can_make_work_on_time() {
         let mut rule = rule(&[daily()]);
         assert!(!rule.is_on_time(DAY_MS, 1));
         rule.settings.paid_is_on_time = true;

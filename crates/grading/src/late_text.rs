@@ -99,7 +99,7 @@ pub fn set_option(rule: &mut LateRule, name: &str, value: &str) -> Result<(), St
     Ok(())
 }
 
-/// Parses a closing time. The flag is true for working days.
+/// Parses a closing time. Also returns whether it is given in working days.
 fn parse_closes(text: &str) -> Result<(Option<u32>, bool), String> {
     match text.strip_suffix("wd") {
         _ if matches!(text, "" | "none" | "never") => Ok((None, false)),

@@ -76,7 +76,8 @@ impl<'a> Gap<'a> {
             "MULTICHOICE" | "MC" | "MCV" | "MCH" | "MCS" | "MCVS" | "MCHS" => draft.set_choices(given, false),
             "MULTIRESPONSE" | "MR" | "MRH" | "MRS" | "MRHS" => {
                 draft.set_choices(given, true)?;
-                // Without explicit percentages, Moodle scores such a blank by the same rule as Lectern.
+                // If the answers have no explicit percentages, Moodle scores a multiple-answer blank the same way as
+                // Lectern.
                 let options = &mut draft.item.options;
                 if options.iter().all(|option| matches!(option.weight, 0 | FULL_WEIGHT)) {
                     for option in options {

@@ -78,7 +78,7 @@ struct ChoiceOption {
     right: bool,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     feedback: String,
-    /// In percent.
+    /// The percentage of the question's points that this option earns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     weight: Option<String>,
 }

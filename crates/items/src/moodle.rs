@@ -13,7 +13,7 @@ use crate::{Problem, parts};
 
 /// The weight of an option that earns all points. Weights are percentages with four decimals, like points.
 pub(crate) const FULL_WEIGHT: i64 = 100 * POINT;
-/// How far rounded weights, such as six times 16.6667 %, may exceed all points.
+/// How far the sum of the weights may exceed 100 % because of rounding, as with six weights of 16.6667 %.
 const ROUNDING: i64 = 50;
 
 /// An answer, with the percentage of the question's points that it earns.

@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-/// The environments that may stand in a text without delimiters.
+/// The LaTeX environments that are recognised as formulas even without delimiters such as `$$`.
 const ENVIRONMENTS: [&str; 4] = ["align", "eqnarray", "equation", "gather"];
 
 /// A formula in a text.
@@ -48,7 +48,7 @@ fn formula_at(text: &str, start: usize) -> Option<Formula> {
         Some(formula).filter(|_| !text[from..end].trim().is_empty())
     };
     if rest.starts_with("$$") {
-        // "$$ is the shell's process id, and so is $$"
+        // Ignore prose between two `$$`, as in "$$ is the shell's process id, and so is $$".
         between("$$", "$$", true).filter(|it| !is_sentence(&text[it.body.clone()]))
     } else if rest.starts_with('$') {
         let is_math = |it: &Formula| is_inline_math(&text[..start], &text[it.body.clone()], &text[it.range.end..]);
@@ -61,7 +61,7 @@ fn formula_at(text: &str, start: usize) -> Option<Formula> {
     } else if rest.starts_with("\\(") {
         between("\\(", "\\)", false)
     } else if rest.starts_with("\\[") {
-        // Markdown also escapes brackets this way, as in `\[1\]`.
+        // `\[1\]` may just be Markdown's escape for `[1]`, so require the content to look like a formula.
         let is_math =
             |body: &str| body.starts_with([' ', '\n', '\r']) || body.contains(['^', '=']) || has_command(body);
         between("\\[", "\\]", true).filter(|it| is_math(&text[it.body.clone()]))
@@ -93,7 +93,8 @@ fn closing(text: &str, open: &str, close: &str) -> Option<usize> {
     None
 }
 
-/// Tells a formula between single dollar signs from prices and shell variables.
+/// Returns true if the text between two single dollar signs is a formula. The signs could also belong to prices or
+/// shell variables.
 fn is_inline_math(before: &str, body: &str, after: &str) -> bool {
     if body.contains('`') || after.starts_with(|c: char| c.is_ascii_digit() || c == '$') {
         return false;
@@ -121,7 +122,8 @@ fn has_command(body: &str) -> bool {
     body.split('\\').skip(1).any(|rest| rest.starts_with(|c: char| c.is_ascii_alphabetic()))
 }
 
-/// Returns true if `body` has two words in a row, and no LaTeX. As a formula, it would lose its spaces.
+/// Returns true if `body` looks like prose: it has two words in a row, and no LaTeX. Converting prose as a formula
+/// would remove its spaces.
 fn is_sentence(body: &str) -> bool {
     let is_word = |word: &&str| word.len() > 1 && word.chars().all(|c| c.is_ascii_alphabetic());
     let words: Vec<&str> = body.split_whitespace().collect();

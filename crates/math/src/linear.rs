@@ -1,4 +1,4 @@
-//! Writes fractions, roots, scripts and accents on one line.
+//! Writes fractions, roots, accents and scripts (subscripts and superscripts) on one line.
 
 const SUPERSCRIPTS: (&str, &str) =
     ("0123456789+-−=()abcdefghijklmnoprstuvwxyzT⊤∘◦′*∗†‡®™", "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼⁽⁾ᵃᵇᶜᵈᵉᶠᵍʰⁱʲᵏˡᵐⁿᵒᵖʳˢᵗᵘᵛʷˣʸᶻᵀᵀ°°′**†‡®™");
@@ -15,7 +15,7 @@ const FUNCTION_NAMES: &str = "arccos arcsin arctan arg cos cosh cot coth csc deg
 pub enum Part {
     /// Characters on the baseline.
     Text(String),
-    /// The scripts of the part before. Either may be empty.
+    /// The subscript and superscript of the preceding part. Either may be empty.
     Scripts {
         /// The subscript or lower limit.
         below: String,
@@ -51,7 +51,8 @@ pub fn linear(parts: &[Part]) -> String {
 
 /// Puts a combining accent on `base`. An accent over several characters is spelled out, as in `overline(A + B)`.
 pub fn accented(base: &str, accent: char) -> String {
-    // A terminal draws two bars in the same place, which would turn a double negation into a single one.
+    // A terminal draws two overbars on the same character as one, so a double negation would look like a single
+    // negation.
     let bars = ['\u{304}', '\u{305}'];
     let is_second_bar = bars.contains(&accent) && base.contains(bars);
     if !is_second_bar && base.chars().filter(|c| !is_combining(*c)).count() == 1 {
@@ -69,7 +70,8 @@ pub fn accented(base: &str, accent: char) -> String {
     format!("{name}({base})")
 }
 
-/// Returns the first characters of `parts`. Scripts count as `^`, and fractions and roots as a digit.
+/// Returns a short approximation of how `parts` begin, for deciding on spaces and parentheses before them. Subscripts
+/// and superscripts appear as `^`, and fractions and roots as `1`.
 fn following_text(parts: &[Part]) -> String {
     const MAX_CHARS: usize = 8;
     let text = parts.iter().take(MAX_CHARS).map(|part| match part {
@@ -82,10 +84,11 @@ fn following_text(parts: &[Part]) -> String {
 
 fn scripts(before: &str, below: &str, above: &str, after: &str) -> String {
     let (below, above) = (below.trim(), above.trim());
-    // Scripts that touch would merge, as in (x²)³.
+    // Don't put two Unicode superscripts or subscripts next to each other. Otherwise `{x^2}^3` would read as x²³.
     let follows = |(_, small): (&str, &str)| before.ends_with(|c: char| small.contains(c) && !"′*†‡°".contains(c));
     let small_below = convert(below, SUBSCRIPTS).filter(|_| below.is_empty() || !follows(SUBSCRIPTS));
-    // After `x_θ`, a raised digit would seem to belong to θ.
+    // If the subscript is written with `_`, write the superscript with `^`. In `x_θ²`, the exponent would seem to
+    // belong to θ.
     let small_above =
         convert(above, SUPERSCRIPTS).filter(|_| above.is_empty() || (small_below.is_some() && !follows(SUPERSCRIPTS)));
     let spelled = |sign: char, script: &str| {
@@ -100,10 +103,11 @@ fn scripts(before: &str, below: &str, above: &str, after: &str) -> String {
     text
 }
 
-/// Converts each character of `text` with `table`. Returns `None` if one is missing.
+/// Converts `text` to Unicode superscripts or subscripts, using the given table. Returns `None` if a character is not
+/// in the table.
 fn convert(text: &str, (normal, small): (&str, &str)) -> Option<String> {
     let small_form = |c: char| normal.chars().zip(small.chars()).find(|(from, _)| *from == c).map(|(_, to)| to);
-    // A space between two words or numbers matters, and has no small form.
+    // There is no superscript or subscript space. Give up if dropping a space would join two words or numbers.
     let words: Vec<&str> = text.split_whitespace().collect();
     let joins = |pair: &[&str]| pair[0].ends_with(char::is_alphanumeric) && pair[1].starts_with(char::is_alphanumeric);
     if words.windows(2).any(joins) {
@@ -125,7 +129,7 @@ fn fraction(before: &str, numerator: &str, denominator: &str, after: &str) -> St
         if is_factor(denominator) || is_factor(variable) { denominator.into() } else { format!("({denominator})") };
     let is_whole = |text: &str| text.chars().all(|c| c.is_ascii_digit());
     if before.trim_end().ends_with(|c: char| c.is_ascii_digit()) && is_whole(numerator) && is_whole(denominator) {
-        // This may be a mixed number, which parentheses would turn into a product.
+        // A fraction after a digit may be a mixed number. Write 2³⁄₇, since 2(3/7) would read as a product.
         let small = |text: &str, table| convert(text, table).unwrap_or_default();
         return format!("{}⁄{}", small(numerator, SUPERSCRIPTS), small(denominator, SUBSCRIPTS));
     }
@@ -166,7 +170,7 @@ fn root(before: &str, index: &str, radicand: &str, after: &str) -> String {
         ("", _) => format!("√{body}"),
         ("3", _) => format!("∛{body}"),
         ("4", _) => format!("∜{body}"),
-        // After a factor, the index would read as an exponent.
+        // A root that follows a factor needs parentheses. In x⁵√y, the 5 would read as an exponent of x.
         (_, Some(small)) if may_start_fraction(before) => format!("{small}√{body}"),
         (_, Some(small)) => format!("({small}√{body})"),
         (index, None) => format!("root({index}, {radicand})"),
@@ -201,7 +205,7 @@ fn is_product(text: &str) -> bool {
 /// Returns true if `text` needs no parentheses as a denominator.
 fn is_factor(text: &str) -> bool {
     let Some(mut outer) = outer_chars(text.strip_prefix(['∂', '√']).unwrap_or(text)) else { return false };
-    // A script between digits separates two factors, as in 2²3.
+    // A superscript or subscript can only end a single factor. In the middle, it separates two factors, as in 2²3.
     while outer.last().is_some_and(|c| is_mark(*c)) {
         outer.pop();
     }
@@ -222,7 +226,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn script_tables_line_up() {
+    fn script_tables_map_every_character() {
         for (normal, small) in [SUPERSCRIPTS, SUBSCRIPTS] {
             assert_eq!(normal.chars().count(), small.chars().count());
         }

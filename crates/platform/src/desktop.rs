@@ -11,7 +11,7 @@ use crate::{System, process, shell, variable};
 
 /// Returns the editor to use if none is configured. `search_path` is the value of `PATH`.
 ///
-/// Prefers an editor that runs in the terminal and shows how to exit.
+/// Prefers a terminal editor that displays its key bindings, such as nano, so that beginners can exit it.
 pub fn default_editor(system: System, search_path: &OsStr) -> &'static str {
     let (preferred, fallback) = if system.is_unix() { ("nano", "vi") } else { ("edit", "notepad") };
     if shell::find_program(system, preferred, search_path).is_some() { preferred } else { fallback }
@@ -58,9 +58,10 @@ impl Opener {
         }
     }
 
-    /// Opens `target`, and returns a task that ends with the opener. The task's result is true on success.
+    /// Opens `target`. Returns a task that finishes when the opener exits, with true on success.
     ///
-    /// An opener may run a program, so check a file with [`crate::viewer`] first. Must be called in a Tokio runtime.
+    /// Opening a file may execute it, so check the file with [`crate::viewer`] first. Must be called in a Tokio
+    /// runtime.
     pub fn start(&self, target: &OsStr) -> io::Result<JoinHandle<bool>> {
         let Self::Command(setting) = self else {
             let target = target.to_owned();
@@ -88,14 +89,16 @@ fn shell_execute(_target: &OsStr) -> bool {
     false
 }
 
-/// Copies text to this machine's clipboard. Returns false if the caller must ask the terminal instead (OSC 52).
+/// Copies text to the system clipboard. If this returns false, the caller should fall back to the terminal's OSC 52
+/// escape sequence.
 ///
-/// Terminal.app and older Windows consoles ignore that request.
+/// The system clipboard is tried first because Terminal.app and older Windows consoles ignore OSC 52.
 pub fn copy(text: &str) -> bool {
     has_own_clipboard(System::CURRENT, variable) && set_clipboard(text).is_some()
 }
 
-/// Over ssh, the user's clipboard is on another machine.
+/// Returns true if the system clipboard should be used. That is the case on macOS and Windows, except over ssh, where
+/// the user's clipboard is on another machine.
 fn has_own_clipboard(system: System, variable: impl Fn(&str) -> Option<String>) -> bool {
     system != System::Linux && variable("SSH_CONNECTION").is_none()
 }
@@ -121,7 +124,7 @@ pub fn host_name() -> Option<&'static str> {
     static NAME: LazyLock<Option<String>> = LazyLock::new(|| {
         let name = match System::CURRENT {
             System::Linux => std::fs::read_to_string("/etc/hostname").ok(),
-            // Unlike the host name, this name is the same in every network.
+            // Don't use the host name on macOS, since it can change from one network to the next.
             System::MacOs => process::output_of("/usr/sbin/scutil", &["--get", "LocalHostName"]),
             System::Windows => variable("COMPUTERNAME"),
         };
@@ -139,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn prefers_friendly_editor() {
+    fn prefers_nano_or_edit_if_installed() {
         let bin = tempfile::tempdir().unwrap();
         let editors = || System::ALL.map(|system| default_editor(system, bin.path().as_os_str()));
         assert_eq!(editors(), ["vi", "vi", "notepad"]);
@@ -161,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn clipboard_is_remote_over_ssh() {
+    fn system_clipboard_is_not_used_over_ssh() {
         assert_eq!(System::ALL.map(|system| has_own_clipboard(system, |_| None)), [false, true, true]);
         assert!(!has_own_clipboard(System::MacOs, only("SSH_CONNECTION", "1")));
     }

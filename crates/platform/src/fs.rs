@@ -67,7 +67,8 @@ fn is_script(path: &Path) -> bool {
     File::open(path).and_then(|mut file| file.read_exact(&mut start)).is_ok() && start == *b"#!"
 }
 
-/// Syncs a directory, so that its entries survive a power failure. Does nothing on Windows, which can't open one.
+/// Syncs a directory, so that its entries survive a power failure. Does nothing on Windows, where a directory can't be
+/// opened as a file.
 pub fn sync_dir(path: &Path) -> io::Result<()> {
     if System::CURRENT.is_unix() { File::open(path)?.sync_all() } else { Ok(()) }
 }
@@ -113,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn scripts_start_with_shebang() {
+    fn detects_scripts_by_shebang() {
         let dir = tempfile::tempdir().unwrap();
         for (content, expected) in [("#!/bin/sh\n", true), ("# notes\n", false), ("", false)] {
             fs::write(dir.path().join("file"), content).unwrap();
@@ -121,7 +122,7 @@ mod tests {
         }
     }
 
-    /// On Unix, the same numbers mean `EIO` and `EPIPE`.
+    /// Error codes 5 and 32 mean that a file is in use on Windows, but mean `EIO` and `EPIPE` on Unix.
     #[test]
     fn only_windows_retries_renames() {
         let error = io::Error::from_raw_os_error(32);

@@ -1,7 +1,7 @@
 //! Everything that differs between Linux, macOS and Windows in the programs for students and staff.
 //!
-//! A rule is a pure function that takes the [`System`] as a value, so tests on one system cover all three. Conditional
-//! compilation is used only around system calls.
+//! Platform-specific logic is written as pure functions that take the [`System`] as an argument, so tests on one system
+//! cover all three. Conditional compilation is used only around system calls.
 
 pub mod clock;
 pub mod desktop;

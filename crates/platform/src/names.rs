@@ -33,7 +33,7 @@ pub fn is_reserved_char(c: char) -> bool {
 pub fn is_device(name: &str) -> bool {
     let stem = name.split('.').next().unwrap_or_default().trim_end().to_lowercase();
     let port = stem.strip_prefix("com").or_else(|| stem.strip_prefix("lpt"));
-    // Superscript digits count, too.
+    // Windows also reserves port names with superscript digits, such as `COM¹`.
     let is_port = port.is_some_and(|number| number.chars().count() == 1 && number.chars().all(char::is_numeric));
     is_port || matches!(&*stem, "con" | "prn" | "aux" | "nul" | "conin$" | "conout$")
 }
@@ -45,7 +45,8 @@ pub fn avoid_device(system: System, name: String) -> String {
 
 /// Returns a key that is equal for two paths if the default file system of `system` may treat them as one.
 pub fn comparison_key(system: System, path: &str) -> String {
-    // The round trip also folds letters such as `ß` and `ς`.
+    // Converting through both cases also folds letters such as `ß` and `ς`, which `to_lowercase` alone leaves
+    // unchanged.
     let fold_case = |path: &str| path.to_lowercase().to_uppercase();
     match system {
         System::Linux => path.to_owned(),
@@ -54,7 +55,8 @@ pub fn comparison_key(system: System, path: &str) -> String {
     }
 }
 
-/// Returns true if `name` leads to the folder `.STEM` on some system. `stem` must be short and in ASCII, such as `git`.
+/// Returns true if some file system treats `name` as the folder `.{stem}`, such as `.git`. `stem` must be short and in
+/// ASCII.
 pub fn is_alias_of_dot_folder(name: &str, stem: &str) -> bool {
     let name = comparison_key(System::MacOs, name.trim_end_matches([' ', '.']));
     let stem = stem.to_ascii_uppercase();
@@ -72,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn windows_refuses_more_names() {
+    fn some_names_are_invalid_only_on_windows() {
         for name in
             ["c:out.txt", "a.txt:stream", "why?", r"..\up", "end.", ".. ", "NUL", "aux.tar.gz", "com\u{b9}", "CONOUT$"]
         {
@@ -92,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_follow_the_file_system() {
+    fn path_comparison_depends_on_system() {
         let is_same = |a, b| System::ALL.map(|system| comparison_key(system, a) == comparison_key(system, b));
         assert_eq!(is_same("Main.java", "main.java"), [false, true, true]);
         assert_eq!(is_same("\u{fc}", "u\u{308}"), [false, true, false]);

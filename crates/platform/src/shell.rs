@@ -1,4 +1,5 @@
-//! What a Unix shell does and Windows leaves to each program: quoting, wildcards and finding programs.
+//! Handles quoting, wildcards and program lookup. On Unix the shell does this, but on Windows each program must do it
+//! itself.
 
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -6,13 +7,13 @@ use std::process::Command;
 
 use crate::System;
 
-/// The endings of the files that Windows can start.
+/// The file extensions that Windows can execute.
 const PROGRAM_EXTENSIONS: [&str; 4] = ["com", "exe", "bat", "cmd"];
 
 /// Splits a line into words at white space. Quotes keep a word together, and empty words are dropped.
 ///
-/// On Unix, a backslash escapes the next character. On Windows it separates folders, and an apostrophe inside a word is
-/// part of a name.
+/// On Unix, a backslash escapes the next character. On Windows, a backslash is literal, and so is an apostrophe inside
+/// a word, as in `C:\Users\O'Brien`.
 pub fn split(system: System, line: &str) -> Vec<String> {
     let (mut words, mut word, mut quote) = (Vec::new(), String::new(), None);
     let mut chars = line.chars();
@@ -126,7 +127,7 @@ mod tests {
     #[test]
     fn windows_finds_batch_files() {
         let bin = tempfile::tempdir().unwrap();
-        // VS Code installs both. The first is a shell script.
+        // VS Code installs both files. `code` is a shell script, which Windows can't run.
         for name in ["code", "code.cmd"] {
             fs::write(bin.path().join(name), "").unwrap();
         }

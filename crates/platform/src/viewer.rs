@@ -1,18 +1,20 @@
 //! Decides how to show an untrusted file without running it.
 //!
-//! A desktop runs a file if its ending belongs to an interpreter, and any installed program can claim an ending. So only
-//! known documents are opened as they are. The rule is the same on every system, because WSL and Wine mix them.
+//! Opening a file runs it if its extension is registered to an interpreter, and any installed program can register an
+//! extension. Only known document types are therefore opened directly. The rule is the same on every system, because
+//! WSL and Wine let one system run another's programs.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
-/// The endings of documents, pictures, recordings and archives. Office formats made for macros are not listed.
+/// The file extensions of documents, pictures, recordings and archives. Macro-enabled Office formats are not listed.
 const DOCUMENTS: &str = "pdf epub txt md csv tsv json ipynb rtf doc docx odt pages xls xlsx ods numbers ppt pptx odp key \
     png jpg jpeg gif webp bmp tif tiff heic avif mp3 m4a wav ogg opus flac mp4 m4v mov webm mkv avi zip tar gz tgz bz2 xz 7z";
-/// The endings of files that a browser shows, and that can contain scripts.
+/// The extensions of files that open in a browser and can contain scripts.
 const WEB_PAGES: [&str; 4] = ["html", "htm", "xhtml", "svg"];
-/// The first bytes of programs for Windows and Linux. Some desktops go by these and not by the name.
+/// The magic bytes of Windows and Linux executables. Some desktops detect a file's type from its content, whatever its
+/// name.
 const PROGRAM_SIGNATURES: [&[u8]; 2] = [b"MZ", b"\x7fELF"];
 /// How much of a file is read to tell text from other data.
 const SAMPLE_BYTES: u64 = 8 << 10;
@@ -31,7 +33,8 @@ enum View {
 fn choose(path: &Path, sample: &[u8]) -> Option<View> {
     let extension = path.extension().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
     let is_text = !sample.contains(&0);
-    // A Keynote file is a zip file. Windows may give a `.key` file to the registry editor, which imports text.
+    // Windows may open a `.key` file in the registry editor, which would import its text. Only treat the file as a
+    // document if it is a zip file, as Keynote presentations are.
     let may_edit_registry = extension == "key" && !sample.starts_with(b"PK");
     if !is_text && PROGRAM_SIGNATURES.iter().any(|signature| sample.starts_with(signature)) {
         None
@@ -86,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn key_file_must_be_keynote() {
+    fn key_file_opens_directly_only_if_zip() {
         assert_eq!(choose(Path::new("a.key"), b"PK\0"), Some(View::Document));
         assert_eq!(choose(Path::new("a.key"), b"REGEDIT4"), Some(View::Text));
     }

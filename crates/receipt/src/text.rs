@@ -86,8 +86,8 @@ fn escape_control_chars(value: &str) -> String {
     value.chars().flat_map(|c| if c.is_control() { c.escape_unicode().collect() } else { vec![c] }).collect()
 }
 
-/// Decodes a receipt, and undoes what Windows and mail programs do to text: a byte order mark, UTF-16 from
-/// PowerShell's `>`, and CRLF at the end of every line.
+/// Decodes a receipt that may have been saved on Windows or sent by email. Removes a byte order mark, decodes UTF-16
+/// (which PowerShell's `>` writes), and converts line endings if they are all CRLF.
 fn decode(bytes: &[u8]) -> Option<String> {
     let text = match bytes.strip_prefix(b"\xff\xfe").map(<[u8]>::as_chunks::<2>) {
         Some((units, [])) => {

@@ -11,14 +11,15 @@ pub const MAX_RESULTS: usize = 5;
 /// The weight of semantic similarity in the combined score. Any value from 0.5 to 0.75 performs about equally well.
 /// `tutor/README.md` names the questions on which this and the following values were tuned.
 const SIMILARITY_WEIGHT: f32 = 0.65;
-/// A question that is off topic by its keywords finds nothing unless a passage has this cosine similarity.
+/// If a question's keywords suggest that it is off topic, the search returns nothing unless some passage has at least
+/// this cosine similarity.
 const MIN_SIMILARITY: f32 = 0.15;
-/// The subject coverage and cosine similarity that a sure passage needs if keywords and embeddings agree on it.
+/// The minimum subject coverage and cosine similarity that `is_sure_with_similarity` requires of the top passage.
 const SURE_COVERAGE: f32 = 0.5;
 const SURE_SIMILARITY: f32 = 0.35;
-/// The subject coverage that a sure passage needs without embeddings.
+/// The minimum fraction of the question's subject words that `is_sure_by_keywords` requires in the top passage.
 const SURE_COVERAGE_BY_KEYWORDS: f32 = 0.7;
-/// Without embeddings, no other section may exceed this fraction of a sure passage's score.
+/// `is_sure_by_keywords` returns false if another section scores more than this fraction of the top passage's score.
 const MAX_RUNNER_UP: f32 = 0.8;
 /// The minimum number of words in each piece when a passage is split for comparison with a question.
 const MIN_PIECE_WORDS: usize = 25;
@@ -71,7 +72,8 @@ impl Candidates {
 
     /// Returns the best passages, ranked by a mix of keyword score and semantic similarity to the question.
     ///
-    /// `similarity` must have one cosine similarity per passage. The order doesn't depend on the model's scale.
+    /// `similarity` must have one cosine similarity per passage. The similarities are normalised, so the ranking
+    /// doesn't depend on the range of values that the embedding model produces.
     pub fn rank_with_similarity(&self, similarity: &[f32]) -> Vec<Passage> {
         assert_eq!(similarity.len(), self.passages.len(), "each passage has its similarity");
         if !self.is_on_topic && similarity.iter().all(|similarity| *similarity < MIN_SIMILARITY) {
@@ -156,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn sure_if_keywords_and_embeddings_agree() {
+    fn confident_when_keywords_and_embeddings_agree() {
         let loops = candidates("what is a loop", [9.0, 8.0, 1.0]);
         assert!(loops.is_sure_with_similarity(&[0.6, 0.5, 0.1]));
         assert!(!loops.is_sure_with_similarity(&[0.5, 0.6, 0.1]));
@@ -165,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn sure_by_keywords_needs_clear_lead() {
+    fn keyword_confidence_requires_large_score_gap() {
         assert!(candidates("what is a loop", [9.0, 4.0, 1.0]).is_sure_by_keywords());
         assert!(!candidates("what is a loop", [9.0, 8.0, 1.0]).is_sure_by_keywords());
         assert!(!candidates("event loop", [9.0, 4.0, 1.0]).is_sure_by_keywords());

@@ -35,7 +35,7 @@ impl Subject {
         if total > 0.0 { found / total } else { 0.0 }
     }
 
-    /// Returns the coverage of a passage's text and titles.
+    /// Returns the weighted fraction of the subject words that occur in a passage's text or titles.
     pub(crate) fn passage_coverage(&self, passage: &Passage) -> f32 {
         self.coverage(&format!("{}\n{}\n{}", passage.material_title, passage.title, passage.text()))
     }

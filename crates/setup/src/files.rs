@@ -7,7 +7,8 @@ use std::path::Path;
 
 use crate::{Error, Result};
 
-/// Names a step or a file, after which the process exits as if it had been killed. For tests.
+/// An environment variable for tests, which names a step or a file. The process exits after that step or file, as if it
+/// had been killed.
 const FAULT: &str = "LECTERN_FAULT_SETUP_AFTER";
 
 /// Marks the end of a step, at which a test can interrupt the installation.

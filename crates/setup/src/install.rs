@@ -1,7 +1,7 @@
 //! Runs an installation: shows the plan, creates the folders, writes the files and starts the units.
 //!
-//! The files belong to the service's user, who could swap them for links. Root therefore writes none of them. It runs
-//! this program again as that user, once for [`Installer::write`] and once for [`Installer::finish`].
+//! Root never writes the files, because the service's user owns them and could replace them with symlinks. Instead,
+//! root runs this program again as that user, once for [`Installer::write`] and once for [`Installer::finish`].
 
 use std::fmt::Write as _;
 use std::fs::{self, File};
@@ -37,7 +37,7 @@ pub struct InstallArgs {
 }
 
 impl InstallArgs {
-    /// Returns the place of an absolute path below the root.
+    /// Maps an absolute path into the `--root` folder, if one was given.
     pub fn path(&self, path: &str) -> PathBuf {
         self.root.as_deref().unwrap_or(Path::new("/")).join(path.trim_start_matches('/'))
     }
@@ -76,7 +76,7 @@ pub trait Installer {
     /// Writes the files that are missing.
     fn write(&self) -> Result<()>;
 
-    /// Does what needs the running service, and prints the result.
+    /// Performs the steps that require the service to be running, and prints the result.
     fn finish(&self, is_started: bool) -> Result<()>;
 }
 
@@ -185,7 +185,7 @@ fn find_user(name: &str) -> Result<Owner> {
     id("-u").zip(id("-g")).ok_or_else(missing)
 }
 
-/// Returns true if a folder is missing, or holds no more than a new file system.
+/// Returns true if a folder is missing or empty. Ignores `lost+found`, which a newly created file system contains.
 fn is_empty(folder: &Path) -> bool {
     fs::read_dir(folder).into_iter().flatten().flatten().all(|entry| entry.file_name() == "lost+found")
 }
@@ -233,6 +233,6 @@ fn systemctl(verb: &str, units: &[&str]) -> Result<()> {
 }
 
 fn note(text: &str) {
-    // Progress that nobody reads is no reason to stop.
+    // Ignore errors, so that a closed stderr doesn't abort the installation.
     let _ = writeln!(io::stderr(), "{text}");
 }

@@ -29,7 +29,7 @@ pub fn host_and_port(host: &str, port: u16) -> String {
     if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }
 
-/// Returns the address to listen on by default: all addresses of the family that `host` is written in.
+/// Returns the default address to listen on: `::` if `host` is an IPv6 address, and `0.0.0.0` otherwise.
 pub fn any_address(host: &str) -> std::net::IpAddr {
     if host.contains(':') { std::net::Ipv6Addr::UNSPECIFIED.into() } else { std::net::Ipv4Addr::UNSPECIFIED.into() }
 }
@@ -39,7 +39,8 @@ pub fn toml_string(value: impl std::fmt::Display) -> String {
     format!("\"{}\"", value.to_string().replace('\\', "\\\\").replace('"', "\\\""))
 }
 
-/// The files with which `lectern-monitor` works on a node's machine. The node keeps them beside its CA.
+/// The files that `lectern-monitor` uses to connect when it runs on a node's machine. The node stores them in its CA's
+/// folder.
 pub mod local_operator {
     /// The data directory of a node that `setup` or `join` created.
     pub const DATA_DIR: &str = "/var/lib/lectern";

@@ -1,8 +1,8 @@
-//! Redeems a join token for a tutor or a runner.
+//! Redeems a join token for a worker, i.e. a tutor or a runner.
 //!
-//! The worker chooses its own account token, and the cluster only learns the hash. The token is derived from the join
-//! token and a random seed on disk. A repeated join therefore sends the same request, and a new join token yields a new
-//! account token.
+//! The worker generates its own account token, and sends only the hash to the cluster. The account token is derived
+//! from the join token and a random seed on disk. A repeated join therefore sends the same request, and a new join
+//! token yields a new account token.
 
 use std::path::{Path, PathBuf};
 
@@ -22,7 +22,7 @@ pub struct WorkerJoin<'a> {
 }
 
 impl<'a> WorkerJoin<'a> {
-    /// Prepares a join that ends with the account token in `token_file`. Must be called within a Tokio runtime.
+    /// Prepares to join. `finish` will save the account token to `token_file`. Must be called within a Tokio runtime.
     pub fn new(token: &'a JoinTokenText, token_file: &Path) -> Result<Self> {
         if token.contacts.is_empty() {
             return Err("this token names no node; copy all of it, or create one with `lectern-monitor add`".into());

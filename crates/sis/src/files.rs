@@ -138,8 +138,8 @@ impl Sheet {
     }
 }
 
-/// Returns the rows between `startHISsheet` and `endHISsheet`, which enclose the table in an exam sheet of HIS. Other
-/// tables are returned unchanged.
+/// Returns the rows between the markers `startHISsheet` and `endHISsheet`. HIS, a German campus management system, puts
+/// them around the table in its exam sheets. Other tables are returned unchanged.
 fn between_his_markers(mut lines: Lines) -> Lines {
     let has = |line: &Line, marker: &str| line.cells.iter().any(|cell| cell.eq_ignore_ascii_case(marker));
     if let Some(start) = lines.iter().position(|line| has(line, "startHISsheet")) {
@@ -193,7 +193,7 @@ fn extract_tables(mut archive: ZipArchive<Cursor<&[u8]>>) -> Option<Vec<File>> {
         let name = path.rsplit('/').next().unwrap_or_default().to_owned();
         let is_table =
             [".csv", ".txt", ".tsv", ".xlsx", ".xls", ".ods"].iter().any(|end| name.to_lowercase().ends_with(end));
-        // macOS adds a hidden metadata file for each file in the archive, and Excel a lock file.
+        // Also skip macOS's metadata files (`._NAME`) and Excel's lock files (`~$NAME`).
         if !is_table || name.starts_with(['.', '~']) || path.starts_with("__MACOSX/") {
             continue;
         }

@@ -3,7 +3,7 @@
 //! - [`read_roster`] reads Canvas SIS files and registrars' class lists.
 //! - [`read_people`] reads accounts, and [`read_teams`] reads team memberships.
 //! - [`read_grades`] reads gradebooks from Canvas, Moodle, Gradescope and nbgrader, and teachers' own spreadsheets.
-//! - [`fill_grades`] writes scores into such a gradebook, for the way back.
+//! - [`fill_grades`] writes scores into such a gradebook, so that the other system can import them.
 //!
 //! Files can be CSV or workbooks. Each reading function
 //! converts its input to the CSV columns that the server expects. Rows keep their original line numbers.

@@ -329,8 +329,8 @@ impl Roster {
 fn parse_status(name: &str) -> Option<&'static str> {
     let has_word = |words: &[&str]| name.split(' ').any(|word| words.contains(&word));
     Some(match name {
-        // Gradescope's grade files put the submission's state, such as `graded`, in the status column. The German words
-        // are those of HIS.
+        // Gradescope's grade files put the submission's state, such as `graded`, in the status column. The German
+        // statuses come from the campus management system HIS.
         "" | "active" | "enrolled" | "registered" | "current" | "invited" | "pending" | "creation pending"
         | "graded" | "ungraded" | "missing" | "angemeldet" | "zugelassen" => "active",
         "completed" | "complete" | "concluded" => "completed",
@@ -339,7 +339,8 @@ fn parse_status(name: &str) -> Option<&'static str> {
             "deleted"
         }
         "deleted last completed" => "deleted_last_completed",
-        // In Banner, each university names its statuses, such as `**Web Registered**`, `Drop (Web)` and `Withdrawn-WF`.
+        // Banner lets each university name its own statuses, such as `**Web Registered**`, `Drop (Web)` and
+        // `Withdrawn-WF`, so match them by keyword.
         _ if has_word(&["not", "no", "non", "un", "de", "pending"]) => return None,
         _ if has_word(&["drop", "dropped", "withdraw", "withdrawn", "withdrawal", "cancel", "cancelled"]) => "deleted",
         _ if has_word(&["registered", "readd", "reinstated", "audit", "auditor"]) => "active",

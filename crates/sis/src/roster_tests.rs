@@ -188,7 +188,7 @@ fn reads_banner_class_list() {
 }
 
 #[test]
-fn reads_his_exam_sheet() {
+fn reads_exam_sheet_in_german_his_format() {
     let roster = read("Exam;;\nstartHISsheet;;endHISsheet\nmtknr;nachname;vorname\n7;A;B\nendHISsheet;;\nSigned;;\n");
     assert_eq!((rows(&roster), skipped(&roster)), (vec![("7", "", None, "active")], vec![]));
 }

@@ -86,8 +86,8 @@ fn parse_settings(output: &str) -> EffectiveSettings {
     output.lines().map(normalize).collect()
 }
 
-/// Returns true if sshd blocks an address after failed connections, and exempts none. This is the default since OpenSSH
-/// 9.8.
+/// Returns true if sshd blocks IP addresses after failed connections, and no address is exempt. This is the default
+/// since OpenSSH 9.8.
 fn penalizes_addresses(settings: &EffectiveSettings) -> bool {
     settings.iter().any(|line| line.starts_with("persourcepenalties ") && line != "persourcepenalties no")
         && settings.contains("persourcepenaltyexemptlist none")
@@ -195,7 +195,8 @@ impl Sshd {
         Ok(effective.iter().filter_map(|line| line.strip_prefix(name)?.strip_prefix(' ')).map(str::to_owned).collect())
     }
 
-    /// Returns a warning if one student's mistakes can lock out a whole lab. `Match` blocks can't change that setting.
+    /// Returns a warning if sshd blocks IP addresses after failed connections. One student could then lock out a whole
+    /// lab that shares an address. The gate can't turn this off, because `Match` blocks can't change that setting.
     pub fn penalty_warning(&self) -> Result<Option<String>> {
         Ok(penalizes_addresses(&self.effective_settings(Path::new(MAIN_CONFIG), None)?).then(|| {
             format!(
@@ -252,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_penalties() {
+    fn detects_blocking_of_source_addresses() {
         let penalizes = |output: &str| penalizes_addresses(&parse_settings(output));
         assert!(penalizes("PerSourcePenalties crash:90 authfail:5\nPerSourcePenaltyExemptList none"));
         assert!(!penalizes("PerSourcePenalties crash:90 authfail:5\nPerSourcePenaltyExemptList 10.0.0.0/8"));

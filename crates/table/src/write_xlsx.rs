@@ -17,7 +17,7 @@ pub fn to_xlsx(rows: &[Vec<String>], is_numeric: impl Fn(usize) -> bool) -> Resu
 fn write(rows: &[Vec<String>], is_numeric: impl Fn(usize) -> bool) -> Result<Vec<u8>, XlsxError> {
     let mut workbook = Workbook::new();
     let sheet = workbook.add_worksheet();
-    // The format `@` keeps a cell text when somebody edits it.
+    // `@` is Excel's text format. It stops Excel from converting the cell to a number when somebody edits it.
     let text = Format::new().set_num_format("@");
     let header = text.clone().set_bold();
     for (row, cells) in (0..).zip(rows) {

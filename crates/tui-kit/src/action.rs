@@ -174,7 +174,7 @@ pub const READER_MOVES: Group =
 pub const FIND: Action = Action::new("find", &["/"], "search text", "Search this text.").in_bar();
 
 const PANEL_HELP: &str = "Go to the panel with this number.";
-/// Focuses a numbered panel. A screen disables the numbers that it doesn't show.
+/// The actions that focus the panels numbered 1 to 6. A screen disables the actions for panels that it doesn't have.
 pub const PANELS: [Action; 6] = [
     Action::new("panel-1", &["1"], "panel 1", PANEL_HELP),
     Action::new("panel-2", &["2"], "panel 2", PANEL_HELP),

@@ -8,11 +8,12 @@ use std::time::Duration;
 
 use crossterm::event::{Event, KeyCode, KeyEvent, KeyEventKind, KeyModifiers, MouseEventKind};
 
-/// The longest pause between the first characters of a paste. Each typed character is delayed by this long.
+/// The longest pause between the first characters of a paste. Every typed character is held back for this long, in case
+/// it starts a paste.
 const START_GAP: Duration = Duration::from_millis(15);
-/// The longest pause later in a paste. A terminal sends a long text in pieces.
+/// The longest pause once a paste is under way. It exceeds `START_GAP` because terminals send long text in pieces.
 const PASTE_GAP: Duration = Duration::from_millis(100);
-/// The number of characters from which [`PASTE_GAP`] applies.
+/// After this many characters in quick succession, the input is taken to be a paste, and [`PASTE_GAP`] applies.
 const CERTAIN_PASTE_CHARS: usize = 4;
 /// Accents of dead keys. The console reports the release of such a key, but not its press.
 const DEAD_KEYS: &str = "´¨¸ˇ˘°˛˙˝΄¯";
@@ -20,9 +21,10 @@ const DEAD_KEYS: &str = "´¨¸ˇ˘°˛˙˝΄¯";
 /// The state of the conversion.
 #[derive(Default)]
 pub(crate) struct ConsoleKeys {
-    /// The text keys since the last pause.
+    /// The buffered key presses that may be part of a paste. A pause in the input flushes them.
     burst: Vec<KeyEvent>,
-    /// Whether the burst has different keys. A key that is held down repeats quickly, too.
+    /// Whether `burst` contains at least two different keys. Repeats of a single key are treated as a held key, not as
+    /// a paste.
     is_paste: bool,
     /// The characters whose keys are down.
     pressed: Vec<char>,
@@ -42,9 +44,10 @@ impl ConsoleKeys {
                     out.push_back(Event::Key(key));
                 }
             }
-            // Moving the pointer must not split a paste, and no screen uses it.
+            // Drop pointer movements, so that they don't split a paste. No screen uses them.
             Event::Mouse(mouse) if mouse.kind == MouseEventKind::Moved => {}
-            // A right click pastes, and its release can arrive among the characters.
+            // A right click starts a paste, so the button's release can arrive in the middle of the pasted text. It
+            // must not split the paste.
             Event::Mouse(mouse) if matches!(mouse.kind, MouseEventKind::Up(_)) => out.push_back(event),
             Event::Mouse(_) | Event::Paste(_) => {
                 self.flush(out);
@@ -84,12 +87,14 @@ impl ConsoleKeys {
                 key.modifiers.contains(KeyModifiers::CONTROL | KeyModifiers::ALT) && !c.is_ascii_alphanumeric();
             return Some(if is_alt_gr { typed } else { key });
         }
-        // A release has another character than its press if Shift was released first.
+        // Match the release to a pressed key, or else to the oldest one. The characters can differ: `A` is released as
+        // `a` if Shift was released first.
         if !self.pressed.is_empty() {
             self.pressed.remove(self.pressed.iter().position(|pressed| *pressed == c).unwrap_or(0));
             return None;
         }
-        // An Alt code is only a release. The console also uses one to paste a character that the keyboard lacks.
+        // A character entered as an Alt code arrives as a release without a press. So does a pasted character that
+        // isn't on the keyboard.
         let is_dead_key = DEAD_KEYS.contains(c) && self.burst.is_empty();
         (!c.is_ascii() && !is_dead_key && !key.modifiers.contains(KeyModifiers::CONTROL)).then_some(typed)
     }
@@ -113,7 +118,8 @@ mod tests {
     use super::*;
     use crate::chord::Chord;
 
-    /// Converts events. `a` is a press with its release, `+a` only a press, `^a` only a release, and `|` a pause.
+    /// Converts the key events in `script`, where `a` is a press and release, `+a` is only a press, `^a` is only a
+    /// release, and `|` is a pause.
     fn convert(script: &str) -> Vec<String> {
         use KeyEventKind::{Press, Release};
         let (mut keys, mut out) = (ConsoleKeys::default(), VecDeque::new());

@@ -130,7 +130,8 @@ async fn edit_file(path: &Path, text: &str) -> Result<String, Failure> {
     Ok(without_editor_marks(&edited, text))
 }
 
-/// Removes the byte order mark and the CRLF line ends that editors on Windows may add to `original`.
+/// Removes the byte order mark and the CRLF line endings that Windows editors may add. Keeps CRLF if `original` already
+/// used it.
 fn without_editor_marks(edited: &str, original: &str) -> String {
     let edited = edited.trim_start_matches('\u{feff}');
     if original.contains("\r\n") { edited.to_owned() } else { edited.replace("\r\n", "\n") }
@@ -205,7 +206,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn removes_marks_of_windows_editors() {
+    fn strips_bom_and_crlf_added_by_editor() {
         assert_eq!(without_editor_marks("\u{feff}a\r\nb\r\n", "a\n"), "a\nb\n");
         assert_eq!(without_editor_marks("a\r\nb\r\n", "a\r\n"), "a\r\nb\r\n");
     }
@@ -235,10 +236,10 @@ mod tests {
         assert!(open_with(&Opener::Command("false".into()), address).await.is_err());
     }
 
-    /// The opener `rm` shows which file it was given.
+    /// Uses `rm` as the viewer, so a file disappears only if it was passed to the viewer directly.
     #[cfg(unix)]
     #[tokio::test]
-    async fn opener_never_gets_a_program() {
+    async fn executable_files_are_never_opened_directly() {
         let scratch = lectern_cli::scratch::Scratch::new().unwrap();
         for (name, content, is_opened, is_kept) in
             [("a.pdf", "%PDF", true, false), ("a.desktop", "Exec=sh", true, true), ("a.jar", "PK\0", false, true)]

@@ -1,6 +1,7 @@
 //! Decides how the terminal can show pictures and links.
 //!
-//! The decision uses only environment variables. A query would delay the first screen, and many terminals don't answer.
+//! The decision uses only environment variables. Querying the terminal would delay the first screen, and many terminals
+//! don't answer such queries.
 
 use std::sync::OnceLock;
 
@@ -23,18 +24,19 @@ pub enum Graphics {
 }
 
 impl Graphics {
-    /// Returns the way that the program chose at its start.
+    /// Returns the graphics mode that was chosen at startup.
     pub fn current() -> Self {
         CURRENT.get().copied().unwrap_or_default()
     }
 
-    /// Makes this the way that [`Graphics::current`] returns. Only the first call has an effect.
+    /// Sets the graphics mode that [`Graphics::current`] returns. Only the first call has an effect.
     pub(crate) fn install(self) {
         CURRENT.get_or_init(|| self);
     }
 
-    /// Chooses a way from the environment. `variable` returns a variable's value, or an empty string.
-    /// `LECTERN_PICTURES` overrides the choice. Without it, `has_colours` must be true for any pictures to be shown.
+    /// Detects the graphics mode from the environment. `variable` returns a variable's value, or an empty string.
+    ///
+    /// `LECTERN_PICTURES` overrides the detection. Otherwise, pictures are turned off unless `has_colours` is true.
     pub(crate) fn detect(variable: impl Fn(&str) -> String, has_colours: bool) -> Result<Self, String> {
         let (term, program) = (variable("TERM"), variable("TERM_PROGRAM"));
         let is_set = |name: &str| !variable(name).is_empty();
@@ -45,7 +47,8 @@ impl Graphics {
             "iterm2" => Self::Iterm2,
             "off" => Self::Off,
             "" if !has_colours || term_is(&["linux", "vt"]) => Self::Off,
-            // A multiplexer inherits the variables of the terminal that started it, but not its abilities.
+            // A multiplexer such as tmux inherits the outer terminal's environment variables, but not its graphics
+            // support.
             "" if term_is(&["tmux", "screen"]) || is_set("TMUX") || is_set("ZELLIJ") => Self::Blocks,
             "" if term_is(&["xterm-kitty", "xterm-ghostty"]) => Self::Kitty,
             "" if ["iTerm.app", "WezTerm", "mintty"].contains(&program.as_str()) => Self::Iterm2,
@@ -58,7 +61,8 @@ impl Graphics {
         })
     }
 
-    /// Returns the way to use while a dialog may cover a picture. A terminal doesn't restore covered pixels.
+    /// Returns the graphics mode to use while a dialog is open. Falls back to half blocks, because a terminal doesn't
+    /// restore the pixels that a dialog covered.
     #[must_use]
     pub(crate) fn under_dialog(self) -> Self {
         if self == Self::Off { Self::Off } else { Self::Blocks }

@@ -142,7 +142,7 @@ fn check_names(scopes: &'static [Scope], overrides: &Overrides) -> Result<(), Ke
 fn default_keys(system: System, action: &Action) -> Vec<&'static str> {
     let mut keys = action.keys.to_vec();
     match (system, *action) {
-        // The Option key types characters, unless the terminal is set up otherwise.
+        // List Alt bindings last, because the Option key on macOS types special characters by default.
         (System::MacOs, _) => keys.sort_by_key(|key| key.contains("alt-")),
         // Windows can't suspend a program, and its users expect ctrl-z to undo.
         (System::Windows, SUSPEND) => keys.clear(),

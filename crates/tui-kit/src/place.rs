@@ -13,7 +13,7 @@ pub struct Place {
     pub id: String,
     /// Short facts for the top of the preview, such as `10 points`.
     pub facts: Vec<String>,
-    /// More words that find this place. They are never shown.
+    /// Extra search terms that match this place. They are never shown.
     pub keywords: String,
 }
 
@@ -35,7 +35,7 @@ impl Place {
         Self { facts, ..self }
     }
 
-    /// Sets more words that find this place.
+    /// Sets extra search terms that match this place.
     #[must_use]
     pub fn with_keywords(self, keywords: impl Into<String>) -> Self {
         Self { keywords: keywords.into(), ..self }

@@ -15,7 +15,7 @@ use crate::graphics::Graphics;
 use crate::text;
 use crate::theme::{Theme, ThemeName};
 
-/// Terminals ignore a link with a longer address.
+/// The maximum length of a hyperlink's address. Terminals ignore longer links.
 const MAX_ADDRESS_BYTES: usize = 2000;
 
 /// Returns true for the address of a web page or a mailbox. Other schemes could start a program, so they are never
@@ -153,7 +153,8 @@ impl RenderContext {
         lectern_cli::text::relative_time(ms, self.now_ms)
     }
 
-    /// Returns a bar of `width` cells that shows `part` of `whole`. It is full or empty only if the value is.
+    /// Returns a progress bar of `width` cells that shows `part` out of `whole`. Partial progress is never rounded to a
+    /// full or an empty bar.
     pub fn meter(&self, part: i64, whole: i64, width: u8, style: Style) -> [Span<'static>; 2] {
         let cells = i64::from(width);
         let filled = match part {
@@ -261,7 +262,8 @@ impl<'a> Canvas<'a> {
         if !self.ctx.hyperlinks || !is_web_address(address) || address.len() > MAX_ADDRESS_BYTES {
             return;
         }
-        // Any cell may be redrawn alone, so each carries the whole link. The id tells the terminal that they are one.
+        // Wrap every cell in the complete link sequence, since a cell may be redrawn on its own. A shared id tells the
+        // terminal that the cells form one link.
         let mut hasher = DefaultHasher::new();
         address.hash(&mut hasher);
         let start = format!("\x1b]8;id={:x};{}\x1b\\", hasher.finish(), utf8_percent_encode(address, ESCAPED));

@@ -135,7 +135,8 @@ pub trait Screen<P: Program> {
         None
     }
 
-    /// Called on the top screen after a timed wake-up. A screen can load here what the last frame showed a need for.
+    /// Called on the top screen after a timed wake-up. `view` can't start requests, so a screen can use this to load
+    /// data that it found missing while drawing.
     fn woke(&mut self, _cx: &mut Cx<'_, P>) {}
 
     /// Draws the screen. Must not read a clock or do I/O.

@@ -76,7 +76,7 @@ impl Settings {
         let variable = |name: &str| std::env::var(name).unwrap_or_default();
         let has_colours = !plain && theme != Some(ThemeName::Mono) && supports_unicode();
         ctx.graphics = Graphics::detect(variable, has_colours)?;
-        // The Linux console prints parts of the escape sequence.
+        // Disable hyperlinks on the Linux console, which prints parts of their escape sequence as text.
         ctx.hyperlinks = !plain && !variable("TERM").starts_with("linux");
         Ok(Self { ctx, theme, keymap, mouse: file.mouse.unwrap_or(true) })
     }

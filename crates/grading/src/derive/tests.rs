@@ -5,13 +5,13 @@ use crate::calendar::DAY_MS;
 use crate::late_rule::{self, LATE_DAYS};
 use crate::points::POINT;
 
-/// Returns an attempt at work that is due at time 0.
+/// Returns an attempt for an assignment that is due at time 0.
 fn attempt(number: u32, days_late: i64) -> Attempt {
     let (submitted_ms, receipt_late) = (days_late * DAY_MS, days_late > 0);
     Attempt { number, submitted_ms, receipt_due_ms: Some(0), receipt_late, due_ms: Some(0), ..Attempt::default() }
 }
 
-/// Returns work out of 100 that loses 10 points a day. A grader gave 90 to its first attempt.
+/// Returns an assignment worth 100 points, with a late deduction of 10 points a day. Its first attempt is graded 90.
 fn work(days_late: &[i64]) -> Work {
     let late = Some(LatePolicy { deduct: 1_000, interval: LateInterval::Day.into(), floor: 0 });
     let settings = late_rule::of_course(&GradingPolicy { late, ..GradingPolicy::default() });
@@ -35,19 +35,20 @@ fn results(works: &[Work], late_days: u32) -> Vec<(i64, u32)> {
 }
 
 #[test]
-fn spends_in_order_of_submission() {
+fn spends_late_days_in_submission_order() {
     assert_eq!(results(&[work(&[3]), work(&[2])], 3), [(70, 1), (90, 2)]);
 }
 
 #[test]
-fn resubmission_keeps_its_days() {
-    // The first work holds one day, and can add only what the second has left.
+fn resubmission_keeps_its_late_days() {
+    // The first assignment keeps the late day of its first attempt. Its resubmission can only add the days that the
+    // second assignment didn't use.
     assert_eq!(results(&[work(&[1, 3]), work(&[2])], 2), [(90, 1), (80, 1)]);
     assert_eq!(results(&[work(&[1, 3]), work(&[2])], 4), [(90, 2), (90, 2)]);
 }
 
 #[test]
-fn spends_only_where_it_saves_points() {
+fn spends_late_days_only_to_save_points() {
     let (survey, excused) = (Work { possible: 0, ..work(&[1]) }, Work { excused: true, ..work(&[1]) });
     let mut waived = work(&[1]);
     waived.given.as_mut().unwrap().waived = true;
@@ -55,7 +56,7 @@ fn spends_only_where_it_saves_points() {
 }
 
 #[test]
-fn frozen_work_keeps_its_days() {
+fn frozen_score_keeps_its_late_days() {
     let frozen = Work { frozen: outcome(&work(&[2]), 2).score, ..work(&[2]) };
     assert_eq!(results(&[work(&[1]), frozen], 2), [(80, 0), (90, 2)]);
 }
@@ -70,7 +71,7 @@ fn later_due_date_applies() {
 }
 
 #[test]
-fn latest_on_time_counts() {
+fn latest_on_time_attempt_counts() {
     let counted = |days: &[i64], due_days: i64| {
         let mut work = work(days);
         work.attempts.iter_mut().for_each(|attempt| attempt.due_ms = Some(due_days * DAY_MS));
@@ -79,7 +80,7 @@ fn latest_on_time_counts() {
     assert_eq!([counted(&[-1, 0, 1], 0), counted(&[1, 2], 0), counted(&[0, 1, 2], 1)], [2, 2, 2]);
     assert_eq!(counted(&[1, 2], 1), 2, "the student replaced the first attempt");
 
-    // The first attempt was on time again when the second arrived.
+    // An extension had already made the first attempt on time when the second attempt was submitted.
     let mut extended = work(&[1, 3]);
     extended.attempts[1].receipt_due_ms = Some(2 * DAY_MS);
     extended.attempts.iter_mut().for_each(|attempt| attempt.due_ms = Some(2 * DAY_MS));
@@ -99,7 +100,7 @@ fn best_result_is_compared_after_deductions() {
 }
 
 #[test]
-fn sources_have_precedence() {
+fn score_sources_apply_in_precedence_order() {
     let mut work = Work { results: Some(Source::Tests), points_for_submitting: true, missing: Some(0), ..work(&[0]) };
     work.attempts[0].result = Some(Raw::Share(3, 4));
     let source = |work: &Work| outcome(work, 0).score.map(|score| (score.source, score.points() / POINT));
@@ -113,7 +114,7 @@ fn sources_have_precedence() {
 }
 
 #[test]
-fn scaling_is_no_fall() {
+fn rescaled_score_is_not_a_decrease() {
     let score = |entered| Score { entered, ..outcome(&work(&[0]), 0).score.unwrap() };
     assert!(falls((score(90), 100), (Some(score(89)), 100)));
     assert!(!falls((score(900), 1_000), (Some(score(90)), 100)));

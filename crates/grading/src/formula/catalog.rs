@@ -10,7 +10,8 @@ pub(crate) struct Catalog {
     pub assignments: Vec<Assignment>,
     /// The last group has no name, and holds the ungrouped assignments.
     pub groups: Vec<Group>,
-    /// If false, the catalog lacks the unpublished assignments, and every unknown name is taken for one of them.
+    /// Whether the catalog includes unpublished assignments. If not, every unknown name is assumed to be an unpublished
+    /// assignment.
     pub is_complete: bool,
     has_keys: bool,
 }
@@ -19,7 +20,8 @@ pub(crate) struct Catalog {
 pub(crate) struct Assignment {
     pub slug: String,
     pub possible: i64,
-    /// Assignments of different groups are partners if their keys are equal. Unique within a group.
+    /// Pairs assignments across groups: a formula that combines two groups matches assignments with equal keys. Unique
+    /// within a group.
     pub key: String,
 }
 
@@ -76,17 +78,17 @@ impl Catalog {
         self.groups.iter().position(|group| group.slug == slug)
     }
 
-    /// Returns the groups whose points possible make up the course's, with their indexes.
+    /// Returns the groups that count towards the course's points possible, with their indexes.
     pub fn counted_groups(&self) -> impl Iterator<Item = (usize, &Group)> {
         let is_weighted = self.groups.iter().any(|group| group.weight > 0 && !group.bonus);
         self.groups.iter().enumerate().filter(move |(_, group)| !group.bonus && (group.weight > 0 || !is_weighted))
     }
 }
 
-/// Returns the keys of a group's assignments.
+/// Returns the keys by which a group's assignments are paired with those of other groups.
 ///
-/// The key is the number in the name, so `hw1` and `redo-01` are partners. If that number is missing or not unique, the
-/// key is the words that tell the group's assignments apart, so `hw-loops` and `redo-loops` are partners too.
+/// The key is the number in the assignment's name, so `hw1` pairs with `redo-01`. If that number is missing or not
+/// unique, the key consists of the words that differ within the group, so `hw-loops` pairs with `redo-loops`.
 fn keys(slugs: &[&str], group_slugs: &[&str]) -> Vec<String> {
     let numbers = |slug: &&str| {
         let runs = slug.split(|c: char| !c.is_ascii_digit()).filter(|run| !run.is_empty());

@@ -58,7 +58,7 @@ pub(crate) struct Node {
 pub(crate) struct Shape {
     /// For each item, the assignment that it stems from, if any.
     pub items: Vec<Option<usize>>,
-    /// Whether the items are a group's, and are therefore paired by name.
+    /// Whether the items come from an assignment group. Such items are paired by name instead of by position.
     is_group: bool,
     /// Whether the items are true or false.
     pub is_condition: bool,
@@ -75,7 +75,7 @@ pub(crate) enum Op {
     /// Reads a fact about each assignment in the node's shape.
     Read(Fact),
     GroupPercent(usize),
-    /// An unpublished assignment or a group without published assignments. It is open work.
+    /// An unpublished assignment or a group without published assignments. It is treated as work that has no score yet.
     Unpublished,
     /// Joins the arguments into one list.
     List,
@@ -121,7 +121,7 @@ pub(crate) enum Reducer {
 /// Which item of an argument goes with each item of the result.
 #[derive(Debug)]
 pub(crate) enum Pairing {
-    /// The argument's only item goes with all of them.
+    /// The argument has a single item, which is used for every item of the result.
     Repeat,
     ByPosition,
     /// The position of each item's partner in the argument. A missing partner counts as 0.
@@ -187,7 +187,8 @@ impl Program {
         formula
     }
 
-    /// Compiles a condition that is calculated apart from the others, so that its cost doesn't add to theirs.
+    /// Compiles a condition that is evaluated on its own. Its cost is not added to the total cost of the course's
+    /// formulas.
     pub fn compile_extra(&mut self, text: &str) -> Formula {
         self.catalog.set_keys();
         let cost = self.cost;
@@ -282,7 +283,8 @@ impl Program {
         })
     }
 
-    /// Looks a name up among the columns, then the groups, then the assignments. Returns `None` if `expr` is no name.
+    /// Looks a name up among the columns, then the groups, then the assignments. Returns `None` if `expr` is not a
+    /// name.
     fn resolve(&self, expr: &Expr<'_>) -> Result<Option<Named>, FormulaError> {
         let (name, column, group) = match expr.kind {
             ExprKind::Name(name) => (name, self.column(name), self.catalog.group(name)),
@@ -319,7 +321,7 @@ impl Program {
         String::new()
     }
 
-    /// Compiles an expression that is no name, given its compiled arguments.
+    /// Compiles any expression other than a name, given its compiled arguments.
     fn combine(&self, kind: ExprKind<'_>, arguments: &[Node]) -> Result<(Op, Shape), FormulaError> {
         let reduce = |reducer| Ok((Op::Reduce(reducer), Shape::single()));
         let op = match kind {
@@ -372,8 +374,8 @@ impl Program {
         let partner = |items: &[Option<usize>], item: &Option<usize>| {
             items.iter().position(|other| assignment(other).key == assignment(item).key)
         };
-        // A group of one, such as the final exam, goes with every item. It is paired by name only if it looks like the
-        // first of a series, such as the only retake so far.
+        // A group with one assignment, such as the final exam, is normally combined with every item of the other lists.
+        // It is paired by name only if the assignment looks like the first of a series, such as the only retake so far.
         let is_paired_by_name = |shape: &Shape| match &*shape.items {
             _ if !shape.is_group => false,
             [only] => shapes()
@@ -408,7 +410,8 @@ impl Program {
             });
         }
         if items.is_empty() {
-            // All arguments are single. The result stays a group of one, so that it can be paired by name later.
+            // Every argument has a single item. If one is a group, treat the result as that group, so that it can be
+            // paired by name later.
             let group = shapes().find(|shape| shape.is_group);
             return Ok((pairings, group.cloned().unwrap_or_else(Shape::single)));
         }

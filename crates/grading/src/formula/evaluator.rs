@@ -10,19 +10,19 @@ use super::compiler::{Fact, Pairing, Reducer};
 use super::{Formula, ItemOp, Node, Number, Op, Operator, Program};
 use crate::{Mark, Tally, Totals};
 
-/// An item of a value.
+/// One item in the list that a formula evaluates to.
 pub(crate) type Item = Result<Number, Failure>;
 
 /// Why an item has no number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Failure {
-    /// The item has left its list, because the student is excused from the given assignment.
+    /// The item is omitted from its list, because the student is excused from the given assignment.
     Left(usize),
-    /// The item has left its list, because `best` dropped it.
+    /// The item is omitted from its list, because `best` dropped it.
     Dropped,
     /// The formula needs an assignment from which the student is excused.
     Excused(usize),
-    /// The item depends on open work. Only occurs in [`Mode::Current`].
+    /// The item depends on work that has no score yet. Only occurs in [`Mode::Current`].
     Open,
     /// No work counts towards the total.
     NoWork,
@@ -39,9 +39,9 @@ pub(crate) enum Failure {
 /// How work without a score is treated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Mode {
-    /// Percentages leave it out, and its score is unknown.
+    /// Ungraded work is left out of percentages, and its score is unknown.
     Current,
-    /// It counts as 0.
+    /// Ungraded work counts as 0.
     Final,
 }
 
@@ -60,7 +60,8 @@ impl<'a> Evaluator<'a> {
         Self { program, totals, mode, total: OnceCell::new(), columns: Vec::new() }.with_columns(None)
     }
 
-    /// Calculates all columns with `value` in place of the column `score`, or in place of `total` if there is none.
+    /// Calculates all columns for an overridden grade. `value` replaces the column at index `score`, or the course
+    /// total if `score` is `None`.
     pub fn with_override(program: &'a Program, totals: &'a Totals, score: Option<usize>, value: Number) -> Self {
         let total = if score.is_some() { OnceCell::new() } else { OnceCell::from(Ok(value)) };
         let evaluator = Self { program, totals, mode: Mode::Final, total, columns: Vec::new() };
@@ -128,7 +129,8 @@ impl<'a> Evaluator<'a> {
                 let is_list = node.shape.items.len() > 1;
                 let read = |assignment: &usize| self.read(*fact, *assignment);
                 let items = node.shape.items.iter().flatten().map(read);
-                // A group of one stands for its assignment, so that assignment can't just leave it.
+                // An excused assignment is omitted from a list. If it is the only item, no value would remain, so
+                // report a failure instead.
                 items.map(|item| if is_list { item } else { required(item) }).collect()
             }
             Op::List => node.arguments.iter().flat_map(|argument| self.items(argument)).collect(),
@@ -212,8 +214,8 @@ impl<'a> Evaluator<'a> {
         })
     }
 
-    /// Returns the course total in points. Excused work counts at the student's percentage, so that being excused
-    /// doesn't put a boundary out of reach.
+    /// Returns the course total in points. Excused work is credited at the student's course percentage. Otherwise, an
+    /// excused student might be unable to reach a grade boundary that is given in points.
     fn points(&self) -> Item {
         let (catalog, marks) = (&self.program.catalog, &self.totals.marks);
         if marks.iter().any(Mark::is_open) {
@@ -243,7 +245,7 @@ fn has_left(item: &Item) -> bool {
     matches!(item, Err(Failure::Left(_) | Failure::Dropped))
 }
 
-/// Makes it a failure if an item has left its list.
+/// Requires an item to have a value. An item that would only be omitted from its list becomes a real failure.
 fn required(item: Item) -> Item {
     match item {
         Err(Failure::Left(assignment)) => Err(Failure::Excused(assignment)),
@@ -280,7 +282,7 @@ fn reduce(reducer: Reducer, items: &[Item]) -> Item {
     }
 }
 
-/// Calculates one item of an operation. The item leaves its list if one of its arguments has.
+/// Calculates one item of an operation. If an argument is omitted from its list, the result is omitted too.
 fn apply(op: ItemOp, arguments: &[Item]) -> Item {
     let to_step = |round: fn(Number) -> i128| {
         let (value, step) = (arguments[0]?, arguments.get(1).copied().unwrap_or(Ok(Number::ONE))?);

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::{ErrorKind, FormulaError, Number};
 
-/// Operators and punctuation. A symbol comes before its own prefixes.
+/// Operators and punctuation. Longer symbols come first, so that `<=` isn't read as `<`.
 const SYMBOLS: [&str; 17] = ["<=", ">=", "==", "!=", "<>", "<", ">", "=", "+", "-", "*", "/", "(", ")", "[", "]", ","];
 /// Marks a name as an assignment's, for when a group or column has the same name.
 const ASSIGNMENT_PREFIX: &str = "assignment.";

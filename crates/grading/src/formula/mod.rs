@@ -3,7 +3,8 @@
 //! A formula is parsed (`parser`), and its names are resolved against a course (`compiler`). Both happen once for all
 //! students. The `evaluator` then calculates each student's values as exact fractions.
 //!
-//! Apply checks formulas and evaluates prerequisites, so any change to what a formula means needs a feature level.
+//! The replicated state machine checks formulas and evaluates prerequisites. All nodes must agree on the results, so
+//! any change to what a formula means needs a feature level.
 
 mod catalog;
 mod compiler;

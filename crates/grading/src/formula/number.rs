@@ -9,8 +9,9 @@ use num_traits::{ToPrimitive as _, Zero as _};
 use crate::course::Share;
 use crate::points::{self, POINT};
 
-/// A course total whose denominator exceeds this is rounded to a multiple of its inverse. That leaves space to
-/// calculate with the total. It takes about ten groups whose points possible have no common factor.
+/// The largest denominator of a course total. A total with a larger one is rounded to this denominator, so that
+/// formulas can use the total without overflowing. This only happens with about ten or more groups whose points
+/// possible have no common factor.
 const MAX_TOTAL_DENOMINATOR: i128 = 10_i128.pow(24);
 
 /// A fraction of two 128-bit integers, with a positive denominator.
@@ -133,7 +134,7 @@ impl Number {
         self.floor() + i128::from(remainder >= self.denominator - remainder)
     }
 
-    /// Rounds to a multiple of `1 / scale`, and returns how many of those it is.
+    /// Converts to fixed point: returns the number times `scale`, rounded to an integer.
     pub fn to_fixed(self, scale: i64) -> Option<i64> {
         i64::try_from(self.times(Self::integer(scale.into()))?.round()).ok()
     }

@@ -16,12 +16,16 @@ pub fn best_of(names: &[String]) -> String {
     format!("max({})", percentages.join(", "))
 }
 
-/// Adds a hurdle to a result table: all rows but the last also need `percent` in an assignment or group. An empty table
-/// becomes one that gives the scheme's letter, or `pass` if there is no scheme, and otherwise `failed`.
+/// Adds a hurdle to a result table: every passing row also requires at least `percent` in the assignment or group
+/// `name`.
+///
+/// An empty table first gets one passing row, which gives the scheme's letter, or `pass` if there is no scheme. A table
+/// without a failing row gets one with the label `failed`.
 pub fn hurdle(rows: &[ResultRow], has_scheme: bool, name: &str, percent: &str, failed: &str) -> Vec<ResultRow> {
     let row = |label: &str| ResultRow { label: label.into(), condition: String::new() };
     let mut rows = if rows.is_empty() { vec![row(if has_scheme { LETTER } else { "pass" })] } else { rows.to_vec() };
-    // The last row is the failing grade, unless it is the only one or stands for several grades.
+    // The last row is normally the failing grade. Add a failing row if there is only one row, or if the last label is a
+    // placeholder such as `{letter}`.
     if rows.len() == 1 || rows.last().is_some_and(|last| last.label.starts_with('{')) {
         rows.push(row(failed));
     }

@@ -1,7 +1,8 @@
-//! Explains a course grade or an admission: which conditions are met, and what the next grade needs.
+//! Explains a course grade or an assignment's prerequisite: which conditions are met, and what the next grade needs.
 //!
-//! A higher score can lower a result, for example on a scale where 1 is best. So this module never bisects, and never
-//! assumes that full marks are best. It calculates the grade for many outcomes of the open work instead.
+//! A higher score can lower a result, for example on a scale where 1 is best. This module therefore can't use binary
+//! search or assume that full marks are best. Instead, it tries many possible scores for the *open* work, which is the
+//! work that can still get a score.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +15,7 @@ use super::{CourseRules, Label, Row, SCORE, notes};
 use crate::formula::{Evaluator, Failure, Formula, Item, ItemOp, Mode, Node, Number, Op, Operator};
 use crate::{Level, Mark, Percent, Plan, Totals};
 
-/// The maximum number of open assignments that are varied one by one.
+/// The maximum number of ungraded assignments whose scores `outcomes` varies individually.
 const MAX_VARIED: usize = 100;
 
 /// An assignment's compiled prerequisite.
@@ -25,7 +26,7 @@ pub struct Prerequisite {
     assignment: Option<usize>,
 }
 
-/// A student's values now, and for the outcomes that their open work can have.
+/// A student's calculated values, both for the current scores and for hypothetical scores on the ungraded work.
 struct Outcomes<'a> {
     totals: &'a Totals,
     now: Evaluator<'a>,
@@ -40,7 +41,8 @@ impl CourseRules {
 
     /// Decides whether a student's marks meet a prerequisite. Work without a score counts as 0.
     ///
-    /// The assignment's own score is ignored. Otherwise, passing a resit would end the admission to it.
+    /// The assignment's own score is ignored. Otherwise, a student who passes a resit would no longer meet its
+    /// prerequisite, such as `total < 40`.
     pub fn admission(&self, plan: &mut Plan, prerequisite: &Prerequisite, marks: &[Mark]) -> Admission {
         let mut marks = marks.to_vec();
         if let Some(own) = prerequisite.assignment {
@@ -77,8 +79,10 @@ impl CourseRules {
         }
     }
 
-    /// Returns marks in which the open work has scores. In the first 101, all of it scores 0 %, 1 % and so on. In the
-    /// others, one assignment has full marks and the rest has 0, or the reverse.
+    /// Returns copies of `marks` with hypothetical scores for the `open` assignments.
+    ///
+    /// In the first 101 copies, all open assignments get the same percentage, from 0 to 100. In each remaining copy,
+    /// one assignment gets full marks and the others get 0, or the reverse.
     fn outcomes(&self, marks: &[Mark], open: &[usize]) -> Vec<Vec<Mark>> {
         let scored = |percent: &dyn Fn(usize) -> i64| {
             let mut marks = marks.to_vec();
@@ -99,8 +103,8 @@ impl CourseRules {
         outcomes
     }
 
-    /// Returns the grades for each percentage on all open work. Returns none if the grade depends on unpublished work,
-    /// whose points are unknown.
+    /// Returns the grade that the student would get for each percentage scored on all remaining work. The list is empty
+    /// if the grade depends on unpublished work, whose points are unknown.
     fn outlook(&self, outcomes: &Outcomes<'_>) -> Vec<GradeRange> {
         let has_unpublished = |formula: &Formula| formula.root.as_ref().is_ok_and(|root| root.shape.has_unpublished);
         let shown = self.rows.iter().filter_map(|row| match row.label {
@@ -161,7 +165,8 @@ impl CourseRules {
         let own_level = score.ok().and_then(|score| self.scheme.level(score));
         let own_level = self.scheme.levels().iter().position(|level| Some(&*level.name) == own_level);
 
-        // Each grade is a row, or a row and a level of the scheme. A row offers no levels below the student's own.
+        // List the possible grades in table order. A `{letter}` row adds each of the scheme's letters, down to the
+        // student's own. Any other row adds its label.
         let mut grades: Vec<(usize, Option<&Level>, String)> = Vec::new();
         for (index, row) in self.rows.iter().enumerate() {
             if row.label == Label::Letter {
@@ -172,7 +177,8 @@ impl CourseRules {
             }
         }
         let own = grades.iter().rposition(|(row, ..)| *row == reached)?;
-        // An earlier row can be an exception that gives a low grade. Such a grade occurs again further down.
+        // An earlier row isn't always a better grade: a table may start with `F: exam < 40`. Skip any grade that also
+        // appears at or below the student's own.
         let lower_levels = own_level.filter(|_| self.rows[reached].label == Label::Letter);
         let lower_levels = lower_levels.map_or(&[][..], |own| &self.scheme.levels()[own..]);
         let is_better = |label: &String| {
@@ -215,7 +221,8 @@ impl CourseRules {
         conditions
     }
 
-    /// Explains the parts of a condition that are joined by `and`. A column that is a condition stands for its parts.
+    /// Splits a condition at each `and`, and explains each part. If a part names a column that is itself a condition,
+    /// that column's formula is split too.
     fn conditions(
         &self,
         formula: &Formula,
@@ -272,7 +279,8 @@ fn is_true(item: Item) -> bool {
     item.is_ok_and(|value| !value.is_zero())
 }
 
-/// Decides a condition's state. `results` says for each outcome whether the condition holds, and its subject's value.
+/// Decides whether a condition is met, not met or still open. `results` has an entry for each hypothetical outcome:
+/// whether the condition holds, and the value that the condition tests.
 fn state(results: &[(bool, Item)], has_unpublished: bool) -> ConditionState {
     if results.iter().all(|(holds, _)| *holds) {
         ConditionState::Met

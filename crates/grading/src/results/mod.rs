@@ -103,7 +103,7 @@ impl CourseRules {
     /// Calculates a student's course grade. If `final_override` is given, the final label is based on it.
     pub fn grade(&self, totals: &Totals, final_override: Option<Percent>) -> CourseGrade {
         let r#final = Evaluator::new(&self.program, totals, Mode::Final);
-        // Without open work, both modes give the same values.
+        // If all work is graded, the current and the final values are the same.
         let has_open_work = self.program.has_unpublished || totals.marks.iter().any(Mark::is_open);
         let current = has_open_work.then(|| Evaluator::new(&self.program, totals, Mode::Current));
         let current = current.as_ref().unwrap_or(&r#final);
@@ -114,7 +114,7 @@ impl CourseRules {
         let deciding = overridden.as_ref().unwrap_or(&r#final);
         let row = self.reached_row(deciding).map(|index| &self.rows[index]);
         let final_label = row.and_then(|row| self.row_label(row, deciding, final_override.map_or(final_score, Ok)));
-        // A student to whom no work applies has no grade. That is not a problem with the rules.
+        // If no work counts for a student, the student has no grade. Don't report that as an error in the rules.
         let failures = [final_score.err().filter(|_| final_override.is_none()), final_label.as_ref().err().copied()];
         let failure = failures.into_iter().flatten().find(|failure| *failure != Failure::NoWork);
         let total = CourseTotal {
@@ -152,7 +152,8 @@ impl CourseRules {
             match row.condition.as_ref().map_or(Ok(Number::ONE), |condition| evaluator.formula(condition)) {
                 Ok(value) if value.is_zero() => {}
                 Ok(_) => return Ok(index),
-                // A hurdle that is still ahead doesn't take the current letter away.
+                // The condition depends on ungraded work, such as a future exam. Assume that it will be met, so that
+                // the student still sees a current letter grade.
                 Err(Failure::Open) if row.label == Label::Letter => return Ok(index),
                 Err(failure) => return Err(failure),
             }

@@ -56,7 +56,8 @@ impl Writer<'_> {
         }
     }
 
-    /// Notes each item for which `min` or `max` chose something else than its first argument that is no plain number.
+    /// Adds a note for each item that `min` or `max` changed. The original value is the first argument that isn't a
+    /// number literal, such as `hw` in `min(10, hw)`.
     fn note_replaced(&mut self, node: &Node, verb: &str) {
         let is_number = |node: &Node| matches!(node.op, Op::Number(_));
         let Some(subject) = node.arguments.iter().position(|argument| !is_number(argument)) else { return };

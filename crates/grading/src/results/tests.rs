@@ -16,8 +16,10 @@ struct Course {
 }
 
 impl Course {
-    /// Adds a group. `scores` has a word for each assignment: a score, `-` if it is open, or `EX`. An `L` after a score
-    /// makes it late. The assignments are numbered, unless a word starts with `slug=` or there is only one.
+    /// Adds a group. `scores` has a word for each assignment: a score, `-` for ungraded, or `EX` for excused. An `L`
+    /// after a score marks it as late.
+    ///
+    /// An assignment is named after the group, with a number if there are several. A `slug=` prefix overrides the name.
     fn group(mut self, slug: &str, weight: u32, possible: i64, scores: &str) -> Self {
         let settings = v1::AssignmentGroupSettings { name: slug.into(), weight: weight * 100, ..Default::default() };
         let group = AssignmentGroup { group_id: slug.into(), slug: slug.into(), settings: Some(settings), revision: 1 };
@@ -81,7 +83,7 @@ impl Course {
         rules.explain(&mut plan, &self.marks, &(0..self.marks.len()).filter(is_open).collect::<Vec<_>>())
     }
 
-    /// Returns a formula's items, or its error with the place marked.
+    /// Evaluates a formula. Returns its values, or an error message that marks the error's position.
     fn eval(&self, formula: &str) -> String {
         let mut policy = self.policy.clone();
         policy.columns.push(v1::CalculatedColumn { name: "x".into(), formula: formula.into() });
@@ -140,7 +142,7 @@ fn evaluates_operators_and_functions() {
 }
 
 #[test]
-fn errors_mark_their_place() {
+fn errors_mark_position_in_formula() {
     let course = sample().column("a", "x + 1");
     for (formula, expected) in [
         ("", ">><<: expected a number or a name"),
@@ -192,7 +194,7 @@ fn pairs_groups_by_name() {
 }
 
 #[test]
-fn excused_work_leaves_lists() {
+fn excused_work_is_omitted_from_lists() {
     let course =
         Course::default().group("hw", 0, 10, "8 EX 4").group("redo", 0, 10, "EX 9 6").group("mid", 0, 10, "EX");
     assert_eq!(
@@ -220,7 +222,7 @@ fn score_column_replaces_total() {
 }
 
 #[test]
-fn hurdle_overrides_letter() {
+fn failed_condition_overrides_letter_grade() {
     let course = |exam: &str| {
         let mut course = Course::default().group("hw", 80, 10, "10").group("exam", 20, 100, exam).letters();
         course.policy.results = templates::hurdle(&[], true, "exam", "40", "F");
@@ -237,7 +239,7 @@ fn hurdle_overrides_letter() {
 }
 
 #[test]
-fn specifications_explain_next_grade() {
+fn explains_conditions_for_next_grade() {
     let course =
         Course::default().group("lab", 0, 1, "1 1 1 0").group("exam", 0, 2, "2 0").group("retake", 0, 2, "- 2");
     let course = course.column("exams", "sum(max(exam, min(retake, 1)))");
@@ -253,7 +255,7 @@ fn specifications_explain_next_grade() {
 
 /// On this scale 1 is best, so full marks fail.
 #[test]
-fn outlook_handles_falling_results() {
+fn outlook_handles_lower_is_better_scale() {
     let course =
         Course::default().group("exam", 0, 5, "-").table(&["pass: done(exam) and exam >= 1 and exam <= 4", "fail"]);
     assert_eq!(ranges(&course.explain()), [(0, 19, "fail"), (20, 80, "pass"), (81, 100, "fail")]);
@@ -261,14 +263,14 @@ fn outlook_handles_falling_results() {
 }
 
 #[test]
-fn condition_column_is_explained_by_parts() {
+fn explanation_expands_condition_columns() {
     let course = sample().column("ok", "mid >= 20 and final >= 95").table(&["pass: ok and ok", "fail"]);
     let parts = [("mid >= 20", ConditionState::Met), ("final >= 95", ConditionState::NotMet)];
     assert_eq!(states(course.explain().next.as_ref()).1, parts);
 }
 
 #[test]
-fn exception_row_is_no_next_grade() {
+fn next_grade_skips_earlier_failing_row() {
     let course = Course::default().group("exam", 0, 100, "95").letters().table(&["F: exam < 40", "{letter}"]);
     assert_eq!((course.total().final_level, course.explain().next), ("A".into(), None));
 }
@@ -282,13 +284,13 @@ fn label_shows_column_value() {
 }
 
 #[test]
-fn best_names_dropped_work() {
+fn explanation_lists_dropped_work() {
     let explanation = sample().column("kept", "sum(best(2, hw))").explain();
     assert_eq!(explanation.columns[0].notes, ["Dropped: hw2 (4), hw3 (0)."]);
 }
 
 #[test]
-fn points_make_up_for_excused_work() {
+fn point_total_credits_excused_work() {
     let mut course = Course::default().group("hw", 0, 100, "90 EX 90").table(&["A: points >= 270", "F"]);
     course.policy.show_points = true;
     let total = course.total();
@@ -297,7 +299,7 @@ fn points_make_up_for_excused_work() {
 }
 
 #[test]
-fn unpublished_work_is_open() {
+fn unpublished_work_counts_as_ungraded() {
     let course = sample().table(&["pass: project >= 1", "fail"]);
     assert_eq!((course.total().current_level, course.total().final_level), (String::new(), "fail".into()));
     let explanation = course.explain();
@@ -306,7 +308,7 @@ fn unpublished_work_is_open() {
 }
 
 #[test]
-fn admission_ignores_own_score() {
+fn prerequisite_ignores_score_of_own_assignment() {
     let course = Course::default().group("exam", 0, 100, "30").group("resit", 0, 100, "100");
     let (mut rules, mut plan) = course.compile();
     let prerequisite = rules.prerequisite("resit", "total < 40");
@@ -352,7 +354,7 @@ fn any_formula() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    /// Whatever the shapes, a formula gives a value or a problem, and never both.
+    /// For lists of any length, a formula produces either a value or an error, never both.
     #[test]
     fn any_formula_has_value_or_problem(list in any_formula(), score in any_formula(), condition in any_formula()) {
         let course = Course::default().group("hw", 0, 10, "8 EX -").group("redo", 0, 10, "redo3=5").group("mid", 0, 10, "7");

@@ -103,7 +103,7 @@ pub(crate) fn without_base64(text: &str) -> String {
 struct Writer<'a, 'r> {
     keeps_lines: bool,
     is_page: bool,
-    /// Set if links and pictures are kept.
+    /// Rewrites the addresses of links and pictures. `None` if links and pictures aren't kept.
     resolve: Option<&'a mut page::Resolver<'r>>,
     missing: Vec<Missing>,
 }
@@ -129,7 +129,7 @@ impl Writer<'_, '_> {
         };
         let is_page = self.is_page;
         let paragraph = if is_page { page::paragraph } else { tidy_whitespace };
-        // A link or a frame stays whole, even if it contains blocks.
+        // Render a link or a frame as one inline element, even if it contains blocks.
         let stays_inline = |element: &Element| {
             matches!(&*element.name, "a" | "iframe" | "video" | "audio" | "object" | "svg" | "head")
                 || page::is_invisible(element)
@@ -178,7 +178,7 @@ impl Writer<'_, '_> {
         let (mut items, mut number, mut indent) = (Vec::new(), first, String::new());
         for item in list.elements() {
             if self.is_page && matches!(&*item.name, "ul" | "ol") {
-                // Editors put a sublist beside its item, although it belongs inside.
+                // HTML editors often put a nested list after its `<li>` instead of inside it. Indent the list anyway.
                 items.push(format!("{indent}{}", self.list(item).replace('\n', &format!("\n{indent}"))));
                 continue;
             }
@@ -228,7 +228,8 @@ impl Writer<'_, '_> {
                 let content = self.inline_content(element);
                 let content =
                     if line.ends_with(char::is_whitespace) { content.trim_start_matches(' ') } else { &content };
-                // Markdown has no underlining, and shows `_` inside a word as typed.
+                // Drop underlining in pages. Markdown doesn't support it, and the substitute `_` would be shown
+                // literally inside a word.
                 let marks = emphasis(element).into_iter().filter(|mark| !(self.is_page && *mark == "_"));
                 let marked = marks.fold(content.to_owned(), |content, mark| wrap_in(mark, &content));
                 if self.is_page {

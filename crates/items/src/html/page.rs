@@ -76,7 +76,7 @@ fn parse(html: &str) -> Vec<Node> {
 /// Escapes the characters that Markdown would interpret. Formulas become `$…$` or `$$…$$`.
 pub fn escape(text: &str) -> String {
     let (mut out, mut rest) = (String::with_capacity(text.len()), text);
-    // Remembering which delimiters are never closed keeps the time linear.
+    // Remember which delimiters are never closed. Searching for their end again would take quadratic time.
     let mut is_unclosed = [false; FORMULAS.len()];
     while let Some(c) = rest.chars().next() {
         let kind = FORMULAS.iter().position(|(open, ..)| rest.starts_with(open)).filter(|kind| !is_unclosed[*kind]);
@@ -105,7 +105,8 @@ pub fn escape(text: &str) -> String {
     out
 }
 
-/// Appends inline Markdown to a line, so that emphasis at the end of the line still closes.
+/// Appends inline Markdown to a line. If the line ends with emphasis, adjusts the closing `*` markers so that Markdown
+/// still recognises them.
 pub(super) fn append(line: &mut String, text: &str) {
     let before = line.trim_end_matches('*');
     let stars = line.len() - before.len();
@@ -183,7 +184,7 @@ impl Writer<'_, '_> {
             line.extend(["<", &*address, ">"]);
         } else {
             if line.ends_with('!') {
-                // Otherwise the link would become a picture.
+                // Escape the `!`, since Markdown reads `![…](…)` as a picture.
                 line.insert(line.len() - 1, '\\');
             }
             line.extend(["[", &*label, "](", &*address, ")"]);
@@ -268,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn formula_in_table_keeps_single_bar() {
+    fn pipe_in_table_formula_is_not_doubled() {
         let page = convert(r"<table><tr><td>\(P(A|B)\)</td><td>a|b</td></tr></table>");
         assert!(page.markdown.starts_with(r"| $P(A\vert{}B)$ | a\|b |"), "{}", page.markdown);
     }
@@ -280,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_head() {
+    fn reads_title_and_meta_elements() {
         let head = Head::read("<html><head><title>A &amp; B</title><meta name='state' content='x'/></head><body>");
         assert_eq!((&*head.title, head.meta("state"), head.meta("other")), ("A & B", "x", ""));
     }

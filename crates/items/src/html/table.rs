@@ -39,7 +39,8 @@ impl Writer<'_, '_> {
     }
 }
 
-/// Writes the bars in a cell's formulas as commands. A table escapes `|` as `\|`, which LaTeX reads as a double bar.
+/// Replaces each `|` in a cell's formulas with a LaTeX command. Otherwise the table would escape it as `\|`, which
+/// LaTeX reads as a double bar.
 fn spell_out_bars(cell: &str) -> String {
     let (mut out, mut chars) = (String::with_capacity(cell.len()), cell.chars().peekable());
     let (mut in_formula, mut is_display) = (false, false);

@@ -1,4 +1,4 @@
-//! Reads the quizzes of a course export: their questions, and which quiz asks which of them.
+//! Reads the questions in a course export, and the list of questions in each quiz.
 
 use std::collections::HashMap;
 
@@ -45,20 +45,21 @@ pub enum AssessmentEntry {
     Pool {
         /// The number of questions to draw.
         draw: usize,
-        /// The points for each of them.
+        /// The points for each question drawn.
         points: i64,
         /// The questions to draw from.
         questions: Vec<usize>,
-        /// True if some of them are parts of a question that was split.
+        /// True if the pool contains parts of a question that was split on import.
         has_parts: bool,
     },
 }
 
-/// The maximum number of questions that all quizzes together may refer to. Every quiz can draw from the same bank.
+/// The maximum total number of references from quizzes to questions. This can far exceed the number of questions,
+/// because every quiz can draw from the same bank.
 const MAX_REFERENCES: usize = 2_000_000;
 
-/// Reads QTI files, given as pairs of path and content. `resolve` gets a file's path and an address in one of its
-/// questions, and returns the address to write.
+/// Reads QTI files, given as pairs of path and content. `resolve` rewrites the links in questions: it takes the QTI
+/// file's path and a link's address, and returns the new address.
 pub fn read(
     files: &[(String, Vec<u8>)],
     resolve: &mut dyn FnMut(&str, &str) -> Option<String>,
@@ -111,7 +112,7 @@ fn resolve_links(element: &mut Element, resolve: &mut dyn FnMut(&str) -> Option<
     }
 }
 
-/// Finds the imported questions that the elements of a quiz stand for.
+/// Maps the XML elements of a quiz to the imported questions.
 struct Layout<'a> {
     placed: &'a Placed,
     /// The path and the items of each question bank, by its identifier.
@@ -151,7 +152,7 @@ impl<'a> Layout<'a> {
         }
     }
 
-    /// Adds a question that New Quizzes takes from a bank.
+    /// Adds a question that the quiz takes from a bank, in the format of Canvas's New Quizzes tool.
     fn bank_entry(&mut self, entry: &Element, quiz: &mut Assessment) {
         let Some((file, items)) = self.banks.get(entry.attribute("sourcebank_ref")) else { return };
         self.references += items.len();

@@ -87,7 +87,7 @@ fn description_note(file: String, meta: &Element) -> Option<Note> {
     })
 }
 
-/// The indexes and points of the questions that each item became, by the item's file, line and identifier.
+/// Maps a QTI item's (file, line, identifier) to the index and points of each question imported from it.
 type Placed = HashMap<(String, usize, String), Vec<(usize, i64)>>;
 
 /// The state of a QTI import in progress.

@@ -43,7 +43,7 @@ enum Class {
     Space,
 }
 
-/// A part of a formula with its scripts.
+/// A symbol or group in a formula, with its subscript and superscript.
 #[derive(Clone, Debug)]
 struct Atom {
     part: Part,
@@ -143,7 +143,7 @@ impl<'a> Parser<'a> {
             ':' if self.eat("=") => one(":=", Class::Relation),
             '<' | '>' | '=' if self.rest.starts_with('=') && self.eat("=") => one(&format!("{c}="), Class::Relation),
             '=' | '<' | '>' | ':' => one(&c.to_string(), Class::Relation),
-            // Keeps 1,000 together.
+            // Don't put a space after a comma that precedes a digit, as in 1,000.
             ',' if self.rest.starts_with(|c: char| c.is_ascii_digit()) => one(",", Class::Opening),
             ',' | ';' => one(&c.to_string(), Class::Punctuation),
             '\'' => one("′", Class::Ordinary),
@@ -154,7 +154,8 @@ impl<'a> Parser<'a> {
         atoms
     }
 
-    /// Parses the rest of a group. A script after it belongs to its last atom, which is also how TeX draws it.
+    /// Parses the rest of a `{…}` group. As in TeX's output, a subscript or superscript after the group attaches to the
+    /// group's last atom.
     fn group(&mut self) -> Option<Vec<Atom>> {
         let mut atoms = self.atoms()?;
         if atoms.last().is_none_or(|last| last.above.is_some() || last.below.is_some()) {
@@ -168,7 +169,7 @@ impl<'a> Parser<'a> {
         self.atom().map(|atoms| write(&atoms))
     }
 
-    /// Parses an argument in braces that is text. It may contain no commands or formulas.
+    /// Parses a `{…}` argument as plain text. The argument must not contain commands or formulas.
     fn text_argument(&mut self) -> Option<&'a str> {
         let (text, rest) = self.rest.trim_start().strip_prefix('{')?.split_once('}')?;
         self.rest = rest;
@@ -238,7 +239,7 @@ impl<'a> Parser<'a> {
                 ordinary(self.argument()?.chars().map(|letter| styled(name, letter)).collect::<Option<String>>()?)
             }
             "not" => Atom::text(negated(&self.argument()?)?, Class::Relation),
-            // Like parentheses, a box groups its contents.
+            // A box can't be drawn, so use parentheses to keep its contents grouped.
             "boxed" => ordinary(format!("({})", self.argument()?)),
             "pmod" => ordinary(format!(" (mod {})", self.argument()?)),
             "tag" => ordinary(format!("    ({})", self.text_argument()?)),
@@ -253,7 +254,8 @@ impl<'a> Parser<'a> {
     fn environment(&mut self) -> Option<String> {
         let name = self.text_argument()?;
         if name == "array" {
-            // A rule between columns has a meaning.
+            // Reject arrays with a vertical line between columns, such as augmented matrices. Dropping the line would
+            // change their meaning.
             self.text_argument().filter(|columns| !columns.contains('|'))?;
         }
         let rows = self.rows()?;
@@ -304,7 +306,7 @@ fn write(atoms: &[Atom]) -> String {
             let (below, above) = (atom.below.clone().unwrap_or_default(), atom.above.clone().unwrap_or_default());
             parts.push(Part::Scripts { below, above });
         }
-        // Like an opening bracket, a sign touches what follows.
+        // Treat a unary sign like an opening bracket, so that no space follows it.
         before = Some((if is_sign { Class::Opening } else { atom.class }, has_scripts));
     }
     linear(&parts).trim().to_owned()
@@ -334,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn scripts_keep_their_extent() {
+    fn subscripts_and_superscripts_preserve_grouping() {
         check(&[
             ("2^10", "2¹0"),
             ("2^{10}", "2¹⁰"),
@@ -348,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn fractions_keep_their_extent() {
+    fn fractions_preserve_grouping() {
         check(&[
             (r"\frac{a+b}{2c}", "(a + b)/(2c)"),
             (r"\frac{dy}{dx}", "dy/dx"),
@@ -363,7 +365,7 @@ mod tests {
     }
 
     #[test]
-    fn roots_and_accents_keep_their_extent() {
+    fn roots_and_accents_preserve_grouping() {
         check(&[
             (r"\sqrt{2}x + \sqrt{2x} + \sqrt 2", "√(2)x + √(2x) + √2"),
             (r"x\sqrt[n]{y}", "x(ⁿ√y)"),

@@ -10,7 +10,7 @@ pub const RELATIONS: &str = "le ≤ leq ≤ leqslant ≤ ge ≥ geq ≥ geqslant
     Longrightarrow ⇒ Longleftarrow ⇐ Longleftrightarrow ⇔ hookrightarrow ↪ twoheadrightarrow ↠ \
     rightleftharpoons ⇌ uparrow ↑ downarrow ↓ leadsto ⇝ bmod mod mod mod";
 
-/// Binary operators, which get a space on each side unless they are signs.
+/// Binary operators. They get a space on each side, unless they are used as a unary sign.
 pub const OPERATORS: &str = "pm ± mp ∓ times × div ÷ cdot ⋅ ast ∗ star ⋆ circ ∘ bullet ∙ oplus ⊕ ominus ⊖ otimes ⊗ \
     odot ⊙ cup ∪ cap ∩ sqcup ⊔ sqcap ⊓ uplus ⊎ setminus ∖ land ∧ wedge ∧ lor ∨ vee ∨ bowtie ⋈ diamond ⋄";
 
@@ -43,7 +43,8 @@ pub fn lookup(table: &'static str, name: &str) -> Option<&'static str> {
 
 /// Returns `letter` in the alphabet that a command such as `mathbb` selects.
 pub fn styled(command: &str, letter: char) -> Option<char> {
-    // Unicode has some capitals in an older block, and leaves holes in their place.
+    // Each alphabet is a range of code points, but letters that Unicode had already encoded, such as ℝ, are missing
+    // from the range. `older` lists those letters.
     let (older, capitals, lowercase, digits) = match command {
         "mathbb" => ("C ℂ H ℍ N ℕ P ℙ Q ℚ R ℝ Z ℤ", 0x1d538, 0x1d552, Some(0x1d7d8)),
         "mathcal" | "mathscr" => ("B ℬ E ℰ F ℱ H ℋ I ℐ L ℒ M ℳ R ℛ e ℯ g ℊ o ℴ", 0x1d49c, 0x1d4b6, None),
@@ -66,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tables_have_pairs() {
+    fn every_name_has_a_symbol() {
         for table in [RELATIONS, OPERATORS, LARGE_OPERATORS, ORDINARY, ACCENTS, NEGATIONS] {
             let words: Vec<&str> = table.split(' ').collect();
             assert!(words.chunks(2).all(|pair| pair.len() == 2 && (pair[1].chars().count() == 1 || pair[1] == "mod")));

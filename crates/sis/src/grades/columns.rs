@@ -234,10 +234,11 @@ impl Reader<'_> {
         }
     }
 
-    /// Returns true if `head` ends with a criterion's key in brackets, as in the export by criterion.
+    /// Returns true if the column header `head` ends with a criterion's key in parentheses, as in Lectern's export by
+    /// criterion.
     ///
-    /// The gradebook's export puts the assignment's short name there. If that is also a key, the column is a criterion
-    /// only in the export by criterion, which has a read-only score.
+    /// The gradebook export writes an assignment's short name the same way. If a name could be either, it is read as a
+    /// criterion only if the file has the column `score (read only)`, which identifies the export by criterion.
     fn names_criterion(&self, header: &Line, head: &str) -> bool {
         let ends_with_key = |key: &str| head.ends_with(&format!("({key})"));
         let is_by_criterion = header.cells.iter().any(|cell| cell == "score (read only)");
@@ -307,7 +308,7 @@ pub(super) fn matching(head: &str, titles: &[(&str, String)]) -> Vec<usize> {
         Some((title, in_brackets)) => (title.trim_end(), in_brackets.trim()),
         None => (head, ""),
     };
-    // Lectern's export heads a calculated column `NAME (calculated)`.
+    // In Lectern's export, the header of a calculated column is `NAME (calculated)`.
     if MOODLE_SUFFIXES.contains(&&*format!("({})", in_brackets.to_lowercase())) || in_brackets == "calculated" {
         return Vec::new();
     }

@@ -34,8 +34,8 @@ pub struct CriterionScores {
 impl Reader<'_> {
     /// Reads a row's scores by criterion. Returns false if the row's total must be imported instead.
     ///
-    /// A total in the file takes precedence, unless all criteria are scored and add up to it. Gradescope's totals, for
-    /// example, include adjustments that no question shows.
+    /// If the row has a total, the criterion scores are only used if they are complete and add up to that total. They
+    /// may not: Gradescope's totals, for example, include adjustments that belong to no question.
     pub(super) fn read_criteria(&mut self, columns: &Columns, row: &Line, student_id: &str) -> bool {
         if columns.criteria.is_empty() {
             return false;

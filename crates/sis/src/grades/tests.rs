@@ -213,7 +213,7 @@ fn criterion_can_have_assignment_title() {
 }
 
 #[test]
-fn total_overrides_criteria_that_differ() {
+fn total_wins_if_criteria_sum_differs() {
     let grades = read_by_criterion("SID,Total Score,1: Herons (10.0 pts),2: Otters (10.0 pts)\ns1,9,4,5\ns2,12,4,5\n");
     assert_eq!(grades.by_criterion.iter().map(|it| &*it.username).collect::<Vec<_>>(), ["ada"]);
     assert_eq!(grades.csv, b"student,hw2\n\nid-zoe,12\n");

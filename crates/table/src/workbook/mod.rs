@@ -19,7 +19,7 @@ use crate::{Line, Lines, Source, Table, TableError};
 
 /// The number of columns that spreadsheets support.
 const MAX_COLUMNS: usize = 16_384;
-/// The smallest number whose digits a spreadsheet can't all store.
+/// Spreadsheets store 15 significant digits, so a number this large may have lost digits.
 const INEXACT: f64 = 1e15;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,7 +40,8 @@ impl Format {
         }
         let has = |needle: &[u8]| bytes.windows(needle.len()).any(|window| window == needle);
         let Ok(mut archive) = ZipArchive::new(Cursor::new(bytes)) else {
-            // A truncated workbook is reported as damaged.
+            // The zip file can't be opened. If it looks like a truncated workbook, treat it as one, so that it is
+            // reported as damaged.
             return has(b"xl/").then_some(Self::Xlsx);
         };
         let mut contains = |name: &str, media_type: &str| {
@@ -72,7 +73,8 @@ pub(crate) fn read(bytes: &[u8]) -> Result<Option<Vec<Table>>, TableError> {
         Format::Xls => excel::read_xls(bytes, &mut sheets),
         Format::Ods => ods::read(bytes, &mut sheets),
     });
-    // calamine panics on some damaged files. The partly filled `sheets` is dropped then.
+    // calamine panics on some damaged files. Catching the panic is safe, since the partly filled `sheets` is then
+    // dropped.
     catch_unwind(parse).map_err(|_| damaged("its parser failed"))??;
     Ok(Some(sheets.finished))
 }

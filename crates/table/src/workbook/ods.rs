@@ -14,7 +14,7 @@ use zip::ZipArchive;
 use super::{Sheets, bool_text, damaged, number_text, percent_text};
 use crate::TableError;
 
-/// The maximum number of spaces that one element stands for.
+/// The maximum number of spaces that one `<text:s>` element expands to.
 const MAX_SPACES: usize = 100;
 
 type Xml<'a> = Reader<&'a [u8]>;
@@ -69,7 +69,8 @@ fn read_sheet(xml: &mut Xml<'_>, sheets: &mut Sheets) -> Result<(), TableError> 
                     let columns = column..column.saturating_add(count(&tag, "table:number-columns-repeated"));
                     column = columns.end;
                     let text = cell_text(&tag, read_paragraphs(xml)?);
-                    // The limits in `set` end these loops, but only for cells with text.
+                    // Skip blank cells here. Repeat counts can be huge, and `set` only enforces its size limits for
+                    // cells with text.
                     if !text.trim().is_empty() && !columns.is_empty() {
                         for row in rows.clone() {
                             columns.clone().try_for_each(|column| sheets.set(row, column, &text))?;

@@ -112,9 +112,9 @@ fn reports_password_and_damage() {
     assert!(is_workbook(&xlsx) && !is_workbook(&zip(&[("users.csv", "xl/")])));
 }
 
-/// A score that was typed as text with a comma must not turn the number 1.125 into 1125.
+/// A text cell with a decimal comma must not cause the numeric cell 1.125 to be read as 1125.
 #[test]
-fn numbers_are_unambiguous() {
+fn numeric_cells_always_use_decimal_point() {
     assert_eq!(NumberFormat::detect(["8,5"], None).read("1.125", None).map(|number| number.value), Ok(11_250));
     assert!(is_truncated_id(&number_text(1.234_567_890_123_456_7e17)));
     assert_eq!(number_text(123_456_789_012.0), "123456789012");

@@ -66,7 +66,7 @@ impl XlsFormats {
         formats
     }
 
-    /// Returns a cell's format code, or an empty string if it has none that is stored.
+    /// Returns a cell's format code, or an empty string if the code is unknown.
     pub(super) fn get(&self, sheet: usize, row: usize, column: usize) -> &str {
         let id = self.cells.get(&(sheet, row, column)).and_then(|style| self.styles.get(usize::from(*style)));
         id.and_then(|id| self.codes.get(id)).map_or("", String::as_str)

@@ -1,4 +1,5 @@
-//! The finder: one search over the program's places and the current screen's commands, with a preview.
+//! The finder: a search box for the current screen's commands and for *places*, which are destinations such as courses
+//! and assignments. It previews the selected result.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent};
 use nucleo_matcher::pattern::{AtomKind, CaseMatching, Normalization, Pattern};
@@ -241,7 +242,7 @@ fn right_aligned(area: Rect, label: &str, style: Style, canvas: &mut Canvas<'_>)
 
 /// Splits `label` into spans, and highlights the first occurrence of each word of the query.
 fn highlighted(label: &str, query: &str, style: Style, ctx: &RenderContext) -> Vec<Span<'static>> {
-    // Changing only ASCII letters keeps the byte offsets valid.
+    // Lowercase only ASCII letters, so that byte offsets in the result are also valid in `label`.
     let (lower, query) = (label.to_ascii_lowercase(), query.to_ascii_lowercase());
     let mut ranges: Vec<(usize, usize)> =
         query.split_whitespace().filter_map(|word| lower.find(word).map(|at| (at, at + word.len()))).collect();
@@ -378,7 +379,7 @@ mod tests {
         }
     }
 
-    /// The letters of "notes" also occur, in order, in the title of the announcements.
+    /// The query "notes" also fuzzily matches the announcements' title, which contains those letters in order.
     #[test]
     fn fuzzy_matches_are_a_fallback() {
         assert_eq!(find("notes"), ["Notes 1: Values, with 2 examples", "Notes 2: Loops"]);

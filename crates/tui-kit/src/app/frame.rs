@@ -35,13 +35,14 @@ impl<P: Program> App<P> {
             layer.screen.view(&self.model, screen, &mut canvas);
         }
         if self.is_panel_open {
-            // The smallest terminals only have the message line to spare.
+            // If the terminal is too small for the cluster panel, draw the panel in the message line.
             let dock = if dock.is_empty() { message } else { dock };
             Panel { history: &self.cluster, local_ms: self.local_ms }.view(dock, &mut canvas);
         }
         self.view_message(message, &mut canvas);
         self.view_bar(bar, &mut canvas);
-        // Dialogs leave a panel at the side visible, but need the rows of a panel at the bottom.
+        // Keep dialogs off the cluster panel if it is at the side. If it is at the bottom, dialogs may cover it, since
+        // they need the height.
         self.view_overlay(Rect { width: screen.width, ..body }, &mut canvas);
         canvas.cursor.filter(|at| area.contains(*at))
     }
@@ -105,7 +106,8 @@ impl<P: Program> App<P> {
         let ctx = canvas.ctx;
         let Some(health) = &self.cluster.health else { return area };
         let [mut long, short] = health.indicators(ctx);
-        // While the user types, the key is text. A click still works.
+        // Hide the panel's shortcut while a text field has focus, since the key would type a character. Clicking the
+        // indicator still works.
         let key = self.scope().filter(|_| !self.text_focus()).map(|scope| self.keymap.display_key(scope, &CLUSTER));
         if let Some(key) = key.filter(|key| !key.is_empty()) {
             long.push_span(Span::styled(format!(" {} ", ctx.glyphs.separator), ctx.theme.dim));

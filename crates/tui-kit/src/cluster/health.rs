@@ -172,7 +172,8 @@ fn server(node: &NodeStatus, sample: &StatusSample) -> Server {
     let votes = node.role() != NodeRole::Learner
         && member.is_none_or(|member| matches!(member.standing(), MemberStanding::Voter | MemberStanding::Leaving));
     let is_silent = member.and_then(|member| member.silent_ms).is_some_and(|ms| ms >= MAX_SILENCE_MS);
-    // Only the leader knows how much of the log the others have. It reports 0 until a follower first replies.
+    // Only the leader knows how far each follower's log has been replicated. It reports 0 for a follower that hasn't
+    // replied yet.
     let from_leader = status.self_.as_ref().filter(|own| own.node_id == status.leader_id);
     let is_behind = node.match_index > 0
         && from_leader.is_some_and(|own| own.commit_index.saturating_sub(node.match_index) > MAX_LAG);

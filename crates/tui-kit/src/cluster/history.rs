@@ -1,4 +1,5 @@
-//! Collects status responses into the dashboard's timeline, graphs and list of events. All times are local.
+//! Collects status responses into the dashboard's timeline, graphs and list of events. All times come from this
+//! machine's clock.
 
 use std::collections::BTreeMap;
 
@@ -29,9 +30,9 @@ pub(crate) struct History {
     pub(crate) health: Option<Health>,
     /// The events, oldest first.
     pub(crate) events: Vec<Event>,
-    /// Each server's role, as the constants of `timeline`.
+    /// Each server's role over time, encoded as constants such as `timeline::LEADER`.
     pub(crate) roles: BTreeMap<u64, Series>,
-    /// When each server that is down was last heard from. A server is missing if that time is unknown.
+    /// The time of the last contact with each server that is down. Has no entry for a server if that time is unknown.
     pub(crate) down_since_ms: BTreeMap<u64, i64>,
     /// Committed log entries per second.
     pub(crate) writes: Rate,
@@ -40,9 +41,9 @@ pub(crate) struct History {
     /// The round-trip times of the polls, in microseconds.
     pub(crate) round_trips: Series,
     cluster_id: String,
-    /// The highest commit index seen. Different nodes answer, and a follower's index may be lower.
+    /// The highest commit index seen. A later poll may report a lower index, if a follower answers it.
     commit_index: u64,
-    /// The latest term whose election is accounted for.
+    /// The latest term whose election has been processed. Prevents logging an election twice.
     elected_term: u64,
     /// When the previous poll finished.
     polled_at_ms: Option<i64>,
@@ -102,7 +103,8 @@ impl History {
                     None => {}
                 }
             } else if role_before != Some(Role::Down) && !self.down_since_ms.contains_key(&number) {
-                // Date the failure to the last contact, so that it is listed before the election that it caused.
+                // Use the last contact as the time of the failure, so that the failure is listed before the election
+                // that it caused.
                 let last_contact = node.last_contact_ms.and_then(|ms| i64::try_from(ms).ok()).map(|ms| now_ms - ms);
                 let last_seen_up = self.polled_at_ms.filter(|_| role_before.is_some_and(|role| role != Role::Unknown));
                 let Some(since_ms) = last_contact.max(last_seen_up) else { continue };
@@ -119,7 +121,7 @@ impl History {
         let changes = &status.leadership_changes;
         let has_leader = |change: &LeadershipChange| change.leader_id != 0;
         for (at, change) in changes.iter().enumerate().filter(|(_, change)| has_leader(change)) {
-            // The first leader in the list may have been elected long before the node started.
+            // Skip the first leader in the list, which may have been elected long before the node started.
             let Some(previous) = changes[..at].iter().rposition(has_leader) else { continue };
             if change.term <= self.elected_term.max(changes[previous].term) {
                 continue;
@@ -152,7 +154,8 @@ impl History {
         }
     }
 
-    /// Extends each server's timeline. A role that two polls agree on also fills the time between them.
+    /// Extends each server's timeline. If a server had the same role in the previous poll, assumes that it had that
+    /// role in between.
     fn record_roles(&mut self, before: Option<&Health>, health: &Health, now_ms: i64) {
         self.roles.retain(|number, _| role_of(*number, Some(health)).is_some());
         for server in &health.servers {

@@ -2,7 +2,7 @@
 //! docks beside any screen.
 //!
 //! `poll` fetches the status, `health` interprets one response, `history` collects the responses, and `panel` draws
-//! them. Users read "server" where operators read "node".
+//! them. Nodes are called "servers" in the text shown to students and staff.
 
 pub(crate) mod health;
 pub(crate) mod history;

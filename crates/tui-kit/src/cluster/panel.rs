@@ -11,7 +11,8 @@ use crate::text;
 use crate::widgets::graph::{self, Graph, Unit};
 use crate::widgets::timeline;
 
-/// The panel docks at the right if the screen keeps this many columns. Otherwise it docks at the bottom.
+/// The panel docks at the right if that leaves at least this many columns for the screen. Otherwise it docks at the
+/// bottom.
 const MIN_SCREEN_WIDTH: u16 = 80;
 /// The rows that a screen has in the smallest supported terminal.
 const MIN_SCREEN_HEIGHT: u16 = 7;
@@ -40,10 +41,10 @@ pub(crate) fn split(body: Rect, plain: bool) -> (Rect, Rect) {
     (screen, Rect { y: screen.bottom(), height, ..body })
 }
 
-/// The panel at one moment.
+/// The data needed to draw one frame of the cluster panel.
 pub(crate) struct Panel<'a> {
     pub(crate) history: &'a History,
-    /// The local time, in which the history is kept.
+    /// The current time on this machine's clock, which the history's timestamps also use.
     pub(crate) local_ms: i64,
 }
 
@@ -143,7 +144,8 @@ impl Panel<'_> {
         self.view_events(events, canvas);
     }
 
-    /// Draws a row for each server, with its role and timeline. If rows are short, the last one counts the rest.
+    /// Draws a row for each server, with its role and timeline. If the servers don't all fit, the last row says how
+    /// many are hidden.
     fn view_servers(&self, health: &Health, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
         let (all, height) = (health.servers.len(), usize::from(area.height));

@@ -1,6 +1,7 @@
 //! Polls the cluster's status for the dashboard.
 //!
-//! Every running program polls, so a poll is one call on an open connection, and is rare unless the panel is open.
+//! Every running program polls, so polling must be cheap. A poll is a single call on an existing connection, and polls
+//! are infrequent unless the panel is open.
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::time::Duration;
@@ -11,7 +12,8 @@ use tokio::time::sleep;
 
 use crate::program::{Feed, Incoming, Program};
 
-/// The average pause while the panel is closed. 10,000 programs make 500 calls a second, spread over all nodes.
+/// The average time between polls while the panel is closed. At this rate, 10,000 programs make 500 calls a second,
+/// spread over all nodes.
 const HEADER_INTERVAL: Duration = Duration::from_secs(20);
 /// The average pause while the panel is closed and there is no leader.
 const OUTAGE_INTERVAL: Duration = Duration::from_secs(8);
@@ -21,7 +23,8 @@ const LINK_CHANGE_DELAY: Duration = Duration::from_secs(2);
 const PANEL_INTERVAL: Duration = Duration::from_millis(800);
 /// The average pause while the panel is open and there is no leader. Each such poll asks all nodes.
 const PANEL_OUTAGE_INTERVAL: Duration = Duration::from_millis(2_500);
-/// An open panel pauses for this many round trips, so that a crowd of open panels slows down as the leader gets busy.
+/// While the panel is open, the time between polls is this multiple of the last round-trip time. Polling therefore
+/// slows down when the leader is busy.
 const ROUND_TRIPS_PER_PAUSE: u32 = 10;
 
 /// Polls until the program ends, and sends each result to the app. If no cluster is configured yet, starts after the

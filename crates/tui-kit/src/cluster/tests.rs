@@ -51,7 +51,7 @@ fn drawn(history: &History, (width, height): (u16, u16), plain: bool) -> String 
 }
 
 #[test]
-fn summary_says_what_a_failure_means() {
+fn summary_explains_impact_of_failed_servers() {
     let summary = |size, leader, down: &[u64]| Health::of(&cluster_status(size, leader, down)).summary();
     assert_eq!(summary(1, 1, &[]), "The only server is up. One failure stops submissions.");
     assert_eq!(summary(3, 1, &[]), "All 3 servers are up. Submissions continue if one fails.");
@@ -73,7 +73,7 @@ fn learners_do_not_raise_failure_tolerance() {
     assert_eq!(health.servers[4].role, Role::Spare);
 }
 
-/// A frozen process keeps its connections open.
+/// A frozen process keeps its connections open, so an open connection doesn't prove that a server is up.
 #[test]
 fn silent_server_is_down() {
     let mut sample = cluster_status(3, 1, &[]);
@@ -99,7 +99,7 @@ fn failover_is_logged_once_in_order() {
 }
 
 #[test]
-fn earlier_election_is_listed_at_start() {
+fn lists_election_from_before_first_poll() {
     let mut history = History::default();
     history.record(Some(&during_failover(60)), 500_000);
     assert_eq!(messages(&history), ["Server 2 elected in 140 ms."]);
@@ -114,9 +114,9 @@ fn restarted_node_reports_no_election() {
     assert!(history.events.is_empty());
 }
 
-/// The user's own network may be at fault.
+/// If no server answers, the user's own network may be at fault.
 #[test]
-fn offline_blames_no_server() {
+fn failed_poll_marks_no_server_down() {
     let mut history = history_until(10);
     history.record(None, 14_000);
     assert_eq!(history.roles[&2].last(), None);
@@ -125,7 +125,7 @@ fn offline_blames_no_server() {
 }
 
 #[test]
-fn rare_polls_fill_the_timeline() {
+fn timeline_fills_gaps_between_polls() {
     let mut history = History::default();
     for second in [0, 20] {
         history.record(Some(&during_failover(second)), second * 1000);
@@ -134,7 +134,7 @@ fn rare_polls_fill_the_timeline() {
 }
 
 #[test]
-fn other_cluster_resets_history() {
+fn new_cluster_id_resets_history() {
     let (mut history, mut other) = (history_until(70), cluster_status(1, 1, &[]));
     other.status.cluster_id = "other".into();
     history.record(Some(&other), 71_000);
