@@ -62,7 +62,8 @@ impl Site {
         RunResult::new(line.into(), self.command(line).output().unwrap())
     }
 
-    /// Runs a command once for each step, and interrupts it after that step. Returns what the runs printed.
+    /// Runs the command `line` once for each setup step named in `steps`, and interrupts each run after its step.
+    /// Returns the combined standard output.
     fn interrupt(&self, line: &str, steps: &str) -> String {
         let mut printed = String::new();
         for step in steps.split_whitespace() {
@@ -164,7 +165,8 @@ fn interrupted_setup_resumes() {
         assert_eq!(fs::metadata(site.path(1, secret)).unwrap().permissions().mode() & 0o077, 0, "{secret}");
     }
 
-    // On a running node, the command makes the first backup. It doesn't show the code again.
+    // Running `setup` again once the node is up makes the first backup. It doesn't show the administrator's one-time
+    // code a second time.
     site.start_node(1);
     site.await_finding("backups", "problem");
     site.interrupt(&setup, "backup");
@@ -178,12 +180,12 @@ fn interrupted_setup_resumes() {
 }
 
 #[test]
-fn setup_keeps_what_it_finds() {
+fn setup_refuses_to_overwrite_existing_installation() {
     let (mut site, _) = Site::with_cluster();
     assert_refused(&site.run("lectern-server setup --host other.example.org --root 1"), "differs from --host");
     assert_refused(&site.run(&site.setup(1).replace("--root 1", "--root 2")), "cannot listen");
 
-    // A new CA would lock everybody out.
+    // If the CA is missing, `setup` must refuse to create a new one, because that would lock everybody out.
     site.kill(1);
     fs::remove_dir_all(site.path(1, "var/lib/lectern/tls")).unwrap();
     assert_refused(&site.run(&site.setup(1)), "but not the cluster's CA");
@@ -195,7 +197,7 @@ fn setup_keeps_what_it_finds() {
 }
 
 #[test]
-fn restored_node_is_set_up() {
+fn setup_accepts_node_restored_from_backup() {
     let (mut site, old) = Site::with_cluster();
     site.run(&site.setup(1)).ok();
     site.kill(1);

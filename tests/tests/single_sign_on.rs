@@ -234,7 +234,7 @@ fn tui_sign_in_recovers_from_wrong_paste() {
 }
 
 #[test]
-fn check_of_sign_in_settings_verifies_tls_and_client_secret() {
+fn sign_in_check_verifies_tls_and_client_secret() {
     // The provider needs a certificate for 127.0.0.1. Any kind will do, so use a tutor certificate.
     let cluster = Cluster::bootstrap_with_tls(1);
     cluster.certs(&["tutor", "--name", "login", "--host", "127.0.0.1"]).ok();

@@ -111,7 +111,7 @@ fn one_node() -> Cluster {
 }
 
 fn add_gate(class: &Class) -> String {
-    // A new cluster raises its feature level a moment after it starts.
+    // Retry, because a new cluster only raises its feature level a moment after it starts.
     let added =
         wait::until("the gate", TIMEOUT, || Some(class.admin.run(&["gate", "add", "main"])).filter(|it| it.code == 0));
     added.json()["secret"].as_str().unwrap().to_owned()
@@ -243,7 +243,7 @@ fn git_keeps_history_over_ssh() {
     let (laptop, desktop) = (gate.git_clone("laptop"), gate.git_clone("desktop"));
     laptop.fails(&["push"], "unchanged starter files");
 
-    // Release 0.2.0 pushed only the files and the commit's id.
+    // Simulate a push by release 0.2.0, which submitted only the files and the commit's id, without the history.
     laptop.commit("a.py", "one\n");
     let (folder, comment) = (laptop.folder.to_str().unwrap(), format!("git commit {}", laptop.id("HEAD")));
     gate.class.student.run(&["submit", "cs101/hw1", folder, "--comment", &comment]).ok();

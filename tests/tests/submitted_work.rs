@@ -140,7 +140,7 @@ fn error_about_too_many_files_mentions_the_folder() {
 }
 
 #[test]
-fn asks_before_using_late_days_only_in_terminal() {
+fn late_day_prompt_appears_only_in_terminal() {
     let class = Class::with_nodes(1);
     class
         .instructor

@@ -67,7 +67,7 @@ fn prompt_omits_student_name_and_token() {
     }
 }
 
-/// If no page matches the question, the student can hand the thread over to the instructor.
+/// Also checks that the student can hand the thread over to the instructor if no page matches the question.
 #[test]
 fn quotes_pages_when_model_is_unavailable() {
     let mut tutored = TutoredClass::new(1, answer(""));

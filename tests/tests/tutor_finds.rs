@@ -80,9 +80,10 @@ fn ranks_by_embedding_with_keyword_fallback() {
     assert_eq!(embedded.iter().filter(|text| text.contains("innermost")).count(), 1, "a passage is embedded once");
 }
 
-/// Uses no language model.
+/// Even without a language model, the tutor adapts the length of its answers to the student's posted grades. It also
+/// answers questions about grades and announcements.
 #[test]
-fn adapts_to_grades_and_knows_course() {
+fn answers_use_grades_and_announcements() {
     let mut tutored = TutoredClass::new(1, answer(""));
     tutored.fake = None;
     let class = &tutored.class;

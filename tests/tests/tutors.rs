@@ -170,7 +170,7 @@ fn on_shutdown_tutor_deregisters_before_it_finishes_answers() {
 }
 
 #[test]
-fn metrics_cover_the_queue_the_answers_and_requests_to_the_model() {
+fn metrics_cover_queue_answers_and_model_requests() {
     // The prompt has hundreds of tokens, but the model reports that it read only one. So the prompt counts as
     // truncated.
     let truncated =

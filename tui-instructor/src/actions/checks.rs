@@ -33,7 +33,7 @@ pub const RERUN_SCOPE: Scope = Scope { name: "rerun", title: "Rerun of the tests
 pub const SIMILAR: Action = Action::new("similar", &["%"], "similar", "Find passages that submissions share.");
 /// Key bindings for the list of similar submissions.
 pub const SIMILAR_SCOPE: Scope = Scope { name: "similar", title: "Similar submissions", groups: &[&LIST] };
-/// Opens a case about two similar submissions.
+/// Opens a case about two similar submissions. A case is a private thread for the staff.
 pub const OPEN_CASE: Action =
     Action::new("case", &["a"], "add case", "Open a private thread about this pair for the staff.").in_bar();
 const PASSAGES: Group = Group { name: "passages", title: "Similar passages", actions: &[OPEN_CASE] };

@@ -18,10 +18,10 @@ pub const ATTENDANCE: Action = Action::new(
     "attendance",
     "Take attendance, or check off a lab, for the assignment's points.",
 );
-/// Gives the selected student the points.
+/// Marks the selected student as present, which gives full points.
 pub const PRESENT: Action =
     Action::new("present", &["y"], "present", "Give the student all points, and go to the next.").in_bar();
-/// Gives the selected student no points.
+/// Marks the selected student as absent, which gives 0 points.
 pub const ABSENT: Action =
     Action::new("absent", &["x"], "absent", "Give the student 0 points, and go to the next.").in_bar();
 /// Removes the selected student's mark.
@@ -29,7 +29,7 @@ pub const UNMARK: Action = Action::new("unmark", &["u"], "unmark", "Remove the s
 /// Checks in a student by username.
 pub const ADD_GUEST: Action =
     Action::new("guest", &["a"], "add guest", "Check in a student from another section, or give part of the points.");
-/// Creates a room code.
+/// Creates a room code, which students enter to check in.
 pub const ROOM_CODE: Action =
     Action::new("room-code", &["K"], "room code", "Show a new code that students enter to check in.").in_bar();
 /// Switches between the list and the room code.
@@ -52,14 +52,14 @@ pub const LIVE_QUIZ: Action =
     Action::new("live", &["Z"], "watch quiz", "Watch a quiz or exam: who has started, and their time left.");
 /// Adds time to the selected student's attempt.
 pub const ADD_TIME: Action = Action::new("add-time", &["+"], "add time", "Give the student more time.").in_bar();
-/// Adds time to all attempts in the room.
+/// Adds time to all attempts in the displayed section, or to everyone's attempts if no section is selected.
 pub const ADD_TIME_FOR_ALL: Action =
     Action::new("add-time-for-all", &["T"], "time for all", "Give more time to the section shown, or to everyone.")
         .in_bar();
 /// Reopens the selected student's attempt.
 pub const REOPEN: Action =
     Action::new("reopen", &["r"], "reopen", "Let the student continue an attempt that has ended.").in_bar();
-/// Reopens all attempts in the room.
+/// Reopens all attempts in the displayed section, or everyone's attempts if no section is selected.
 pub const REOPEN_ALL: Action =
     Action::new("reopen-all", &["R"], "reopen all", "Reopen the attempts of the section shown, or of everyone.");
 const LIVE_QUIZ_GROUP: Group =

@@ -91,7 +91,7 @@ pub const OVERRIDES: Action = Action::new(
 /// Opens the admission list of the selected assignment.
 pub const ADMISSIONS: Action =
     Action::new("admissions", &["A"], "admission", "Show who meets the assignment's prerequisite.");
-/// Opens the extensions, which can waive a prerequisite.
+/// Opens the assignment's extensions, where the staff can waive the prerequisite for a student.
 pub const WAIVE_PREREQUISITE: Action =
     Action::new("overrides", &["o"], "extensions", "Show the extensions. One can waive the prerequisite.").in_bar();
 const ADMISSIONS_GROUP: Group = Group { name: "admissions", title: "Admission", actions: &[WAIVE_PREREQUISITE] };

@@ -111,7 +111,7 @@ const FINAL_GRADES_GROUP: Group = Group {
 /// Key bindings for the final grades screen.
 pub const FINAL_GRADES_SCOPE: Scope =
     Scope { name: "final-grades", title: "Final grades", groups: &[&FINAL_GRADES_GROUP, &BY_SECTION, &LIST] };
-/// Fills the scores into an export of Canvas or Moodle.
+/// Fills Lectern's scores into a gradebook file that was exported from Canvas or Moodle.
 pub const EXPORT_LIKE: Action =
     Action::new("export-like", &["B"], "back to Canvas", "Fill the scores into a gradebook file of Canvas or Moodle.");
 /// Exports the selected assignment's scores by criterion or question.
@@ -179,7 +179,7 @@ pub const CAP: Action = Action::new("cap", &["<"], "cap", "Add a column that cap
 /// Adds a column with the best of several percentages.
 pub const BEST_OF: Action =
     Action::new("best-of", &["b"], "best of", "Add a column with the best of several assignments or groups.").in_bar();
-/// Adds a minimum in one part to the result table.
+/// Changes the result table so that passing the course requires a minimum in one assignment or group.
 pub const HURDLE: Action =
     Action::new("hurdle", &["h"], "hurdle", "Require a minimum in one assignment or group to pass.").in_bar();
 const FORMULAS_GROUP: Group =

@@ -12,7 +12,7 @@ pub const LATE_RULES: Action =
 pub const LATE_SETTINGS: Action =
     Action::new("late-settings", &["S"], "allowances", "Change the course's allowances, weekend and holidays.")
         .in_bar();
-/// Opens the list of what each student has left.
+/// Opens the list of each student's remaining allowances, such as late days.
 pub const BALANCES: Action =
     Action::new("balances", &["w"], "students", "Show what each student has left of the allowances.").in_bar();
 const LATE_RULES_GROUP: Group =
@@ -21,7 +21,7 @@ const LATE_RULES_GROUP: Group =
 pub const LATE_RULES_SCOPE: Scope =
     Scope { name: "late-rules", title: "Late rules", groups: &[&LATE_RULES_GROUP, &LIST] };
 
-/// Gives the selected student more units.
+/// Gives the selected student more units of an allowance, such as more late days.
 pub const GIVE_UNITS: Action =
     Action::new("give", &["a"], "give more", "Give the student more late days or other units.").in_bar();
 const BALANCES_GROUP: Group = Group { name: "balances", title: "Allowances", actions: &[GIVE_UNITS] };

@@ -8,7 +8,8 @@ use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
-/// Replaces the error of a call that an older server doesn't know, which would say that the server is unreachable.
+/// If the server is too old to know the call, returns an error that says so. The original error would claim that the
+/// server is unreachable. Other errors are returned unchanged.
 pub(super) fn explain_old_server(error: Error) -> Error {
     if !error.is_unknown_call() {
         return error;
@@ -48,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_old_server() {
+    fn unknown_call_error_names_required_version() {
         let unknown = Error::refused(Code::Unimplemented, "UNIMPLEMENTED", "no such method");
         assert!(explain_old_server(unknown).to_string().contains("version 0.3"));
         assert_eq!(explain_old_server(Error::usage("other")).to_string(), "other");

@@ -53,7 +53,7 @@ pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Fails if the options name sections and the server would ignore them.
+/// Fails if the options limit the assignment to some sections, and the server is too old to support that.
 pub async fn require_audiences(args: &SettingsArgs, session: &Session) -> Result<()> {
     if args.sections.is_empty() { Ok(()) } else { lectern_cli::section::require_audiences(session).await }
 }
@@ -153,7 +153,7 @@ async fn update(
 async fn note_earlier_starters(assignment: &AssignmentRef, session: &Session) {
     let AssignmentRef { course, assignment: slug } = assignment.clone();
     let history = session.call(v1::GetHistoryRequest { course, assignment: slug, ..Default::default() }).await;
-    // An older cluster refuses the call, and keeps no earlier files.
+    // Ignore errors. An older cluster refuses this call, but it doesn't keep replaced attachments either.
     if history.is_ok_and(|history| history.starters.len() > 1) {
         output::note(&format!(
             "note: The earlier files stay in the students' git history. If they contain the solution, run: \

@@ -74,7 +74,7 @@ pub async fn fetch(target: &AssignmentRef, section: &str, session: &Session) -> 
     }
 }
 
-/// Describes what closing a room did.
+/// Reports how many room codes were ended, and how many students were marked as absent.
 pub fn describe_close(done: v1::CloseRoomCodeResponse) -> String {
     let codes = match done.closed {
         0 => "No room code was open.".to_owned(),

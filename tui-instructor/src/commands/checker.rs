@@ -275,7 +275,8 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     lines.push(format!("Tests    {files}, version {}, set {}{by}", checker.version, text::time(checker.set_at_ms)));
     if !public.is_empty() {
         lines.push(match settings.runs_per_day.unwrap_or(lectern_proto::DEFAULT_RUNS_PER_DAY) {
-            // Only a cluster at feature level 10 has trials, and only such a cluster has public runs.
+            // Running public tests on a runner needs feature level 10. Trial runs need the same level, so `has_trials`
+            // shows whether the cluster supports both.
             runs if runs > 0 && found.has_trials => {
                 format!("Public   students can use `check run`, and get {runs} a day on a runner")
             }
@@ -400,7 +401,7 @@ fn to_json(target: &AssignmentRef, found: &v1::GetCheckerResponse) -> Value {
     })
 }
 
-/// Returns the results of all attempts, without their tests.
+/// Returns the overall result of every attempt, without the results of individual tests.
 pub async fn all_results(target: &AssignmentRef, session: &Session) -> Result<Vec<v1::Check>> {
     pages::all(session, |page_token| v1::ListChecksRequest {
         course: target.course.clone(),
@@ -505,8 +506,8 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
     })
 }
 
-/// Returns what applying a rerun does to grades. Results and grades differ: a typed score overrides the tests, and late
-/// work loses points.
+/// Previews how applying a rerun would change grades. The test results alone don't show this, because a score that a
+/// grader typed overrides the tests, and late work loses points.
 async fn preview_rerun(target: &AssignmentRef, rerun_id: &str, session: &Session) -> Result<Option<Impact>> {
     let apply =
         [v1::rule_change::Request::RerunChecks(rerun_request(target, RerunAction::Apply, rerun_id, String::new()))];

@@ -45,7 +45,8 @@ async fn current(target: &AssignmentRef, session: &Session) -> Result<v1::Checke
     checker::get(target, session).await?.checker.ok_or_else(|| Error::usage(format!("{target} has no tests")))
 }
 
-/// Shows the image and the files that an approval gives network access. Saves the files in `save`.
+/// Shows the image and the files that would get network access if the tests were approved. If `save` is given, also
+/// saves the files in that folder.
 pub async fn review(target: &AssignmentRef, save: Option<&Path>, session: &Session) -> Result<()> {
     let checker = current(target, session).await?;
     let settings = checker.settings.clone().unwrap_or_default();
@@ -101,7 +102,8 @@ pub async fn review(target: &AssignmentRef, save: Option<&Path>, session: &Sessi
 pub async fn approve(target: &AssignmentRef, version: u32, reason: String, session: &Session) -> Result<()> {
     let current = current(target, session).await?;
     let settings = current.settings.unwrap_or_default();
-    // Public tests can have changed since the approval, and then they need their own.
+    // If there are public tests, always send the approval. They may have changed since the checker was approved, in
+    // which case they need to be approved again.
     let has_public = current.files.iter().any(|file| file.name == lectern_proto::PUBLIC_TESTS);
     if settings.setup_approved && current.version == version && !has_public {
         return Ok(());

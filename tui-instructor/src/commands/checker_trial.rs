@@ -10,11 +10,13 @@ use serde_json::{Value, json};
 
 /// How long to wait for a runner to take the trial. Runners ask for work every second, unless they are busy.
 const START_TIMEOUT: Duration = Duration::from_secs(3);
-/// How long to wait for the findings. A preparation can take much longer.
+/// How long to wait for the result of a trial run that has started. Preparing the tests can take much longer than this,
+/// in which case the command stops waiting.
 const RESULT_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Waits briefly for the trial run. Returns at once if there is none, or no runner.
+/// Waits briefly for the trial run, which tries out new tests without a student's submission. Returns at once if there
+/// is no trial run, or no runner to perform it.
 pub async fn wait(target: &AssignmentRef, session: &Session) -> Result<()> {
     let (began, progress) = (Instant::now(), Spinner::new(session.is_json()));
     loop {

@@ -52,7 +52,8 @@ pub fn run(args: &ConvertCourseArgs, session: &Session) -> Result<()> {
         .map_err(|problem| Error::local_file(format!("{} was not written: {problem}", dir.display())))
         .and_then(|()| fs::write(&report, report_text(&notes)).map_err(|error| Error::io(&report, error)));
     if saved.is_err() && !existed {
-        // Half a course could be applied by mistake. The first error matters more than one from here.
+        // Remove the partly written folder, so that nobody applies half a course by mistake. Ignore a failed cleanup,
+        // so that the original error is reported.
         let _ = fs::remove_dir_all(dir);
     }
     saved?;

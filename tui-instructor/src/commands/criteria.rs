@@ -15,9 +15,10 @@ use lectern_table::{Table, to_csv};
 use super::bulk::escape_cell;
 use super::submission::summaries;
 
-/// The end of the header of a column that an import ignores.
+/// The header suffix that marks a column as read-only. An import ignores such columns.
 const READ_ONLY: &str = " (read only)";
-/// The start of the key under which a written quiz answer is scored. The question's number in the bank follows.
+/// The prefix of the criterion key for a written quiz answer. It is followed by the question's number in the question
+/// bank.
 const QUESTION_KEY: &str = "item-";
 /// The maximum length of a question's text in a header.
 const TITLE_CHARS: usize = 40;
@@ -56,7 +57,7 @@ pub async fn importable(name: &AssignmentRef, is_quiz: bool, file: &File, sessio
     if !is_quiz {
         return rubric(name, session).await;
     }
-    // Finding a quiz's questions takes a call for each student, so skip it unless the file names one.
+    // Listing a quiz's questions takes one call per student, so only do it if the file mentions a question.
     let lines = Table::open_all(&file.bytes).unwrap_or_default().into_iter().flat_map(|table| table.lines());
     if !lines.flat_map(|line| line.cells).any(|cell| cell.contains(QUESTION_KEY)) {
         return Ok(Vec::new());
@@ -129,7 +130,8 @@ fn plan_student(
     import: &mut CriteriaImport,
 ) -> Vec<(String, bool)> {
     let (mut marks, mut remarks) = (Vec::new(), Vec::new());
-    // Each attempt of a quiz can have different questions, and has a mark for each.
+    // Attempts at the same quiz can have different questions. `current.marks` has an entry for each question to grade
+    // in this attempt.
     let is_asked = |key: &str| !current.of_answers || current.marks.iter().any(|mark| mark.criterion == key);
     for (key, points) in &student.scores {
         let before = points_of(current, key);
@@ -261,7 +263,8 @@ fn username(summary: &v1::SubmissionSummary) -> String {
 }
 
 impl ScoreTable {
-    /// The last column is the score before any late deduction. It is read-only if other columns add up to it.
+    /// Formats the table as CSV. The last column holds the total score before any late deduction. If there are columns
+    /// for criteria or questions, the total is their sum, and is marked as read-only.
     fn to_csv(&self) -> Vec<u8> {
         let read_only = |is_editable: bool| if is_editable { "" } else { READ_ONLY };
         let mut header = vec!["student".to_owned(), "name".to_owned()];

@@ -34,7 +34,8 @@ pub struct Copies {
 }
 
 impl Copies {
-    /// Suggests one unpublished copy with the next unused number. Each number puts the due date a week later.
+    /// Suggests one unpublished copy, named with the next unused number. The due date moves by one week per increment,
+    /// so a copy of `lab1` named `lab3` is due two weeks later.
     pub fn suggest(source: &v1::Assignment, all: &[v1::Assignment], zone: &TimeZone) -> Self {
         let settings = source.settings.clone().unwrap_or_default();
         let mut steps = 1;
@@ -66,7 +67,10 @@ impl Copies {
         }
     }
 
-    /// Moves a date of the source as far as the due date moves. Without due dates, the first copy is a week later.
+    /// Converts a date of the source assignment to the matching date of copy number `index`.
+    ///
+    /// In the first copy, the date moves by the same amount as the due date, or by a week if either due date is
+    /// missing. Each further copy adds a week.
     fn move_date(&self, ms: i64, source: &v1::AssignmentSettings, index: u32, zone: &TimeZone) -> Option<i64> {
         let local = |ms| lectern_cli::dates::to_local(ms, zone);
         let span = match source.due_at_ms.zip(self.due_at_ms) {
@@ -109,7 +113,8 @@ fn next_slug(slug: &str, steps: u32) -> String {
     raise(slug, numbers(slug).pop(), steps, '-')
 }
 
-/// Raises the first number that starts a word, as in `CS101 Lab 3: Base 2`, or else the last number.
+/// Increments the number in a title by `steps`. Uses the first number that doesn't directly follow a letter, such as
+/// the 3 in `CS101 Lab 3: Base 2`. If there is no such number, uses the last one.
 fn next_title(title: &str, steps: u32) -> String {
     let numbers = numbers(title);
     let starts_word = |range: &&Range<usize>| !title[..range.start].ends_with(char::is_alphabetic);
@@ -191,7 +196,7 @@ async fn create_copy(
 ) -> Result<v1::Assignment> {
     template.create(copy, copies.settings(&template.settings, index, zone), session).await?;
     for extension in &template.section_extensions {
-        // An excuse is for one occasion, such as a holiday.
+        // Don't copy `excused`. A section is excused for a single occasion, such as a holiday.
         let mut settings = v1::OverrideSettings { excused: false, ..extension.settings.unwrap_or_default() };
         if settings == v1::OverrideSettings::default() {
             continue;
@@ -214,7 +219,7 @@ async fn create_copy(
     assignment::get(copy, session).await
 }
 
-/// Adds to an error which copy failed, and how many were finished before it.
+/// Extends an error message with the name of the copy that failed, and the number of copies already made.
 fn with_progress(mut error: Error, slug: &str, finished: usize) -> Error {
     if let Error::Refused { message, .. } | Error::Unreachable { message, .. } | Error::OutcomeUnknown { message, .. } =
         &mut error
@@ -328,7 +333,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn raises_numbers_in_names() {
+    fn increments_numbers_in_names() {
         assert_eq!(
             ["hw9", "lab01", "w2-q1", "essay"].map(|slug| next_slug(slug, 1)),
             ["hw10", "lab02", "w2-q2", "essay-2"]

@@ -55,8 +55,8 @@ pub async fn run(
     })
 }
 
-/// Fills in the file `like`, and encodes it for a file named `path`. `scope` holds the short names of the course and
-/// the assignment; an empty assignment means all.
+/// Reads the exported gradebook at `like`, and fills in Lectern's scores. The name of `path` selects the output format.
+/// `scope` holds the short names of the course and the assignment; an empty assignment means all.
 pub async fn fill(scope: (&str, &str), like: &Path, path: &Path, session: &Session) -> Result<FilledExport> {
     let file = registrar::read_file(like)?;
     end_of_term::wait_for_recalculation(scope.0, session, || {}).await?;
@@ -100,9 +100,11 @@ fn scores(book: &v1::GetGradebookResponse) -> (BTreeMap<CellKey, Score>, BTreeSe
     (scores, unposted)
 }
 
-/// Encodes the rows as UTF-8 with the original delimiter. Canvas reads only commas and semicolons.
+/// Encodes the rows as UTF-8 CSV. Uses semicolons if the original file did, and commas otherwise, because Canvas
+/// accepts no other delimiters.
 fn encode_csv(filled: &Filled, with_bom: bool) -> Vec<u8> {
-    // Text from a workbook must not become a formula. A lone dash is Moodle's sign for no grade.
+    // Escape text that came from a workbook, so that spreadsheets don't treat it as a formula in the CSV file. Leave a
+    // lone dash as it is, because Moodle uses it to mean "no grade".
     let escape = |cell: &String| match filled.delimiter {
         None if cell != "-" && cell.parse::<f64>().is_err() && !cell.starts_with('\'') => escape_cell(cell),
         _ => cell.clone(),

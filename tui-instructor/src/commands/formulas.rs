@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn hurdle_extends_passing_rows() {
+    fn hurdle_adds_condition_to_passing_grades() {
         let mut policy = v1::GradingPolicy { results: parse_rows("A: a or b\nF"), ..Default::default() };
         add_hurdle(&mut policy, "2nd-exam", "40", None);
         assert_eq!(result_lines(&policy).collect::<Vec<_>>(), ["A: (a or b) and percent('2nd-exam') >= 40", "F"]);

@@ -102,7 +102,8 @@ async fn set(request: v1::SetGradeRequest, session: &Session) -> Result<()> {
     })
 }
 
-/// Names the teammates who were graded too. A teammate's score differs if their late deduction does.
+/// Names the teammates who were graded too. If a teammate has a different late deduction, also gives that teammate's
+/// score.
 fn describe_teammates(grade: &v1::Grade, usernames: &[&str], scores: &[i64]) -> String {
     let (mut same, mut others) = (Vec::new(), Vec::new());
     for (index, username) in usernames.iter().enumerate() {

@@ -81,7 +81,8 @@ async fn drop_refused_rows(csv: &mut Vec<u8>, scope: (&str, &str), file: &str, s
     }
 }
 
-/// Blanks the lines that `rows` name, except the header. Empties `csv` if no row remains.
+/// Replaces each line of `csv` that `rows` reports as bad with an empty line, and returns a note for each. Never blanks
+/// the header. Empties `csv` if only the header remains.
 fn drop_rows(csv: &mut Vec<u8>, rows: &[BadRow], file: &str) -> Vec<Note> {
     let mut lines: Vec<&[u8]> = csv.split(|byte| *byte == b'\n').collect();
     let mut notes = Vec::new();

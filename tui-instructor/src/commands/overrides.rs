@@ -255,7 +255,8 @@ pub async fn warn_overtaken_overrides(
 fn overtaken_warning(all: &[v1::Override], old_due: Option<i64>, new_due: Option<i64>) -> Option<String> {
     let is_overtaken =
         |due: i64| old_due.is_some_and(|old_due| old_due <= due) && new_due.is_none_or(|new_due| due < new_due);
-    // An extension that gave more time follows the class's date.
+    // Skip extensions that postponed the due date. If the assignment's date moves past such an extension, the
+    // assignment's date applies automatically.
     let own_due = |it: &v1::Override| it.settings?.due?.at_ms.filter(|_| !it.gives_more_time);
     let names: Vec<String> = all.iter().filter(|it| own_due(it).is_some_and(is_overtaken)).map(target_name).collect();
     (!names.is_empty()).then(|| {

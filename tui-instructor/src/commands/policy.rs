@@ -119,10 +119,12 @@ pub fn set_scheme(policy: &mut v1::GradingPolicy, text: &str) -> std::result::Re
     Ok(())
 }
 
-/// The start of each condition in a scheme in points.
+/// A grading scheme with boundaries in points is stored as a result table. Each row's condition starts with this
+/// prefix.
 const POINTS_CONDITION: &str = "points >= ";
 
-/// If the result table is a scheme in points, formats it as [`set_scheme`] reads it.
+/// If the result table represents a grading scheme with boundaries in points, formats that scheme in the syntax that
+/// [`set_scheme`] accepts.
 fn points_scheme(policy: &v1::GradingPolicy) -> Option<String> {
     let (last, rows) = policy.results.split_last().filter(|(_, rows)| !rows.is_empty())?;
     if policy.results.iter().any(|row| row.label.contains([' ', '{'])) {

@@ -52,7 +52,8 @@ fn list_request(quiz: &AssignmentRef, section: &str, page_token: String) -> v1::
 /// Tells the instructor that extra time doesn't help attempts that have ended.
 pub async fn note_ended_attempts(quiz: &AssignmentRef, whom: &ExtensionTargetArgs, session: &Session) {
     let section = whom.section.as_deref().unwrap_or_default();
-    // An older server has no such list, and can't reopen attempts.
+    // Ignore errors. An older server can't list examinees, but it can't reopen attempts either, so the note wouldn't
+    // help.
     let Ok(examinees) = pages::all(session, |page_token| list_request(quiz, section, page_token)).await else { return };
     let is_meant = |student: &&v1::PersonRef| {
         whom.student.as_ref().is_none_or(|name| student.user_id == *name || student.username.eq_ignore_ascii_case(name))

@@ -299,8 +299,8 @@ fn has_only_section(row: &Enrollment) -> bool {
     row.course_id.is_empty() && !row.section_id.is_empty()
 }
 
-/// Gives each row with only a section the course of that section. Drops the row with a note unless there is exactly one
-/// such course.
+/// Fills in the course of each row that names only a section, by finding the course that has that section. If no course
+/// or several courses have it, drops the row and adds a note.
 fn assign_courses(roster: &mut Roster, sections: &[(&v1::Course, v1::Section)], file_name: &str) {
     let mut courses: BTreeMap<String, BTreeMap<&str, &str>> = BTreeMap::new();
     for (course, section) in sections {
@@ -308,7 +308,7 @@ fn assign_courses(roster: &mut Roster, sections: &[(&v1::Course, v1::Section)], 
             courses.entry(name.clone()).or_default().insert(&course.slug, &course.course_id);
         }
     }
-    // A new section's course may be on another row.
+    // If a section doesn't exist on the server yet, another row of the file may say which course it belongs to.
     let named = roster.enrollments.iter().filter(|row| !row.course_id.is_empty());
     let named: BTreeSet<(String, String)> = named.map(|row| (row.section_id.clone(), row.course_id.clone())).collect();
     for (section, course) in named.iter().filter(|(section, _)| !courses.contains_key(section)).collect::<Vec<_>>() {
@@ -723,7 +723,7 @@ mod tests {
     }
 
     #[test]
-    fn section_identifies_course() {
+    fn missing_course_is_inferred_from_section() {
         let text = "course_id,section_id,user_id\n,S1,a\n,Lab,b\n,S9,c\nart1,New,d\n,New,e\n";
         let (mut roster, mut courses) = (roster(text, ""), courses());
         courses[1].course_id = "id-1".into();
@@ -736,7 +736,7 @@ mod tests {
     }
 
     #[test]
-    fn totals_count_removals() {
+    fn totals_include_removals() {
         use ImportAction::{Create, Delete, Update};
         let row = |action: ImportAction| v1::ImportRow { action: action.into(), ..v1::ImportRow::default() };
         let rows = [Create, Create, Update, Delete, Delete].map(row).into();
@@ -745,7 +745,7 @@ mod tests {
     }
 
     #[test]
-    fn notes_changed_names() {
+    fn changed_names_produce_notes() {
         let person =
             Some(v1::PersonRef { username: "dora".into(), name: "Dora Old".into(), ..v1::PersonRef::default() });
         let members = [v1::Enrollment { person, sis_user_id: "s1".into(), ..v1::Enrollment::default() }];

@@ -23,7 +23,8 @@ pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Decides a request. `entered_score` is a new score before the late deduction, and `score` one after it.
+/// Grants or denies a regrade request. A new score can be given either before the late deduction (`entered_score`) or
+/// after it (`score`).
 async fn decide(
     request: &NumberedArg,
     grant: bool,

@@ -1,6 +1,7 @@
-//! Sends a subcommand's change of rules after showing its effect on grades. Also runs `grade recalculate`.
+//! Shows how a change to the grading rules affects grades, and then sends the change. Also runs `grade recalculate`.
 //!
-//! Only a person at a terminal is asked. Notes go to standard error, so a subcommand's own output stays the same.
+//! Confirmation is only requested if the user is at a terminal. Notes go to standard error, so a subcommand's own
+//! output stays the same.
 
 use std::io::IsTerminal as _;
 
@@ -14,8 +15,8 @@ use super::final_grades;
 use crate::cli::{ConsentArgs, ImportArgs};
 use crate::rule_change::{self, Answer, Consent, Impact, Plan, Question, RuleWrite, User};
 
-/// Previews a write, asks if needed, and sends it. Returns `None` after a dry run or if the user cancels. The result
-/// has then been printed.
+/// Previews a write, asks for confirmation if needed, and sends the write. Returns `None` after a dry run or if the
+/// user cancels. In both cases, the outcome has already been printed.
 pub async fn apply<Q: Call + RuleWrite>(
     request: Q,
     args: ConsentArgs,
@@ -24,7 +25,8 @@ pub async fn apply<Q: Call + RuleWrite>(
     Ok(apply_all(vec![request], args, false, session).await?.and_then(|mut responses| responses.pop()))
 }
 
-/// Like [`apply`], for several writes to one course. `scale` lets typed scores follow a change of points.
+/// Like [`apply`], for several writes to one course. If `scale` is set and an assignment's points change, the scores
+/// that graders typed are scaled to match.
 pub async fn apply_all<Q: Call + RuleWrite>(
     requests: Vec<Q>,
     args: ConsentArgs,
@@ -66,7 +68,8 @@ pub async fn confirm_import(request: &mut impl RuleWrite, args: ImportArgs, sess
     Ok(true)
 }
 
-/// Shows what a write does to grades, for a subcommand that asks its own question.
+/// Shows how a write would affect grades, without asking for confirmation. For subcommands that have their own
+/// confirmation prompt.
 pub async fn show_impact(request: &impl RuleWrite, session: &Session) -> Result<()> {
     if !session.is_json() {
         let writes = [request.to_request()];
@@ -86,10 +89,11 @@ fn user(args: ConsentArgs, session: &Session) -> User<'static> {
     if is_terminal && !(args.yes || args.lower || args.dry_run) { User::Terminal } else { User::Absent }
 }
 
-/// Returns how to make the change, or prints why nothing is changed.
+/// Previews the writes, asks for confirmation if needed, and returns the plan for sending them. After a dry run, or if
+/// the user cancels, prints the outcome and returns `None`.
 async fn confirm(writes: &[Request], args: ConsentArgs, scale: bool, session: &Session) -> Result<Option<Plan>> {
     if session.is_json() && !args.dry_run && !scale {
-        // Nobody would see the preview.
+        // Skip the preview, since JSON output wouldn't show it.
         return Ok(Some(Plan { lower: args.lower, ..Plan::default() }));
     }
     let consent = Consent { lower: args.lower, scale };

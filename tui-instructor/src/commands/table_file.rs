@@ -38,7 +38,8 @@ impl Export {
         workbook(&rows, |column| self.is_numeric(column, header(column)), path)
     }
 
-    /// Grades such as `1.0` are labels, not numbers.
+    /// Returns true if a workbook should store this column as numbers. Final grades stay text, because a grade such as
+    /// `1.0` is a label.
     fn is_numeric(self, column: usize, header: &str) -> bool {
         match self {
             Self::Gradebook => column >= 5 && header != "Final Grade",
@@ -80,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn name_selects_format() {
+    fn file_extension_selects_format() {
         let csv = b"sis_user_id,full_name,final_score,final_grade\n007,'=Ada,85.50,1.0\n";
         let encode = |name: &str| Export::FinalGrades.encode(csv, Path::new(name));
         assert_eq!(encode("final.csv").unwrap(), csv);

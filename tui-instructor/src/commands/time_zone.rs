@@ -9,7 +9,8 @@ use super::dates;
 
 const TIME_FORMAT: &str = "%Y-%m-%d %H:%M";
 
-/// Returns the zone for a new course: the account's as last seen, else this computer's, else UTC.
+/// Returns the default time zone for a new course. This is the account's last known zone, falling back to this
+/// computer's zone and then to UTC.
 pub fn default_zone() -> String {
     zone::current().iana_name().filter(|name| *name != "Etc/UTC").unwrap_or("UTC").to_owned()
 }
@@ -21,7 +22,8 @@ pub async fn current_default_zone(session: &Session) -> Result<String> {
     Ok(default_zone())
 }
 
-/// A due date as it reads before and after a change of zone, if it stays at the same moment.
+/// An example that shows the user the effect of changing a course's time zone. It holds one due date, formatted in both
+/// the old and the new zone.
 pub struct Example {
     assignment: String,
     old_zone: String,
@@ -34,7 +36,7 @@ impl Example {
     pub async fn find(slug: &CourseArg, new_zone: &str, session: &Session) -> Result<Option<Self>> {
         let old_zone = course::get(slug, session).await?.time_zone;
         let load = |name: &str| dates::zone(if name.is_empty() { "UTC" } else { name });
-        // The server reports an unknown zone.
+        // If a zone is unknown, give no example and leave it to the server to report the error.
         let (Ok(old), Ok(new)) = (load(&old_zone), load(new_zone)) else { return Ok(None) };
         let request =
             |page_token| v1::ListAssignmentsRequest { course: slug.to_string(), page_token, ..Default::default() };
@@ -60,7 +62,7 @@ impl Example {
         input::confirm_default_yes(&facts, "Move all dates so that they keep their times of day?")
     }
 
-    /// Explains how to keep the times of day after a change that didn't.
+    /// Explains how to restore the original times of day, after the time zone was changed without moving the dates.
     pub fn advice(&self, slug: &CourseArg, new_zone: &str) -> String {
         let Self { assignment, old_zone, before, after } = self;
         format!(

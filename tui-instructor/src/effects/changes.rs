@@ -135,7 +135,8 @@ macro_rules! changes {
             $($name(v1::$response),)*
             /// The tests were set. Contains warnings for the instructor.
             SetTests(Vec<&'static str>),
-            /// Several changes were made. If one was refused, says which and why.
+            /// Several changes were made. If a later one was refused, holds a message that says how many were saved and
+            /// why the next one wasn't.
             Several(Option<String>),
             /// A change of several steps was made. Contains a summary for the user.
             Summary(String),

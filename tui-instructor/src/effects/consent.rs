@@ -1,4 +1,5 @@
-//! Previews a screen's change of rules and asks the user, so that no screen has to.
+//! Previews changes to grading rules, and asks the user to confirm them. This is done here for all screens, so that
+//! they don't each have to implement it.
 
 use std::sync::PoisonError;
 
@@ -88,8 +89,9 @@ fn new_policy_feature(policy: &v1::GradingPolicy) -> Option<&'static str> {
     features.into_iter().find_map(|(is_used, name)| is_used.then_some(name))
 }
 
-/// Asks once for each idempotency key. A retry must send the same request, and its preview would be refused if the
-/// first attempt had succeeded.
+/// Previews the writes and asks the user to confirm them. The decision is cached by idempotency key, for two reasons. A
+/// retry must send an identical request. Also, if the first attempt did succeed, the server would refuse a second
+/// preview.
 async fn review(env: &Env, key: &str, writes: &[Request], reply: &Reply<Instructor>) -> Result<Option<Plan>, Failure> {
     let known = env.plans.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned();
     if known.is_some() {

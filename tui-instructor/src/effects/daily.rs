@@ -1,4 +1,4 @@
-//! The reads and changes of the home screen, the finder and the gradebook that take several calls.
+//! Reads and changes that take several calls. They are used by the home screen, the finder and the gradebook.
 
 use std::path::Path;
 
@@ -54,7 +54,8 @@ pub struct TypedScore {
     pub attempts: u32,
 }
 
-/// Counts a course's undecided requests for an extension. Returns 0 on an error, since older servers have none.
+/// Counts a course's undecided requests for an extension. Returns 0 on an error, since older servers don't support
+/// these requests.
 pub(super) async fn pending_time_requests(session: &Session, course: &str) -> u32 {
     let request = |page_token| v1::ListTimeRequestsRequest {
         course: course.to_owned(),
@@ -105,8 +106,9 @@ pub(super) async fn directory(
 
 /// Makes changes in order, and stops at the first that fails.
 ///
-/// A refusal after the first change counts as a result. The form then closes, so the user can't repeat the earlier
-/// changes by sending it again. After a transient error, a retry is safe because it reuses the idempotency keys.
+/// If a change is refused after earlier ones succeeded, returns `Ok` with a description of the refusal. This closes the
+/// form, so the user can't repeat the earlier changes by sending it again. After a transient error, a retry is safe
+/// because it reuses the idempotency keys.
 pub(super) async fn make_several(
     env: &Env,
     key: &str,
@@ -141,7 +143,8 @@ pub(super) async fn set_score(
         return Err(Failure::local("the student has just submitted new work"));
     }
     let before = grade.clone().unwrap_or_default();
-    // A teammate's cell, or an earlier try whose answer was lost, has already set this score.
+    // The score is already set. Either the user typed it into a teammate's cell, or an earlier try succeeded but its
+    // response was lost.
     if before.revision > base_revision && before.entered_score == score && before.attempt == attempt {
         return Ok(v1::SetGradeResponse { grade, ..Default::default() });
     }

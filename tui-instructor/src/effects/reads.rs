@@ -237,7 +237,7 @@ reads! {
         let AssignmentRef { course, assignment } = hw;
         Box::new(call(session, v1::GetCheckerRequest { course, assignment }, reply).await?)
     }
-    /// The test results of all attempts at an assignment, without their tests.
+    /// The overall test result of every attempt at an assignment, without the results of individual tests.
     Checks(hw: AssignmentRef) => Vec<v1::Check> {
         check_auth(checker::all_results(&hw, session).await, reply).await?
     }

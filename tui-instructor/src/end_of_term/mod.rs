@@ -215,7 +215,8 @@ impl Posted {
 pub async fn post_all(course: &str, session: &Session) -> Result<Posted> {
     let mut posted = Posted::default();
     for assignment in list_assignments(course, session).await?.into_iter().filter(|it| hidden_grades(it) > 0) {
-        // Posting reveals the names, which can't be undone.
+        // Skip assignments that are still being graded anonymously. Posting would reveal the students' names, which
+        // can't be undone.
         let is_anonymous = assignment.settings.as_ref().is_some_and(|settings| settings.anonymous_grading);
         if is_anonymous && assignment.counts.is_some_and(|counts| counts.needs_grading > 0 && counts.posted == 0) {
             posted.skipped.push(assignment.slug);

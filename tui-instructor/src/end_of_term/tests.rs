@@ -98,7 +98,7 @@ fn warns_of_work_that_counts_for_nothing() {
 }
 
 #[test]
-fn counts_what_the_gradebook_leaves_out() {
+fn report_includes_work_missing_from_gradebook() {
     let assignment = |id: &str, published| v1::Assignment {
         assignment_id: id.into(),
         slug: "old".into(),

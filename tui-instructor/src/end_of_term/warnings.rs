@@ -6,7 +6,7 @@ use lectern_proto::v1;
 
 use super::{Sources, Unfinished, hidden_grades};
 
-/// The number of students or assignments that a warning names. The rest are counted.
+/// The maximum number of students or assignments that a warning lists by name. For the rest, it only gives a count.
 const MAX_NAMED: usize = 8;
 
 /// One kind of unfinished work.
@@ -86,7 +86,8 @@ fn not_graded_or_posted(sources: &Sources<'_>) -> Vec<String> {
         let assignment = sources.assignments.iter().find(|it| it.assignment_id == column.assignment_id);
         let counts = match assignment.filter(|_| cells().any(|cell| cell.hidden)) {
             Some(it) => [it.counts.unwrap_or_default().needs_grading as usize, 0, hidden_grades(it) as usize],
-            // If nobody has done the work, the assignment is probably a leftover.
+            // If nobody has done the work, the assignment was probably left in the course by mistake. Count missing
+            // work as ungraded, so that the warning mentions the assignment.
             None if cells().all(|cell| cell.score.is_none() && !cell.needs_grading) => {
                 [0, count(Unfinished::NoGrade) + count(Unfinished::Missing), 0]
             }

@@ -62,7 +62,8 @@ impl LateRules {
         }
     }
 
-    /// Describes the rule that applies to `owner`, and what it costs as a retake.
+    /// Describes the late rule that applies to `owner`. If `owner` is a retake, also says how many allowance units it
+    /// costs to take.
     pub fn describe(&self, owner: &Owner) -> String {
         let rule = describe(&self.rule(owner).0, &self.policy());
         match owner.retake() {
@@ -99,7 +100,7 @@ impl LateRules {
             Owner::Course => {
                 let late = late_rule.as_ref().and_then(|rule| late_rule::simple_policy(&rule.steps));
                 let mut policy = v1::GradingPolicy { late, late_rule: None, ..self.policy() };
-                // A rule that the simple policy can express stays simple.
+                // Only store the full `late_rule` if the simpler `late` field can't express the same rule.
                 policy.late_rule = late_rule.filter(|rule| *rule != late_rule::of_course(&policy));
                 Change::UpdateGradingPolicy(self.set_policy(policy, reason))
             }
@@ -129,7 +130,7 @@ impl Owner {
         }
     }
 
-    /// Returns the rule of a group or assignment that doesn't inherit it.
+    /// Returns the rule that is set directly on this group or assignment, or `None` if the rule is inherited.
     pub fn own_rule(&self) -> Option<&v1::LateRule> {
         match self {
             Self::Group(group) => group.settings.as_ref()?.late_rule.as_ref(),
@@ -137,7 +138,7 @@ impl Owner {
         }
     }
 
-    /// Returns what an assignment costs as a retake.
+    /// If this is an assignment that is offered as a retake, returns the allowance units that it costs to take.
     pub fn retake(&self) -> Option<&v1::Retake> {
         self.assignment_settings()?.retake.as_ref()
     }
@@ -196,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn simple_rule_stays_simple() {
+    fn simple_rule_is_stored_as_late_policy() {
         let mut rule = late_rule::of_course(&v1::GradingPolicy::default());
         lectern_grading::late_text::set_option(&mut rule, "steps", "deduct=10,every=1d").unwrap();
         let change = LateRules::default().set_rule(&Owner::Course, Some(rule), String::new());

@@ -45,14 +45,16 @@ impl Impact {
     pub fn summary(&self) -> String {
         let letters = text::count(self.letters, "letter changes", "letters change");
         let frozen = if self.frozen > 0 { format!(", {} frozen", self.frozen) } else { String::new() };
-        // "0 down" would reassure, although a new formula or weight can lower every letter.
+        // Don't print "0 down" here, which would be misleading. A new formula or weight can lower every letter grade
+        // without changing any score.
         if self.up == 0 && self.down == 0 && self.letters > 0 {
             return format!("the scores stay, but {letters}{frozen}");
         }
         format!("{} up, {} down, {letters}{frozen}", self.up, self.down)
     }
 
-    /// Returns a row of student, subject and change for each letter and score. The letters come first.
+    /// Returns a table row for each changed letter grade, and then for each changed score. A row holds the student, the
+    /// assignment (or "course grade"), and the change.
     pub fn rows(&self) -> Vec<[String; 3]> {
         let username = |student: Option<&v1::PersonRef>| student.map(|it| it.username.clone()).unwrap_or_default();
         let letter = |letter: &str| if letter.is_empty() { "none".into() } else { text::clean(letter) };
@@ -126,8 +128,9 @@ pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Re
     }
 }
 
-/// Returns true if a preview failed because of the server's version. A server that lacks the method counts as
-/// unreachable, and a newer one that waits for an upgrade refuses.
+/// Returns true if a preview failed because the server is too old. If the server lacks the method, the error says that
+/// the server is unreachable. If it has the method but the cluster's upgrade isn't complete, it refuses with
+/// `WRONG_STATE`.
 async fn is_too_old(error: &Error, session: &Session) -> bool {
     (error.is_transient() || error.reason() == "WRONG_STATE")
         && session.client().status().await.is_ok_and(|status| status.feature_level < GRADING_RULES_LEVEL)
@@ -140,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn adds_up_pages() {
+    fn summary_adds_up_all_preview_pages() {
         let mut impact = Impact::default();
         impact.add(v1::PreviewRuleChangesResponse { up: 10, down: 3, letters: 1, ..Default::default() });
         assert_eq!(impact.summary(), "10 up, 3 down, 1 letter changes");

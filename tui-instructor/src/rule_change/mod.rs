@@ -18,12 +18,12 @@ pub use writes::{RuleWrite, course, in_change};
 /// The feature level of version 0.3, which has previews, late rules, formulas and labels as final grades.
 const GRADING_RULES_LEVEL: u32 = 10;
 
-/// The answers that the user gave in advance, with options.
+/// The consent that the user gave in advance, through command-line options.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Consent {
     /// Posted grades may fall.
     pub lower: bool,
-    /// Typed scores follow a change of points.
+    /// If an assignment's points change, the scores that graders typed are scaled to match.
     pub scale: bool,
 }
 
@@ -34,7 +34,7 @@ pub struct Plan {
     pub lower: bool,
     /// The write that scales typed scores. It is sent after the change.
     pub scaling: Option<v1::ChangeGradesRequest>,
-    /// The old points of an assignment whose typed scores stay as they are.
+    /// The assignment's previous points, if they change and the typed scores are not scaled to match.
     pub unscaled_from: Option<i64>,
     /// The effect on grades. `None` if there was no preview.
     pub impact: Option<Impact>,
@@ -64,7 +64,8 @@ pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, sessi
     }
 
     if user.is_present() && !impact.is_empty() {
-        // Only a preview with consent shows which of the frozen grades would fall.
+        // Without consent, the preview only reports grades as frozen. Preview again with lowering allowed, to find out
+        // which of them would fall.
         let lowered = if impact.frozen > 0 && !consent.lower { preview(&writes, true, session).await? } else { None };
         if let Some(lowered) = lowered.filter(|lowered| lowered.posted_down > impact.posted_down) {
             match user.ask(Question::lower(lowered.posted_down - impact.posted_down, lowered.clone())).await? {

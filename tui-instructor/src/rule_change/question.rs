@@ -47,7 +47,7 @@ impl Question {
         Self { text, yes: "save and lower", no: Some("save and freeze instead"), impact: Some(impact) }
     }
 
-    /// Asks whether `count` typed scores should follow a change of points.
+    /// Asks whether to scale `count` typed scores, because the assignment's points change from `from` to `to`.
     pub fn scale(count: u32, from: i64, to: i64) -> Self {
         let scores = text::count(count, "score was", "scores were");
         let text = format!("{scores} typed out of {} points. Scale to {}?", text::points(from), text::points(to));
@@ -63,11 +63,11 @@ impl Question {
 
 /// Who answers the questions.
 pub enum User<'a> {
-    /// A script. It declines every offer.
+    /// Nobody can answer, as in a script. Every question is declined.
     Absent,
     /// A person who runs a subcommand in a terminal.
     Terminal,
-    /// A person at the full screen. The handle is that of the effect that makes the change.
+    /// A person who uses the full-screen interface. Holds the reply handle of the effect that makes the change.
     Screen(&'a Reply<Instructor>),
 }
 

@@ -37,7 +37,8 @@ macro_rules! rule_writes {
             fn set_lower(&mut self, _lower: bool) {}
         })*
 
-        /// Returns the writes in a screen's change that can change grades. Each belongs to a different course.
+        /// Returns those writes in `change` that can affect grades. If there are several, each is for a different
+        /// course.
         pub fn in_change(change: &mut Change) -> Vec<&mut dyn RuleWrite> {
             match change {
                 $(Change::$name(request) => vec![request],)*
@@ -50,7 +51,7 @@ macro_rules! rule_writes {
             }
         }
 
-        /// Returns a copy of the write that may or may not lower posted grades.
+        /// Returns a copy of the write with its `lower` field set. That field decides whether posted grades may fall.
         pub(super) fn with_lower(write: &Request, lower: bool) -> Request {
             match write.clone() {
                 $(Request::$name(request) => Request::$name(v1::$request { lower, ..request }),)*
@@ -110,8 +111,8 @@ rule_writes! {
     }
 }
 
-/// Returns false if the write clearly changes no rule, such as a new title. A preview reads every student's grades, so
-/// it is worth skipping.
+/// Returns false if the write clearly changes no grading rule, for example if it only sets a title. The caller can then
+/// skip the preview, which is expensive because it reads every student's grades.
 pub(super) async fn may_change_rules(write: &Request, session: &Session) -> bool {
     match write {
         Request::UpdateCourse(request) => request.grace_seconds.is_some() || request.time_zone.is_some(),
@@ -119,7 +120,7 @@ pub(super) async fn may_change_rules(write: &Request, session: &Session) -> bool
         Request::DecideTimeRequest(request) => request.grant,
         Request::SetQuiz(request) => request.base_revision > 0,
         Request::SetChecker(request) => request.settings.is_some() || request.stopped == Some(false),
-        // Students who join have no grades yet. Only those whose enrolment changes do.
+        // New students have no grades yet, so an import only affects grades if it updates an existing enrolment.
         Request::ImportRoster(request) => {
             let Ok(planned) = session.call(v1::ImportRosterRequest { preview: true, ..request.clone() }).await else {
                 return true;

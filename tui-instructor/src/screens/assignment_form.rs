@@ -27,7 +27,7 @@ const SUBMISSION_TYPES: [Choice<&[SubmissionType]>; 6] = [
     ("none", "nothing", &[SubmissionType::None]),
 ];
 
-/// The fields that the forms show without unfolding, in order.
+/// The fields that are always visible, in order. The others appear when the user expands the form.
 const MAIN_FIELDS: [&str; 9] =
     ["title", "due", "points", "group", "types", "published", "slug", "description", "reason"];
 
@@ -315,7 +315,8 @@ fn settings(
     })
 }
 
-/// Splits section names at semicolons. Unchanged text keeps the names, because a name may contain one.
+/// Splits the typed text into section names at semicolons. If the text wasn't edited, returns the previous names
+/// instead, because a name may itself contain a semicolon.
 fn section_names(typed: &str, before: Option<&v1::AssignmentSettings>) -> Vec<String> {
     match before.filter(|before| before.sections.join("; ") == typed) {
         Some(before) => before.sections.clone(),

@@ -41,14 +41,15 @@ const DIGITS: [[u8; 5]; 10] = [
     [7, 5, 7, 1, 7],
 ];
 
-/// Lists who was present. If a section is shown, that section is the room for codes and guests.
+/// Lists who was present. If the list is filtered to one section, new room codes and guests belong to that section.
 pub struct AttendanceScreen {
     hw: AssignmentRef,
     list: List<v1::AttendanceRow, v1::ListAttendanceResponse>,
     section: Option<String>,
     /// Whether only the room code is shown, without any names.
     showing_code: bool,
-    /// The marks that are being saved. A key never waits for the previous one.
+    /// The attendance marks that are being saved. Several can be in flight, so that the user can mark the next student
+    /// without waiting.
     marks: Vec<ConfirmedChange<Change>>,
     room_change: ConfirmedChange<Change>,
 }

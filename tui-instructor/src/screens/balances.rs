@@ -1,4 +1,4 @@
-//! The list of what each student has left of the allowances, and the form that gives a student more.
+//! The list of each student's remaining allowances, such as late days, and the form that gives a student more.
 
 use lectern_cli::late_rule::balances;
 use lectern_cli::section::{InSection, Section};

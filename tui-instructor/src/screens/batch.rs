@@ -26,7 +26,7 @@ pub fn report(made: &Made, done: &str, cx: &mut Cx<'_>) {
     }
 }
 
-/// Names one student, or counts several.
+/// Returns the student's name if there is exactly one student, and otherwise a count such as `3 students`.
 pub fn describe_students(students: &[v1::PersonRef]) -> String {
     match students {
         [student] => words::name(Some(student)),
@@ -34,7 +34,7 @@ pub fn describe_students(students: &[v1::PersonRef]) -> String {
     }
 }
 
-/// Names up to three assignments, or counts more.
+/// Lists the slugs if there are at most three, and otherwise returns a count such as `5 assignments`.
 pub fn describe_assignments(slugs: &[String]) -> String {
     if slugs.len() <= 3 { slugs.join(", ") } else { text::count(slugs.len() as u64, "assignment") }
 }

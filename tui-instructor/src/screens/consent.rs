@@ -19,7 +19,7 @@ use crate::rule_change::{Answer, Prompt};
 /// A student, the grade and how it changes.
 type Row = [String; 3];
 
-/// Asks the question that a change is waiting on. Leaving the screen cancels the change.
+/// Asks the user to confirm a pending change to the grading rules. Leaving the screen cancels the change.
 pub struct ConsentScreen {
     prompt: Prompt,
     table: Table<Row>,
@@ -76,7 +76,8 @@ impl Screen<Instructor> for ConsentScreen {
 
     fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
 
-    /// The program waits for changes before it exits, so this one must not wait for an answer.
+    /// Cancels the change. The program waits for pending changes before it exits, so an unanswered question would block
+    /// the exit.
     fn on_quit(&mut self, _cx: &mut Cx<'_>) {
         self.prompt.answer(Answer::Cancel);
     }
@@ -92,7 +93,8 @@ impl Screen<Instructor> for ConsentScreen {
         let choices =
             [Some(format!("y {}", question.yes)), question.no.map(|no| format!("n {no}")), Some("esc cancel".into())];
         lines.extend(canvas.ctx.facts(choices.into_iter().flatten(), inner.width));
-        // The question comes first on a small screen, so this doesn't use `Canvas::header`.
+        // Don't use `Canvas::header`, which limits the text to half of the area. On a small screen, the question
+        // matters more than the table.
         let used = u16::try_from(lines.len() + 1).unwrap_or(u16::MAX).min(inner.height);
         canvas.lines(inner, lines);
         if self.has_rows {

@@ -12,7 +12,8 @@ use crate::effects::{Change, Made, Message, Read};
 
 /// Builds the form that overrides a student's calculated final grade.
 ///
-/// `reload` reads the student's total again after a conflict. It is a gradebook page or the end-of-term report.
+/// After a conflict, `reload` fetches the student's total again. It must read either a gradebook page or the
+/// end-of-term report.
 pub fn form(course: &str, student: v1::PersonRef, total: &v1::CourseTotal, reload: Read) -> FormScreen {
     let computed = total.r#final.map_or_else(|| "nothing yet".into(), |percent| format::percent(Some(percent)));
     let form = Form::new([

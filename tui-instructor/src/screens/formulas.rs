@@ -221,7 +221,7 @@ impl Edit {
     }
 }
 
-/// Checks a formula's syntax. Only the cluster can check its names.
+/// Checks a formula's syntax. Only the cluster can check whether the names in the formula exist.
 fn check_syntax(field: &'static str, text: &str) -> Result<(), FieldError> {
     formula::check_syntax(text)
         .map_err(|error| FieldError { field, message: format!("{}: {error}", error.excerpt(text)) })

@@ -142,7 +142,8 @@ impl GradebookSection {
         ranks
     }
 
-    /// Returns the grid's index of the first assignment. The grid shows the columns in another order.
+    /// Returns the index of the first assignment among the grid's columns. This is not its position on the screen,
+    /// because the grid reorders the columns for display.
     fn first_assignment_column(&self) -> usize {
         TOTAL_COLUMNS + self.summary_count
     }

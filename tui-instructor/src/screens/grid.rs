@@ -36,7 +36,8 @@ const MIN_WIDTH_FOR_BAR: u16 = 96;
 const MIN_WIDTH_FOR_DETAILS: u16 = 140;
 /// The maximum width of a row's id and section.
 const MAX_DETAILS_WIDTH: u16 = 26;
-/// The number of rows whose names and details are measured, so that drawing a large course takes no longer.
+/// The number of rows to measure when sizing the name and details columns. The limit keeps drawing fast in a large
+/// course.
 const MEASURED_ROWS: usize = 100;
 /// The minimum and maximum width of a value column.
 const CELL_WIDTHS: (usize, usize) = (5, 14);
@@ -138,7 +139,7 @@ pub struct Grid<R> {
     first_column: Cell<usize>,
     /// The x coordinate at which each column on the screen starts, and the column's index. Set while drawing.
     drawn_columns: RefCell<Vec<(u16, usize)>>,
-    /// The shape of each column that was drawn. Shapes never shrink, so that columns don't jump while scrolling.
+    /// The widths of each column that has been drawn. They never shrink, so that columns don't jump while scrolling.
     shapes: RefCell<BTreeMap<usize, Shape>>,
     /// The section whose rows are shown, or `None` for all rows.
     section: Option<String>,
@@ -235,7 +236,8 @@ impl<R: GridRow> Grid<R> {
         self.column
     }
 
-    /// Selects the first column on the screen or after it for which `is_wanted` returns true.
+    /// Selects the first column for which `is_wanted` returns true. The search starts at the leftmost column on the
+    /// screen, and wraps around.
     pub fn select_column(&mut self, is_wanted: impl Fn(usize) -> bool) {
         let (before, rest) = self.visible_columns.split_at(self.first_column.get().min(self.visible_columns.len()));
         self.column = rest.iter().chain(before).copied().find(|at| is_wanted(*at)).unwrap_or(self.column);
@@ -549,7 +551,7 @@ struct RowLayout {
     start: u16,
 }
 
-/// The widths of a column's parts. They line up the decimal points, and the text after the numbers.
+/// The widths needed to align a column's cells, so that both the decimal points and any text after the numbers line up.
 #[derive(Clone, Copy, Debug, Default)]
 struct Shape {
     /// The widths of the text up to the decimal point, of the decimals, and of the rest.
@@ -559,7 +561,8 @@ struct Shape {
 }
 
 impl Shape {
-    /// Splits a cell at the start and the end of its first number's decimals. Returns `None` if it has no number.
+    /// Splits a cell around the decimals of its first number. For example, `87.5 B` becomes `["87", ".5", " B"]`.
+    /// Returns `None` if the cell has no number.
     fn split(cell: &str) -> Option<[&str; 3]> {
         let end_of_digits =
             |from: usize| cell.len() - cell[from..].trim_start_matches(|it: char| it.is_ascii_digit()).len();

@@ -1,4 +1,4 @@
-//! The home screen: the user's courses, what needs the user, and charts of the current assignment.
+//! The home screen: the user's courses, pending tasks, and charts of the current assignment.
 
 mod overview;
 mod summary;
@@ -108,7 +108,7 @@ impl HomeScreen {
         self.list.ask(cx, Effect::Read(Read::Home));
     }
 
-    /// Makes the other panels and the charts follow the list of courses.
+    /// Updates the other panels and the charts to match the listed courses and the selected course.
     fn update_overview(&mut self, cx: &mut Cx<'_>) {
         let courses: Vec<&v1::HomeCourse> = self.list.table().rows().iter().filter_map(CourseRow::course).collect();
         let selected = self.list.selected().and_then(CourseRow::course).map_or("", |course| &*course.slug);
@@ -128,7 +128,8 @@ impl HomeScreen {
         }
         let course = self.list.selected().map(|row| row.slug().to_owned());
         let was_used = self.part_mut().is_some_and(|part| part.act(action));
-        // Rebuilding the rows copies every assignment, so a key does it only if another course is selected.
+        // Rebuilding the overview's rows copies every assignment, so only rebuild them if the action selected another
+        // course.
         if self.list.selected().map(CourseRow::slug) == course.as_deref() {
             self.overview.load_charts(self.focus == Panel::Tasks, cx);
         } else {
@@ -391,7 +392,8 @@ impl Screen<Instructor> for HomeScreen {
             self.focus = Panel::ALL[index];
         }
         let outcome = self.part_mut().map_or(Outcome::Ignored, |part| part.mouse(event));
-        // The click that focuses a panel opens nothing, because the panel showed no cursor.
+        // If the click moved the focus to this panel, don't open the clicked row. The panel showed no cursor, so the
+        // user couldn't see that the row was already selected.
         self.on_outcome(if self.focus == before { outcome } else { Outcome::Changed }, cx);
     }
 
@@ -447,7 +449,8 @@ impl Screen<Instructor> for HomeScreen {
         if concerns(change, None, &[Account]) {
             cx.run(Effect::Read(Read::Me));
         }
-        // The courses and the tasks count the same work. They share the cooldown, or their numbers would disagree.
+        // The course list and the task list both show counts of pending work. Reload them together, on the overview's
+        // cooldown, so that their numbers agree.
         let is_work = concerns(change, None, &[Assignment, Enrollment, ExtensionRequest, Grade, Grading, Submission]);
         let has_reloaded = is_work && self.overview.reload_soon(cx);
         if has_reloaded || concerns(change, None, &[Announcement, Course, Enrollment, ReadState, Thread]) {

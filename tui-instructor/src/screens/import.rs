@@ -136,7 +136,7 @@ impl PreviewScreen {
     fn refresh_preview(&self, cx: &mut Cx<'_>) {
         let (request, excuses) = match &self.preview.change {
             Change::ChangeGrades(request) => (request, Vec::new()),
-            // Scores by criterion can only be planned from the file.
+            // An import with scores by criterion can't be refreshed, because that would require reading the file again.
             Change::ImportGrades { request, excuses, criteria } if criteria.requests.is_empty() => {
                 (request, excuses.clone())
             }

@@ -30,7 +30,7 @@ pub struct LateRuleList {
     pub course: String,
 }
 
-/// One owner of a rule.
+/// A row for the course, an assignment group or an assignment.
 pub struct Row {
     owner: Owner,
     /// The name of the owner that the rule is inherited from.
@@ -178,7 +178,7 @@ fn rule_form(rules: &LateRules, owner: &Owner) -> FormScreen {
     .on_success(|_, cx| cx.toast(Tone::Good, "Late rule saved."))
 }
 
-/// Returns true if an option is typed. The others are chosen.
+/// Returns true if the option is edited in a text field, and false if it is picked from a list of choices.
 fn is_typed(option: &str) -> bool {
     matches!(option, "steps" | "closes" | "unit" | "max-units" | "auto-extend")
 }

@@ -118,7 +118,8 @@ async fn preview(
     })
 }
 
-/// Previews one student at a time. Removes those whom the server would refuse from `edited`, with a warning.
+/// Previews the feedback for one student at a time. If the server would refuse a student's feedback, prints a warning
+/// and removes that student from `edited`.
 async fn preview_each(
     args: &UploadFeedbackArgs,
     edited: &mut Vec<EditedFeedback>,

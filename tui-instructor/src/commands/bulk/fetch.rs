@@ -39,7 +39,8 @@ pub async fn fetch_all(
     let mut rows = summaries(assignment, false, session).await?;
     let mut folder = super::open(&into.dir, &layout, assignment)?;
     if let Some(section) = section {
-        // Syncing would delete the files of any student who is left out.
+        // Also keep students of other sections who are already in the folder. Otherwise the sync would delete their
+        // files.
         let is_in_folder = |student: &v1::PersonRef| FetchedState::load(&student.username, &folder).is_some();
         rows.retain(|row| section.contains(row.submitter.as_ref()) || row.submitter.as_ref().is_some_and(is_in_folder));
     }

@@ -17,7 +17,7 @@ use crate::commands::submission::summaries;
 /// The prefix of a student's pseudonym during anonymous grading. Real usernames can't contain `~`.
 const PSEUDONYM_PREFIX: &str = "anon~";
 
-/// The end of an error about mistakes in the folder.
+/// The advice appended to the error message when the folder contains mistakes.
 pub(super) const NOTHING_SAVED: &str = "nothing was saved. Correct this, or save the others with --skip-bad-rows";
 
 /// The feedback found in a grading folder.

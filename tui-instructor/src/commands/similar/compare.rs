@@ -1,4 +1,4 @@
-//! Exports, runs JPlag and reads its result in one step, for the screens.
+//! Exports the submissions, runs JPlag and reads its result, all in one step. Used by the full-screen interface.
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;

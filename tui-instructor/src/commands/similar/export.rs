@@ -38,7 +38,7 @@ const MIN_STARTER_LINES: usize = 15;
 
 /// The file in the exported folder that JPlag writes.
 pub const RESULT: &str = "similar.jplag";
-/// The name that a result gets when the work is exported again.
+/// The previous result is renamed to this when the work is exported again.
 const PREVIOUS_RESULT: &str = "similar-previous.jplag";
 
 /// The outcome of an export.
@@ -91,7 +91,7 @@ pub async fn export(args: &ExportSimilarArgs, session: &Session) -> Result<Expor
     let mut folder = MirrorDir::open(dir, &format!("work to compare of {assignment}"))?;
     let files = folder.sync(wanted, ForceArg::default(), session).await?;
     let has_starter = save_starter(assignment, &found, &dir.join(STARTER), language, session).await?;
-    // If JPlag then fails or isn't run, the old result must not pass for the new one.
+    // Rename the old result, so that it isn't mistaken for a new one if JPlag fails or is never run.
     let result = dir.join(RESULT);
     if result.exists() {
         std::fs::rename(&result, dir.join(PREVIOUS_RESULT)).map_err(|error| Error::io(&result, error))?;

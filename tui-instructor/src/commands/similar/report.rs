@@ -127,7 +127,8 @@ impl<R: Read + Seek> Report<R> {
         if zip.index_for_name("topComparisons.json").is_none() && zip.index_for_name(OVERVIEW).is_some() {
             let Overview { top_comparisons: pairs, mappings } = read_json(&mut zip, OVERVIEW).map_err(|_| too_old())?;
             let mut report = Self { zip, mappings, pairs, comparison_dir: "", files: BTreeMap::new() };
-            // Earlier versions have the same overview, but describe matches differently.
+            // Versions before JPlag 6.0 have the same overview file, but a different format for matches. Read one pair
+            // to detect them.
             if !report.pairs.is_empty() {
                 report.passages(0).map_err(|_| too_old())?;
             }

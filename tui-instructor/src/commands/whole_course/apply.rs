@@ -21,7 +21,7 @@ use super::{create, invalid};
 use crate::cli::{ApplyCourseArgs, FolderArgs, PlanCourseArgs};
 use crate::rule_change::{self, Impact};
 
-/// The most writes and new questions that fit into one preview.
+/// The maximum number of writes in one preview. Each new question counts as one write.
 const MAX_PREVIEWED: usize = 1_000;
 /// The value of `--overwrite` that covers every conflict.
 const ALL: &str = "all";
@@ -64,7 +64,8 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
         let message = format!("{reason}, so it may undo newer edits. Get them with git, or apply anyway with --force");
         return Err(Error::refused(Code::FailedPrecondition, "OLD_CHECKOUT", message));
     }
-    // The server can't freeze a score whose points change.
+    // Without `--lower`, the server normally freezes posted grades that would fall. It can't do so if the assignment's
+    // points change, so refuse such a plan here.
     if let Some(impact) = review.impact.as_ref().filter(|impact| impact.posted_down > 0 && !args.plan.lower) {
         let grades = text::count(impact.posted_down, "posted grade", "posted grades");
         let message = format!("{grades} would fall, so nothing was changed. To allow that, add --lower");
@@ -94,7 +95,7 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     })
     .await?;
     if !review.wanted.pulled.is_empty() && review.sorted(folder).kept.is_empty() {
-        // The base now has the pulled values.
+        // The base on the server now includes the pulled values, so clear the local record of them.
         Pulled::new(&folder.dir, &review.comparison.live.course_id, session).write(BTreeSet::new())?;
     }
     session.show(value, || match (is_new, has_changes) {
@@ -104,8 +105,11 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     })
 }
 
-/// Fails if a plan that is too long for a preview could lower posted grades unasked, or strip an assignment that the
-/// server then refuses to delete.
+/// Checks a plan that is too long to preview. Fails if the plan does either of the following:
+///
+/// * Changes an assignment's points without `--lower`. This could lower posted grades without consent.
+/// * Deletes an assignment. The server might refuse the deletion after earlier steps have already removed the
+///   assignment's rubric, checker and extensions.
 fn require_safe_without_preview(changes: &[&Difference], lower: bool) -> Result<()> {
     for change in changes.iter().filter(|it| it.part.kind == Kind::Assignment) {
         let key = &change.part.key;
@@ -149,13 +153,13 @@ pub(super) fn check_overwrite(comparison: &Comparison, args: &FolderArgs) -> Res
     }
 }
 
-/// The differences, by what `apply` does with them.
+/// The differences between the folder and the server, grouped by how `apply` handles them.
 #[derive(Default)]
 struct Sorted<'a> {
     changes: Vec<&'a Difference>,
-    /// The parts that the folder has removed, if `--delete` is missing.
+    /// Parts that were removed from the folder, but stay on the server because `--delete` wasn't given.
     undeleted: Vec<&'a Difference>,
-    /// The changes on the server.
+    /// Changes that were made on the server, which `apply` leaves alone.
     kept: Vec<&'a Difference>,
     conflicts: Vec<&'a Difference>,
 }
@@ -186,9 +190,9 @@ struct Review {
     /// True if the plan has more writes than fit into a preview.
     is_too_long: bool,
     checkout: Option<Checkout>,
-    /// Why the checkout may be older than the course.
+    /// If the git checkout may lack changes that were already applied to the course, a message that explains why.
     outdated: Option<String>,
-    /// `None` if there was no preview.
+    /// The plan's effect on grades, or `None` if there was no preview.
     impact: Option<Impact>,
     /// The impact that `--lower` would have, if the plan freezes grades.
     lowered: Option<Impact>,
@@ -212,7 +216,8 @@ impl Review {
 
         let sorted = sort(&comparison.differences, &args.folder);
         let options = Options { lower: args.lower, scale: args.scale, reason: "applied from the course's folder" };
-        // Conflicts stop `apply`. A plan without them could be refused for reasons that deciding them would remove.
+        // If there are conflicts, plan nothing, since `apply` will stop anyway. Planning only the other changes could
+        // produce misleading errors, which would disappear once the conflicts are resolved.
         let chosen = if sorted.conflicts.is_empty() { sorted.changes } else { Vec::new() };
         let plan = comparison.plan(&wanted, &chosen, options)?;
         engine::check_tests(&wanted.course, &plan.uploaded_tests(), files, session).await?;

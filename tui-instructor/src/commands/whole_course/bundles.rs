@@ -65,7 +65,7 @@ pub async fn list(zip: &v1::FileRef, session: &Session) -> Result<Vec<StoredFile
 
 /// Saves the list of files in the zip file that has this digest.
 pub fn remember(digest: &str, files: &[StoredFile], session: &Session) {
-    // Without the list, the next run is only slower.
+    // Ignore write errors. This is only a cache, so a failure just makes the next run slower.
     let _ = private_file::replace(&cache_path(digest, session), &serde_json::json!(files).to_string());
 }
 

@@ -77,10 +77,11 @@ async fn dry_run(options: &CopyOptions, session: &Session) -> Result<(Vec<DueDat
     Ok((due_dates(&source.course, &wanted.course), zone, made))
 }
 
-/// Reads the course to copy. Also returns the copy, and its time zone.
+/// Reads the original course. Returns the original, the planned copy, and the copy's time zone.
 async fn prepare(options: &CopyOptions, session: &Session) -> Result<(Live, Wanted, TimeZone)> {
     let source = Box::pin(Live::read(&options.from, &Course::default(), true, session)).await?;
-    // Parts hold no access codes, so the copy gets new ones. Last term's students know the old ones.
+    // Build the copy from `parts`, which omits the quizzes' access codes. The copy needs new codes, because last term's
+    // students know the old ones.
     let (mut course, zone) = apply_options(options, source.parts.to_course().map_err(invalid)?)?;
     normalize(&mut course);
     let mut original = source.course.clone();

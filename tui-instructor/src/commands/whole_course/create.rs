@@ -30,9 +30,10 @@ pub struct CreateOptions<'a> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum IfExisting {
     Refuse,
-    /// Add to it. The input comes from another course, so its keys have nothing to do with this course's base.
+    /// Add the missing parts, and ignore the course's merge base. The input comes from another course, so its keys are
+    /// unrelated to the keys in that base.
     Add,
-    /// Add to it. The input is this course's own folder.
+    /// Add the missing parts, and use the course's merge base. The input is this course's own folder.
     AddOwn,
 }
 
@@ -41,7 +42,7 @@ pub enum IfExisting {
 pub struct Outcome {
     /// Counts of the created parts, such as "2 modules".
     pub made: Vec<String>,
-    /// A line for each part that exists with other settings, under a heading.
+    /// A report that lists the parts that already exist with different settings, or `None` if there are none.
     pub differences: Option<String>,
     pub differences_json: Value,
 }
@@ -173,7 +174,8 @@ fn compare(before: ExistingCourse, wanted: &Wanted, live: Live) -> Result<Compar
     Comparison::new(wanted, live, base)
 }
 
-/// Returns the differences that count as creating something, and the other differences that the input has made.
+/// Splits the differences that come from the input into two lists. The first holds those that create a part or finish
+/// creating one, which are applied. The second holds changes to existing parts, which are only reported.
 fn split(before: ExistingCourse, comparison: &Comparison) -> (Vec<&Difference>, Vec<&Difference>) {
     let has_policy = comparison.live.parts.of_kind(Kind::Policy).any(|policy| !policy.fields.is_empty());
     // Repeating a load, an import or a copy adds what is missing, even if the base says that somebody deleted it.
@@ -199,7 +201,8 @@ fn outcome(before: ExistingCourse, comparison: &Comparison) -> Outcome {
     let mut kinds: Vec<Kind> = created.iter().filter(|it| it.field().is_none()).map(|it| it.part.kind).collect();
     kinds.extend(created.iter().map(|it| it.part.kind).find(|kind| *kind == Kind::Policy));
     let course = (before == ExistingCourse::Nothing).then(|| "1 course".to_owned());
-    // A course under another name differs in its general settings anyway.
+    // Only report differences in the general settings if there is a base. If the input comes from another course, those
+    // settings are expected to differ.
     others.retain(|it| it.part.kind != Kind::Course || comparison.live.base.is_some());
     let reporter = Reporter::new(&comparison.live.course.about.time_zone);
     Outcome {

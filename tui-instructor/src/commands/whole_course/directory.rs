@@ -1,4 +1,4 @@
-//! Reads a course folder from disk, and remembers what it has pulled.
+//! Reads a course folder from disk, and keeps a record of the values that `course pull` wrote into the folder.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -27,11 +27,11 @@ pub struct Directory {
 /// The files of a directory, without those that git ignores.
 struct Paths {
     root: PathBuf,
-    /// Names are in Unicode's composed form, and paths are as the file system has them.
+    /// Maps each file's name, normalized to Unicode's composed form (NFC), to its actual path on disk.
     by_name: BTreeMap<String, PathBuf>,
     /// The scripts that were read and have CRLF line ends.
     crlf_scripts: BTreeSet<String>,
-    /// The programs according to git. Only used on Windows, where files have no modes.
+    /// The files that git records as executable. Only used on Windows, where files have no executable bit.
     executables: BTreeSet<String>,
 }
 
@@ -109,7 +109,7 @@ impl Directory {
         }
     }
 
-    /// Returns true if the folder was read with this file.
+    /// Returns true if this file was found when the folder was read. Files that git ignores don't count.
     pub fn has(&self, name: &str) -> bool {
         self.paths.by_name.contains_key(name)
     }
@@ -144,9 +144,10 @@ fn invalid_folder(dir: &Path, problems: &[Problem]) -> Error {
     Error::local_file(lines.join("\n"))
 }
 
-/// The values that one folder has pulled from one course since it was last applied.
+/// A record of the values that `course pull` has written into a folder since the folder was last applied.
 ///
-/// This is local, because it is true of only this checkout. Without it, editing a pulled value is a conflict.
+/// Without this record, editing a pulled value would look like a conflict with the server. The record is stored
+/// locally, because it only applies to this checkout.
 pub struct Pulled(PathBuf);
 
 impl Pulled {

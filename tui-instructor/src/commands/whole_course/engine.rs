@@ -1,4 +1,8 @@
-//! Compares a wanted course with a live one, and changes the live one in the chosen differences.
+//! Compares the wanted state of a course with the live course on the server. The caller chooses which of the
+//! differences to apply to the live course.
+//!
+//! This is a three-way merge. Its base records each field as it was last applied, which shows whether the folder or the
+//! server has changed the field since.
 
 use std::collections::BTreeSet;
 
@@ -17,25 +21,26 @@ use super::{Listener, invalid, send};
 pub struct Wanted {
     /// The normalized course. Its slug is that of the course to change.
     pub course: Course,
-    /// The dates that count only when their part is created.
+    /// The date fields that were given relative to today. They only take effect when their part is first created.
     pub relative_dates: BTreeSet<(PartId, String)>,
-    /// The fingerprints of the values that the folder has pulled.
+    /// The fingerprints of the values that `course pull` has written into the folder.
     pub pulled: BTreeSet<String>,
-    /// The course that the base should describe instead. A copy records its original, so that the original's folder can
-    /// pull the new dates.
+    /// For a copy, the original course, which is recorded as the merge base instead of `course`. The copy's new dates
+    /// then look like changes on the server, so they can be pulled into the original's folder.
     pub original: Option<Parts>,
 }
 
 /// The differences between a wanted and a live course.
 pub struct Comparison {
-    /// The wanted course, with the live values of its relative dates.
+    /// The parts of the wanted course. If a part already exists, its relative dates are replaced with the dates on the
+    /// server.
     pub parts: Parts,
     pub live: Live,
     pub base: Base,
     pub differences: Vec<Difference>,
 }
 
-/// The calls that make some of the differences go away.
+/// The calls that apply the chosen differences to the live course.
 pub struct Plan {
     target: Parts,
     pub steps: Vec<Step>,
@@ -52,7 +57,8 @@ impl Comparison {
         Ok(Self { parts, live, base, differences })
     }
 
-    /// Returns the live course with the wanted values in the `chosen` differences. Fails if that is no valid course.
+    /// Returns the course that results from applying the `chosen` differences to the live course. Fails if the result
+    /// is invalid.
     pub fn merge(&self, chosen: &[&Difference]) -> Result<(Course, Parts)> {
         let clash = |fault: Fault| {
             let key = &fault.part.key;
@@ -76,10 +82,11 @@ impl Comparison {
         Ok((course, parts))
     }
 
-    /// Works out the calls that give the live course the wanted values in the `chosen` differences.
+    /// Works out the calls that apply the `chosen` differences to the live course.
     pub fn plan(&self, wanted: &Wanted, chosen: &[&Difference], options: Options) -> Result<Plan> {
         let (mut course, target) = self.merge(chosen)?;
-        // Only archives of version 1 hold access codes. Merging drops them.
+        // Merging drops the quizzes' access codes, so copy them back from the input. Only archives of version 1 contain
+        // such codes.
         for quiz in &mut course.quizzes {
             let source = wanted.course.quizzes.iter().find(|it| it.assignment == quiz.assignment);
             if let (Some(code), Some(given)) =
@@ -134,7 +141,8 @@ impl Comparison {
         let (live, mut base) = (reread.as_ref().unwrap_or(&self.live), begun.clone());
         match &wanted.original {
             Some(original) if is_complete => {
-                // Announcements that weren't copied count as deleted, or the original's folder would post them again.
+                // Record all of the original's parts in the base, so that announcements that weren't copied look
+                // deleted on the server. Otherwise, applying the original's folder would post them again.
                 base.adopt(original, original, &live.ids);
                 base.record(original, Some(original), &live.parts, &live.ids);
             }

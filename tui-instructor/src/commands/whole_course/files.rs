@@ -13,10 +13,10 @@ use lectern_proto::v1;
 
 use super::{bundles, invalid};
 
-/// The place of a file's content.
+/// The location from which a file's content can be read.
 #[derive(Clone, Debug)]
 pub enum Place {
-    /// A local file, and the number of bytes before the content.
+    /// A local file, and the byte offset at which the content starts.
     Local(PathBuf, usize),
     /// A file on the server.
     Stored(v1::FileRef),
@@ -24,13 +24,13 @@ pub enum Place {
     Zipped(v1::FileRef),
 }
 
-/// The places of files, by digest.
+/// The location of each file, keyed by the digest of its content.
 pub type Places = BTreeMap<String, Place>;
 
 /// The source of a course's files.
 pub struct Files {
     places: Places,
-    /// Has the files that have no place.
+    /// The archive to read from if a file isn't listed in `places`.
     archive: Option<Box<Archive<BufReader<File>>>>,
     scratch: Scratch,
 }
@@ -44,7 +44,7 @@ impl Files {
         Ok(Self { archive: Some(Box::new(archive)), ..Self::new(Places::new())? })
     }
 
-    /// Adds places for the files that have none yet.
+    /// Adds file locations. If a file already has a location, that location is kept.
     pub fn add(&mut self, places: &Places) {
         for (digest, place) in places {
             self.places.entry(digest.clone()).or_insert_with(|| place.clone());
@@ -75,7 +75,7 @@ impl Files {
         Ok(content)
     }
 
-    /// Keeps all files of a zip file, so that it is downloaded only once.
+    /// Extracts all files of a zip file to the scratch directory, so that the zip file is downloaded only once.
     fn unpack(&mut self, zip: &[u8]) -> std::io::Result<()> {
         bundles::unpack(zip, |file, content| {
             let path = self.scratch.path().join(&file.digest);

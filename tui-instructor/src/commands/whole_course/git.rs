@@ -6,13 +6,13 @@ use std::process::{Command, Stdio};
 
 use lectern_archive::folder::is_course_path;
 
-/// Ends the recorded id of a commit that was applied with uncommitted changes.
+/// The suffix added to a recorded commit id if the checkout had uncommitted changes when it was applied.
 const DIRTY: char = '+';
 
 /// A course folder in a git checkout.
 pub struct Checkout {
     dir: PathBuf,
-    /// The current commit. `None` before the first.
+    /// The current commit, or `None` if the repository has no commits yet.
     head: Option<String>,
     /// The paths of the course's files that have uncommitted changes or are not tracked.
     pub uncommitted: BTreeSet<String>,
@@ -48,13 +48,15 @@ impl Checkout {
         })
     }
 
-    /// Returns the text that the base records for this checkout.
+    /// Returns the current commit id, followed by `DIRTY` if there are uncommitted changes. `course apply` stores this
+    /// value in the course's merge base.
     pub fn state(&self) -> Option<String> {
         let head = self.head.clone()?;
         Some(if self.uncommitted.is_empty() { head } else { format!("{head}{DIRTY}") })
     }
 
-    /// Returns why this checkout may lack what was applied in the state `applied`, or `None` if it has everything.
+    /// Checks whether this checkout contains everything that was last applied to the course. `applied` is the `state`
+    /// of the checkout that was applied. Returns a message if something may be missing, and `None` otherwise.
     pub fn lacks(&self, applied: &str) -> Option<String> {
         let commit = applied.trim_end_matches(DIRTY);
         if !commit.bytes().all(|byte| byte.is_ascii_hexdigit()) {

@@ -84,7 +84,8 @@ impl Journal {
         }
     }
 
-    /// Records that the run has published its course, and still has to fill it. Such a journal has no key.
+    /// Records that the run has published its course, but hasn't added the contents yet. This state is stored as a
+    /// course id without an idempotency key.
     pub fn set_published(&self) -> Result<()> {
         self.write("", &self.read()?.1.unwrap_or_default())
     }

@@ -1,4 +1,5 @@
-//! Reads a course and its base from the cluster, and writes the base.
+//! Reads a course from the cluster. Also reads and writes the course's merge base, which records each field as it was
+//! last applied from a folder.
 
 use std::collections::BTreeMap;
 
@@ -15,9 +16,9 @@ use lectern_proto::{PUBLIC_TESTS, v1};
 use super::files::{Place, Places};
 use super::{bundles, invalid};
 
-/// The feature level from which the cluster stores bases.
+/// The first feature level at which the cluster stores a merge base for each course.
 const BASE_LEVEL: u32 = 10;
-/// The largest page of a list, and the most entries of a base that one call can write.
+/// The maximum page size of a list request. Also the maximum number of merge base entries to write in one call.
 const PAGE_SIZE: u32 = 500;
 /// The number of assignments whose details are read at the same time.
 const CONCURRENT_READS: usize = 16;
@@ -29,10 +30,11 @@ pub struct Live {
     pub course: Course,
     pub parts: Parts,
     pub course_id: String,
-    /// The stored base. `None` if the server is too old for bases, or if the caller didn't ask for it.
+    /// The stored merge base. `None` if the server is too old to store one, or if the caller didn't ask for it.
     pub base: Option<Base>,
     pub ids: Ids,
-    /// The revision that an update of a part must name. An assignment without a rubric can have one for its rubric.
+    /// The current revision of each part, which an update must send. There can be a revision for an assignment's rubric
+    /// even if the assignment currently has no rubric.
     pub revisions: BTreeMap<PartId, u64>,
     /// The positions of modules and materials, and the numbers of questions.
     pub numbers: BTreeMap<PartId, u32>,
@@ -41,13 +43,13 @@ pub struct Live {
     pub places: Places,
 }
 
-/// What the server keeps beside an assignment.
+/// An assignment's rubric, quiz, extensions and checker, which the server stores separately from the assignment.
 struct Details {
     rubric: Option<v1::Rubric>,
     quiz: Option<v1::Quiz>,
     overrides: Vec<v1::Override>,
     checker: Option<v1::Checker>,
-    /// The content of each of the checker's files that is a zip file, by the file's name.
+    /// The files inside each of the checker's zip files, keyed by the zip file's name.
     zipped: BTreeMap<String, Vec<StoredFile>>,
 }
 
@@ -115,7 +117,7 @@ impl Live {
     /// Reads the sections, team sets and shared comments.
     async fn read_lists(&mut self, session: &Session) -> Result<()> {
         let course = self.course_id.clone();
-        // Every course has the default section.
+        // Skip the default section, since every course has one.
         for it in session.call(v1::ListSectionsRequest { course: course.clone() }).await?.sections {
             if !it.usual {
                 self.identify(PartId::new(Kind::Section, &it.name), &it.section_id, 0);

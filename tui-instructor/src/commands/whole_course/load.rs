@@ -14,7 +14,8 @@ use super::engine;
 use super::journal::{ExistingCourse, Journal};
 use crate::commands::registrar;
 
-/// Creates what the folder describes. Parts that already exist stay as they are, and so does the state of a course.
+/// Creates the course that the folder describes. Existing parts are left unchanged. So is an existing course's state,
+/// such as whether it is published.
 pub async fn run(dir: &Path, session: &Session) -> Result<()> {
     let directory = Directory::open(dir)?;
     directory.warn(session);
@@ -57,7 +58,8 @@ pub async fn run(dir: &Path, session: &Session) -> Result<()> {
         }
         let outcome = create::contents(&options, before, &wanted, &mut files, session).await?;
         if before != ExistingCourse::Other {
-            // If the staff hide something later, the next run must not take it for unfinished.
+            // Mark the load as finished. Otherwise, if the staff later unpublish something, the next run would mistake
+            // it for unfinished work.
             journal.finish()?;
         }
         Ok(outcome)

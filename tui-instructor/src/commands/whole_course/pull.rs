@@ -44,7 +44,8 @@ async fn create(dir: &Path, slug: &str, session: &Session) -> Result<()> {
     save(dir, &changes, &mut Files::new(live.places.clone())?, session).await?;
     let mut base = live.base.clone().unwrap_or_default();
     base.forget_replaced(&live.ids);
-    // The new folder has everything that the last commit had.
+    // The new folder already contains everything from the last applied commit. Record that commit as pulled, so that
+    // `course apply` doesn't reject the folder as outdated.
     let seen = base.commit().map(str::to_owned).into_iter().collect();
     record(dir, &live.parts, &Parts::default(), &live, base, seen, session).await?;
     warn_about_secrets(&live.course, "folder", session);
@@ -55,13 +56,13 @@ async fn create(dir: &Path, slug: &str, session: &Session) -> Result<()> {
     })
 }
 
-/// The differences, by what `pull` does with them.
+/// The differences between the folder and the server, grouped by how `pull` handles them.
 #[derive(Default)]
 struct Sorted<'a> {
     changes: Vec<&'a Difference>,
-    /// The parts that the server has deleted, if `--delete` is missing.
+    /// Parts that were deleted on the server, but stay in the folder because `--delete` wasn't given.
     undeleted: Vec<&'a Difference>,
-    /// The changes in the folder.
+    /// Changes that were made in the folder, which `pull` leaves alone.
     kept: Vec<&'a Difference>,
     conflicts: Vec<&'a Difference>,
 }
@@ -109,7 +110,8 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
     let mut old = comparison.parts.clone();
     if let Some(course) = old.0.iter_mut().find(|part| part.id.kind == Kind::Course && slug != *old_slug) {
         course.set("slug", old_slug.as_str().into());
-        // The default code follows the slug, so the folder must now state its code.
+        // The course code defaults to the slug, which is changing. Clear the old code, so that the code is written to
+        // the folder explicitly.
         course.set("code", Value::Null);
     }
     let changes = folder::update(&directory.folder, &old, &target).map_err(invalid)?;
@@ -163,8 +165,9 @@ async fn save(dir: &Path, changes: &folder::Files, files: &mut Files, session: &
     folder::save(dir, changes, |file| fs::read(scratch.path().join(&file.digest))).map_err(invalid)
 }
 
-/// Records a base for the parts that have none, and remembers the pulled values. `deleted` has the unedited parts that
-/// the server has deleted and the folder keeps.
+/// Adds any missing parts to the merge base on the server, and records the pulled values locally.
+///
+/// `deleted` holds the parts that were deleted on the server, but remain unedited in the folder.
 async fn record(
     dir: &Path,
     pulled: &Parts,
@@ -200,7 +203,7 @@ fn verify(dir: &Path, target: &Parts) -> Result<()> {
     Ok(())
 }
 
-/// Warns if a folder or file now holds what students must not see.
+/// Warns that the written folder or file must be kept from students, if the course has questions or tests.
 pub(super) fn warn_about_secrets(course: &Course, holder: &str, session: &Session) {
     if !session.is_json() && (!course.items.is_empty() || !course.checkers.is_empty()) {
         output::note(&format!("The {holder} contains answers or hidden tests. Keep it from students."));

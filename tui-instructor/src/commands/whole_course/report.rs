@@ -9,12 +9,12 @@ use lectern_archive::{Kind, Part, PartId, Parts};
 use lectern_cli::text;
 use serde_json::{Value, json};
 
-/// Longer values are left out of a line.
+/// The maximum length of a value in the report. If a value is longer, only the field's name is shown.
 const MAX_VALUE_CHARS: usize = 60;
 /// The most file names that a line lists.
 const MAX_FILE_NAMES: usize = 3;
 
-/// The side whose values are new.
+/// Says whether the new values come from the folder or from the server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Direction {
     FromFolder,
@@ -132,7 +132,7 @@ fn changed_files(a: &Value, b: &Value) -> String {
     if names.len() > MAX_FILE_NAMES { text::count(names.len(), "file", "files") } else { names.join(", ") }
 }
 
-/// Returns a hint for each new part that looks like a removed one under another key.
+/// Detects likely renames. Returns a hint for each new part that resembles a removed part.
 pub fn renames(differences: &[Difference], folder: &Parts, live: &Parts) -> Vec<String> {
     let (in_folder, on_server) = (folder.by_id(), live.by_id());
     let is_same = |a: &Part, b: &Part| {
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn describes_settings_as_the_folder_has_them() {
+    fn describes_settings_in_folder_syntax() {
         let due = field("due_at", json!("2027-01-26T22:59:59Z"), Value::Null);
         let text = field("description", json!("long ".repeat(20)), json!("short"));
         let starter = field("attachments", json!([{"name": "a.py", "size": 1}]), json!([{"name": "a.py", "size": 2}]));

@@ -113,7 +113,8 @@ impl GridRow for v1::GradebookRow {
         }
     }
 
-    /// A label such as I or W replaces the final percentage.
+    /// Leaves a final grade out of the mean if a label, such as I (Incomplete) or W (Withdrawn), has replaced its
+    /// percentage.
     fn counts_in_mean(&self, column: usize) -> bool {
         !matches!(column_kind(self, column), ColumnKind::Final)
             || self.total.as_ref().is_none_or(|total| total.override_label.is_empty())
@@ -206,7 +207,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn final_mean_leaves_out_labels() {
+    fn final_grade_mean_excludes_labelled_grades() {
         let row = |label: &str| v1::GradebookRow {
             total: Some(v1::CourseTotal { override_label: label.into(), ..Default::default() }),
             ..Default::default()

@@ -33,13 +33,15 @@ const EXCUSE_REASON: &str = "excused in the gradebook";
 pub(super) struct Typing {
     /// The text of the selected cell. `None` if the user isn't typing scores.
     input: Option<LineInput>,
-    /// The cell in which the text was begun.
+    /// The cell that was selected when the user began typing the current text.
     target: Option<Target>,
     /// The scores that are being saved or were refused.
     entries: Vec<Entry>,
-    /// The question about a score above the maximum, and the move that waits for its answer.
+    /// The open dialog that asks to confirm a score above the maximum, and the cursor movement to perform once the user
+    /// confirms.
     question: Option<(RequestId, Action)>,
-    /// Whether a reload has moved the selection to another cell. No cell takes a new score until typing restarts.
+    /// Whether a reload has moved the selection to another cell. If so, new scores are rejected until the user leaves
+    /// typing mode and starts again.
     is_displaced: bool,
 }
 
@@ -59,7 +61,8 @@ struct Entry {
     text: String,
     /// The request in flight, or `None` if the score was refused.
     request: Option<RequestId>,
-    /// A correction that was typed while the request was in flight. It needs the revision in the answer.
+    /// A correction that was typed while the request was in flight. It is sent once the response arrives, because it
+    /// must be based on the revision in that response.
     correction: Option<Change>,
 }
 
@@ -76,7 +79,8 @@ impl Typing {
         self.entries.iter().find(|entry| entry.target.work_ref == *work_ref)
     }
 
-    /// Sends a score. If the cell's previous score is still in flight, this one waits for its answer.
+    /// Sends a score. If an earlier score for the same cell is still in flight, queues the new score until that request
+    /// finishes.
     fn send(&mut self, target: Target, text: String, change: Change, cx: &mut Cx<'_>) {
         let is_in_flight = |entry: &&mut Entry| entry.target.work_ref == target.work_ref && entry.request.is_some();
         if let Some(entry) = self.entries.iter_mut().find(is_in_flight) {
@@ -88,7 +92,8 @@ impl Typing {
         self.entries.push(Entry { target, text, request, correction: None });
     }
 
-    /// Removes a saved entry. Bases later scores for its cell on the saved grade, and sends the one that waited.
+    /// Removes an entry once its score is saved. Any newer input for the same cell gets the saved grade's revision as
+    /// its base. Then sends the queued correction, if any.
     fn finish(&mut self, at: usize, made: &Made, cx: &mut Cx<'_>) {
         let Entry { target, text, mut correction, .. } = self.entries.remove(at);
         if let Made::SetGrade(v1::SetGradeResponse { grade: Some(grade), .. }) = made {
@@ -144,12 +149,13 @@ impl GradebookSection {
         (user, self.selected_assignment().map(|column| column.slug.clone()))
     }
 
-    /// Refuses further scores, because a reload has moved the selection. A score that was begun keeps its cell.
+    /// Stops accepting new scores, because a reload has moved the selection. A partly typed score is still saved to the
+    /// cell in which it was started.
     pub(super) fn suspend_typing(&mut self) {
         self.typing.is_displaced = self.typing.is_active();
     }
 
-    /// Returns the selected cell, or the reason why it takes no score now.
+    /// Returns the selected cell, or the reason why a score can't be typed into it now.
     fn selected_target(&self) -> Result<Target, &'static str> {
         if self.typing.is_displaced {
             return Err("The gradebook changed. Press esc, then select the cell again.");
@@ -203,7 +209,8 @@ impl GradebookSection {
         self.show_typed();
     }
 
-    /// Sends the cell's text, if any, and moves. Stays in the cell if the text is no score or needs confirming.
+    /// Sends the cell's text, if any, and moves the selection by `step`. Stays in the cell if the text isn't a valid
+    /// score, or if the user must confirm the score first.
     fn save_and_move(&mut self, step: Action, is_confirmed: bool, cx: &mut Cx<'_>) {
         let text = self.typing.text().to_lowercase().replace(',', ".");
         if let Some(target) = self.typing.target.clone().filter(|_| !text.is_empty()) {
@@ -259,7 +266,8 @@ impl GradebookSection {
         self.expire(Reload::WhenVisible, cx);
     }
 
-    /// Shows a saved score without waiting for its page, and says if it counts differently than typed.
+    /// Shows a saved score in its cell, without waiting for the gradebook page to reload. Tells the user if the student
+    /// is excused, if a late penalty applies, or if teammates were graded too.
     fn update_cell(&mut self, work_ref: &WorkRef, name: &str, made: &Made, cx: &mut Cx<'_>) {
         let column = self.columns.iter().position(|column| column.slug == work_ref.hw.assignment);
         let row = self.grid.rows_mut().iter_mut().find(|row| row.key() == work_ref.user);

@@ -131,7 +131,8 @@ fn wrapped_rows(diff: &Diff, width: usize) -> Vec<(Kind, String)> {
                 Some('-') => (Kind::Removed, "-"),
                 _ => (Kind::Unchanged, " "),
             };
-            // Break at the edge and not at spaces, which matter in code. Repeat the sign, for terminals without colour.
+            // Wrap at the screen's edge rather than at spaces, because spaces matter in code. Repeat the `+` or `-` on
+            // each wrapped row, for terminals without colour.
             let (mut row, mut used) = (String::new(), 0);
             for letter in line.chars() {
                 let letter_width = text::width(letter.encode_utf8(&mut [0; 4]));

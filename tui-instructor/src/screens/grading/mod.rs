@@ -93,7 +93,8 @@ pub struct GradingScreen {
     submissions_query: LiveQuery<()>,
     download_request: Option<RequestId>,
     revert_request: RequestId,
-    /// The question about a score above the maximum, and the action that waits for its answer.
+    /// The open dialog that asks to confirm a score above the maximum, and the action to perform once the user
+    /// confirms.
     extra_credit_question: Option<(RequestId, Action)>,
 }
 

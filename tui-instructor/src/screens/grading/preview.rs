@@ -45,7 +45,8 @@ impl Preview {
         }
     }
 
-    /// Returns true if the preview shows a submission that nobody has requested, as after widening the window.
+    /// Returns true if the preview is visible, but its submission hasn't been requested yet. This happens when widening
+    /// the window reveals the preview.
     pub fn is_unrequested(&self, work_ref: Option<&WorkRef>, model: &Model) -> bool {
         self.is_visible.get() && self.debounce.is_none() && work_ref.is_some_and(|it| model.grading.work(it).is_none())
     }

@@ -50,7 +50,8 @@ impl GradingScreen {
             || (*action == BACK && !self.writing && self.selected_line.is_none());
         let work_ref = self.work_ref();
         let typed = cx.model.grading.input(&work_ref).and_then(|input| parse_points(input.score.as_ref()?.trim()).ok());
-        // A refused score was already confirmed, and is only sent again on request.
+        // Don't ask again about a score that the server refused. The grader has already confirmed it, and it is only
+        // resent if the grader saves explicitly.
         let is_refused = cx.model.grading.grade_state(&work_ref) == GradeState::Failed;
         let question = typed.and_then(|score| words::extra_credit_question(score, self.points_possible));
         let Some(question) = question.filter(|_| saves && !is_refused) else { return false };

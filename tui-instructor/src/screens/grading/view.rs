@@ -282,7 +282,8 @@ impl GradingScreen {
             let grader = if grade.by_checker {
                 "the tests".into()
             } else if grade.automatic && grade.attempt > 0 {
-                // A quiz has neither files nor a text.
+                // The points came either from submitting or from a quiz. A quiz is recognized by having neither files
+                // nor text.
                 let has_content = |work: &Work| !work.submission.files.is_empty() || !work.submission.text.is_empty();
                 if self.work(model).is_some_and(has_content) { "submitting".into() } else { "the quiz".into() }
             } else if grade.automatic {

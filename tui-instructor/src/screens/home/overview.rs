@@ -22,13 +22,14 @@ const MAX_COURSES: usize = 10;
 /// Before a deadline, submissions arrive many times a second. So the data is reloaded at most once per cooldown, and
 /// only one assignment's charts are requested at a time.
 pub struct Overview {
-    /// What needs the user, in all listed courses.
+    /// The user's pending tasks in all listed courses.
     pub tasks: Table<Task>,
     /// The assignments of the selected course.
     pub assignments: Table<v1::Assignment>,
     /// The slug of the course that `assignments` shows.
     course: String,
-    /// Each course's number of undecided requests for an extension. The assignments go to the model's cache.
+    /// The agenda query for each course. It only keeps the number of undecided requests for an extension, because the
+    /// agenda's assignments are stored in the model's cache.
     agendas: BTreeMap<String, LiveQuery<u32>>,
     charts: BTreeMap<AssignmentRef, Result<Box<Charts>, Failure>>,
     /// The assignments whose charts were requested since the last reload.
@@ -107,7 +108,8 @@ impl Overview {
                 all_tasks.extend(tasks::of_course(course, assignments, time_requests, cx.now_ms));
             }
         }
-        // Tasks arrive in several responses. A cursor in the first row stays there.
+        // Tasks arrive in several responses, so new tasks may appear above the selected one. If the cursor is in the
+        // first row, keep it there instead of following its task.
         let first = all_tasks.first().map(Task::key).filter(|_| self.tasks.position() == 0);
         self.tasks.set_rows(all_tasks);
         if let Some(key) = first {
@@ -127,7 +129,8 @@ impl Overview {
         }
     }
 
-    /// Returns the assignment to chart: that of the selected task if `of_task` is set, or else the selected one.
+    /// Returns the assignment whose charts are shown. If `of_task` is set and the selected task has an assignment,
+    /// returns that one. Otherwise returns the selection in the assignments panel.
     pub fn charted(&self, of_task: bool) -> Option<&v1::Assignment> {
         let task = self.tasks.selected().filter(|_| of_task);
         task.and_then(|task| task.assignment.as_ref()).or_else(|| self.assignments.selected())
@@ -174,8 +177,12 @@ impl Overview {
     }
 }
 
-/// Returns the slug of the published assignment that is due closest to now. Prefers those that have any work, and
-/// among them those with tests that students are still working on.
+/// Returns the slug of the most relevant assignment. In order of priority, prefers an assignment that:
+///
+/// 1. is published,
+/// 2. has submissions or grades,
+/// 3. has automatic tests and isn't due yet,
+/// 4. is due closest to now.
 fn current(assignments: &[v1::Assignment], now_ms: i64) -> Option<String> {
     let rank = |it: &&v1::Assignment| {
         let counts = it.counts.unwrap_or_default();

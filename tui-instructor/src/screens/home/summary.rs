@@ -114,7 +114,8 @@ fn day_label(day: Date) -> String {
     day.strftime("%-d %b").to_string()
 }
 
-/// Counts the submissions of at most `max_days` days, ending with the day of the last one. `times` must be sorted.
+/// Counts the submissions per day, for at most `max_days` days up to the day of the last submission. `times` must be
+/// sorted.
 fn per_day(times: &[i64], max_days: usize, ctx: &RenderContext) -> Vec<(Date, u32)> {
     let day_of = |ms: &i64| to_local(*ms, &ctx.zone).date();
     // A wide chart shows more days, so that its columns fill it.

@@ -1,4 +1,4 @@
-//! The home screen's list of what needs the user, across all courses.
+//! The home screen's list of the user's pending tasks, across all courses.
 
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
@@ -18,7 +18,7 @@ const PUBLISH_WITHIN_MS: i64 = 7 * 24 * 3_600_000;
 /// Short labels are padded to this width, so that the titles after them line up.
 const LABEL_WIDTH: usize = 11;
 
-/// Something that waits for the user.
+/// Something that the user needs to do, such as grading work or deciding requests.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Task {
     /// The course's slug.
@@ -74,7 +74,8 @@ impl Task {
     }
 }
 
-/// Returns a course's tasks. Until its assignments are loaded, the work to grade is one task.
+/// Returns a course's tasks. Until the course's assignments are loaded, all of its ungraded work is combined into a
+/// single task.
 pub fn of_course(
     course: &v1::HomeCourse,
     assignments: Option<&[v1::Assignment]>,

@@ -49,7 +49,8 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Removes rubrics, checkers and extensions. They could stand in the way of their assignment's new settings.
+    /// Removes the rubrics, checkers and extensions that the target course doesn't have. This happens early, because
+    /// they could conflict with their assignment's new settings.
     fn remove_details(&mut self) {
         for part in self.removed(Kind::Override) {
             self.set_override(&part, v1::OverrideSettings::default());
@@ -63,7 +64,8 @@ impl Planner<'_> {
         }
     }
 
-    /// Sets the settings that depend on nothing that comes later.
+    /// Creates or updates an assignment. Leaves out the settings that depend on later steps: publishing, a new
+    /// prerequisite, and points that come from a rubric or quiz.
     fn create_or_update(&mut self, assignment: &Assignment) -> Planned {
         let (slug, mut settings) = (&assignment.slug, assignment.settings()?);
         let current = self.settings.get(slug).cloned();
@@ -76,7 +78,9 @@ impl Planner<'_> {
         }
         settings.published &= before.published;
         if settings.prerequisite != before.prerequisite {
-            // The new prerequisite may name what doesn't exist yet, and the old one may name a column that is removed.
+            // Set the new prerequisite later, because it may refer to something that doesn't exist yet. Until then,
+            // keep the old prerequisite. But clear it if any calculated column is being removed, since it may refer to
+            // that column.
             let keeps = |name: &String| self.target.policy.columns.iter().any(|column| column.name == *name);
             let keeps_columns = self.policy.columns.iter().all(|column| keeps(&column.name));
             settings.prerequisite = if keeps_columns { before.prerequisite } else { String::new() };
@@ -141,7 +145,8 @@ impl Planner<'_> {
         self.target.assignments.iter().find(|it| it.slug == slug).map_or(0, |it| it.points)
     }
 
-    /// Notes that a rubric or quiz gives its assignment the target's points. Returns true if they change.
+    /// Setting a rubric or quiz also sets the assignment's points on the server. Updates the planner's copy of the
+    /// points to match, and returns true if they changed.
     fn derive_points(&mut self, slug: &str) -> bool {
         let points = self.target_points(slug);
         let settings = self.settings.entry(slug.into()).or_default();
@@ -151,7 +156,7 @@ impl Planner<'_> {
     /// Sets a rubric, or removes it if there are no criteria.
     fn set_rubric(&mut self, slug: &str, criteria: Vec<v1::Criterion>) {
         let part = PartId::new(Kind::Rubric, slug);
-        // The server counts a revision of the assignment if it gains or loses its rubric, or if its points change.
+        // The server increments the assignment's revision if a rubric is added or removed, or if the points change.
         if criteria.is_empty() || self.derive_points(slug) || self.is_new(&part) {
             self.next_revision(&PartId::new(Kind::Assignment, slug));
         }
@@ -183,7 +188,7 @@ impl Planner<'_> {
             let current = self.live.course.quizzes.iter().find(|it| it.assignment == *slug);
             settings.access_code = current.map(Quiz::settings).transpose()?.unwrap_or_default().access_code;
             if settings.access_code.is_empty() {
-                // The end of a key is random.
+                // An idempotency key ends in random characters, so use those as the access code.
                 let mut key = lectern_client::new_key();
                 settings.access_code = key.split_off(key.len() - ACCESS_CODE_CHARS);
                 note = Some(format!("{slug} has a new access code. To see it: quiz file {}/{slug}", self.course));

@@ -22,7 +22,8 @@ impl Planner<'_> {
             .collect()
     }
 
-    /// Returns the revision for an update of a module or material. Older servers have none.
+    /// Returns the revision to send when updating a module or material. Returns `None` for an older server, which
+    /// doesn't track these revisions.
     fn base_revision(&mut self, part: &PartId) -> Option<u64> {
         self.live.base.is_some().then_some(self.next_revision(part))
     }

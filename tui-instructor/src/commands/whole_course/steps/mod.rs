@@ -19,8 +19,8 @@ use super::live::Live;
 /// The length of the text that replaces an assignment's description in a preview.
 const PREVIEW_TEXT_BYTES: usize = 400;
 
-/// Declares [`Write`]. An entry has the name of a variant and the type of its request. The server can preview the
-/// writes under `rules`.
+/// Declares [`Write`]. Each entry gives a variant's name and its request type. The `rules` block lists the writes that
+/// the server can preview.
 macro_rules! writes {
     (rules { $($rule:ident, $rule_request:ident;)* } others { $($other:ident, $other_request:ident;)* }) => {
         /// A call that changes the course.
@@ -91,7 +91,7 @@ writes! {
     }
 }
 
-/// One call, and what has to be filled into its request when it is made.
+/// One planned call, with the data needed to complete its request just before it is sent.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
     /// The part that the call changes.
@@ -114,15 +114,16 @@ impl Step {
     pub fn to_rule_change(&self) -> Option<Request> {
         let mut request = self.write.to_rule_change()?;
         let settings = match &mut request {
-            // The tests aren't uploaded yet.
+            // A new checker can't be previewed, because its tests aren't uploaded yet.
             Request::SetChecker(it) if it.base_version == 0 => return None,
             Request::ArchiveItem(it) if it.archived => return None,
             Request::CreateAssignment(it) => it.settings.as_mut(),
             Request::UpdateAssignment(it) => it.settings.as_mut(),
             _ => None,
         };
-        // The real texts might not fit into one request. Without any text, the server would refuse a long preview for
-        // taking too much memory for its size (see `lectern_proto::growth`).
+        // Replace the description with filler, because the real descriptions might not all fit in one request. The
+        // filler can't be empty: the server refuses a request that needs too much memory relative to its encoded size,
+        // which a long preview without any text would (see `lectern_proto::growth`).
         if let Some(settings) = settings {
             settings.description = "-".repeat(PREVIEW_TEXT_BYTES);
         }
@@ -135,7 +136,7 @@ impl Step {
 pub struct Options {
     /// Whether posted grades may fall.
     pub lower: bool,
-    /// Whether typed scores follow a change of their assignment's points.
+    /// Whether to scale the scores that graders typed when an assignment's points change.
     pub scale: bool,
     /// The reason for the audit trail.
     pub reason: &'static str,
@@ -169,7 +170,7 @@ struct Planner<'a> {
     wanted: BTreeMap<&'a PartId, &'a Part>,
     current: BTreeMap<&'a PartId, &'a Part>,
     options: Options,
-    // The following describe the course after the steps so far.
+    // The next three fields track the state that the course will have after the steps planned so far.
     revisions: BTreeMap<PartId, u64>,
     policy: Policy,
     /// The assignments' settings, by slug.
@@ -239,7 +240,7 @@ impl Planner<'_> {
         self.live.ids.get(part).cloned().unwrap_or_default()
     }
 
-    /// Returns the revision that the next update of a part must name, and counts that update.
+    /// Returns the revision to send with the next update of a part, and increments the tracked revision.
     fn next_revision(&mut self, part: &PartId) -> u64 {
         let revision = self.revisions.entry(part.clone()).or_default();
         *revision += 1;
@@ -262,7 +263,7 @@ impl Planner<'_> {
             tutor_mode: changed("tutor_mode").then_some(tutor_mode.into()),
             ..unchanged.clone()
         };
-        // The quotas have their own call, because an instructor may be refused them.
+        // Set the quotas in a separate call, because an instructor may not be allowed to change them.
         let (student, course) = (about.student_quota_bytes, about.course_quota_bytes);
         let quotas = v1::UpdateCourseRequest {
             student_quota_bytes: changed("student_quota_bytes").then_some(student.unwrap_or(DEFAULT_STUDENT_QUOTA)),
@@ -302,7 +303,8 @@ impl Planner<'_> {
         }
     }
 
-    /// Returns the target's allowances and those that it removes. Existing ones keep their order.
+    /// Returns the target's allowances, plus the current allowances that the target doesn't have. Existing allowances
+    /// keep their order.
     fn all_allowances(&self) -> Vec<lectern_archive::Units> {
         let mut all = self.policy.allowances.clone();
         for wanted in &self.target.policy.allowances {
@@ -330,7 +332,7 @@ impl Planner<'_> {
         self.policy = policy;
     }
 
-    /// Creates the new groups. Their never-drop lists follow when the assignments exist.
+    /// Creates the new assignment groups. Their `never_drop` lists are set later, once the listed assignments exist.
     fn create_groups(&mut self) {
         let target = self.target;
         for group in &target.groups {

@@ -70,7 +70,7 @@ fn uploads_only_changed_files() {
     assert!(tests.len() == 1 && tests[0].files.is_some());
 }
 
-/// A formula can name only what exists, and what a formula names can't be deleted.
+/// An assignment must exist before a formula can refer to it, and can't be deleted while a formula still does.
 #[test]
 fn changes_policy_between_creations_and_deletions() {
     let with = |slug: &str| {
@@ -88,7 +88,7 @@ fn changes_policy_between_creations_and_deletions() {
 }
 
 #[test]
-fn renumbers_only_if_order_changes() {
+fn modules_are_renumbered_only_if_order_changes() {
     let with = |keys: &[&str]| {
         course(&keys.iter().map(|key| ["[[module]]\nkey = '", *key, "'\n"].concat()).collect::<String>(), &[])
     };
