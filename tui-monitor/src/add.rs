@@ -1,4 +1,4 @@
-//! The `add` subcommand, which prints the command that a new machine joins with.
+//! The `add` subcommand. It prints the command to run on a new machine to make it join the cluster.
 
 use std::time::Duration;
 
@@ -14,10 +14,10 @@ use serde_json::json;
 use crate::cli::parse_lifetime;
 use crate::{orders, tokens};
 
-/// The first feature level at which every node knows workers' tokens. An older leader would issue a node's token
-/// instead.
+/// The first feature level that supports join tokens for tutors and runners. An older leader would issue a token for a
+/// node instead.
 const MIN_FEATURE_LEVEL: u32 = 10;
-/// The maximum number of nodes that a token names.
+/// The maximum number of node addresses included in a join token.
 const MAX_CONTACTS: usize = 3;
 
 /// The arguments of `add`.
@@ -78,7 +78,7 @@ pub async fn run(AddArgs { kind, host, expires, print_token_only }: AddArgs, ses
         return Ok(());
     }
 
-    // Shells expand the brackets around an IPv6 address.
+    // Quote a token that contains an IPv6 address, because a shell would treat its brackets as a glob pattern.
     let quote = if token.contains('[') { "'" } else { "" };
     let host_option = if kind == Kind::Node { format!(" --host {host}") } else { String::new() };
     let command = format!("sudo lectern-{program} join {quote}{token}{quote}{host_option}");
@@ -96,7 +96,7 @@ pub async fn run(AddArgs { kind, host, expires, print_token_only }: AddArgs, ses
     Ok(())
 }
 
-/// Refuses to create a token that the machine could not use.
+/// Returns an error if the cluster can't currently add a machine of this kind.
 fn check(cluster: &Cluster, kind: Kind) -> Result<()> {
     let leader = cluster.leader.and_then(|leader| cluster.nodes.get(&leader));
     let leader = &leader.ok_or_else(|| orders::no_leader_error(cluster))?.status;
@@ -120,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn host_is_one_shell_word() {
+    fn host_must_be_plain_name_or_ip() {
         for host in ["n2.example.org", "10.0.0.2", "2001:db8::2"] {
             assert_eq!(parse_host(host).as_deref(), Ok(host));
         }

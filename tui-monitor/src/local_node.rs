@@ -1,4 +1,5 @@
-//! Makes the monitor an operator on a node's machine, with the files that the node keeps for it.
+//! When the monitor runs on a node's machine, takes the cluster's addresses and the operator's credentials from that
+//! node's data directory.
 
 use std::path::Path;
 

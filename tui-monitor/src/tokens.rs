@@ -36,7 +36,8 @@ pub async fn run(command: TokenCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Creates a token. If an earlier run of the same command lost its answer, revokes the token from that run.
+/// Creates a join token. If an earlier run of this command created a token but never received the response, that token
+/// is revoked.
 pub async fn issue(
     label: String,
     uses: u32,

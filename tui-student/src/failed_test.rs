@@ -8,13 +8,13 @@ use lectern_cli::{Result, Session, submission, transfer};
 use lectern_diagnosis::{SourceFile, TestQuestion, split_hint};
 use lectern_proto::v1;
 
-/// Larger files are data, and only their names are used.
+/// Files above this size are assumed to be data rather than code, so only their names are used.
 const MAX_FILE_BYTES: u64 = 256 << 10;
 /// The maximum number of files whose content is read.
 const MAX_FILES: usize = 40;
 /// The maximum size of a thread's title, in bytes.
 const MAX_TITLE_BYTES: usize = 100;
-/// The name under which tests get a submission's text.
+/// The name of the file through which a submission's text is passed to the tests.
 const TEXT_FILE: &str = "submission.txt";
 /// The extensions of source code. Other files, such as essays and data, are neither read nor sent.
 const CODE_EXTENSIONS: [&str; 22] = [
@@ -32,7 +32,7 @@ fn source_file(name: &str, bytes: &[u8]) -> SourceFile {
     SourceFile { name: name.into(), text: if decoded.is_text() { decoded.text.to_string() } else { String::new() } }
 }
 
-/// Returns the files of an attempt. Only source code has its content.
+/// Returns the files of an attempt. Only source files are downloaded. Other files are listed with empty text.
 pub async fn submitted_files(assignment: &AssignmentRef, attempt: u32, session: &Session) -> Result<Vec<SourceFile>> {
     let found = submission::get(assignment, "", attempt, session).await?;
     let (mut files, mut read) = (Vec::new(), 0);
@@ -48,20 +48,21 @@ pub async fn submitted_files(assignment: &AssignmentRef, attempt: u32, session: 
     Ok(files)
 }
 
-/// Returns the files of a working folder. Only source code has its content.
+/// Returns the files of a working folder. Only source files are read. Other files are listed with empty text.
 pub fn local_files(folder: &Path) -> Result<Vec<SourceFile>> {
     let (mut files, mut read) = (Vec::new(), 0);
     for file in lectern_client::walk_directory(folder)?.files {
         let is_wanted = read < MAX_FILES && file.path.metadata().is_ok_and(|it| is_code(&file.name, it.len()));
         read += usize::from(is_wanted);
-        // An editor may be replacing the file right now.
+        // Ignore read errors, because an editor may be replacing the file right now.
         let bytes = if is_wanted { std::fs::read(&file.path).unwrap_or_default() } else { Vec::new() };
         files.push(source_file(&file.name, &bytes));
     }
     Ok(files)
 }
 
-/// Returns what the student can see about a test. Some checkers only describe the run as a whole.
+/// Returns a test's output, as the student sees it. Falls back to the output of the whole run, because some checkers
+/// report nothing for individual tests.
 pub fn visible_output(test: &v1::TestResult, report: &v1::CheckReport) -> String {
     if !split_hint(&test.output).1.trim().is_empty() {
         return test.output.clone();
@@ -70,7 +71,7 @@ pub fn visible_output(test: &v1::TestResult, report: &v1::CheckReport) -> String
     parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("\n")
 }
 
-/// Tells the student what a question sends, and who gets it.
+/// Tells the student which data is sent with their question, and who receives it.
 pub fn describe_sending(question: &TestQuestion, asked_of: v1::AskedOf) -> String {
     let code: Vec<&str> = question.files.iter().filter(|it| !it.text.is_empty()).map(|it| &*it.name).collect();
     let content = if code.is_empty() { "the names of your files".into() } else { code.join(", ") };
@@ -117,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn silent_test_uses_output_of_run() {
+    fn empty_test_output_falls_back_to_run_output() {
         let report = v1::CheckReport { output: "a.c:1: error".into(), ..Default::default() };
         assert_eq!(visible_output(&v1::TestResult::default(), &report), "a.c:1: error");
         assert_eq!(visible_output(&v1::TestResult { output: "own".into(), ..Default::default() }, &report), "own");

@@ -38,7 +38,7 @@ impl Attempts {
 pub struct Grades {
     /// One grade per assignment.
     pub rows: Vec<v1::MyGrade>,
-    /// The assignments of other sections that formulas use.
+    /// Assignments that a grading formula refers to, but that are assigned only to other sections.
     pub not_assigned: Vec<v1::GradebookColumn>,
     /// The course's assignment groups.
     pub groups: Vec<v1::AssignmentGroup>,
@@ -50,7 +50,7 @@ pub struct Grades {
     pub policy: v1::GradingPolicy,
     /// The number of unused late days, or `None` if the course doesn't offer late days.
     pub late_days_left: Option<u32>,
-    /// What is left of each allowance.
+    /// The remaining balance of each allowance, such as late days or retakes.
     pub allowances: Vec<v1::AllowanceBalance>,
 }
 

@@ -57,7 +57,7 @@ const SCREENS: [(&str, &str); 9] = [
 pub struct FinderCache {
     /// The materials by course.
     materials: BTreeMap<String, Vec<v1::Material>>,
-    /// The first page of each material, by the name of its place. It is empty while it loads.
+    /// The text of each material's first page, keyed by the name of its `Place`. The text is empty while loading.
     first_pages: BTreeMap<String, String>,
     /// The course or place that each pending request is for.
     pending: BTreeMap<RequestId, String>,
@@ -99,8 +99,8 @@ pub fn load_preview(place: &Place, cx: &mut Cx<'_, Student>) {
     cx.model.finder.first_pages.insert(place.name.clone(), String::new());
 }
 
-/// Stores the response to one of the finder's requests, or returns the message if it is another. After a failure, the
-/// finder shows what it had.
+/// Caches the response to one of the finder's requests. Any other message is returned to the caller. Errors are
+/// ignored, so the finder keeps showing its old data.
 pub fn received(request: RequestId, message: Message, model: &mut Model) -> Option<Message> {
     let Some(name) = model.finder.pending.remove(&request) else { return Some(message) };
     match message {
@@ -146,7 +146,8 @@ fn plain_text_as_markdown(page: &str) -> String {
     let mut markdown = String::new();
     for line in page.lines().map(str::trim) {
         for letter in line.chars() {
-            // Character references, because `\(` and `\[` would start a formula.
+            // Escape punctuation with HTML character references. Backslashes won't do, because `\(` and `\[` start a
+            // formula.
             if letter.is_ascii_punctuation() {
                 let _ = write!(markdown, "&#{};", u32::from(letter));
             } else {
@@ -181,7 +182,8 @@ pub fn all(model: &Model) -> Vec<Place> {
     places
 }
 
-/// Lists the assignments, the due ones first, and then their tests and feedback.
+/// Lists a destination for each assignment, starting with those that are due. The destinations for test results and
+/// feedback come last.
 fn assignments(home: &v1::GetHomeResponse, model: &Model) -> Vec<Place> {
     let place = |course: &str, slug: &str, title: &str, points: i64, due: Option<i64>| {
         let facts = [text::with_points(points)].into_iter().chain(due.map(|at| format!("due {}", text::time(at))));

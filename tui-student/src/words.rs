@@ -56,7 +56,7 @@ pub fn dates(assignment: &v1::Assignment, ctx: &RenderContext) -> Vec<Span<'stat
     facts
 }
 
-/// Formats a due date in a few columns, such as `19 h`, `2 d 5 h` or `3 d ago`.
+/// Formats the time until a due date compactly, such as `19 h`, `2 d 5 h` or `3 d ago`.
 pub fn short_due(due_at_ms: Option<i64>, ctx: &RenderContext) -> String {
     let Some(due) = due_at_ms else { return ctx.glyphs.dash.into() };
     let (minutes, is_past) = (due.abs_diff(ctx.now_ms) / 60_000, due < ctx.now_ms);
@@ -82,7 +82,7 @@ fn tests_status(tests: Option<v1::TestSummary>, ctx: &RenderContext) -> Option<S
     Some(Span::styled(format!("tests {}{} {}", full.content, empty.content, check::fraction_text(&tests)?), style))
 }
 
-/// Returns the style of a score. It is green only if the work doesn't fail its tests and has half of the points.
+/// Returns the style of a score: a warning if the score is below half or the work fails its tests, and otherwise green.
 pub fn score_style(score: i64, possible: i64, tests: Option<v1::TestSummary>, ctx: &RenderContext) -> Style {
     let is_poor = score.saturating_mul(2) < possible || tests.as_ref().is_some_and(check::is_failing);
     if is_poor { ctx.theme.warn } else { ctx.theme.good }
@@ -282,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn late_work_shows_its_tests() {
+    fn status_of_late_work_includes_test_status() {
         let tests = Some(v1::TestSummary { pending: true, ..Default::default() });
         let mine = v1::MySubmissionState { submitted_at_ms: Some(1), late: true, tests, ..Default::default() };
         let assignment = v1::Assignment { mine: Some(mine), ..v1::Assignment::default() };

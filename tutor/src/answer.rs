@@ -41,7 +41,7 @@ pub enum Admission {
     /// The model answers.
     #[default]
     Answers,
-    /// The model answers, and students are told that it failed the test of facts.
+    /// The model answers, but students are warned that it failed the accuracy test in the `facts` module.
     AnswersWithWarning,
     /// The model isn't asked.
     QuoteOnly,
@@ -72,7 +72,7 @@ pub enum Event {
     BestPassage(Box<Passage>),
     /// The question is about to be sent to a cloud model at this host.
     Cloud(String),
-    /// The question is about to be sent to a model that failed the test of facts.
+    /// The question is about to be sent to a model that failed the accuracy test in the `facts` module.
     UnreliableModel,
     /// A sentence from the model.
     Sentence(Cited),
@@ -233,8 +233,10 @@ impl Tutor {
         }
     }
 
-    /// Returns false if waiting for the model would be in vain. While the circuit breaker blocks requests, the wait
-    /// could be long, because its trial request runs until its timeout if the model is unresponsive.
+    /// Returns false if the model isn't allowed to answer, or if the circuit breaker is blocking requests.
+    ///
+    /// The question should then skip the queue. Otherwise it could wait behind the breaker's trial request, which runs
+    /// until its timeout if the model is unresponsive.
     fn may_ask_model(&self) -> bool {
         self.admission() != Admission::QuoteOnly && !lock(&self.breaker).is_blocking(Instant::now())
     }

@@ -9,7 +9,7 @@ use crate::quotation::{TextFormat, close_code_block, fenced, join_pages, wrap};
 
 /// Phrases that mark a sentence as an example.
 const EXAMPLE_PHRASES: &[&str] = &["for example", "for instance", "e.g.", "example:"];
-/// Words of code count this many times less towards an extract's length, because most of them are symbols.
+/// When measuring an extract, the word count of code is divided by this number, because most of its words are symbols.
 const CODE_DISCOUNT: usize = 2;
 
 /// A passage that is split into sentences and blocks.
@@ -67,8 +67,8 @@ impl Outline {
         Outline { format, units }
     }
 
-    /// Returns the run of at most `max_words` with the highest `score`. A single sentence may be longer. Among equal
-    /// runs, returns the first.
+    /// Returns the range of consecutive sentences that has the highest `score` and fits in `max_words`. A single
+    /// sentence may exceed the limit. On a tie, returns the first range.
     pub fn best(&self, max_words: usize, score: impl Fn(&str) -> f32) -> Range<usize> {
         let mut best = (f32::NEG_INFINITY, 0..0);
         for start in 0..self.units.len() {
@@ -87,31 +87,31 @@ impl Outline {
         range.start..range.end + usize::from(is_open)
     }
 
-    /// Returns true if the run contains an example.
+    /// Returns true if the sentences in `range` contain an example.
     pub fn has_example(&self, range: &Range<usize>) -> bool {
         self.units[range.clone()].iter().any(Unit::is_example)
     }
 
-    /// Extends a run to the nearest example, if the passage has one.
+    /// Extends a range of sentences to include the nearest example, if the passage has one.
     pub fn with_example(&self, range: Range<usize>) -> Range<usize> {
         let distance = |at: &usize| range.start.saturating_sub(*at) + (at + 1).saturating_sub(range.end);
         let examples = (0..self.units.len()).rev().filter(|at| self.units[*at].is_example());
         examples.min_by_key(distance).map_or(range.clone(), |at| range.start.min(at)..range.end.max(at + 1))
     }
 
-    /// Returns the run that covers the whole passage.
+    /// Returns the range that covers the whole passage.
     pub fn all(&self) -> Range<usize> {
         0..self.units.len()
     }
 
-    /// Returns the text of a run.
+    /// Returns the text of the sentences in `range`.
     pub fn text(&self, range: &Range<usize>) -> String {
         let text: String =
             self.units[range.clone()].iter().flat_map(|unit| [unit.separator, unit.text.as_str()]).collect();
         text.trim_start().into()
     }
 
-    /// Formats a run as Markdown.
+    /// Formats the sentences in `range` as Markdown.
     pub fn markdown(&self, range: &Range<usize>) -> String {
         if self.format == TextFormat::Markdown {
             return close_code_block(&self.text(range));
@@ -151,7 +151,8 @@ fn blocks(text: &str) -> Vec<String> {
     blocks
 }
 
-/// Returns true if a block is code. In plain text that is a guess: code has operators or calls, and no sentences.
+/// Returns true if a block is code. Plain text doesn't mark code, so there a block counts as code if it has operators
+/// or calls but no sentences.
 fn is_code(block: &str, format: TextFormat) -> bool {
     if format == TextFormat::Markdown {
         return block.trim_start().starts_with("```");
@@ -231,7 +232,7 @@ mod tests {
         fn never_changes_words(text in "([a-zé`>|=(]{1,6}[.:]?[ \\n]{1,2}){0,60}", max_words in 0..40_usize) {
             let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
             for format in [TextFormat::Plain, TextFormat::Markdown] {
-                // Underlines are left out of an extract.
+                // Avoid `===`, which looks like a heading's underline and would be dropped from the extract.
                 let text = text.replace("===", "=a=");
                 let outline = outline(&text, format);
                 let range = outline.with_example(best(&outline, max_words, "a"));

@@ -1,7 +1,8 @@
-//! Tests a language model on 30 plain facts. Each question comes with the passage that answers it, in the tutor's own
-//! prompt, so the test measures the model and not the search.
+//! Tests a language model's accuracy with 30 simple factual questions. Each question is sent in the tutor's normal
+//! prompt, along with the passage that answers it. The test therefore measures the model and not the search.
 //!
-//! Answers are scored by phrases. That finds a wrong or missing fact, but not a false remark beside a right one.
+//! An answer is scored by looking for known phrases. This detects a wrong or missing fact, but not a false remark added
+//! to a correct answer.
 
 use lectern_search::{Part, Passage};
 use serde::{Deserialize, Serialize};
@@ -13,7 +14,8 @@ use crate::policy::Level;
 use crate::request::{self, Model, Question};
 use crate::stream::End;
 
-/// A model passes if it misses at most this many facts. The allowance covers right answers in unexpected words.
+/// A model passes if it gets at most this many questions wrong. Some misses are tolerated, because a correct answer
+/// with unexpected wording is scored as wrong.
 pub const MAX_MISSES: usize = 2;
 /// The maximum length of an answer in the test, in tokens.
 const ANSWER_TOKENS: usize = 96;
@@ -84,8 +86,8 @@ impl Fact {
     }
 }
 
-/// Asks the model all questions. `on_progress` gets the number of questions asked and the total. Fails with the end of
-/// the stream if the model doesn't answer one.
+/// Asks the model all questions. `on_progress` receives the number of questions asked so far and the total. If the
+/// model fails to answer a question, the error says how its stream ended.
 pub async fn test(
     client: &Client,
     model: &Model,
@@ -129,7 +131,7 @@ mod tests {
 
     use super::*;
 
-    /// The prompt tells the model to use the passage's own words, so that must pass.
+    /// The prompt tells the model to use the passage's own words, so the passage itself must count as a correct answer.
     #[test]
     fn quoting_the_passage_passes() {
         let facts = facts();
@@ -139,7 +141,7 @@ mod tests {
 
     /// These are answers of `smollm2:1.7b`.
     #[test]
-    fn false_answers_are_missed() {
+    fn false_answers_are_scored_as_wrong() {
         let facts = facts();
         for (question, answer) in [
             ("word[1:4]", "word[1:4] gives 'roud."),

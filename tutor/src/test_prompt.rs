@@ -15,7 +15,7 @@ question that helps the student to find the correction. Never write code, and ne
 student asks. Use at most three sentences.";
 const EXPLAIN: &str = "Explain the mistake and how to correct it. Be brief.";
 
-/// The assignment, the test's output and the history may each use this fraction of the context.
+/// The assignment, the test's output and the history are each limited to the prompt's budget divided by this number.
 const BUDGET_DIVISOR: usize = 6;
 /// An upper bound for the size of a fence's two lines, without its name.
 const FENCE_BYTES: usize = 64;
@@ -29,9 +29,9 @@ pub struct TestPrompt<'a> {
     pub assignment: &'a str,
     /// The test, its visible output and the student's files.
     pub test: &'a TestQuestion,
-    /// The messages since the question about the test, starting with its words.
+    /// The thread's earlier messages, starting with the student's original question about the test.
     pub history: &'a [Turn],
-    /// The student's latest words.
+    /// The student's latest message.
     pub message: &'a str,
 }
 
@@ -45,13 +45,13 @@ impl TestPrompt<'_> {
         blake3::hash(self.instructions().as_bytes()).to_hex().to_string()
     }
 
-    /// Returns the student's files with line numbers, as the model reads them if they fit.
+    /// Returns the student's files with line numbers, in the prompt's format but without truncation.
     pub fn numbered_code(&self) -> String {
         self.test.files.iter().map(|file| numbered(file, 1, usize::MAX)).collect()
     }
 
-    /// Builds the chat request. Long files are cut down to the lines around the one that the rules suspect. Returns
-    /// `None` if the student's words leave no room.
+    /// Builds the chat request. A long file is cut down to the part where the rule-based diagnosis suspects the error.
+    /// Returns `None` if the student's message is too long to fit.
     pub fn build(&self, model: &Model, estimate: &Estimate, fences: &Fences) -> Option<Request> {
         let system = format!("{}\n{}", self.instructions(), fences.instruction());
         let (message, overhead) = (strip_invisible(self.message), estimate.message_overhead_bytes());
@@ -79,7 +79,7 @@ impl TestPrompt<'_> {
             code += &text;
         }
         context += &fences.wrap("student's code", &code);
-        // The context belongs to the student's first message, which follow-up questions refer to.
+        // Prepend the assignment, test and code to the student's first message, since follow-up questions refer to it.
         history.push(ChatMessage::user(message));
         history[0].content.insert_str(0, &context);
         history.insert(0, ChatMessage::system(system));

@@ -49,7 +49,7 @@ impl LiveQuizScreen {
         self.list.ask(cx, Effect::Read(Read::Examinees(self.hw.clone())));
     }
 
-    /// Returns the students of the shown section, even those whom a typed filter hides.
+    /// Returns all students in the shown section, including those hidden by the text filter.
     fn room(&self) -> impl Iterator<Item = &v1::Examinee> {
         let is_in_room = |it: &&v1::Examinee| self.section.as_ref().is_none_or(|name| it.sections.contains(name));
         self.list.table().rows().iter().filter(is_in_room)
@@ -62,7 +62,8 @@ impl LiveQuizScreen {
         self.list.restrict(self.section.clone().map(restriction));
     }
 
-    /// Returns the selected student or the whole room, and a name for them.
+    /// Returns the students that an action applies to, and a label for them. If `is_for_room` is set, they are the
+    /// shown section, or everyone if no section is chosen. Otherwise the action applies to the selected student.
     fn selection(&self, is_for_room: bool) -> (ExamineeSelection, String) {
         let student = self.list.selected().and_then(|it| it.student.as_ref());
         match &self.section {
@@ -101,7 +102,7 @@ impl Screen<Instructor> for LiveQuizScreen {
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
         self.load(cx);
-        // Saved answers and the end of an outage reach the staff without an event.
+        // Poll, because the cluster sends staff no event when a student saves an answer or an outage ends.
         cx.request(Effect::Poll);
     }
 

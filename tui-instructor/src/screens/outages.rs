@@ -24,8 +24,8 @@ use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
 const HOUR: u32 = 3_600;
-/// An outage also affects the dates in an adjustable period after it. This constant is the step by which the user
-/// adjusts that period, in seconds.
+/// The extension also covers dates that fall shortly after the outage. Each key press lengthens or shortens that period
+/// by this many seconds.
 const HALF_DAY: u32 = 12 * HOUR;
 /// The longest extension that can be given, in seconds.
 const MAX_EXTRA_SECONDS: u32 = 28 * 24 * HOUR;

@@ -106,8 +106,7 @@ impl ExtensionLoader {
                 let is_theirs =
                     |it: &v1::Override| it.student.as_ref().is_some_and(|person| person.user_id == student.user_id);
                 let existing = all.into_iter().find(is_theirs);
-                // Keep the student's name as the calling screen showed it. That form of the name tells apart students
-                // with the same name.
+                // Use the student's name from the calling screen, which has already disambiguated duplicate names.
                 let current = v1::Override { student: Some(student), ..existing.unwrap_or_default() };
                 cx.push(form(&hw, &current, cx.model));
             }

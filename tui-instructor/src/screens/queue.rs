@@ -555,7 +555,7 @@ fn columns(is_on_paper: bool) -> Vec<Column<v1::SubmissionSummary>> {
         }),
     ];
     if is_on_paper {
-        // The three columns about submissions would say the same in every row.
+        // Work on paper has no submissions, so drop the three columns that describe them.
         columns.drain(1..4);
     }
     columns

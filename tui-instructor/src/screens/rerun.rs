@@ -51,7 +51,7 @@ impl RerunScreen {
         Self { hw, list, change: ConfirmedChange::default(), is_restarting: false }
     }
 
-    /// Loads the rerun. With `wait`, it waits a moment first, which makes repeated loading a poll.
+    /// Requests the rerun's status. If `wait` is set, the request is briefly delayed, for use when polling.
     fn load(&mut self, wait: bool, cx: &mut Cx<'_>) {
         self.list.ask(cx, Effect::Read(Read::Rerun(self.hw.clone(), wait)));
     }

@@ -1,4 +1,4 @@
-//! The key that limits a list to one section after another.
+//! Filters a list by course section. Each press of the filter's key selects the next section.
 
 use lectern_cli::section::{InSection, Section};
 use lectern_proto::v1;
@@ -27,7 +27,7 @@ pub struct SectionFilter {
 }
 
 impl SectionFilter {
-    /// Selects the next section. If the people aren't loaded yet, that happens when they arrive.
+    /// Selects the next section. If the roster isn't loaded yet, requests it and selects the section when it arrives.
     pub fn select_next(&mut self, course: &str, cx: &mut Cx<'_>) {
         match &self.sections {
             Some(sections) if sections.len() < 2 => cx.toast(Tone::Plain, "All students are in one section."),
@@ -64,7 +64,7 @@ impl SectionFilter {
         self.section().is_some()
     }
 
-    /// Returns the restriction for a table, or `None` if all sections are shown.
+    /// Returns a row filter for the selected section, or `None` if all sections are shown.
     pub fn restriction<R: 'static>(&self, is_in: fn(&R, &Section) -> bool) -> Option<Restriction<R>> {
         let section = self.section()?.clone();
         Some(Box::new(move |row: &R| is_in(row, &section)))
@@ -85,13 +85,13 @@ pub fn with_section(heading: &str, section: Option<&str>) -> String {
     }
 }
 
-/// Returns the first of `names` after `current` in alphabetical order, or `None` after the last. For lists whose rows
-/// name their sections.
+/// Returns the section name that follows `current` alphabetically, or `None` if `current` is the last. Used by lists
+/// whose rows already contain section names.
 pub fn next_name<'a>(names: impl Iterator<Item = &'a String>, current: Option<&String>) -> Option<String> {
     names.filter(|name| Some(*name) > current).min().cloned()
 }
 
-/// Adds the section filter to a listing. The listing's scope must contain the key.
+/// Adds the section filter to a listing. The listing's key bindings must include the key that switches sections.
 pub struct BySection<L: Listing<Instructor>> {
     listing: L,
     course: String,

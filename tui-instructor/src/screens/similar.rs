@@ -142,7 +142,7 @@ impl Screen<Instructor> for SimilarScreen {
         let Message::Comparison(result) = message else { return };
         self.is_comparing = false;
         if let Some(comparison) = self.list.finish(request, result) {
-            // From now on, a refresh only reads the result.
+            // Export the submissions only once. Later refreshes just reread the comparison's result.
             self.options.export = false;
             self.command = comparison.command.clone().or_else(|| self.command.take());
         }

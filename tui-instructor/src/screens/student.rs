@@ -24,7 +24,7 @@ use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
 
-/// From this width, the questions are beside the work instead of below it.
+/// The minimum width for showing the student's questions beside their work instead of below it.
 const MIN_SIDE_BY_SIDE_WIDTH: u16 = 160;
 
 /// Shows a student's standing in a course, and lets the user grade, extend and excuse the student's work.

@@ -101,7 +101,8 @@ pub fn with_selected(heading: &str, selected: usize) -> String {
     if selected == 0 { heading.to_owned() } else { format!("{heading}: {selected} selected") }
 }
 
-/// Returns the question to ask before saving a score above the maximum. Work without points is all extra credit.
+/// Returns a confirmation prompt if the score is above the maximum. There is no prompt for an assignment worth 0
+/// points, where every score is extra credit.
 pub fn extra_credit_question(score: i64, possible: i64) -> Option<Confirm> {
     (possible > 0 && score > possible).then(|| Confirm {
         question: format!("{} is above the maximum of {}.", text::points(score), text::points(possible)),

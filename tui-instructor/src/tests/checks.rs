@@ -76,7 +76,8 @@ fn passages_are_side_by_side() {
     assert!(case.body.starts_with("Same typo.") && case.visibility() == v1::ThreadVisibility::Private);
 }
 
-/// Another export would set the result aside that the user has just made.
+/// An export renames any existing result file. Exporting on refresh would therefore hide the result that the user has
+/// just produced.
 #[test]
 fn refresh_does_not_export_again() {
     let (mut program, mut fake) = start_and_press("enter enter %");
@@ -92,7 +93,7 @@ fn refresh_does_not_export_again() {
 }
 
 #[test]
-fn new_zone_keeps_times_of_day() {
+fn changing_time_zone_keeps_local_times() {
     let (mut program, mut fake) = start_and_press("enter S tab tab tab tab");
     program.keys(&["backspace"; 6].join(" "));
     program.type_text("Lisbon");

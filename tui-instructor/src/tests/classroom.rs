@@ -20,8 +20,8 @@ fn open<S: Screen<Instructor> + 'static>(screen: fn(AssignmentRef) -> S) -> (Har
 }
 
 #[test]
-fn section_key_limits_lists() {
-    // The submissions and the people.
+fn lists_can_be_filtered_by_section() {
+    // Test both the list of submissions and the roster.
     for pressed in ["enter enter", "enter 2"] {
         let (mut program, mut fake) = start_and_press(pressed);
         program.assert_shows("Lovelace");
@@ -43,7 +43,7 @@ fn section_key_limits_lists() {
 }
 
 #[test]
-fn section_key_limits_assignments() {
+fn assignments_can_be_filtered_by_section() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = super::settled(&mut fake);
     program.keys("enter v");
@@ -62,7 +62,7 @@ fn section_key_limits_assignments() {
 }
 
 #[test]
-fn marks_do_not_wait_for_each_other() {
+fn can_mark_attendance_while_save_is_pending() {
     let (mut program, mut fake) = open(AttendanceScreen::new);
     program.keys("y x");
     program.settle(|effect| fake.answer(effect));

@@ -1,4 +1,4 @@
-//! Tests of the question that a change of rules asks.
+//! Tests of the confirmation prompt that appears when a change to the grading rules would affect grades.
 
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::app::Input;
@@ -35,7 +35,7 @@ fn ask(question: Question) -> (Harness<Instructor>, Receiver<Answer>) {
 }
 
 #[test]
-fn shows_effect_before_saving() {
+fn prompt_shows_grade_changes_before_saving() {
     let (program, mut answers) = ask(Question::lower(3, impact()));
     program.assert_shows("12 up, 3 down, 2 letters change.");
     program.assert_shows("3 posted grades would fall.");
@@ -44,7 +44,7 @@ fn shows_effect_before_saving() {
 }
 
 #[test]
-fn keys_answer_the_question() {
+fn keys_confirm_decline_or_cancel_prompt() {
     for (question, key, expected) in [
         (Question::lower(3, impact()), "y", Ok(Answer::Yes)),
         (Question::lower(3, impact()), "n", Ok(Answer::No)),

@@ -59,7 +59,7 @@ fn home_task_opens_its_screen() {
 }
 
 #[test]
-fn home_limits_reloads_during_rush() {
+fn home_throttles_reloads_during_burst_of_submissions() {
     let (mut program, mut fake) = start_and_press("");
     let mut charts = 0;
     for _ in 0..50 {
@@ -83,9 +83,9 @@ fn types_scores_down_a_column() {
     assert_eq!(typed_scores(&fake), [("ada", "hw1", 75_000), ("chen", "hw1", 9 * POINT), ("chen", "hw2", 2 * POINT)]);
 }
 
-/// The next score would otherwise go to the student who slid under the cursor.
+/// A reload can put a different student under the cursor. If typing continued, that student would get the next score.
 #[test]
-fn reload_that_moves_selection_suspends_typing() {
+fn score_entry_stops_if_reload_moves_selection() {
     let (mut program, mut fake) = start_and_press("enter 6 e 7");
     program.change(event(v1::EventKind::Enrollment));
     settle_altered(&mut program, &mut fake, |message| {
@@ -108,7 +108,7 @@ fn typed_score_above_maximum_needs_confirming() {
 }
 
 #[test]
-fn typing_ex_excuses() {
+fn typing_ex_as_score_excuses_student() {
     let (program, fake) = start_and_press("enter 6 e q enter");
     program.assert_shows("Type a score such as 7.5");
     assert!(fake.changes.is_empty());
@@ -152,7 +152,7 @@ fn gradebook_filters_by_section_and_id() {
 }
 
 #[test]
-fn extends_selected_students() {
+fn gives_extension_to_selected_students() {
     let (_, fake) = start_and_press("enter 6 l space j space o 2 d tab f l u ctrl-s");
     let user = |change: &Change| match change {
         Change::PostponeDates(request) => format!("{} {}", request.user, request.seconds),
@@ -172,7 +172,7 @@ fn moves_dates_of_selected_assignments() {
 }
 
 #[test]
-fn publishes_only_unpublished_selection() {
+fn bulk_publish_skips_already_published_assignments() {
     let (_, fake) = start_and_press("enter space j space p y");
     assert!(matches!(several(&fake), [Change::UpdateAssignment(it)] if it.assignment == "project"));
 }
@@ -196,7 +196,7 @@ fn new_assignment_needs_only_title() {
 }
 
 #[test]
-fn student_page_excuses_late_joiner() {
+fn can_excuse_work_due_before_student_joined() {
     let (mut program, mut fake) = start_and_press("enter 2 j enter");
     for text in ["id s7001", "late-days 1 of 3 left", "2 late days", "extension"] {
         program.assert_shows(text);
@@ -213,13 +213,13 @@ fn student_page_gives_extra_time() {
 }
 
 #[test]
-fn fetches_work_from_submissions() {
+fn submission_list_can_download_all_work() {
     let (_, fake) = start_and_press("enter enter E enter");
     assert!(matches!(fake.changes.last(), Some(Change::FetchWork(_, dir)) if dir.ends_with("cs101-hw1")));
 }
 
 #[test]
-fn finder_reaches_students_and_screens() {
+fn finder_opens_students_and_screens() {
     for (query, expected) in [("s7001", "2 Questions"), ("late days", "Allowances in cs101")] {
         let (mut program, mut fake) = start_and_press(":");
         program.type_text(query);
@@ -247,7 +247,7 @@ fn paper_exam_lists_students() {
 }
 
 #[test]
-fn paper_exam_lists_no_submissions() {
+fn paper_exam_hides_submission_status() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = at_home();
     settle_altered(&mut program, &mut fake, |message| {
@@ -265,7 +265,7 @@ fn paper_exam_lists_no_submissions() {
 }
 
 #[test]
-fn assignments_start_at_nearest_due_date() {
+fn home_preselects_assignment_with_nearest_due_date() {
     let mut program = at_home();
     settle_altered(&mut program, &mut Fake::new(Scenario::Busy), |message| {
         if let Message::Agenda(_, Ok(agenda)) = message {
@@ -276,7 +276,7 @@ fn assignments_start_at_nearest_due_date() {
 }
 
 #[test]
-fn common_keys_have_one_meaning() {
+fn common_keys_are_consistent_across_screens() {
     let meanings = |key: &str| -> BTreeSet<&'static str> {
         let actions = SCOPES.iter().flat_map(lectern_tui_kit::action::Scope::actions);
         actions.filter(|action| action.keys.contains(&key)).map(|action| action.label).collect()
@@ -284,7 +284,7 @@ fn common_keys_have_one_meaning() {
     assert_eq!([meanings("f"), meanings("c")], [BTreeSet::from(["feedback"]), BTreeSet::from(["criterion"])]);
 }
 
-/// The user has bound keys that are now the defaults of other actions.
+/// An existing key bindings file may use keys that have since become the defaults of other actions.
 #[test]
 fn keys_file_of_last_release_still_loads() {
     let file = "[gradebook]\nexport = ['e']\ncurve = ['x']\n[assignments]\ndelete = ['d']\n[home]\ncalendar = ['1']";
@@ -292,7 +292,7 @@ fn keys_file_of_last_release_still_loads() {
 }
 
 #[test]
-fn correction_waits_for_score_in_flight() {
+fn corrected_score_waits_for_previous_save() {
     let (mut program, mut fake) = start_and_press("enter 6 e");
     program.keys("7 enter up 8 enter");
     assert_eq!(program.effects().filter(|effect| matches!(effect, Effect::Change { .. })).count(), 1);
@@ -303,7 +303,7 @@ fn correction_waits_for_score_in_flight() {
 }
 
 #[test]
-fn selection_follows_its_column() {
+fn assignment_stays_selected_when_columns_shift() {
     let (mut program, mut fake) = start_and_press("enter 6 e tab");
     program.change(event(v1::EventKind::Assignment));
     settle_altered(&mut program, &mut fake, |message| {
@@ -319,9 +319,9 @@ fn selection_follows_its_column() {
     assert_eq!(typed_scores(&fake), [("ada", "hw2", 2 * POINT)]);
 }
 
-/// Otherwise a course's row would count other work than its tasks.
+/// If only one of the two were reloaded, the counts in a course's row could disagree with the task list.
 #[test]
-fn home_reloads_courses_with_tasks() {
+fn home_reloads_courses_and_tasks_together() {
     let (mut program, mut fake) = start_and_press("");
     let mut reads = [0, 0];
     for is_last in [false, false, false, true] {
@@ -336,7 +336,7 @@ fn home_reloads_courses_with_tasks() {
 }
 
 #[test]
-fn widening_loads_preview() {
+fn widening_terminal_loads_submission_preview() {
     let (mut program, mut fake) = start_and_press("3");
     program.keys("enter");
     program.screen();

@@ -1,10 +1,10 @@
-//! Tests of the end of term on the screen.
+//! Tests of the end-of-term screens, which post grades and set final grades.
 
 use super::{keys, settle_altered, start_and_press};
 use crate::effects::{Change, Message};
 
 #[test]
-fn post_all_asks_first() {
+fn posting_all_grades_needs_confirmation() {
     let (mut program, mut fake) = start_and_press("enter 6");
     program.keys("T");
     settle_altered(&mut program, &mut fake, |message| {
@@ -21,14 +21,14 @@ fn post_all_asks_first() {
 }
 
 #[test]
-fn form_sets_incomplete() {
+fn final_grade_can_be_set_to_incomplete() {
     let (_, fake) = start_and_press("enter 6 T M tab I tab tab i l l ctrl-s");
     let [Change::SetFinalGrade(request)] = &*fake.changes else { panic!("{:?}", fake.changes) };
     assert_eq!((&*request.label, request.percent, &*request.reason), ("I", None, "ill"));
 }
 
 #[test]
-fn form_takes_only_one_grade() {
+fn form_rejects_percentage_combined_with_letter() {
     let (program, fake) = start_and_press("enter 6 T M 9 0 tab I tab tab i l l ctrl-s");
     program.assert_shows("Fill in only one");
     assert_eq!(fake.changes, []);

@@ -380,7 +380,7 @@ fn exports_scores_as_workbook() {
 }
 
 #[test]
-fn export_like_previews_first() {
+fn export_using_template_file_is_previewed() {
     let (mut program, _) = start_and_press("enter 6 B");
     program.type_text("canvas.csv");
     program.keys("ctrl-s");
@@ -573,7 +573,7 @@ fn finalizing_grades_warns_about_ungraded_work() {
 }
 
 #[test]
-fn list_of_work_to_grade_opens_only_ungraded_work() {
+fn work_to_grade_skips_graded_submissions() {
     let (mut program, mut fake) = start_and_press("w enter enter");
     program.assert_shows("Ada Lovelace · 1 of 18");
     keys(&mut program, &mut fake, "esc w enter");

@@ -1,4 +1,4 @@
-//! Tests of calculated columns, the result table and admission on the screen.
+//! Tests of the screens for calculated gradebook columns, the table of result rules, and admission lists.
 
 use lectern_proto::{POINT, v1};
 
@@ -21,14 +21,14 @@ fn form_marks_syntax_error() {
 }
 
 #[test]
-fn cap_template_keeps_policy() {
+fn adding_capped_column_keeps_grading_scale() {
     let (_, fake) = start_and_press("enter 6 = < x tab t o t a l tab 9 9 ctrl-s");
     let policy = saved_policy(&fake);
     assert_eq!((&*policy.columns[0].formula, policy.levels.len()), ("min(total, 99)", 3));
 }
 
 #[test]
-fn hurdle_template_writes_table() {
+fn minimum_score_template_creates_result_rules() {
     let (_, fake) = start_and_press("enter 6 = h h w 1 tab 4 0 ctrl-s");
     let rows: Vec<String> = saved_policy(&fake).results.iter().map(lectern_grading::results::format_row).collect();
     assert_eq!(rows, ["{letter}: percent(hw1) >= 40", "F"]);

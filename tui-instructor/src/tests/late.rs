@@ -6,7 +6,7 @@ use super::{keys, start_and_press};
 use crate::effects::Change;
 
 #[test]
-fn gives_group_its_own_rule() {
+fn sets_late_rule_for_assignment_group() {
     let (mut program, mut fake) = start_and_press("enter L j");
     program.assert_shows("as in the course");
     keys(&mut program, &mut fake, "enter ctrl-u");
@@ -23,7 +23,7 @@ fn gives_group_its_own_rule() {
 }
 
 #[test]
-fn adds_allowance() {
+fn adds_retake_allowance_to_policy() {
     let (mut program, mut fake) = start_and_press("enter L S tab");
     program.type_text("retakes=2");
     keys(&mut program, &mut fake, "ctrl-s");
@@ -33,7 +33,7 @@ fn adds_allowance() {
 }
 
 #[test]
-fn gives_student_more_units() {
+fn gives_student_more_late_days() {
     let (mut program, mut fake) = start_and_press("enter L w");
     program.assert_shows("late-days 1 of 3");
     keys(&mut program, &mut fake, "a 2 ctrl-s");
@@ -42,7 +42,7 @@ fn gives_student_more_units() {
 }
 
 #[test]
-fn grants_shorter_extension() {
+fn grants_shorter_extension_than_requested() {
     let (mut program, mut fake) = start_and_press("enter 7 E y");
     program.assert_shows("asks for 2 days more: I have the flu.");
     program.keys("ctrl-u");
@@ -53,7 +53,7 @@ fn grants_shorter_extension() {
 }
 
 #[test]
-fn gives_a_week_more() {
+fn extension_form_accepts_duration_in_words() {
     let (mut program, mut fake) = start_and_press("enter enter o shift-tab");
     program.type_text("ill");
     program.keys("tab tab tab");

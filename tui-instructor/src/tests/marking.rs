@@ -280,7 +280,7 @@ fn shows_other_grader_until_hold_expires() {
     program.assert_shows("Tom Thumb is grading this");
     program.advance_time(60_000);
     program.assert_hides("Tom Thumb is grading this");
-    // Leaving the screen releases this user's grading hold.
+    // Leaving the screen releases the hold that tells other graders that this user is grading the submission.
     program.keys("esc");
     let mut released = false;
     program.settle(|effect| {

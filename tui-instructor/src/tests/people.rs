@@ -51,7 +51,7 @@ fn sis_id_is_sent_only_if_edited() {
 }
 
 #[test]
-fn leaving_uncopied_codes_asks_for_confirmation() {
+fn leaving_without_copying_codes_needs_confirmation() {
     let (mut program, mut fake) = start_and_press("enter 2 K");
     program.assert_shows("everyone without a working code");
     keys(&mut program, &mut fake, "ctrl-s");

@@ -1,4 +1,4 @@
-//! The doctor's checks. Each reports its warnings and problems, or else one line that says what it found.
+//! The checks that `doctor` runs. Each check reports warnings and problems, or a one-line summary if there are none.
 
 use std::collections::BTreeSet;
 
@@ -9,15 +9,16 @@ use super::{Facts, Finding, Level};
 
 const HOUR_MS: i64 = 60 * 60 * 1000;
 const DAY_MS: i64 = 24 * HOUR_MS;
-/// How long before its expiry a certificate or token is reported.
+/// A certificate or token gets a warning if it expires within this time.
 const EXPIRY_WARNING_MS: i64 = 30 * DAY_MS;
 /// Replacing the CA takes planning, so its expiry is reported earlier.
 const CA_WARNING_MS: i64 = 180 * DAY_MS;
-/// The age at which a nightly backup has been missed.
+/// If the latest backup is older than this, a nightly backup was missed.
 const MAX_BACKUP_AGE_MS: i64 = 26 * HOUR_MS;
-/// A node whose clock is further than this from the others' can't lead.
+/// A node can't be the leader if its clock differs from the other nodes' clocks by more than this.
 const MAX_CLOCK_OFFSET_SECONDS: f64 = 1.0;
-/// A difference between cluster time and the leader's clock that waiting doesn't soon correct.
+/// How far cluster time may be ahead of the leader's clock. A larger gap is reported, because the clock would take too
+/// long to catch up.
 const MAX_TIME_AHEAD_MS: i64 = 60_000;
 
 /// Runs all checks.
@@ -394,7 +395,7 @@ mod tests {
     }
 
     #[test]
-    fn unknown_facts_are_not_ok() {
+    fn missing_data_is_reported_as_not_checked() {
         let mut facts = Facts { workers: Err("only operators can see them".into()), ..healthy() };
         facts.cluster.nodes.values_mut().for_each(|node| node.status.maintenance = None);
         let unchecked = all(&facts).into_iter().filter(|finding| finding.message.starts_with("Not checked"));

@@ -23,9 +23,9 @@ use crate::orders::sentence;
 /// The actions available on the node screen.
 pub const SCOPE: Scope = Scope { name: "node", title: "One node", groups: &[&ONE_NODE, &MEMBERSHIP, &SCROLL] };
 
-/// The width of a fact's label.
+/// The width of the label before each of the node's details.
 const LABEL_WIDTH: usize = 13;
-/// The minimum screen width for showing facts in two columns.
+/// The minimum screen width for showing the node's details in two columns.
 const MIN_TWO_COLUMN_WIDTH: u16 = 72;
 /// The maximum number of events shown.
 const MAX_EVENTS: usize = 50;

@@ -322,7 +322,7 @@ impl Overview {
         // An active filter takes one extra line.
         let filter = u16::from(self.nodes.text_focus() || self.nodes.shown_count() < self.nodes.rows().len());
         let nodes = slice(top, (wanted + filter).min(available - MIN_LOG_HEIGHT));
-        // Frames separate the parts, except in plain mode.
+        // Only plain mode needs gaps between the panes. In other modes, their frames separate them.
         let gap = if ctx.plain { gap } else { 0 };
         // Place a part below the previous one, unless doing so would leave too few lines for the log.
         let below = |above: Rect, height: u16| {

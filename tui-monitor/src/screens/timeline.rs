@@ -21,7 +21,7 @@ pub fn height(live: &Live, ctx: &RenderContext) -> u16 {
     if ctx.plain || live.roles.is_empty() {
         return 0;
     }
-    // A pane needs two rows inside to get a frame.
+    // Reserve at least two rows of content, because a smaller pane is drawn without a frame.
     u16::try_from(live.roles.len().max(2) + 2).unwrap_or(u16::MAX)
 }
 

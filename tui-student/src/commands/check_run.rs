@@ -1,4 +1,4 @@
-//! The `check run` subcommand. It runs the public tests on this machine, and on the server if that fails.
+//! The `check run` subcommand. It runs the public tests on this machine, or on the server if they can't run here.
 
 use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
@@ -17,7 +17,7 @@ use super::piped::{Content, Piped};
 use super::submit::content_root;
 use crate::cli::RunArgs;
 
-/// The file in which the tests find a submitted text.
+/// The name of the file through which a submission's text is passed to the tests.
 const TEXT_FILE: &str = "submission.txt";
 
 pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
@@ -51,13 +51,13 @@ pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
                 note(&format!("Not run on this machine: {}.", problem.trim_end_matches('.')), session);
                 return run_remotely(&remote, files.len(), &args, session).await;
             }
-            // Without a local runner, the server's reason is the one that the student can act on.
+            // No runner is installed on this machine. Return the server's error, which is more useful to the student.
             Err(error) if problem.contains(lectern_cli::runner::NOT_INSTALLED) => return Err(error),
             Err(error) => note(&format!("The tests can't run on the server: {error}."), session),
         }
     }
     match local {
-        // The runner shows the script and asks for consent.
+        // The tests' setup script needs approval. Run again and let the runner show the script and ask for consent.
         Err(error) if error.to_string().contains(ALLOW_SETUP) && !args.exit_code => {
             if !prepare().await?.print(session.is_json()).await? {
                 return Err(not_run());

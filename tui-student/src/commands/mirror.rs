@@ -1,10 +1,10 @@
 //! The `mirror DIR` subcommand, which saves the user's course materials for offline reading.
 //!
 //! ```text
-//! DIR/cs101/index.md              what there is, by module, with links
+//! DIR/cs101/index.md              links to all materials, grouped by module
 //! DIR/cs101/syllabus.md
-//! DIR/cs101/Week 1/notes-1.pdf    by the material's short name, which no other has
-//! DIR/cs101/materials/index.md    a material of no module that is called as one of the first two
+//! DIR/cs101/Week 1/notes-1.pdf    a material, saved under its unique short name
+//! DIR/cs101/materials/index.md    a material without a module, if its name clashes with the index or syllabus
 //! ```
 
 use std::path::Path;

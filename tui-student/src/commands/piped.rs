@@ -35,7 +35,7 @@ pub enum Content {
 }
 
 impl Piped {
-    /// Reads standard input into a temporary file. Errors name `command` in their advice.
+    /// Reads standard input into a temporary file. `command` is the subcommand to show in usage hints.
     pub fn read(command: &str, assignment: &AssignmentRef) -> Result<Self> {
         let hint = format!("send your work as input: {command} {assignment} < FILE");
         if io::stdin().is_terminal() {

@@ -36,7 +36,8 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Says what a new attempt costs. Resuming an attempt costs nothing more.
+/// Returns a warning if starting an attempt has a cost, such as a late penalty. Returns `None` if an attempt is in
+/// progress, since resuming it is free.
 async fn cost_warning(quiz: &AssignmentRef, session: &Session) -> Result<Option<String>> {
     let AssignmentRef { course, assignment } = quiz.clone();
     let found = session.call(v1::GetQuizRequest { course: course.clone(), assignment: assignment.clone() }).await?;

@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn unopened_work_names_opening_time() {
+    fn unopened_assignment_shows_when_it_opens() {
         let mine = Some(v1::MySubmissionState { unlock_at_ms: Some(0), ..Default::default() });
         let unopened = v1::Assignment { content_hidden: true, mine, ..Default::default() };
         assert_eq!(starter_files_text(&unopened, 0), format!("The assignment opens {}.", text::time(0)));

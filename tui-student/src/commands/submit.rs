@@ -92,13 +92,14 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
     Ok(())
 }
 
-/// Says what submitting now costs, as a retake and as late work.
+/// Returns a warning if submitting now has a cost, because the attempt is a retake or is late.
 fn cost_warning(assignment: &AssignmentRef, details: &v1::GetAssignmentResponse) -> Option<String> {
     let retake = details.assignment.as_ref().and_then(late_rule::retake_notice);
     retake.into_iter().chain(lateness::penalty_warning(assignment, details)).reduce(|all, next| format!("{all} {next}"))
 }
 
-/// If a late attempt doesn't count because an earlier one was on time, returns its number and the offer to choose it.
+/// Builds a prompt that offers to make the new, late attempt count instead of an earlier on-time attempt. Returns the
+/// new attempt's number and the prompt, or `None` if there is no such choice.
 fn choice_question(details: &v1::GetAssignmentResponse, outcome: &SubmitOutcome) -> Option<(u32, String)> {
     let (submission, counted) = (outcome.submission.as_ref()?, outcome.counted?);
     if !submission.late || counted.locked || counted.because() != v1::CountsBecause::OnTime {

@@ -52,7 +52,7 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     Ok(())
 }
 
-/// Returns the failed test that `name` names, or the first one. Returns `None` if no name is given and no test failed.
+/// Returns the failed test that matches `name`. Without a name, returns the first failed test, if any.
 fn choose<'a>(report: &'a v1::CheckReport, name: Option<&str>) -> Result<Option<&'a v1::TestResult>> {
     let failed = || report.tests.iter().filter(|test| !test.passed);
     let Some(name) = name else { return Ok(failed().next()) };

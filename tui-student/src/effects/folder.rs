@@ -14,9 +14,10 @@ use lectern_proto::v1;
 
 use crate::model::AssignmentRef;
 
-/// The shortest pause between two looks at a folder.
+/// The minimum delay between two scans of an unchanged folder.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
-/// The pause is at least this many times as long as a look takes, so that a large folder costs little processor time.
+/// The delay between scans is at least the last scan's duration times this factor. This limits the CPU time spent on a
+/// large folder.
 const POLL_BACKOFF: u32 = 20;
 /// How long a folder must stay unchanged after a change. Editors save a file in several steps.
 const SETTLE_TIME: Duration = Duration::from_millis(50);
@@ -46,13 +47,14 @@ pub(super) async fn start(assignment_ref: &AssignmentRef, session: &Session) -> 
     let mut wanted = details.attachments.clone();
     wanted.retain(|file| is_new(file) && submitted.iter().all(|own| own.name != file.name));
     let begun = starter::begin_with(&path, assignment_ref, &details, &wanted, ForceArg::default(), session).await?;
-    // Only files that were just unpacked from a starter archive can be in the way.
+    // Let the submitted files overwrite those just unpacked from a starter archive. Files that existed earlier were
+    // filtered out above.
     let force = ForceArg { force: !begun.unpacked.is_empty() };
     transfer::save_all(&Download::in_dir(&path, &submitted), force, session).await?;
     Ok(path)
 }
 
-/// Returns the folder's files once they differ from `known`, or at once if `known` is `None`.
+/// Waits until the folder's files differ from `known`, then returns them. Doesn't wait if `known` is `None`.
 pub(super) async fn watch(path: &Path, known: Option<Vec<WorkFile>>) -> Result<Vec<WorkFile>> {
     let mut last = known.clone();
     loop {
@@ -147,7 +149,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn watch_reports_saved_work_only() {
+    async fn watch_ignores_temporary_editor_files() {
         let dir = tempfile::tempdir().unwrap();
         let write = |name: &str, text: &str| std::fs::write(dir.path().join(name), text).unwrap();
         write("main.py", "1");

@@ -43,7 +43,7 @@ macro_rules! reads {
             Home(Result<v1::GetHomeResponse, Failure>),
             /// The home screen's data from this machine's cache, if any.
             LastHome(Option<Box<v1::GetHomeResponse>>),
-            /// The copy of an assignment that was saved on this machine. It precedes the server's response.
+            /// The locally cached copy of an assignment. This message arrives before the server's response.
             SavedAssignment(Box<v1::Assignment>),
             /// The result of creating a working folder.
             FolderStarted(Result<PathBuf, Failure>),
@@ -138,11 +138,11 @@ reads! {
         offline::save_assignment(session, &assignment).await;
         (assignment, response.now_ms)
     }
-    /// A file, with the given comments placed in it.
+    /// A file from the server, annotated with the given line comments.
     Source(file: v1::FileRef, comments: Vec<v1::LineComment>) => Source {
         check_auth(Source::fetch(&file, comments, session).await, reply).await?
     }
-    /// A file on this machine, with the given comments placed in it.
+    /// A file on this machine, annotated with the given line comments.
     LocalSource(path: PathBuf, comments: Vec<v1::LineComment>) => Source {
         folder::read(path, comments).await?
     }
@@ -186,11 +186,11 @@ reads! {
     Grades(course: String) => Grades {
         check_auth(grades(session, course).await, reply).await?
     }
-    /// How the student's grade in a course came about.
+    /// An explanation of how the student's course grade was calculated.
     CourseGrade(course: String) => Box<v1::ExplainCourseGradeResponse> {
         Box::new(call(session, v1::ExplainCourseGradeRequest { course, ..Default::default() }, reply).await?)
     }
-    /// How the student's score in an assignment came about, if the server says.
+    /// An explanation of the student's score in an assignment, if the server provides one.
     Explanation(place: AssignmentRef) => Option<v1::ScoreExplanation> {
         lectern_cli::explanation::try_fetch(&place, "", session).await
     }

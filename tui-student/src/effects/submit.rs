@@ -124,7 +124,7 @@ fn collect(paths: &[PathBuf]) -> Result<(Walk, bool), Error> {
         && path.is_dir()
     {
         let mut walk = walk_directory(path)?;
-        // A damaged starter file must not prevent a submission.
+        // Ignore errors in the folder's `.lectern.toml`. They must not prevent a submission.
         if path.join(STARTER_FILE).is_file()
             && let Ok(Some(started)) = starter::find(path)
         {

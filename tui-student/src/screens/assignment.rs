@@ -286,7 +286,7 @@ impl AssignmentScreen {
         } else if model.sending.contains(&self.assignment_ref) {
             Span::styled("being submitted", theme.info)
         } else {
-            // The tests have their own line.
+            // Leave the test results out of the status, because the header shows them on a separate line.
             let is_failing = mine.tests.as_ref().is_some_and(lectern_cli::check::is_failing);
             let mine = Some(v1::MySubmissionState { tests: None, ..mine });
             let status = words::assignment_status(&v1::Assignment { mine, ..assignment.clone() }, ctx);

@@ -19,7 +19,7 @@ use crate::model::Model;
 use crate::program::Student;
 use crate::screens::grades::affects_grades;
 
-/// Shows how the course grade came about, and what the next grade needs.
+/// Shows how the course grade was calculated, and what the student needs to reach the next higher grade.
 pub struct CourseGradeScreen {
     course: String,
     explanation: LiveQuery<Box<v1::ExplainCourseGradeResponse>>,

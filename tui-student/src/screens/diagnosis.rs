@@ -1,4 +1,4 @@
-//! The screen that explains a failed test, and takes it to the tutor or the staff.
+//! The screen that explains a failed test, and lets the student ask the tutor or the staff about it.
 
 use crossterm::event::MouseEvent;
 use lectern_diagnosis::{SourceFile, TestQuestion, diagnose};
@@ -22,7 +22,7 @@ use crate::model::Model;
 use crate::program::Student;
 use crate::screens::workbench::FailedTest;
 
-/// Shows why a test failed. Nothing leaves the program until the student confirms a question.
+/// Shows why a test failed. Nothing is sent to the tutor or the staff until the student confirms.
 pub struct DiagnosisScreen {
     failed: FailedTest,
     files: Remote<Vec<SourceFile>>,

@@ -181,7 +181,7 @@ impl GradeScreen {
     fn update_panels(&mut self, cx: &mut Cx<'_, Student>) {
         let (grade, possible) = self.row().map(|row| (row.grade.clone(), row.points_possible)).unwrap_or_default();
         let grade = grade.unwrap_or_default();
-        // The rubric panel has the scores, so the feedback lists only the criteria that have more to say.
+        // The rubric panel already shows the scores, so the feedback lists only criteria with a level or a comment.
         let mut written = grade.clone();
         written.marks.retain(|mark| !mark.level_titles.is_empty() || !mark.comment.trim().is_empty());
         self.feedback.set(&rubric::feedback_markdown(&written));
@@ -229,7 +229,8 @@ impl GradeScreen {
             let (work, side) = split_at(area, area.width - (area.width * 2 / 5).clamp(35, 70));
             std::iter::once(work).chain(stack(side, &needed[1..], needed.len() - 2)).collect()
         } else {
-            // The rubric is short, so the feedback gets the space while the rubric has the focus.
+            // The focused panel gets the spare rows. The rubric is too short to need them, so while it is focused they
+            // go to the feedback.
             let main = panels.iter().position(|panel| *panel == self.focus() && *panel != Panel::Rubric);
             stack(area, &needed, main.unwrap_or(panels.len() - 1))
         };

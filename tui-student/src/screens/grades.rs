@@ -254,7 +254,7 @@ fn total_facts(total: &v1::CourseTotal, is_what_if: bool, ctx: &RenderContext) -
     let final_text = format!("Final grade {} with missing work as 0", course_grade::final_grade(total));
     let final_line = total.r#final.map(|_| Line::styled(final_text, theme.dim));
     if total.current.is_none() {
-        // A formula can need work that has no score yet.
+        // The current grade can also be missing because its formula depends on work that has no score yet.
         return vec![
             final_line.filter(|_| total.is_score).unwrap_or_else(|| Line::styled("No grades yet.", theme.dim)),
         ];

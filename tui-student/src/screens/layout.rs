@@ -19,11 +19,12 @@ pub fn split_at(area: Rect, width: u16) -> (Rect, Rect) {
     (left, Rect { x: left.right(), width: area.width - left.width, ..area })
 }
 
-/// Stacks panels that need the given heights. The panel at index `main` gets all remaining rows, and at least half.
+/// Stacks panels vertically. `needed` holds the height that each panel asks for. The panel at index `main` gets all
+/// rows that the others leave, and at least half of `area` if it needs that much.
 pub fn stack(area: Rect, needed: &[u16], main: usize) -> Vec<Rect> {
     let mut spare = area.height.saturating_sub(needed.get(main).copied().unwrap_or(0)).max(area.height / 2);
     let mut heights = vec![0; needed.len()];
-    // The short panels go first, and leave their unused share to the others.
+    // Allocate rows to the shortest panels first, so that taller panels can use what is left of their shares.
     let mut others: Vec<usize> = (0..needed.len()).filter(|at| *at != main).collect();
     others.sort_by_key(|at| needed[*at]);
     for (done, at) in others.iter().enumerate() {

@@ -27,7 +27,8 @@ pub struct MoreTimeScreen {
 }
 
 impl MoreTimeScreen {
-    /// Opens the form, unless it is too late to ask. A pending request can still be withdrawn then.
+    /// Opens the form, unless the due date has passed. If a request is pending, the form opens regardless, so that the
+    /// student can withdraw the request.
     pub fn open(assignment: &v1::Assignment, cx: &mut Cx<'_, Student>) {
         let grace_ms = assignment.late_terms.as_ref().map_or(0, |terms| i64::from(terms.grace_seconds) * 1000);
         let is_overdue = assignment.mine.and_then(|mine| mine.due_at_ms).is_some_and(|due| due + grace_ms < cx.now_ms);

@@ -87,7 +87,7 @@ pub struct SourceView {
     scroll: Scroll,
     /// The index of the comment that the user last went to.
     comment: usize,
-    /// Whether the next frame must scroll to that comment.
+    /// Whether the next draw must scroll to the current comment.
     reveals_comment: Cell<bool>,
 }
 
@@ -182,7 +182,7 @@ fn lay_out(source: &Source, name: &str, width: u16, ctx: &RenderContext) -> Rows
             add_comment(&mut rows, comment, "", digits + 1, ctx);
         }
     }
-    // These comments are on lines that aren't shown.
+    // The remaining comments refer to lines that aren't shown, so list them at the end.
     for (_, comment) in comments {
         add_comment(&mut rows, comment, &format!("line {}: ", comment.line), 0, ctx);
     }

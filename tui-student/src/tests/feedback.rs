@@ -63,7 +63,7 @@ fn review_renders() {
 }
 
 #[test]
-fn comment_follows_its_line() {
+fn comment_is_shown_below_its_line() {
     let mut harness = open_feedback(RenderContext::new(ThemeName::Dark, false));
     harness.size = (120, 40);
     let screen = harness.screen();
@@ -75,7 +75,7 @@ fn comment_follows_its_line() {
 }
 
 #[test]
-fn regrade_names_selected_criterion() {
+fn regrade_request_includes_selected_criterion() {
     let mut harness = open_feedback(RenderContext::new(ThemeName::Dark, false));
     harness.keys("2 G r");
     harness.type_text("See line 6.");

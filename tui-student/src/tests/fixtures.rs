@@ -577,7 +577,7 @@ pub fn rubric_scores() -> Vec<v1::CriterionMark> {
     vec![mark(0, 7, &["Sorts every list"], ""), mark(1, 2, &[], "Say what happens to equal elements.")]
 }
 
-/// Returns the explanation of a course grade whose hurdle is still open.
+/// Returns the explanation of a course grade that requires at least 40% in an exam. The exam has no score yet.
 pub fn course_grade() -> Box<v1::ExplainCourseGradeResponse> {
     let value = |points: i64| v1::CalculatedValue { value: Some(points * POINT), ..Default::default() };
     let hurdle = v1::ExplainedCondition {

@@ -31,7 +31,7 @@ fn line_containing<'a>(screen: &'a str, text: &str) -> &'a str {
 }
 
 #[test]
-fn failing_work_is_not_done() {
+fn work_with_failing_tests_is_flagged() {
     let mut harness = open_home(&home());
     let screen = harness.screen();
     let row = line_containing(&screen, "Linked lists");

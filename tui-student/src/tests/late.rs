@@ -11,7 +11,7 @@ use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::quiz::QuizScreen;
 
-/// Answers all requests. Late work loses everything. The student has a late day, and the teammate has none.
+/// Answers all requests, using a late rule that deducts 100%. The student has one late day, and the teammate has none.
 fn settle(harness: &mut Harness<Student>, due_ms: i64) {
     harness.settle(|effect| {
         let mut messages = respond(ServerMode::Ready, effect)?;
@@ -34,7 +34,7 @@ fn settle(harness: &mut Harness<Student>, due_ms: i64) {
 }
 
 #[test]
-fn submit_prompt_names_teammate() {
+fn late_submission_prompt_mentions_teammate() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     settle(&mut harness, NOW_MS - HOUR_MS);
     harness.keys("e");

@@ -55,9 +55,9 @@ fn key_bindings_do_not_conflict() {
     check_scopes(SCOPES);
 }
 
-/// Screens that take an answer, a message or a path have keys of their own.
+/// Screens for entering an answer, a message or a path are exempt, because they have their own key bindings.
 #[test]
-fn letter_has_one_meaning() {
+fn letter_keys_are_consistent_across_screens() {
     const OWN_KEYS: [&str; 4] = ["take", "practice", "pick", "write"];
     let meanings: [(&str, &[&str]); 3] =
         [("a", &["ask", "why"]), ("c", &["calendar"]), ("f", &["files", "add-files", "next-file"])];

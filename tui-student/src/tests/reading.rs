@@ -63,7 +63,7 @@ fn only_web_links_reach_the_browser() {
 }
 
 #[test]
-fn page_picture_follows_the_page() {
+fn turning_page_loads_its_picture() {
     let mut harness = open(ReaderScreen::new("cs101", library().materials.remove(0)));
     settle(&mut harness);
     harness.keys("l z");

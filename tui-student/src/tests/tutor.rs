@@ -146,7 +146,7 @@ fn long_quotation_is_shown_from_its_start() {
 }
 
 #[test]
-fn style_key_asks_again() {
+fn pressing_b_requests_shorter_answer() {
     let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), None, Role::Student));
     let mut answer =
         v1::TutorAnswer { style: "hints".into(), citations: vec![v1::Citation::default()], ..Default::default() };

@@ -164,7 +164,7 @@ fn editor_opens_at_failing_line() {
 }
 
 #[test]
-fn shows_attempt_without_sandbox() {
+fn shows_submitted_results_if_sandbox_is_missing() {
     let mut harness = start(dark());
     save_file(&mut harness, 1);
     let run = harness.take(is_run).unwrap();
@@ -175,7 +175,7 @@ fn shows_attempt_without_sandbox() {
 }
 
 #[test]
-fn server_tests_folder_after_consent() {
+fn first_run_on_server_needs_consent() {
     let is_remote = |effect: &Effect| matches!(effect, Effect::Read(Read::RemoteTests(..)));
     let save = |harness: &mut Harness<Student>, saves: u64| {
         save_file(harness, saves);
@@ -190,7 +190,7 @@ fn server_tests_folder_after_consent() {
     harness.settle(answer);
     harness.assert_shows("equal keys");
     harness.assert_shows("19 of 20 runs");
-    // A save uses no run.
+    // Saving a file must not start a run on the server, which would use up quota.
     save(&mut harness, 2);
     assert!(!harness.effects().any(is_remote));
     harness.assert_shows("Your files have changed");
@@ -199,7 +199,7 @@ fn server_tests_folder_after_consent() {
 }
 
 #[test]
-fn setup_needs_consent() {
+fn setup_script_needs_consent() {
     let mut harness = start(dark());
     save_file(&mut harness, 1);
     let run = harness.take(is_run).unwrap();

@@ -1,8 +1,8 @@
-//! Recognises code in a model's sentence that the student doesn't have yet.
+//! Detects whether a sentence from the model contains code that the student doesn't already have.
 //!
-//! Code counts whether or not it is marked: inline code, lines that look like statements, and operators with their
-//! operands in plain text. Each piece must occur in the known text, apart from spaces and the kind of quotation marks. A
-//! single name or operator is a word and not code. Code blocks are checked by [`super::Guard`] itself.
+//! This covers code in backticks, lines that look like statements, and operators with their operands in plain text.
+//! Code is new unless it occurs in the text that the student knows, ignoring spaces and the kind of quotation marks. A
+//! single name or operator doesn't count as code. Code blocks are checked by [`super::Guard`] itself.
 
 /// Words that show that a conversation is about a program. They include common file extensions.
 const PROGRAMMING_SIGNS: &[&str] =
@@ -15,7 +15,7 @@ const SOURCE_EXTENSIONS: &str = "c cc cpp cs go h hs ipynb java js kt m ml php p
 /// Words that start a statement if they start a line in lowercase.
 const KEYWORDS: &[&str] =
     &["break", "continue", "def", "elif", "else", "for", "from", "if", "import", "print", "return", "while"];
-/// English words that often stand beside an operator that is only being named.
+/// English words that aren't treated as operands. They often surround an operator in prose, as in "use the + operator".
 const PROSE_WORDS: &[&str] = &[
     "an",
     "and",
@@ -117,7 +117,7 @@ fn tokens(text: &str) -> Vec<Token<'_>> {
         let sign_length = if rest.starts_with("**") { 2 } else { c.len_utf8() };
         let length = (rest.len() - rest.trim_start_matches(is_word_char).len()).max(sign_length);
         if c == '`' {
-            // A run of backticks opens or closes once.
+            // Consecutive backticks form one delimiter, so toggle only at the last of them.
             is_marked ^= !rest[1..].starts_with('`');
         } else if c.is_whitespace() {
             is_joined = false;
@@ -130,13 +130,15 @@ fn tokens(text: &str) -> Vec<Token<'_>> {
     found
 }
 
-/// Joins tokens so that one sequence contains another exactly if its text does.
+/// Joins tokens with a space on both sides of each, so that a substring search matches only whole tokens. Single quotes
+/// become double quotes.
 fn normalise(tokens: &[Token<'_>]) -> String {
     let texts: Vec<&str> = tokens.iter().map(|token| if token.text == "'" { "\"" } else { token.text }).collect();
     format!(" {} ", texts.join(" "))
 }
 
-/// Flags the operators, their operands, and the contents of calls and indexes.
+/// Returns a flag for each token that is true if the token is part of an expression: an operator, an operand, or
+/// anything in the brackets of a call or an index.
 fn expression_flags(tokens: &[Token<'_>]) -> Vec<bool> {
     let (mut flags, mut depth) = (vec![false; tokens.len()], 0_usize);
     for (at, token) in tokens.iter().enumerate() {
@@ -163,7 +165,7 @@ fn expression_flags(tokens: &[Token<'_>]) -> Vec<bool> {
     flags
 }
 
-/// Tells operators from the same signs in English and Markdown: hyphens, bullets, emphasis and percentages.
+/// Returns true if `token` is used as an operator, rather than as a hyphen, bullet, emphasis mark or percent sign.
 fn is_operator(before: Option<&Token<'_>>, token: &Token<'_>, after: Option<&Token<'_>>) -> bool {
     let (Some(before), Some(after)) = (before, after) else { return false };
     let is_tight = token.is_joined && after.is_joined;

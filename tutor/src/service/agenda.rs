@@ -10,7 +10,7 @@ use lectern_search::{content_words, stemmed};
 use super::asker::QuestionContext;
 use super::dates;
 
-/// The subject words that a question about the agenda can have. Any other subject word makes it a different question.
+/// The keywords allowed in a question about the agenda. A question with any other keyword is about something else.
 const AGENDA_WORDS: &str = "agenda announced announcements assignments class coming course deadlines doing done due \
                             finish hand happening homework hw left list missed new news next plan quiz quizzes read \
                             remaining schedule still submit tasks today todo tomorrow tonight turn up week weekend";
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_this_week() {
+    fn lists_work_due_this_week() {
         let text = ask("what do i have to do this week?").expect("an agenda");
         for part in ["Due this week:\n\n- **One**", "After that:\n\n- **Two**", "Overdue:\n\n- **Zero**", "- New room"]
         {
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_other_periods() {
+    fn lists_work_due_tomorrow_or_next_week() {
         assert!(ask("anything due next week").expect("an agenda").starts_with("Due next week:\n\n- **Two**"));
         assert!(ask("homework for tomorrow?").expect("an agenda").starts_with("Nothing is due tomorrow."));
     }

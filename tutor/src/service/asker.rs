@@ -17,8 +17,10 @@ use crate::request::Turn;
 
 /// The number of rows to request per page.
 pub(super) const PAGE_SIZE: u32 = 500;
-/// How many messages back a question may be to be answered in another style. The cluster only searches the latest 50
-/// messages for quoted assignments, so an older question could get more help than its assignment allows.
+/// A student can have an earlier question answered again in another style, if it is at most this many messages back.
+///
+/// The cluster only checks the latest 50 messages for text quoted from assignments. An older question would escape that
+/// check, and could get more help than its assignment allows.
 const MAX_RESTYLE_DISTANCE: usize = 40;
 
 /// A question and its context, as read from the cluster.
@@ -32,7 +34,8 @@ pub(super) struct QuestionContext {
     pub number: u64,
     /// The number of the message to answer.
     pub message: u32,
-    /// The text of the question. If the message only asks for another style, this is the question before it.
+    /// The text of the question. If the latest message only requests another style ("shorter, please"), this holds the
+    /// student's previous question.
     pub text: String,
     /// The messages before the question, oldest first.
     pub history: Vec<Turn>,
@@ -123,8 +126,8 @@ impl QuestionContext {
         Ok((asked, listed))
     }
 
-    /// Finds the style that the student asked for. If the message asks for nothing else, goes back to the question
-    /// before it.
+    /// Finds the style that the student asked for. If the latest message is only a style request, makes the student's
+    /// previous question the one to answer.
     fn resolve_style(&mut self) {
         let earlier = self.history.iter().rev().filter_map(student_text);
         self.requested_style = std::iter::once(self.text.as_str()).chain(earlier).find_map(Style::requested_in);
@@ -344,7 +347,7 @@ async fn fetch_mastery(
 #[derive(Debug, Default, PartialEq)]
 pub(super) struct MaterialText {
     pub pages: Vec<v1::Page>,
-    /// True if a node of an earlier release answered. Such a node garbles the formulas of PDFs.
+    /// True if the text came from a node that runs an older release, which garbles formulas in PDFs.
     pub is_outdated: bool,
 }
 
@@ -427,14 +430,14 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn new_subject_is_searched_alone() {
+    fn query_for_new_topic_omits_previous_question() {
         let history = vec![Turn::Student("What is a loop?".into()), Turn::Tutor("It repeats.".into())];
         let asked = QuestionContext { text: "What is a tuple?".into(), history, ..empty_question() };
         assert_eq!(asked.search_queries()[0], "What is a tuple?");
     }
 
     #[test]
-    fn style_reply_repeats_last_question() {
+    fn style_request_applies_to_previous_question() {
         let history: Vec<Turn> = ["What is a list?", "What is a loop?", "example"]
             .into_iter()
             .flat_map(|text| [Turn::Student(text.into()), Turn::Tutor("So.".into())])
@@ -449,7 +452,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn distant_question_is_not_restyled() {
+    fn style_request_ignores_question_too_far_back() {
         let mut history = vec![Turn::Student("What is a loop?".into())];
         history.resize(MAX_RESTYLE_DISTANCE + 1, Turn::Student("short".into()));
         let mut asked = QuestionContext { text: "short".into(), history, ..empty_question() };

@@ -29,7 +29,8 @@ const MODEL_HEADING: &str = "**In a language model's words:**\n\n";
 #[derive(Debug, Default)]
 pub(super) struct Composer {
     materials: HashMap<String, MaterialInfo>,
-    /// Text that precedes the opening, such as the explanation of a pasted error. Empty or whole paragraphs.
+    /// Text to put at the very start of the answer, such as the explanation of a pasted error. If not empty, it
+    /// consists of whole paragraphs.
     preface: String,
     opening: Opening,
     found: Vec<Passage>,

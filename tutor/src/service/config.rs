@@ -16,7 +16,7 @@ use crate::request::Model;
 /// The recommended language model. It follows instructions, reads code, doesn't spend tokens on thinking, needs about
 /// 3 GB of memory, and has the Apache licence.
 pub const DEFAULT_MODEL: &str = "qwen3:4b-instruct";
-/// The default model of release 0.2. It fails the test of facts.
+/// The default model of release 0.2. It fails the accuracy test in the `facts` module.
 pub const PREVIOUS_DEFAULT_MODEL: &str = "qwen2.5-coder:0.5b";
 
 /// A tutor's configuration. `lectern-tutor run --help` describes each key.
@@ -55,7 +55,7 @@ pub struct Config {
     /// The log filter, in the format of tracing's `EnvFilter`.
     #[serde(default = "default_log")]
     pub log: String,
-    /// The file in which `doctor` saves the models' results in the test of facts. It is beside the configuration.
+    /// The file in which `doctor` saves each model's accuracy test result. It is next to the configuration file.
     #[serde(skip)]
     pub model_tests: PathBuf,
 }
@@ -78,10 +78,10 @@ pub struct OllamaConfig {
     pub url: String,
     /// The name of the language model.
     pub model: String,
-    /// Whether `model` was chosen, as opposed to being the default.
+    /// Whether `model` was set explicitly rather than left at its default.
     #[serde(skip)]
     pub model_is_named: bool,
-    /// Whether the model must pass the test of facts before it answers. See [`Config::requires_test`].
+    /// Whether the model must pass `doctor`'s accuracy test before it answers. See [`Config::requires_test`].
     pub require_test: Option<bool>,
     /// The name of the embedding model. The model is used only if it is installed. An empty name disables embeddings.
     pub embedding: String,
@@ -250,8 +250,10 @@ impl Config {
         Some(Paths { certificate, key, authorities: self.ca.iter().cloned().collect() })
     }
 
-    /// Returns true if the tutor only quotes until its model has passed the test of facts. Unless the file says so, a
-    /// model that it names needn't pass, so that an upgrade silences no tutor.
+    /// Returns true if the model must pass the accuracy test before it may answer. Until then, the tutor only quotes
+    /// the course.
+    ///
+    /// An explicitly configured model is exempt by default, so that existing tutors keep answering after an upgrade.
     pub fn requires_test(&self) -> bool {
         self.ollama.require_test.unwrap_or(!self.ollama.model_is_named)
     }

@@ -19,7 +19,8 @@ pub(super) struct CourseText {
     pub title: String,
     /// The Markdown source. `None` if the assignment hasn't opened for this student yet.
     pub text: Option<String>,
-    /// The question that a staff answer replies to. It is searched, but a student wrote it, so it is no source.
+    /// The question that a staff answer replies to. It is searchable, but isn't used as a source because a student
+    /// wrote it.
     pub question: Option<String>,
 }
 
@@ -51,7 +52,7 @@ impl CourseText {
         Self::new(format!("announcement {}", announcement.announcement_id), format!("Announcement of {day}"), text)
     }
 
-    /// Converts the answer in a public thread. The staff wrote it, or endorsed a student's.
+    /// Converts an answer from a public thread that the staff either wrote or endorsed.
     pub fn staff_answer(course: &v1::Course, answer: v1::StaffAnswer) -> CourseText {
         CourseText {
             id: format!("{STAFF_ANSWER_PREFIX}{} {}", course.course_id, answer.number),

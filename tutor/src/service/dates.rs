@@ -49,7 +49,7 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
 }
 
 /// Returns the assignments that `name_stems` refer to, as in `homework 2`, `hw2` or `hw 2`. An empty name matches every
-/// assignment. A generic word such as `homework` is ignored only if no assignment matches with it.
+/// assignment. If nothing matches, tries again without generic words such as `homework`.
 pub(super) fn named<'a>(assignments: &'a [v1::Assignment], name_stems: &[String]) -> Vec<&'a v1::Assignment> {
     let matching = |ignored: &[&str]| -> Vec<&'a v1::Assignment> {
         let matches = |assignment: &&v1::Assignment| {
@@ -155,7 +155,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn tells_quiz_from_homework() {
+    fn distinguishes_quiz_from_homework_with_same_number() {
         let assignments = [work("hw1", "Homework 1", 1), work("q1", "Quiz 1", 1)];
         let count = |name: &str| named(&assignments, &stemmed(name)).len();
         assert_eq!(["quiz 1", "hw 1", "task 1"].map(count), [1, 1, 2]);

@@ -61,8 +61,8 @@ fn failed(subject: &'static str, message: impl Into<String>) -> Finding {
 
 /// Runs all checks, and passes each result to `report` as soon as it is known.
 ///
-/// The test of facts takes minutes, so a saved result is reused unless `retest` is set. `on_progress` gets the number of
-/// questions asked and the total.
+/// Testing the model's accuracy takes minutes, so a saved result is reused unless `retest` is set. During that test,
+/// `on_progress` receives the number of questions asked so far and the total.
 pub async fn run_checks(
     mut config: Config,
     retest: bool,
@@ -87,7 +87,7 @@ pub async fn run_checks(
     }
 }
 
-/// Runs the test of facts and saves its result, unless the model already has one.
+/// Tests the model's accuracy and saves the result. Reuses a saved result unless `retest` is set.
 async fn check_facts(config: &Config, ollama: &Ollama, retest: bool, on_progress: impl FnMut(usize, usize)) -> Finding {
     let Ok(Some(digest)) = ollama.model_digest(&config.ollama.model).await else {
         return failed(FACTS, "Ollama no longer lists the model; run doctor again");

@@ -3,19 +3,19 @@
 use lectern_client::v1::{self, ExplanationStyle, TopicMastery};
 use lectern_search::{content_words, stemmed};
 
-/// Phrases with which a question asks for a style.
+/// Phrases that request a style when they appear in a question.
 const PHRASES: &[(Style, &[&str])] = &[
     (Style::WorkedExample, &["an example", "with example", "another example", "some example"]),
     (Style::Hints, &["in full", "in detail", "step by step", "more detail"]),
     (Style::Questions, &["briefly", "in short", "short answer", "short version", "tldr"]),
 ];
-/// Words that ask for a style in a reply that says nothing else.
+/// Words that request a style when they make up the whole reply, as in "shorter, please".
 const REPLIES: &[(Style, &str)] = &[
     (Style::WorkedExample, "example simpler easier"),
     (Style::Questions, "short shorter brief briefly tldr"),
     (Style::Hints, "full whole longer detail step"),
 ];
-/// Other subject words that such a reply can have.
+/// Filler words that are ignored when deciding whether a reply is only a style request.
 const REPLY_FILLERS: &str = "again another bit little more one passage say version";
 const MAX_REPLY_WORDS: usize = 10;
 
@@ -34,15 +34,15 @@ pub(super) enum Style {
 /// Why an answer has its style.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Reason {
-    /// The student asked for it in this thread.
+    /// The student asked for the style in this thread.
     Requested,
-    /// The student chose it for the whole course.
+    /// The student chose the style for the whole course.
     Chosen,
-    /// It suits the student's level in this topic.
+    /// The style suits the student's mastery of this topic.
     Topic(String),
-    /// It suits the student's results in the whole course.
+    /// The style suits the student's results in the whole course.
     Overall,
-    /// The student has too few results.
+    /// The student has too few results to estimate their mastery, so the default style is used.
     NoLevel,
 }
 
@@ -54,9 +54,10 @@ pub(super) struct Adaptation {
 }
 
 impl Adaptation {
-    /// Chooses the style. The student's wishes come first, then their level.
+    /// Chooses the style. The student's own choice takes priority. Otherwise the style depends on their mastery.
     ///
-    /// `texts` are searched for topic names in order. The weakest topic in the first text that names one decides.
+    /// The topic is taken from the first of `texts` that mentions any. If that text mentions several topics, the
+    /// student's weakest is used.
     pub fn choose(requested: Option<Style>, mastery: &v1::ListMasteryResponse, texts: &[&str]) -> Adaptation {
         let by_topic = || {
             let topic = texts.iter().find_map(|text| weakest_topic(&mastery.topics, text))?;
@@ -76,8 +77,8 @@ impl Adaptation {
         matches!(self.reason, Reason::Requested | Reason::Chosen)
     }
 
-    /// Returns a sentence such as "With an example, because you are new to loops." It names no score, because the
-    /// thread's history goes to the language model.
+    /// Explains the choice of style, as in "With an example, because you are new to loops." The sentence never includes
+    /// a score, because the thread's history is sent to the language model.
     pub fn explain(&self, has_example: bool) -> String {
         let subject = match &self.reason {
             Reason::Topic(topic) => topic.replace(['*', '_', '`', '\\'], " "),
@@ -183,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn weakest_named_topic_decides() {
+    fn style_depends_on_weakest_mentioned_topic() {
         let explain = |texts: &[&str]| Adaptation::choose(None, &mastery(), texts).explain(true);
         assert_eq!(explain(&["How does a for loop end?", "while loops"]), "Short, because you know loops well.");
         assert_eq!(explain(&["Why?", "A while loop"]), "With an example, because you are new to while loops.");
@@ -191,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn wishes_come_before_levels() {
+    fn chosen_style_overrides_mastery_level() {
         let mut mastery = v1::ListMasteryResponse { overall_style: ExplanationStyle::Hints.into(), ..mastery() };
         assert_eq!(Adaptation::choose(None, &mastery, &["recursion"]).reason, Reason::Overall);
         mastery.set_chosen_style(ExplanationStyle::WorkedExample);
@@ -202,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn recognises_replies() {
+    fn recognises_style_requests() {
         for (style, replies) in [
             (Some(Style::WorkedExample), ["example", "With an example, please.", "can u give me another example"]),
             (Some(Style::Hints), ["in full", "In full, please.", "a bit more detail"]),

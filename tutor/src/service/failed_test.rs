@@ -1,6 +1,6 @@
-//! Answers questions about a failed test: first by rules, then with the language model.
+//! Answers questions about a failed test: first with a rule-based diagnosis, then with the language model.
 //!
-//! The test's output and the student's code come from the thread, where the student's program wrote them. The tutor
+//! The test's output and the student's code are read from the thread, where `lectern-student` posted them. The tutor
 //! never reads submissions or tests, so it can't see a hidden test.
 
 use lectern_client::v1;
@@ -22,21 +22,22 @@ use crate::release::Release;
 use crate::request::Turn;
 use crate::test_prompt::TestPrompt;
 
-/// Ends an answer that only rules gave.
+/// The note appended to a rule-based diagnosis if the language model added nothing.
 const RULES_NOTE: &str = "*This comes from fixed rules, not from the AI tutor.*";
 
 /// The part of a thread that is about its latest failed test.
 #[derive(Debug, PartialEq)]
 pub(super) struct TestThread {
     test: TestQuestion,
-    /// The turns from the question about the test on, without the message to answer. Empty if that is the question.
+    /// The turns before `message`, starting with the original question about the test. Empty if `message` is that
+    /// question.
     history: Vec<Turn>,
-    /// The student's latest words.
+    /// The student's latest message.
     message: String,
 }
 
 impl TestThread {
-    /// Returns `None` if no message of the student is about a failed test.
+    /// Finds the student's latest question about a failed test. Returns `None` if the thread has none.
     pub fn find(asked: &QuestionContext) -> Option<Self> {
         if let Some(test) = TestQuestion::parse(&asked.text) {
             return Some(Self { message: test.words.clone(), test, history: Vec::new() });
@@ -49,8 +50,10 @@ impl TestThread {
         Some(Self { history: history.collect(), test, message: asked.text.clone() })
     }
 
-    /// Returns the answer's text and metadata. Returns `None` for a follow-up question that no model has answered,
-    /// because the rules have nothing to add. The caller can then search the course.
+    /// Returns the answer's text and metadata.
+    ///
+    /// Returns `None` if this is a follow-up question and the model didn't answer, since repeating the rule-based
+    /// diagnosis wouldn't help. The caller can then search the course instead.
     pub async fn answer(
         &self,
         shared: &Shared,

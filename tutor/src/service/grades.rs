@@ -23,7 +23,7 @@ const GRADE_PHRASES: &[&str] = &[
     "am i failing",
     "where do i stand",
 ];
-/// Other subject words that such a question can have, besides an assignment's name.
+/// Other keywords that are allowed in a question about grades. Any remaining keywords are read as an assignment's name.
 const OTHER_WORDS: &str = "all already average back check class course current currently doing earned failing far final \
                            last latest moment overall passing received right see stand total yet";
 /// The maximum number of assignments in an answer.
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn answers_course_grade() {
+    fn reports_course_grade() {
         let expected = format!(
             "Your current grade is **80 %**. With all ungraded work counted as 0, it is 40 %.\n\n\
              - Homework 1: 8 of 10 points\n\n{FOOTER}"
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn answers_one_assignment() {
+    fn reports_grade_of_named_assignment() {
         assert!(ask("what did i get on hw1").expect("a grade").starts_with("- Homework 1: 8 of 10 points\n\n"));
         assert!(ask("my score for homework 2").expect("a grade").starts_with("- Homework 2: no grade is posted"));
     }

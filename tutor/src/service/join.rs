@@ -138,7 +138,8 @@ impl Installer for Join {
     }
 }
 
-/// Introduces the commands that test the model. A configuration from an earlier release may need no test.
+/// Returns the text printed before the commands that test the model. The wording depends on whether the test is
+/// required, which may not be so in a configuration from an earlier release.
 fn test_advice(require_test: Option<bool>) -> &'static str {
     if require_test == Some(true) {
         "It only quotes the course unless its model has passed a test"

@@ -34,7 +34,7 @@ const KEPT: Duration = Duration::from_hours(30 * 24);
 /// How often to look for unused courses to remove.
 const CLEAN_EVERY: Duration = Duration::from_hours(1);
 
-/// How long a course text stays in the index after the last listing that had it.
+/// How long a course text stays in the index after it last appeared in any student's listing.
 const UNLISTED_TEXT_KEPT: Duration = Duration::from_hours(24);
 
 /// A full-text index of course texts, kept in sync with the cluster.
@@ -568,7 +568,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn marked_formula_is_not_quoted() {
+    async fn formula_placeholder_becomes_page_reference() {
         let folder = tempfile::tempdir().expect("a folder");
         let index = Arc::new(open(folder.path()));
         let (node, client) = Node::start("The matrix is ⟦formula⟧.\n⟦picture⟧").await;
@@ -584,7 +584,7 @@ mod tests {
         let index = Arc::new(open(folder.path()));
         let (node, client) = Node::start("A byte has 28 values.").await;
         node.allow_reads();
-        // An earlier release indexed the file under its plain digest.
+        // Simulate an entry from an earlier release, whose digest lacks the extractor's version.
         let held = IndexedText { course: "cs101".into(), title: String::new(), digest: Vec::new() };
         lock(&index.indexed).insert("notes".into(), held);
         let mut listing = fetch_listing(&client).await;
@@ -592,7 +592,7 @@ mod tests {
         index.sync_course(&client, "cs101", &listing).await.expect("it is read");
         index.sync_course(&client, "cs101", &listing).await.expect("it is read");
         assert_eq!(node.read_count(), 1);
-        // The node is of an earlier release too, so the file is read again after the delay.
+        // The fake node also acts like an earlier release, so the file is read again once the retry delay has passed.
         lock(&index.unreadable).clear();
         index.sync_course(&client, "cs101", &listing).await.expect("it is read");
         assert_eq!(node.read_count(), 2);
@@ -681,7 +681,7 @@ mod tests {
     }
 
     #[test]
-    fn word_documents_follow_the_extractor_version() {
+    fn docx_digest_includes_extractor_version() {
         for (name, digest) in [("notes.docx", vec![lectern_extract::TEXT_VERSION]), ("notes.txt", vec![])] {
             let file = Some(v1::FileRef { name: name.into(), ..Default::default() });
             assert_eq!(versioned_digest(&v1::Material { file, ..Default::default() }), digest);

@@ -1,7 +1,7 @@
-//! Decides whether the language model may answer, from its result in the test of facts.
+//! Decides whether the language model may answer, based on the accuracy test in the `facts` module.
 //!
-//! `doctor` runs the test and saves the result beside `tutor.toml`. The running tutor reads it from there. A result
-//! belongs to the model's digest, so a new version of a model must pass again.
+//! `doctor` runs the test and saves the result beside `tutor.toml`, where the running tutor reads it. Results are keyed
+//! by the model's digest, so a new version of a model must pass again.
 
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};
@@ -17,10 +17,10 @@ use crate::facts::Score;
 
 /// How often the tutor looks for a new result or a new version of the model.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
-/// How often to ask Ollama at startup which models it has, a second apart. Ollama may be starting too.
+/// How many times to try listing Ollama's models at startup, one second apart. Ollama may still be starting too.
 const STARTUP_TRIES: u32 = 5;
 
-/// Reads the saved results, by model digest. A missing or damaged file has none.
+/// Reads the saved results, keyed by model digest. Returns an empty map if the file is missing or corrupt.
 fn read(path: &Path) -> BTreeMap<String, Score> {
     fs::read(path).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
 }
@@ -49,7 +49,8 @@ pub(super) fn admission(config: &Config, score: Option<&Score>) -> Admission {
     }
 }
 
-/// Keeps a tutor on the default model of release 0.2, if its configuration names no model and Ollama has only that one.
+/// Falls back to the default model of release 0.2 if that model is installed and the current default isn't. Does
+/// nothing if the configuration sets `model` or `require_test`.
 pub(super) async fn keep_previous_default(config: &mut Config) {
     if config.ollama.model_is_named || config.ollama.require_test.is_some() {
         return;
@@ -68,11 +69,11 @@ pub(super) async fn keep_previous_default(config: &mut Config) {
     }
 }
 
-/// Keeps the tutor's use of the model in step with the saved results, and logs each change. Runs until dropped.
+/// Polls the saved test results, updates whether the model may answer, and logs each change. Runs until dropped.
 pub(super) async fn follow_results(config: &Config, tutor: &Tutor) {
     let (name, mut logged) = (&config.ollama.model, None);
     loop {
-        // If Ollama doesn't answer, neither does the model. The last decision can stay.
+        // If Ollama is unreachable, keep the previous decision. The model can't answer anyway.
         if let Ok(digest) = tutor.model_digest().await {
             let score = digest.and_then(|digest| saved_score(config, &digest));
             let (admission, passed) = (admission(config, score.as_ref()), score.as_ref().map(Score::has_passed));
@@ -108,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn only_configured_model_answers_without_passing() {
+    fn explicitly_configured_model_need_not_pass_test() {
         use Admission::{Answers, AnswersWithWarning, QuoteOnly};
         let folder = tempfile::tempdir().unwrap();
         let passed = Score { asked: 30, misses: Vec::new() };
@@ -128,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn result_belongs_to_digest() {
+    fn results_are_saved_per_model_digest() {
         let folder = tempfile::tempdir().unwrap();
         let (config, score) = (config(folder.path(), ""), Score { asked: 30, misses: Vec::new() });
         save_score(&config, "old", &score).unwrap();
@@ -138,7 +139,7 @@ mod tests {
     #[tokio::test]
     async fn upgrade_keeps_previous_default_model() {
         let (folder, fake) = (tempfile::tempdir().unwrap(), FakeOllama::start(answer("")).await.unwrap());
-        // The fake lists its embedding model, whatever its name.
+        // Install the old default as an embedding model, just to make it appear in the fake server's list of models.
         fake.install_embedder(PREVIOUS_DEFAULT_MODEL, |_| None);
         for (key, model) in [("", PREVIOUS_DEFAULT_MODEL), ("require_test = true", DEFAULT_MODEL)] {
             let mut config = config(folder.path(), &format!("url = \"{}\"\n{key}", fake.url()));

@@ -1,6 +1,8 @@
-//! Writes the opening of an answer: the course's own words, in the student's style. It needs no language model.
+//! Writes the opening of an answer, which quotes the course in the style chosen for the student. It needs no language
+//! model.
 //!
-//! If the search is sure, the opening quotes one passage. Otherwise it says so, and quotes up to three short extracts.
+//! If the best search result very likely answers the question, the opening quotes that passage. Otherwise the opening
+//! says that the tutor is unsure, and quotes up to three short extracts.
 
 use std::ops::Range;
 
@@ -13,12 +15,12 @@ use crate::extract::Outline;
 use crate::fences::strip_invisible;
 use crate::quotation::{TextFormat, quotation, source};
 
-/// The number of extracts that are shown if the search is unsure.
+/// The maximum number of extracts to show if no passage clearly answers the question.
 const MAX_EXTRACTS: usize = 3;
-/// The length of an extract in words, and its length in the short style.
+/// The length of an extract in words. The short answer style uses `SHORT_EXTRACT_WORDS` instead.
 const EXTRACT_WORDS: usize = 60;
 const SHORT_EXTRACT_WORDS: usize = 40;
-/// The fraction of the question's subject that an example from another passage must contain.
+/// An example from a passage other than the best one must contain this fraction of the question's keywords.
 const MIN_EXAMPLE_COVERAGE: f32 = 0.5;
 
 const UNSURE: &str = "**The course may not cover this.**";
@@ -28,7 +30,7 @@ const OTHER_STYLES: &str = "For another style, reply \"example\", \"in full\" or
 /// The opening of an answer.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Opening {
-    /// Markdown.
+    /// The opening's text, as Markdown.
     pub text: String,
     /// The indexes of the quoted passages.
     pub quoted: Vec<usize>,
@@ -55,7 +57,8 @@ pub(super) fn best_extract(found: &SearchResults) -> Option<String> {
 
 fn sure(found: &SearchResults, adaptation: &Adaptation) -> Opening {
     let best = Hit::new(found, 0);
-    // A student's level says nothing about how they want to read the syllabus or an announcement.
+    // Mastery is irrelevant for texts like the syllabus or an announcement. Quote them in full unless the student asked
+    // for a style.
     if !best.is_material() && !adaptation.is_wanted() {
         return Opening { text: best.in_full(), quoted: vec![0] };
     }
@@ -76,7 +79,8 @@ fn sure(found: &SearchResults, adaptation: &Adaptation) -> Opening {
     Opening { text: paragraphs.join("\n\n"), quoted }
 }
 
-/// Returns the index and the quotation of an example on the question's subject that the best passage doesn't have.
+/// Searches the other passages for a relevant example that isn't in the best passage. Returns the index of the
+/// example's passage, and the example as a quotation.
 fn other_example(found: &SearchResults) -> Option<(usize, String)> {
     let best = Hit::new(found, 0);
     let shown = best.outline.text(&best.outline.all());
@@ -88,7 +92,7 @@ fn other_example(found: &SearchResults) -> Option<(usize, String)> {
         };
         let is_relevant =
             |range: &Range<usize>| found.ranking.subject.coverage(&hit.outline.text(range)) >= MIN_EXAMPLE_COVERAGE;
-        // The sentence before an example introduces it.
+        // Include the sentence before the example, which introduces it.
         let range = hit.outline.all().filter(is_new).map(|unit| unit.saturating_sub(1)..unit + 1).find(is_relevant)?;
         Some((at, hit.quote(&range)))
     })
@@ -110,7 +114,7 @@ fn unsure(found: &SearchResults, adaptation: &Adaptation) -> Opening {
         };
         has_example |= hit.outline.has_example(&range);
         let quotation = hit.quote(&range);
-        // Neighbouring passages overlap.
+        // Skip duplicates. Neighbouring passages overlap, so they can yield the same quotation.
         if !paragraphs.contains(&quotation) {
             paragraphs.push(quotation);
         }
@@ -126,7 +130,7 @@ struct Hit<'a> {
     passage: &'a Passage,
     format: TextFormat,
     outline: Outline,
-    /// The words of the piece that is closest in meaning to the question.
+    /// The keywords from the part of the passage that is closest in meaning to the question.
     closest_piece: Subject,
 }
 
@@ -209,14 +213,14 @@ mod tests {
     }
 
     #[test]
-    fn admits_missing_example() {
+    fn says_when_no_example_was_found() {
         let mut found = found(true);
         found.ranking.passages.remove(1);
         assert!(Opening::new(&found, &by_level(Style::WorkedExample)).text.contains("found no example"));
     }
 
     #[test]
-    fn unsure_shows_three_extracts() {
+    fn uncertain_match_shows_three_extracts() {
         let Opening { text, quoted } = Opening::new(&found(false), &by_level(Style::Hints));
         assert!(text.starts_with(UNSURE) && text.ends_with(ASK_STAFF), "{text}");
         assert!(

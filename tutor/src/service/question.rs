@@ -89,7 +89,8 @@ async fn answer(
     asked.level(Vec::new(), rules, shared.config.ceiling).map_err(off)?;
     let asking = Requester { course: &asked.course, student: &asked.user_id };
     let mut ticket = shared.tutor.enter(asking).map_err(denied)?;
-    // Code and test output may contain any words, so they must not be taken for a question about dates or grades.
+    // Skip the ready-made answers for a failed test. Its code and output may contain any words, so it could be mistaken
+    // for a question about dates or grades.
     let ready_answer = if TestQuestion::parse(&asked.text).is_some() { None } else { ready_answer(&asked) };
     let sync = async {
         if ready_answer.is_some() {
@@ -173,15 +174,17 @@ async fn answer(
     Ok(Some(FinishedAnswer { asked, body, answer, ticket }))
 }
 
-/// Returns the answer to a question that the cluster's records or a published answer settle.
+/// Answers without a search or the model, if possible: from the student's grades and dates, or with an answer that the
+/// staff have published.
 fn ready_answer(asked: &QuestionContext) -> Option<(String, v1::TutorAnswer)> {
     let quoted = v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..v1::TutorAnswer::default() };
     let from_records = grades::answer(asked).or_else(|| agenda::answer(asked)).or_else(|| dates::answer(asked));
     from_records.map(|body| (body, quoted)).or_else(|| published::answer(asked).filter(|_| !asked.is_restyled))
 }
 
-/// Returns the search query for an error. A full message is searched by its cause, because its words would match any
-/// traceback in the course. A question that only names an error is searched by that name too.
+/// Returns the search query for an error, using terms that describe its cause. If the student gave only the error's
+/// name, the name is included too. A full error message is left out, because it would match any traceback in the
+/// course.
 fn error_query(help: &ErrorHelp) -> String {
     if help.error.contains(": ") { help.search_terms.into() } else { format!("{} {}", help.error, help.search_terms) }
 }

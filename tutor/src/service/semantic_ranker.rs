@@ -33,7 +33,7 @@ pub(super) struct Ranking {
     pub passages: Vec<Passage>,
     /// True if the first passage very likely answers the question.
     pub is_sure: bool,
-    /// The question's subject words.
+    /// The keywords that say what the question is about.
     pub subject: Subject,
     /// The piece of each passage that is closest in meaning to the question. Empty without embeddings.
     pub closest_pieces: Vec<String>,
@@ -83,7 +83,8 @@ impl SemanticRanker {
         Ranking { passages, is_sure: candidates.is_sure_with_similarity(&similarity), subject, closest_pieces }
     }
 
-    /// Returns, for each candidate, the index of its piece that is closest to the question, and their similarity.
+    /// Finds the piece of each candidate passage that is most similar to the question. Returns the index and similarity
+    /// of each such piece.
     async fn compare(&self, course: &str, candidates: &Candidates) -> Option<Vec<(usize, f32)>> {
         let embedder = lock(&self.embedder).clone()?;
         let (vectors, passages) =

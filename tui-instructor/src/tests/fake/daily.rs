@@ -8,12 +8,12 @@ use crate::commands::student::StudentReport;
 use crate::effects::{Agenda, Charts, Directory};
 use crate::model::AssignmentRef;
 
-/// Only cs101 has assignments.
+/// Returns a course's agenda. Only cs101 has assignments.
 pub(super) fn agenda(course: &str, busy: bool) -> Agenda {
     if busy && course == "cs101" { Agenda { assignments: assignments(), time_requests: 1 } } else { Agenda::default() }
 }
 
-/// Only hw1 has submissions.
+/// Returns an assignment's charts. Only hw1 has submissions.
 pub(super) fn charts(hw: &AssignmentRef) -> Charts {
     if hw.assignment != "hw1" {
         return Charts { activity: Some(v1::GetActivityResponse::default()), ..Charts::default() };

@@ -15,7 +15,7 @@ fn exam_condition(percent: i64, state: ConditionState) -> v1::ExplainedCondition
     }
 }
 
-/// Returns the explanation for a student who passes only with a hidden grade.
+/// Returns the explanation of a course grade. The student passes only if a grade that isn't posted yet is counted.
 pub fn course_grade(posted_only: bool) -> Box<v1::ExplainCourseGradeResponse> {
     let row = |condition| Some(v1::ExplainedRow { label: "pass".into(), conditions: vec![condition] });
     Box::new(if posted_only {

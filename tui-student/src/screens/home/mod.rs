@@ -147,7 +147,8 @@ impl Home {
         }
     }
 
-    /// Returns the course whose assignments the preview needs, unless they were requested.
+    /// Returns the course whose assignments must be loaded for the preview. Returns `None` if they aren't needed or
+    /// were already requested.
     fn unrequested_course(&self, model: &Model) -> Option<String> {
         let task = self.due.selected().filter(|_| self.focus == Section::Due && self.is_wide.get())?;
         let course = &task.item.course_slug;
@@ -594,7 +595,8 @@ impl Screen<Student> for Home {
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
-        // Only a frame reveals that the window has become wide enough for the preview.
+        // We only learn while drawing that the window has become wide enough for the preview. Wake up immediately to
+        // load the preview's data.
         if self.unrequested_course(model).is_some() {
             return Some(now_ms);
         }

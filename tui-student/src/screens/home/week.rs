@@ -14,7 +14,7 @@ use crate::words;
 const DAYS: u16 = 7;
 /// The minimum size of the home screen for showing the week.
 const MIN_SIZE: (u16, u16) = (56, 18);
-/// The minimum height of the home screen for a frame and several tasks a day.
+/// The minimum height of the home screen for drawing the week in a frame, with several tasks per day.
 const MIN_FRAMED_HEIGHT: u16 = 23;
 const MAX_TASKS_PER_DAY: usize = 3;
 
@@ -79,7 +79,8 @@ pub fn view(tasks: &[Task], area: Rect, canvas: &mut Canvas<'_>) -> Rect {
     below(height)
 }
 
-/// Returns when the week next moves on by a day, at the latest. Midnight is at a quarter hour in every time zone.
+/// Returns the next quarter hour, when the week may need redrawing. The week changes at local midnight, which falls on
+/// a quarter hour in every time zone.
 pub fn changes_at(now_ms: i64) -> i64 {
     const QUARTER_HOUR_MS: i64 = 900_000;
     now_ms - now_ms.rem_euclid(QUARTER_HOUR_MS) + QUARTER_HOUR_MS

@@ -36,7 +36,7 @@ use take::QuizAttemptScreen;
 pub struct QuizScreen {
     assignment_ref: AssignmentRef,
     quiz: LiveQuery<v1::GetQuizResponse>,
-    /// The quiz as an assignment, with its due date and what late work costs.
+    /// The quiz's assignment, which holds its due date and late penalty.
     assignment: LiveQuery<v1::Assignment>,
     attempts: Table<v1::QuizAttempt>,
     /// The input field for the access code, while it is open.
@@ -68,7 +68,7 @@ impl QuizScreen {
         self.assignment.load(cx, Effect::Read(Read::Assignment(self.assignment_ref.clone())));
     }
 
-    /// Says what a new attempt costs, as a retake and as late work.
+    /// Returns a warning if a new attempt has a cost, because it is a retake or is late.
     fn cost_warning(&self, now_ms: i64) -> Option<String> {
         let limit_seconds = self.quiz().filter(|_| self.running_attempt().is_none())?.time_limit_seconds;
         lectern_cli::late_rule::quiz_warning(self.assignment.value()?, limit_seconds, now_ms)

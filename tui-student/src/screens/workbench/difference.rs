@@ -13,7 +13,8 @@ use crate::screens::layout::hard_wrap;
 const LABEL_WIDTH: usize = 10;
 /// Only this many lines are compared, because a diff can take quadratic time.
 const MAX_LINES: usize = 500;
-/// Longer lines are compared by their common start, for the same reason.
+/// Lines above this size aren't diffed by word, which can take quadratic time. Instead, everything after their common
+/// prefix is marked as different.
 const MAX_WORD_DIFF_BYTES: usize = 1_000;
 /// The number of equal lines to show on each side of a difference.
 const CONTEXT_LINES: usize = 2;
@@ -55,15 +56,16 @@ pub fn lines(output: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>
     page.lines
 }
 
-/// Splits the runner's message about a program that didn't finish into the input and the rest. The input follows the
-/// program's errors, and the last line says how the program ended.
+/// Splits the runner's report of a crashed program into the test's input and the remaining text. The report has three
+/// parts: the program's errors, the input, and a last line that says how the program ended.
 fn crash(output: &str) -> Option<(&str, String)> {
     let (errors, rest) = output.split_once("Input:\n")?;
     let (input, ending) = rest.trim_end().rsplit_once('\n')?;
     (errors.is_empty() || errors.ends_with('\n')).then(|| (input, format!("{errors}{ending}")))
 }
 
-/// Reads a line of `output` that says which value is the expected one, as in `expected: <3> but was: <4>`.
+/// Parses the expected and actual values from an assertion message such as `expected: <3> but was: <4>`. `line` is one
+/// line of `output`.
 fn assertion<'a>(line: &'a str, output: &'a str) -> Option<Comparison<'a>> {
     const FORMS: [[&str; 3]; 5] = [
         ["expected: <", "> but was: <", ">"],
@@ -83,7 +85,7 @@ fn assertion<'a>(line: &'a str, output: &'a str) -> Option<Comparison<'a>> {
 
 struct Page<'a> {
     lines: Vec<Line<'static>>,
-    /// The width beside the labels.
+    /// The width available to the right of the labels.
     width: usize,
     ctx: &'a RenderContext,
 }
@@ -94,7 +96,7 @@ impl Page<'_> {
         self.lines.push(Line::from(spans));
     }
 
-    /// Adds unmarked lines with a label on the first.
+    /// Adds lines without marking differences. Only the first line gets the label.
     fn block(&mut self, mut label: &str, content: &str, style: Style) {
         for line in content.lines() {
             for row in hard_wrap(&[Span::styled(line, style)], self.width) {
@@ -192,7 +194,8 @@ fn compare_words<'a>(old: &'a str, new: &'a str) -> (Vec<Piece<'a>>, Vec<Piece<'
     let changes = ops.iter().filter(|op| op.tag() != DiffTag::Equal).count();
     let (mut old_pieces, mut new_pieces) = (Vec::new(), Vec::new());
     for (at, op) in ops.iter().enumerate() {
-        // Many tests allow a prompt before the answer. It is marked only if nothing else differs.
+        // Many tests let a program print a prompt before its answer, so mark extra leading text only if nothing else
+        // differs.
         let is_prompt = at == 0 && op.tag() == DiffTag::Insert && changes > 1;
         let differs = op.tag() != DiffTag::Equal && !is_prompt;
         old_pieces.extend(diff.old_slices()[op.old_range()].iter().map(|word| (*word, differs)));
@@ -228,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_assertions() {
+    fn parses_values_from_assertion_messages() {
         for line in ["AssertionFailedError: expected: <3> but was: <4>", "Expected 3, got 4"] {
             assert_eq!(assertion(line, line).map(|it| (it.expected, it.actual)), Some(("3", "4")));
         }
@@ -248,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn pairs_answer_after_prompts() {
+    fn comparison_skips_leading_prompt_lines() {
         assert_eq!(shown("sum is 3", "a?\nsum is 4\nbye")[..2], ["extra     a?", "expected  sum is 3"]);
     }
 

@@ -1,5 +1,6 @@
 //! The test workbench. It shows the results of the latest attempt, or runs the public tests on the student's working
-//! folder each time a file in it is saved. A run on the server uses up quota, so only a key starts one.
+//! folder each time a file in it is saved. Runs on the server count against a quota, so they start only when the
+//! student presses a key.
 
 mod difference;
 mod results;
@@ -95,7 +96,7 @@ pub struct Workbench {
     setup_prompt: Option<RequestId>,
     tests: Table<Row>,
     files: Table<WorkFile>,
-    /// The file that `e` edits, and the line that the selected test names in it.
+    /// The file that the `e` key opens in the editor, and the line number from the selected test's output, if any.
     target: Option<(WorkFile, Option<u32>)>,
     code: SourceView,
     focus: Panel,
@@ -144,7 +145,8 @@ impl Workbench {
         self.folder.is_some() && (self.server.latest.is_some() || self.local.remote().failure().is_none())
     }
 
-    /// Returns true if the folder's results are shown. After a failed run they are out of date, so they aren't.
+    /// Returns true if the screen shows the working folder's results rather than the latest attempt's. If the tests
+    /// last failed to run on the folder, its results are stale and aren't shown.
     fn shows_folder(&self) -> bool {
         self.can_test_folder() && (self.prefers_folder || self.submitted.value().is_none())
     }
@@ -173,7 +175,8 @@ impl Workbench {
         }
     }
 
-    /// Shows the current results. The selection stays on a test that still fails, and otherwise moves to the first one.
+    /// Shows the current results. If the selected test still fails, it stays selected. Otherwise the first failed test
+    /// is selected.
     fn update_tests(&mut self) {
         let rows = self.check().map(results::rows).unwrap_or_default();
         self.tests.set_empty_message(if self.shows_folder() || self.check().is_some() {
@@ -187,7 +190,8 @@ impl Workbench {
         let selected = self.tests.selected().map(|row| row.key.clone());
         let failed = || rows.iter().filter(|row| row.has_failed());
         let next = failed().find(|row| Some(&row.key) == selected.as_ref()).or_else(|| failed().next());
-        // A test without details usually failed for the reason in the run's messages, which are the first row.
+        // If the failed test has no output, select the run's messages in the first row instead. They usually give the
+        // cause, such as a compiler error.
         let next = next.filter(|row| !row.test.output.trim().is_empty() || !rows[0].is_message).or(rows.first());
         let key = next.map(|row| row.key.clone()).unwrap_or_default();
         self.tests.set_rows(rows);
@@ -235,7 +239,7 @@ impl Workbench {
     fn folder_changed(&mut self, files: Result<Vec<WorkFile>, Failure>, cx: &mut Cx<'_, Student>) {
         match (files, self.folder.clone()) {
             (Ok(files), Some(folder)) => {
-                // After a save, the student wants to see its effect.
+                // Switch to the folder's results when the student saves a file. The first listing isn't a save.
                 self.prefers_folder |= !self.files.rows().is_empty();
                 self.files.set_rows(files.clone());
                 self.watch = Some(cx.request(Effect::Read(Read::FolderChange(folder, Some(files)))));
@@ -280,7 +284,7 @@ impl Workbench {
         };
         self.target = target.map(|(file, line)| (file.clone(), line));
         let (Some((file, line)), Some(folder)) = (&self.target, &self.folder) else { return };
-        // The lines of an attempt's result may have moved since.
+        // Don't mark a line from a submitted attempt's result, because the local file may have been edited since.
         let line = line.filter(|_| self.shows_folder());
         let note =
             line.map(|line| v1::LineComment { line, text: "The test failed here.".into(), ..Default::default() });
@@ -304,7 +308,8 @@ impl Workbench {
         })
     }
 
-    /// Handles a movement. The page keys always scroll the result, so that it needs no focus.
+    /// Handles a navigation key. In the list of tests, the page keys scroll the result panel, so that the student can
+    /// read a result without moving the focus.
     fn navigate(&mut self, action: &Action) -> bool {
         match (self.focus, *action) {
             (Panel::Result, _) | (Panel::Tests, READER_PAGE_DOWN | READER_PAGE_UP) => self.scroll.act(action),

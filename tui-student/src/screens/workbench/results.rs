@@ -67,8 +67,11 @@ pub fn files_table() -> Table<WorkFile> {
     Table::new(columns, |file| file.name.clone(), "No files yet.")
 }
 
-/// Guesses the file and line that a test is about: the last one in its output, or a file whose name is in the test's
-/// name, or else the file that was saved last.
+/// Guesses the file and line that a test is about. In order of preference, returns:
+///
+/// 1. The last file mentioned in the test's output.
+/// 2. A file whose name appears in the test's name.
+/// 3. The most recently saved file.
 pub fn culprit<'a>(test: Option<&v1::TestResult>, files: &'a [WorkFile]) -> Option<(&'a WorkFile, Option<u32>)> {
     let (name, output) = test.map_or(("", ""), |test| (&*test.name, &*test.output));
     let mentions = files.iter().filter_map(|file| Some((find_file_name(output, &file.name)?, file)));
@@ -85,7 +88,8 @@ pub fn culprit<'a>(test: Option<&v1::TestResult>, files: &'a [WorkFile]) -> Opti
     files.iter().max_by_key(|file| (is_named(file), file.modified)).map(|file| (file, None))
 }
 
-/// Returns the end of the last mention of a file. `test_main.py` is no mention of `main.py`.
+/// Returns the end offset of the last occurrence of `name` in `output`. Only whole names match, so `main.py` isn't
+/// found in `test_main.py`.
 fn find_file_name(output: &str, name: &str) -> Option<usize> {
     let is_word = |c: char| c.is_alphanumeric() || c == '_';
     let mut mentions = output.rmatch_indices(name).map(|(at, _)| (at, at + name.len()));
