@@ -46,7 +46,8 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(80);
 /// How often to check whether a backup or another reader has released the data directory.
 const READER_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The help heading for the options of `join` that leave configuration and certificates to the operator.
+/// A heading in `join --help`. It groups the options for operators who provide their own configuration and
+/// certificates.
 const OWN_CONFIG: &str = "With your own server.toml";
 
 /// One node of a Lectern cluster.
@@ -466,7 +467,7 @@ async fn serve(config: &Config, prepared: Prepared) -> Result<(), CliError> {
     let providers = Providers::new(&config.sign_in)?;
     let options = ServeOptions { search, providers, connections, ..ServeOptions::new(config.data_dir.join(SCRATCH)) };
     let mut serving = tokio::spawn(services::serve(node, options, client_listener, async move {
-        // This future is first polled once the server accepts clients.
+        // The server first polls this shutdown future when it starts accepting clients, so the node is now ready.
         notify_supervisor(Phase::Ready);
         let _stopped_or_gone = stopped.await;
     }));

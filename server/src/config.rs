@@ -169,7 +169,7 @@ pub struct Limits {
     pub snapshot_mib_per_second: u64,
     /// The maximum rate at which the cluster accepts file uploads while this node is the leader.
     pub upload_mib_per_second: u64,
-    /// The number of days in which the scrub reads and checks all data on disk once. 0 disables the scrub.
+    /// The number of days between scrubs. A scrub reads all data on disk to check for corruption. 0 disables scrubs.
     pub scrub_days: f64,
     /// The maximum rate at which the scrub reads data, in MiB per second. A purge copies chunks at the same rate.
     pub scrub_mib_per_second: u64,
@@ -418,7 +418,8 @@ mod tests {
         assert_eq!(paths.authorities, [copy.join("ca.pem"), "/etc/old.pem".into()]);
     }
 
-    /// A path is rejected as ambiguous if it exists in both the working directory and the configuration's folder.
+    /// A relative path that exists only in the working directory is used as is. If it also exists in the
+    /// configuration's folder, it is rejected as ambiguous.
     #[test]
     fn path_falls_back_to_working_directory() {
         let temp = tempfile::tempdir().unwrap();

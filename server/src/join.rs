@@ -117,7 +117,7 @@ pub async fn join(config: &Config, invitation: &Invitation) -> Result<Identity, 
     Ok(identity)
 }
 
-/// Writes the files of the CA that the cluster sent.
+/// Saves the CA's key and certificates, which the cluster sent in its join response.
 fn save_authority(dir: &Path, authority: Option<CertificateAuthority>) -> Result<(), CliError> {
     let authority =
         authority.ok_or("the cluster sent no certificate authority; upgrade all its nodes to release 0.3.0")?;
@@ -130,7 +130,8 @@ fn save_authority(dir: &Path, authority: Option<CertificateAuthority>) -> Result
 }
 
 /// If TLS is configured, checks that the node has a certificate for its node id. The id is assigned when the node
-/// joins, so the certificate can only be issued after the join. A node that has the CA's key signs it here.
+/// joins, so the certificate can only be issued after the join. If the node has the CA's key, this function issues the
+/// certificate itself.
 pub fn require_certificate(config: &Config, identity: &Identity) -> Result<(), JoinError> {
     let Some(files) = &config.tls else { return Ok(()) };
     let node = identity.node;

@@ -150,7 +150,8 @@ pub enum Input {
         /// The peer's last applied index.
         index: u64,
     },
-    /// The difference between a peer's system clock and this node's stamping clock, in milliseconds.
+    /// The difference between a peer's system clock and this node's stamping clock (the clock that timestamps
+    /// commands), in milliseconds.
     ClockOffset {
         /// The peer whose clock was measured.
         peer: NodeId,
@@ -159,8 +160,8 @@ pub enum Input {
         /// The evidence that the peer's clock is right.
         trust: Trust,
     },
-    /// The difference between this node's system clock and its stamping clock. Send this input at least once per tick
-    /// while the difference is not 0.
+    /// The difference between this node's system clock and its stamping clock (the clock that timestamps commands).
+    /// Send this input at least once per tick while the difference is not 0.
     SystemClock {
         /// The system clock's time minus the stamping clock's time.
         ahead_ms: i64,

@@ -17,7 +17,8 @@ use crate::{
 
 /// A fetch that has not completed after this long is dropped. Raft requests it again if it still needs the entries.
 const FETCH_TIMEOUT_MS: u64 = 5_000;
-/// The stamping clock drifts towards the system clock at a rate of 1 ms per `CLOCK_DRIFT` milliseconds.
+/// Limits how fast the stamping clock, which timestamps commands, is adjusted towards the system clock: by 1 ms for
+/// every `CLOCK_DRIFT` milliseconds that pass.
 const CLOCK_DRIFT: u64 = 20;
 
 impl<D: Disk> Replica<D> {
@@ -201,8 +202,9 @@ impl<D: Disk> Replica<D> {
     }
 
     pub(crate) fn peer_lost(&mut self, peer: NodeId, refused: bool) {
-        // Forget only a non-voter's clock reading. If voters' readings were forgotten, a leader's crash could make a
-        // wrong clock look right.
+        // Discard the lost peer's clock reading, unless the peer is a voter. Clocks are checked against the median of
+        // the voters' readings. Discarding a crashed leader's reading could shift that median, and make a wrong clock
+        // look right.
         if !voters(&self.conf_state).contains(&peer) {
             self.clock.forget(peer);
         }

@@ -185,7 +185,8 @@ impl<D: Disk> Log<D> {
             None => HardState::default(),
         };
         let term_index = read_terms(&disk, index, term, now)?;
-        // Without a current hard state, the node could vote twice in one term.
+        // If the hard state's term is below the last entry's term, the hard state is missing or outdated. Refuse to
+        // start, because the node may have forgotten its vote and could vote twice in one term.
         if hard_state.term < term_index.last_term() {
             return Err(OpenError::corrupt(
                 "hard state",

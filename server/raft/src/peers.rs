@@ -126,8 +126,8 @@ impl Peers {
         self.check_log_length(greeting).map_err(|reason| HelloRejection { reason, removed: false })?;
         self.check_membership(me, ours, greeting)?;
         let (node, incarnation) = (greeting.hello.node, &greeting.hello.incarnation);
-        // The enrolled peer may replace an earlier peer with the same node number. That earlier peer was accepted by
-        // mistake or dates from before a recovery, so discard its applied index.
+        // This node may previously have accepted a different incarnation under the same node number, either by mistake
+        // or before a recovery. The stored applied index then describes that other disk, so discard it.
         let replaces_impostor = self.is_impostor(node);
         if replaces_impostor {
             self.stored.applied.remove(&node);
@@ -447,7 +447,8 @@ mod tests {
         assert!(peers.accepts_messages_from(&ours(), 2));
     }
 
-    /// The peer is only accepted until this node has caught up with the newer configuration.
+    /// An unknown peer that claims to be in a newer configuration is accepted provisionally. Once this node has caught
+    /// up with that configuration, it ignores the peer unless the peer really is a member.
     #[test]
     fn accepts_member_of_newer_configuration() {
         let mut peers = Peers::default();

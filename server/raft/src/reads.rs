@@ -17,9 +17,10 @@ use crate::{
     mutation::{Mutation, mutated},
 };
 
-/// The in-flight round of reads. Every request whose context number is `first` or higher belongs to this round. A
-/// response to any of those requests is valid for all reads in the round, because each request was sent after the reads
-/// arrived.
+/// A batch of reads that share one read index, and are waiting for the leader to provide it.
+///
+/// Retries can cause several `ReadIndex` requests per round, numbered from `first` upwards. The response to any of
+/// these requests is valid for the whole round, because each request was sent after the reads arrived.
 #[derive(Debug)]
 struct Round {
     first: u64,

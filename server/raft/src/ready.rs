@@ -127,9 +127,9 @@ impl<D: Disk> Replica<D> {
                 |message: &mut Message| message.get_msg_type() == MessageType::MsgHeartbeatResponse;
             let mut responses: Vec<Message> = messages.extract_if(.., is_heartbeat_response).collect();
             if is_behind {
-                // Each heartbeat response makes the leader send more entries, even if many are already in flight. Send
-                // an empty append response instead, which triggers no more entries. Some response is still needed to
-                // show that this node is alive, because the leader may need this node for a majority.
+                // This node's disk has a backlog, and each heartbeat response would make the leader send even more
+                // entries. Send an empty append response instead, which triggers no more entries. Some response is
+                // still needed to show that this node is alive, because the leader may need this node for a majority.
                 for response in &mut responses {
                     response.set_msg_type(MessageType::MsgAppendResponse);
                 }
@@ -148,7 +148,7 @@ impl<D: Disk> Replica<D> {
             if let Some(hard_state) = hard_state {
                 self.raw.mut_store().commit_later(hard_state);
             }
-            // There is nothing to write, but earlier writes may not be durable yet.
+            // This `Ready` has nothing to write, but its messages must still wait until all earlier writes are durable.
             let write = self.writes.issued();
             return self.writes.hold(write, Some(ready.number()), held);
         }
@@ -463,7 +463,8 @@ mod tests {
         assert_eq!(all, (1..=50).collect::<Vec<_>>());
     }
 
-    /// Each heartbeat response would make the leader send even more entries.
+    /// A follower with a backlog of disk writes stops sending heartbeat responses, because each response would make the
+    /// leader send even more entries.
     #[test]
     fn heartbeat_responses_are_suppressed_while_writes_are_backlogged() {
         let mut heartbeat = Message { from: 2, to: 1, term: 2, ..Message::default() };

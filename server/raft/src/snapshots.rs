@@ -92,9 +92,9 @@ impl Snapshots {
             }
             Some(Stage::Failed { until }) if *until > now => None,
             Some(Stage::Wanted { .. } | Stage::Making { .. }) => None,
-            // Start over. If a snapshot was being sent, a new request means that raft-rs has abandoned that snapshot. A
-            // checkpoint that is waiting to be sent is also useless once the log has been compacted past the
-            // checkpoint's index.
+            // Start over with a new checkpoint, since any existing one is now useless:
+            // - If it was being sent, the new request means that raft-rs has abandoned the transfer.
+            // - If it was waiting to be sent, the log has since been compacted past its index.
             _ => {
                 let before = self.stages.insert(to, Stage::Wanted { at_least });
                 if let Some(Stage::Made { id, .. } | Stage::Sending { id, .. }) = before {
@@ -297,7 +297,8 @@ mod tests {
         assert_eq!(snapshots.compaction_limit(), None);
     }
 
-    /// The leader also stops keeping the log if the follower stops making progress.
+    /// After sending a snapshot, the leader keeps the later log entries until the follower either catches up or stops
+    /// making progress.
     #[test]
     fn log_is_kept_until_follower_catches_up() {
         let mut snapshots = sending();

@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn diverged_learner_stops_only_itself() {
+    fn diverged_learner_stops_but_voters_keep_running() {
         assert!(matches!(run(&[2, 3, 4], &[(2, 7), (3, 7), (1, 8)]), Verdict::Stop(_)));
         assert_eq!(run(&[1, 2, 3], &[(1, 7), (2, 7), (9, 8)]), Verdict::Fine);
     }

@@ -56,7 +56,7 @@ impl<D: Disk> Storage for Log<D> {
             if !fetched.is_empty() {
                 return Ok(fetched);
             }
-            // Only entries that have been evicted from the cache are guaranteed to be on disk.
+            // End the fetch before the first cached entry, because cached entries may not be on disk yet.
             let high = self.term_index.fit(low, high.min(self.cached_from()), max_bytes);
             self.fetches.borrow_mut().request(low, high, context);
             return Err(StorageError::LogTemporarilyUnavailable.into());

@@ -61,8 +61,8 @@ impl Writes {
         self.vote_write
     }
 
-    /// Returns true if the last election may still be waiting for disk syncs. A vote needs a sync on this node,
-    /// followed by a sync on each of the other voters.
+    /// Returns true if votes in the latest election may still be delayed by disk syncs. An election takes two syncs in
+    /// a row: first this node syncs its vote, then the other voters sync theirs.
     pub(crate) fn is_voting(&self, now: u64) -> bool {
         now < self.voting_until && self.is_making_progress()
     }

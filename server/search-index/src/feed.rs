@@ -144,7 +144,8 @@ impl<S: State> Feeder<'_, S> {
         }
         self.search_index.complete.store(true, Ordering::Relaxed);
         let Some(skipped) = scanned else { return Ok(StopReason::RescanNeeded) };
-        // Schedule the rescan for a fixed time. An idle timeout would never expire on a busy server.
+        // If any text was skipped, schedule a rescan for a fixed time. Waiting for a pause in the events would postpone
+        // the rescan forever on a busy server.
         let mut rescan_at = skipped.then(|| Instant::now() + RESCAN_DELAY);
         let mut idle_at = Some(Instant::now() + IDLE_TIMEOUT);
         loop {
@@ -253,7 +254,8 @@ impl<S: State> Feeder<'_, S> {
         Ok(())
     }
 
-    /// Adds a document to the batch, unless the `known` stamps show that the index is already up to date.
+    /// Adds a document to the batch, unless the index is already up to date. `known` holds the stamps (content digests)
+    /// of the document's indexed version, if there is one.
     async fn put(
         &self,
         batch: &mut Batch,
@@ -271,7 +273,8 @@ impl<S: State> Feeder<'_, S> {
             batch.skipped = true;
             return Ok(());
         }
-        // Skipped text gets an empty stamp, so that a later scan retries it.
+        // If the text is skipped, store an empty stamp in place of its digest. A later scan then sees a mismatch and
+        // tries again.
         let (text, text_stamp) = match same_text {
             true => (None, head.text_stamp),
             false if is_full => (Some(Vec::new()), String::new()),
@@ -332,8 +335,9 @@ impl<S: State> Feeder<'_, S> {
     /// unreadable.
     async fn read_text(&self, course: &str, thing: &DocumentId) -> Result<Option<(Vec<Page>, String)>, IndexError> {
         let (course_id, document) = (course.to_owned(), thing.clone());
-        // Read the text and its stamp from one snapshot. Otherwise, if the text is changed and then changed back, the
-        // intermediate text could be indexed under the original stamp.
+        // Read the text and its stamp (digest) from the same snapshot. Otherwise, an edit between the two reads could
+        // pair the new text with the old stamp. If the edit were then undone, the stamp would match again, and the
+        // wrong text would stay in the index.
         let text_and_stamp = self.state.read(move |store| {
             let stamp = search::document_meta(store, &course_id, &document)?.map(|head| head.text_stamp);
             Ok((search::text(store, &course_id, &document)?, stamp.unwrap_or_default()))

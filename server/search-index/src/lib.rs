@@ -149,7 +149,8 @@ pub struct SearchIndex {
     complete: AtomicBool,
     /// Notified when a search fails, to trigger an integrity check.
     search_failed: Notify,
-    /// The tickets of the latest requested purge and the latest finished one.
+    /// Purge requests are numbered consecutively. This is the number of the latest request, and `purges_done` is the
+    /// number of the latest completed request.
     purges_requested: AtomicU64,
     purges_done: AtomicU64,
     /// Wakes the feed for a purge.

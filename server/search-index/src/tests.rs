@@ -290,7 +290,7 @@ async fn rebuilds_damaged_index_on_restart() {
     node.await_titles(&finder, "ada", "merge", &["First"]).await;
 }
 
-/// The bodies are indexed later, once the size limit is raised.
+/// A full index still accepts titles. The documents' text is indexed later, once the size limit is raised.
 #[tokio::test(flavor = "multi_thread")]
 async fn only_titles_are_indexed_when_index_is_full() {
     let (node, directory) = (FakeNode::new(), tempfile::tempdir().unwrap());
@@ -305,7 +305,7 @@ async fn only_titles_are_indexed_when_index_is_full() {
     node.await_titles(&finder, "ada", "merge", &["Git"]).await;
 }
 
-/// A constant stream of unrelated events must not postpone the retry.
+/// Text that was skipped for lack of disk space is retried, even while unrelated events keep arriving.
 #[tokio::test(flavor = "multi_thread")]
 async fn indexes_skipped_text_once_disk_has_space() {
     let (node, directory) = (FakeNode::new(), tempfile::tempdir().unwrap());

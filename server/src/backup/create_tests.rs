@@ -300,7 +300,7 @@ fn restore_rejects_newer_feature_level() {
 }
 
 #[test]
-fn backup_rejects_missing_or_foreign_state() {
+fn backup_fails_if_state_is_missing_or_from_another_cluster() {
     let node = Fixture::new(1);
     let backup_error = || create(&node.node(), &node.repository(), PASSPHRASE, false).unwrap_err();
     let other_cluster = ClusterRecord { cluster_id: "another".into(), ..ClusterRecord::default() };

@@ -25,7 +25,8 @@ pub(crate) fn ensure_repository(root: &Path, passphrase_file: &Path) -> Result<(
     Ok(())
 }
 
-/// Backs up the node, unless it has been backed up before and the repository has a backup.
+/// Creates the node's first backup. Does nothing if the node has a record of an earlier backup and the repository isn't
+/// empty.
 pub(crate) fn ensure_backup(data_dir: &Path, root: &Path, passphrase_file: &Path) -> Result<(), CliError> {
     let passphrase = keys::read_passphrase(passphrase_file)?;
     let is_empty = Repository::open(root, &passphrase, Access::Read)?.backups()?.is_empty();

@@ -101,7 +101,7 @@ impl Repository {
         if !names(root).all(is_ours) || names(&root.join(OBJECTS)).chain(names(&root.join(BACKUPS))).next().is_some() {
             return;
         }
-        // If something remains, `init` reports that the directory isn't empty.
+        // Ignore errors. If anything can't be removed, the next `init` reports that the directory isn't empty.
         for file in [root.join(PARTIAL).join(HEADER_FILE), root.join(LOCK)] {
             let _ = fs::remove_file(file);
         }

@@ -33,16 +33,16 @@ fn stores_content_once_and_reads_it_back() {
     assert_eq!(fs::read_dir(root.join(PARTIAL)).unwrap().count(), 0);
 }
 
-/// Some copy tools skip empty directories.
+/// A copied repository may lack the `partial` directory, because some copy tools skip empty directories.
 #[test]
-fn recreates_missing_partial_directory() {
+fn missing_directory_for_partial_files_is_recreated() {
     let (_temp, root) = new_repository();
     fs::remove_dir(root.join(PARTIAL)).unwrap();
     assert!(open(&root, Access::Write).store(&mut &b"content"[..]).is_ok());
 }
 
 #[test]
-fn finds_manifest_by_id_or_newest() {
+fn manifest_lookup_defaults_to_newest_backup() {
     let (_temp, root) = new_repository();
     let repository = open(&root, Access::Write);
     assert!(matches!(repository.manifest_or_newest(None), Err(BackupError::NoBackups(_))));

@@ -24,8 +24,8 @@ use crate::node::{Members, features};
 use crate::store::{AppliedMeta, Caches, INITIAL_STATE, NodeDisk, StateDb, StateWrite};
 
 const CACHE_BYTES: usize = 32 << 20;
-/// A placeholder name for the first admin, which every genesis must have. The restored cluster already has its
-/// accounts.
+/// A genesis must name a first admin. A restored cluster already has its accounts, so its genesis uses this
+/// placeholder.
 const PLACEHOLDER_ADMIN: &str = "restored";
 
 /// Selects the backup to restore.

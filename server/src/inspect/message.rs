@@ -166,7 +166,8 @@ mod tests {
         let looks_secret = |field: &FieldDescriptor| {
             let name = field.name();
             let has_secret_name = ["password", "secret", "_hash", "token_id"].iter().any(|word| name.contains(word));
-            // Skip nested messages, whose fields are checked separately, and version counters.
+            // Version counters aren't secret. Nested messages are skipped too, since their fields are checked
+            // separately.
             has_secret_name && field.kind().as_message().is_none() && !name.ends_with("_version")
         };
         let mut marked = 0;

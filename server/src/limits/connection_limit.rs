@@ -387,7 +387,7 @@ mod tests {
     }
 
     #[test]
-    fn address_at_its_limit_loses_one_of_its_own_connections() {
+    fn per_address_limit_evicts_from_same_address() {
         let limit = limit(100, 2);
         let mut other = limit.admit_at(address("10.0.0.9"), 0).unwrap();
         let mut own: Vec<_> = (0..2).map(|at| limit.admit_at(address("2001:db8::1"), at).unwrap()).collect();

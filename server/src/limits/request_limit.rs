@@ -20,8 +20,8 @@ use crate::services::metadata::{Caller, token_id};
 /// within this limit, because nodes send those requests without a token.
 const PREAUTH_BYTES: usize = 128 << 10;
 
-/// Writes of up to this many bytes are exempt from the quota. Even if every allowed concurrent call is such a write,
-/// they all fit in the node's memory budget for writes.
+/// Writes of up to this many bytes are exempt from the quota. Even at the maximum number of concurrent calls, writes
+/// this small can't exceed the node's memory budget for writes.
 const SMALL_WRITE_BYTES: usize = 16 << 10;
 
 /// The memory reserved for a large request. The memory stays reserved from the time the request is read until it is

@@ -48,8 +48,8 @@ pub(crate) type ResponseQuota = (KeyedQuota<IpAddr>, IpAddr);
 pub(crate) struct ResponseBody {
     body: Body,
     held: Arc<Held>,
-    /// `None` for a streaming call, because the slots that such a call holds already limit how many bytes it can
-    /// buffer.
+    /// The quota that buffered frames are charged to. `None` for a streaming call, whose buffered bytes are already
+    /// limited by the slots that it holds.
     quota: Option<ResponseQuota>,
 }
 

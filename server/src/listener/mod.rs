@@ -275,7 +275,7 @@ async fn accept_plaintext(mut tcp: TcpStream) -> Result<TcpStream, Option<Refusa
     match tcp.peek(&mut first).await {
         Ok(0) | Err(_) => Err(None),
         Ok(_) if first[0] == TLS_HANDSHAKE => {
-            // Best effort: the refusal is also logged on this node.
+            // Ignore write errors. Even if the client never gets this reply, the refusal appears in this node's log.
             let _ignored = tcp.write_all(NO_TLS_RESPONSE).await;
             hang_up(tcp).await;
             Err(Some(Refusal::unexpected_tls()))

@@ -126,7 +126,7 @@ fn request_name(request: Request) -> &'static str {
     }
 }
 
-/// Returns the subcommand that shows a request.
+/// Returns the subcommand that the recipient can run to view a regrade, late-work or extension request.
 fn request_command(request: Request, course: &str, place: &str, is_staff: bool) -> String {
     match request {
         Request::Regrade => format!("thread show {place}"),
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn staff_email_names_staff_program() {
+    fn staff_email_explains_how_to_unsubscribe() {
         let settings = MailSettings { unsubscribe: Some("help@example.org".into()), ..local() };
         let mail = String::from_utf8(message(&sample_email(Topic::Question), &settings).unwrap().formatted()).unwrap();
         assert!(mail.contains("List-Unsubscribe: <mailto:help@example.org?subject=unsubscribe>"), "{mail}");

@@ -31,10 +31,12 @@ const REMINDER_INTERVAL: Duration = Duration::from_mins(10);
 /// The maximum backoff after a mail server failure.
 const MAX_BACKOFF: Duration = Duration::from_mins(10);
 /// The delay before the first retry of an email that the server rejected temporarily. The delay quadruples with each
-/// attempt. Retries only end when the event is too old to report, so they outlast a daily quota.
+/// attempt. Retries continue until the event that the email announces is too old to report. That leaves enough time for
+/// a mail server's daily quota to reset.
 const FIRST_RETRY_DELAY: Duration = Duration::from_mins(1);
 const MAX_RETRY_DELAY: Duration = Duration::from_hours(1);
-/// How often the refused addresses are counted, while there are any.
+/// How often to recount the recipient addresses that the mail server has refused. Only applies while the count is above
+/// zero.
 const RECOUNT_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Why a round of sending ended early.
@@ -90,8 +92,10 @@ pub(crate) async fn run(node: Node, settings: MailSettings) {
     }
 }
 
-/// Returns the pause after a mail server failure. If mail was delivered before the failure, the server is probably
-/// limiting the rate. The backoff then starts over, so that sending resumes soon after the server allows it.
+/// Returns how long to wait after a mail server failure, given the previous `pause`.
+///
+/// The pause normally grows with each failure. But if some mail was delivered just before the failure, the server is
+/// probably enforcing a rate limit. The pause is then reset, so that sending resumes soon after the limit allows it.
 fn next_pause(pause: Duration, has_delivered: bool) -> Duration {
     if has_delivered { POLL_INTERVAL } else { (pause + pause / 4 + POLL_INTERVAL).min(MAX_BACKOFF) }
 }
@@ -154,7 +158,8 @@ impl Mailer {
         if Instant::now() >= self.next_reminder_check {
             self.send_reminders().await?;
             (self.next_reminder_check, self.refused) = (Instant::now() + REMINDER_INTERVAL, None);
-            // An entry that is long overdue belongs to an email that no longer needs sending.
+            // Forget retries that are long overdue. Their emails no longer need sending, or they would have been
+            // retried by now.
             self.retries.retain(|_, (_, next)| next.elapsed() < MAX_RETRY_DELAY);
             self.deferred_tasks.retain(|_, next| next.elapsed() < MAX_RETRY_DELAY);
         }
@@ -276,7 +281,7 @@ mod tests {
 
     /// Simulates a server that accepts five emails a minute, so 300 emails need at least an hour.
     #[test]
-    fn keeps_up_with_rate_limit() {
+    fn backoff_adds_little_delay_under_rate_limit() {
         let (mut now, mut pause, mut sent_at) = (Duration::ZERO, POLL_INTERVAL, Vec::<Duration>::new());
         while sent_at.len() < 300 {
             let recent = sent_at.iter().filter(|at| **at + Duration::from_mins(1) > now).count();

@@ -1,7 +1,8 @@
 //! Decides whether an SMTP rejection concerns the sender, the recipient's address, or only one email.
 //!
-//! The reply code doesn't tell: Postfix answers `RCPT TO` with 550 for a bad recipient and for a bad sender. So this
-//! module reads the enhanced status code (RFC 3463). An address is only given up if the reply clearly blames it.
+//! The three-digit reply code is ambiguous. For example, Postfix answers `RCPT TO` with 550 both for a bad recipient
+//! and for a bad sender. So this module reads the enhanced status code (RFC 3463). Lectern only stops sending to an
+//! address if the reply clearly says that the address is bad.
 
 /// The reason why an email was not delivered.
 #[derive(Debug, PartialEq, Eq)]
@@ -14,19 +15,22 @@ pub(super) enum DeliveryError {
     Refused(String),
 }
 
-/// Enhanced codes of an address that doesn't exist or is disabled (RFC 3463, 3.2 and 3.3; RFC 7505).
+/// Enhanced status codes meaning that the recipient's address doesn't exist or is disabled (RFC 3463, sections 3.2 and
+/// 3.3; RFC 7505).
 const BAD_ADDRESS_CODES: [&str; 6] = ["5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.10", "5.2.1"];
-/// How servers without enhanced codes, such as Exim, report a bad address.
+/// Phrases that indicate a bad recipient address. Used for servers that send no enhanced status codes, such as Exim.
 const BAD_ADDRESS_PHRASES: [&str; 6] =
     ["no such user", "unknown user", "user unknown", "unrouteable address", "no such mailbox", "does not exist"];
-/// Enhanced codes of a bad sender address, Gmail's daily quota, Exchange's rate limit and Exchange's send-as check.
+/// Enhanced status codes that indicate a problem with the sender: a bad sender address, Gmail's daily quota, Exchange's
+/// rate limit, or a missing "Send As" permission in Exchange.
 const SENDER_CODES: [&str; 7] = ["5.1.7", "5.1.8", "4.1.7", "4.1.8", "5.4.5", "4.4.2", "5.7.60"];
 const SENDER_PHRASES: [&str; 4] =
     ["sender address rejected", "sender verify failed", "submissionquotaexceeded", "sendasdenied"];
 /// Reply codes for "closing the connection" and for missing or failed authentication (RFC 5321, RFC 4954).
 const SESSION_REPLIES: [u16; 3] = [421, 530, 535];
 
-/// Classifies a negative reply. Only a reply to `RCPT TO` can blame the recipient's address.
+/// Classifies an SMTP error reply. `answers_recipient` is true for a reply to `RCPT TO`. Only such a reply can mark the
+/// recipient's address as bad.
 pub(super) fn classify(reply_code: u16, text: &str, answers_recipient: bool) -> DeliveryError {
     let problem = format!("{reply_code} {text}");
     let lowercase = text.to_lowercase();

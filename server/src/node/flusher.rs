@@ -1,6 +1,6 @@
 //! Syncs the state database to disk. This happens periodically, and also before each log compaction, since compaction
-//! deletes the entries needed to rebuild the state (trap 24). Runs on its own thread, so that log writes never wait for
-//! the state database.
+//! deletes the entries needed to rebuild the state (trap 24 in `server/raft/tests/README.md`). Runs on its own thread,
+//! so that log writes never wait for the state database.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};

@@ -77,8 +77,8 @@ impl Inbox {
         let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
         queue.inputs.push_back(QueuedInput { input, permit: None });
         drop(queue);
-        // Call `is_awaited` only after queueing the input. If a caller starts waiting after `is_awaited` has returned,
-        // the input is then already in the queue.
+        // Queue the input before calling `is_awaited`, to avoid a race. A caller may start waiting just after
+        // `is_awaited` returns false, and the input must already be in the queue by then.
         if is_awaited() {
             self.wake.notify_one();
         }
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn question_wakes_raft_thread() {
+    fn membership_query_wakes_raft_thread() {
         let inbox = Inbox::new();
         let _answer = inbox.ask(Request::Join);
         let (inputs, questions) = inbox.drain(Instant::now() + Duration::from_secs(5), NOTHING);

@@ -33,7 +33,7 @@ struct Sleep {
     /// When this process was last active, or 0 if it hasn't been yet.
     awake_at_ms: i64,
     ended_at_ms: i64,
-    /// The term that the last sleep closed.
+    /// The term that was open when this process last slept. It counts as closed until a new command is applied.
     closed_term: u64,
     /// True while the clock is unconfirmed. Commands are then stamped with the last confirmed time, so this period
     /// counts as an outage.
@@ -56,8 +56,8 @@ impl LeaderContact {
         let slept = before_ms > 0 && now_ms.saturating_sub(before_ms) >= SLEEP_THRESHOLD_MS;
         let was_unconfirmed = std::mem::replace(&mut sleep.is_time_unconfirmed, !is_time_confirmed);
         if !is_time_confirmed {
-            // Reset `ended_at_ms`. Cluster time stands still while the clock is unconfirmed, so no new command could be
-            // stamped later than the old value.
+            // A closed term only reopens for a command stamped at or after `ended_at_ms`. Cluster time stands still
+            // while the clock is unconfirmed, so no command could reach that time. Reset it to let the term reopen.
             sleep.ended_at_ms = 0;
         } else if slept || was_unconfirmed {
             sleep.ended_at_ms = now_ms;
@@ -119,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn unopened_term_does_not_end_outage() {
+    fn outage_lasts_until_new_leader_applies_a_command() {
         let contact = LeaderContact::new();
         contact.command_applied(4, 0);
         contact.leader_seen(4, 1_000);
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn newer_term_opens_after_local_sleep() {
+    fn newer_term_opens_after_process_was_suspended() {
         let contact = LeaderContact::new();
         contact.command_applied(4, 900);
         contact.mark_awake(1_000, true);

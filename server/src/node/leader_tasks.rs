@@ -22,8 +22,9 @@ use crate::services::secrets::{self, NoRandomness};
 /// How often the leader checks for due work. A scheduled release is therefore late by at most this long.
 const INTERVAL: Duration = Duration::from_millis(100);
 
-/// While jobs are backed up, the leader pauses this many times as long as the last batch took, up to [`INTERVAL`]. A fast
-/// cluster then finishes its jobs sooner, and still spends most of its time on clients.
+/// Sets the pause between batches while there is a backlog of jobs. The pause is the last batch's duration multiplied
+/// by this factor, up to [`INTERVAL`]. A fast cluster therefore clears the backlog sooner, but still spends most of its
+/// time on clients.
 const PAUSE_FACTOR: u32 = 3;
 
 /// The leader advances cluster time at least this often. On an idle cluster, this interval limits the error in an
@@ -221,7 +222,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quick_batches_follow_sooner() {
+    fn fast_job_batch_shortens_next_pause() {
         assert_eq!(pause_after(Duration::from_millis(2)), Some(Duration::from_millis(6)));
         assert_eq!(pause_after(Duration::from_millis(40)), None);
     }

@@ -72,8 +72,9 @@ impl LogWriter {
         self.shared.inbox.push(Input::Persisted(number));
     }
 
-    /// Deletes compacted entries. The flusher has already synced the state (trap 24). The deletion isn't urgent, so it
-    /// becomes durable with the next sync.
+    /// Deletes compacted entries. They are no longer needed after a crash, because the flusher has already synced the
+    /// state (trap 24 in `server/raft/tests/README.md`). The deletion isn't urgent, so it becomes durable with the next
+    /// sync.
     fn compact(&self, through: u64, batch: &Batch) {
         self.write(batch);
         faults::point(Failpoint::CompactWritten);

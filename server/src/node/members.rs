@@ -223,7 +223,8 @@ impl Members {
         if token.worker.as_ref().is_none_or(|worker| worker.kind != redeem.kind) {
             return Err(wrong_machine(token));
         }
-        // A retry must not displace a machine that has since joined under the same name.
+        // Check whether another machine has since joined under the same worker name, using a newer token. If so, a
+        // retry with the old token must fail, or it would displace that machine.
         let is_replaced = self.tokens[position + 1..].iter().any(|it| it.worker == token.worker && it.uses_left == 0);
         if token.uses_left == 0 && (token.claim != redeem.claim || is_replaced) {
             return Err(deny("the join token has been used up"));
@@ -546,7 +547,7 @@ mod tests {
     }
 
     #[test]
-    fn replaced_worker_cannot_retry() {
+    fn replaced_worker_cannot_reuse_its_join_token() {
         let mut members = with_runner_token();
         assert_eq!(redeem(&mut members, 7, WorkerKind::Runner, 1, 1), "");
         let worker = members.tokens()[0].worker.clone();
@@ -557,7 +558,7 @@ mod tests {
     }
 
     #[test]
-    fn token_admits_only_its_kind() {
+    fn join_token_rejects_wrong_kind_of_machine() {
         let mut members = with_runner_token();
         assert!(enrolled_id(members.apply(at(7, 1), enrol("d4", 7))).unwrap_err().contains("lectern-runner join"));
         assert!(redeem(&mut members, 7, WorkerKind::Tutor, 1, 1).contains("for a runner"));
@@ -566,7 +567,7 @@ mod tests {
     }
 
     #[test]
-    fn only_spent_tokens_are_evicted_at_limit() {
+    fn token_limit_never_evicts_usable_tokens() {
         let mut members = three_voters();
         for id in 0..64 {
             members.apply(at(5, 0), token(id, 1));
@@ -611,7 +612,7 @@ mod tests {
     }
 
     #[test]
-    fn removal_is_reported_after_joint_configuration() {
+    fn removal_is_reported_once_joint_configuration_ends() {
         let (before, after) = (conf(&[1, 2, 3], &[4]), conf(&[1, 2, 4], &[]));
         let joint = ConfState { voters_outgoing: vec![1, 2, 3], ..after.clone() };
         assert_eq!(describe_conf_change(&before, &joint), ["node 4 votes"]);

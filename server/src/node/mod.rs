@@ -25,8 +25,9 @@
 //!
 //! Invariants:
 //! * The apply thread answers a proposal after writing its batch. Appending a proposal to the log never answers it.
-//! * A read runs on a snapshot that is taken after the replica has confirmed that the read point is applied (trap 14).
-//! * A failed write or sync, or a panic in any thread, ends the process (trap 7).
+//! * A read runs on a snapshot that is taken after the replica has confirmed that the read index is applied (trap 14
+//!   in `server/raft/tests/README.md`).
+//! * A failed write or sync, or a panic in any thread, ends the process (trap 7 in `server/raft/tests/README.md`).
 
 mod apply_thread;
 mod chunk_pace;
@@ -104,7 +105,7 @@ const PROPOSAL_DEADLINE: Duration = Duration::from_secs(10);
 /// How long a proposal waits for the leader to apply the term's opening command. If this time runs out, the proposal is
 /// rejected.
 const OPENING_DEADLINE: Duration = Duration::from_secs(2);
-/// How long a read waits for its read point before failing.
+/// How long a linearizable read waits for its read index to be confirmed and applied. After this, the read fails.
 const READ_DEADLINE: Duration = Duration::from_secs(3);
 /// How much longer to wait for a slow query after `READ_DEADLINE` has passed.
 const QUERY_DEADLINE: Duration = Duration::from_secs(7);
@@ -222,8 +223,8 @@ impl Shared {
     /// Returns two times for a new command. The first is the command's timestamp. The second is this node's clock
     /// reading if the clock is unconfirmed, and 0 otherwise. The clock is always trusted for a cluster's first command.
     fn stamp(&self) -> (i64, i64) {
-        // Read the clock before checking that it is confirmed. In a large jump, the clock is first marked as
-        // unconfirmed and then moved.
+        // Read the clock first, and only then check that it is confirmed. The clock is marked as unconfirmed before it
+        // makes a large jump, so this order ensures that a reading from after the jump fails the check.
         let clock_ms = self.clock.now_ms();
         let applied_ms = self.applied_now_ms.load(Ordering::Acquire);
         if applied_ms == 0 || self.is_time_confirmed() { (applied_ms.max(clock_ms), 0) } else { (applied_ms, clock_ms) }
@@ -412,7 +413,8 @@ impl Node {
         let mut answered = std::pin::pin!(answered);
         match tokio::time::timeout(READ_DEADLINE, &mut answered).await {
             Ok(answer) => return answer.unwrap_or(Err(NodeError::Stopping)),
-            // Fail if there is still no read point. If there is one, the query is just slow, so keep waiting.
+            // Fail if the read is still waiting for the replica. Otherwise the query itself is just slow, so keep
+            // waiting.
             Err(_) if self.shared.reads.is_pending(id) => {
                 return Err(if self.leader().is_some() { NodeError::NoQuorum } else { NodeError::NoLeader });
             }

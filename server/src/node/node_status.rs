@@ -453,7 +453,7 @@ mod tests {
 
     /// Recent contact with the leader doesn't make the state fresh while entries are missing.
     #[test]
-    fn age_of_lagging_state_is_age_of_last_command() {
+    fn lagging_node_measures_staleness_from_last_command() {
         const DAY_MS: u64 = 86_400_000;
         let board = StatusBoard::new("c".into(), 1, Member::default());
         assert_eq!(board.state_age_ms(0), None, "there is no leader");

@@ -45,7 +45,7 @@ impl Purger {
         while !shared.is_stopped() {
             std::thread::sleep(POLL);
             let state = shared.state.current();
-            // If the state can't be read, the apply thread stops the node.
+            // Ignore read errors here. If the state is unreadable, the apply thread will stop the node.
             let Ok(index) = disk_purge::requested_index(&state.read()) else { continue };
             if index <= done.purged_index || retry.is_some_and(|(failed, at)| failed == index && Instant::now() < at) {
                 continue;
@@ -111,13 +111,14 @@ impl Purger {
     /// Waits until all existing temporary copies of the data are deleted. These copies may contain links to the files
     /// from before the purge. Copies made later can't contain such links.
     fn wait_for_copies(&self, state: &StateDb, pace: Pace<'_>) -> Result<(), PurgeError> {
-        // RocksDB writes a checkpoint to NAME.tmp, and then renames it.
+        // RocksDB writes a checkpoint to NAME.tmp and then renames it to NAME, so watch both paths.
         let names = |path: PathBuf| [path.clone(), path.with_extension("")];
         let copies: Vec<PathBuf> = self.data.temporary_copies()?.into_iter().flat_map(names).collect();
         let received = self.data.staging("");
         wait_until(pace, || {
             self.hub.drop_partial_snapshot()?;
-            // Check the directories in the order in which a received snapshot moves through them.
+            // A received snapshot moves from the staging directory to the state directory. Check them in that order, so
+            // that a snapshot isn't missed if it moves between the checks.
             Ok(!copies.iter().any(|path| path.exists()) && is_empty(&received) && self.data.states()? == [state.path()])
         })
     }

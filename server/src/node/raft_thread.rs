@@ -299,7 +299,7 @@ fn gauge(name: &'static str, value: u64) {
 }
 
 /// Returns when the next tick is due, given that the tick scheduled for `due` ran at `now`. Missed ticks are skipped,
-/// because a burst of ticks would trigger a needless election (trap 23).
+/// because a burst of ticks would trigger a needless election (trap 23 in `server/raft/tests/README.md`).
 fn tick_after(due: Instant, now: Instant, interval: Duration) -> Instant {
     let next = due + interval;
     if next > now { next } else { now + interval }

@@ -107,7 +107,8 @@ impl Scrubber {
         // Each copy has a unique name, so that a purge can wait until a specific copy is deleted.
         let at = || self.data.snapshot(&format!("{COPY_DIR_NAME}-{}", ulid::Ulid::generate()));
         let log = || self.log.scrub_copy(&at());
-        // Get the current state for each copy, so that a replaced state isn't kept open.
+        // Look up the current state database each time a copy is made. Holding on to it would keep it open after a
+        // snapshot has replaced it.
         let state = || self.shared.state.current().scrub_copy(&at());
         if self.scrub_tables(&mut status, &LOG_COLUMNS, log)?.is_err()
             || self.scrub_tables(&mut status, &STATE_COLUMNS, state)?.is_err()
@@ -140,7 +141,7 @@ impl Scrubber {
                 }
                 read += piece.bytes;
                 if read >= COPY_BYTES {
-                    // Drop the old copy first, since the new one uses the same directory.
+                    // Drop the old copy first, so that only one copy is open at a time.
                     drop(current);
                     (current, read) = (copy()?, 0);
                 }
@@ -152,7 +153,7 @@ impl Scrubber {
     fn record_progress(&self, status: &mut ScrubStatus, bytes: usize) {
         self.throttle.acquire(bytes);
         status.bytes_done += bytes as u64;
-        // Data written during the scrub is read, too.
+        // The scrub also reads data that was written after it began, so it can exceed the original total.
         status.bytes_total = status.bytes_total.max(status.bytes_done);
         metrics::counter!("lectern_scrub_bytes_total").increment(bytes as u64);
         self.shared.board.stats().set_scrub_status(*status);

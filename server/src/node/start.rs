@@ -223,7 +223,8 @@ pub(crate) fn open_state(
 /// Loads the TLS certificates, if configured, and spawns a task that keeps them up to date.
 fn load_tls(config: &Config, opened: &Opened, runtime: &Handle) -> Result<Option<Tls>, StartError> {
     let Some(files) = &config.tls else { return Ok(None) };
-    // A certificate may have expired while the node was stopped. A failure only matters if the loading fails, too.
+    // Try to renew first, since a certificate may have expired while the node was stopped. A failed renewal is only
+    // logged, because the existing certificates may still be usable.
     if let Err(error) = tls::renewal::renew(config, &opened.identity.cluster_id, opened.identity.node) {
         tracing::warn!(%error, "this node cannot renew its certificates");
     }

@@ -18,7 +18,8 @@ const MAX_CHANGES: usize = 64;
 const WINDOW: Duration = Duration::from_secs(10);
 /// The maximum number of latency samples in the window.
 const MAX_SAMPLES: usize = 4_096;
-/// Every running program polls the status, so the percentiles of more samples than this are reused for `CACHE_TIME`.
+/// With more samples than this, the latency percentiles are cached for `CACHE_TIME`. Every running client polls the
+/// status, and sorting the samples for each poll would be expensive.
 const MAX_UNCACHED_SAMPLES: usize = 128;
 const CACHE_TIME: Duration = Duration::from_millis(250);
 

@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn signed_snapshot_start_is_accepted_once() {
+    fn signed_snapshot_message_cannot_be_replayed() {
         let key = PeerKey::new([7; 32]);
         let (caller, answerer) = (introduce(1), introduce(2));
         let (sender, receiver) = (key.session(&caller, &answerer), key.session(&caller, &answerer));

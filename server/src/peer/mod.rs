@@ -19,8 +19,8 @@
 //! * Unauthenticated data is never trusted, stored or passed to the replica. A caller has a few seconds to
 //!   authenticate. Until then it may send only a few bytes (`unproven.rs`) and can't use the connection slots of real
 //!   nodes.
-//! * There is one ordered stream per direction, and no task per message (trap 22). A peer's new stream closes its old
-//!   one.
+//! * There is one ordered stream per direction. Spawning a task per message would reorder the messages (trap 22 in
+//!   `server/raft/tests/README.md`). A peer's new stream closes its old one.
 //! * No Raft message is sent before the Welcome, and no received message is stepped before the Hello is accepted.
 //! * Every stream failure is reported to the replica as `PeerLost`.
 
@@ -41,7 +41,8 @@ pub(crate) use handshake::PeerKey;
 pub(crate) use hub::{Hub, PeerAddresses};
 pub(crate) use service::serve;
 
-/// The maximum frame size. It is far above the largest Raft append message (trap 21).
+/// The maximum frame size. It is far above the largest Raft append message, because a follower could never get past an
+/// oversized append (trap 21 in `server/raft/tests/README.md`).
 const MAX_FRAME_BYTES: usize = 64 << 20;
 /// The version of the peer protocol.
 const PROTOCOL: u32 = 2;

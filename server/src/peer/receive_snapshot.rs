@@ -234,8 +234,8 @@ impl Receiver {
         Ok(staging.finish()?)
     }
 
-    /// Returns a lower bound on the bytes still to receive, assuming that the current state supplies as many chunks as
-    /// possible.
+    /// Returns a lower bound on the bytes still to receive. File chunks that this node already has needn't be sent, so
+    /// the bound assumes that the whole current state consists of such chunks.
     fn min_remaining_bytes(&self, have: &SnapshotHave, current: &StateDb) -> u64 {
         let rows = self.row_bytes.saturating_sub(have.row_bytes);
         rows.saturating_add(self.chunk_bytes.saturating_sub(current.size_bytes()))

@@ -109,8 +109,8 @@ async fn try_send(hub: &Hub, snapshot: &Arc<OutgoingSnapshot>) -> Result<(), Str
         row_bytes: snapshot.sum.bytes,
         chunk_bytes: snapshot.chunk_bytes,
     };
-    // Signing fails if the Raft message stream is also down. That stream will reconnect, so the transfer can be
-    // retried.
+    // Signing uses the session of the Raft message stream to this peer, so it fails while that stream is down. The
+    // stream will reconnect, so the transfer can be retried.
     let start = hub.peer_sessions.sign_snapshot_start(to, &start).map_err(StreamError::Broken)?;
     let reader_snapshot = snapshot.clone();
     let reader = tokio::task::spawn_blocking(move || reader_snapshot.serve_requests(start, requests_rx, &frames));

@@ -112,7 +112,8 @@ impl Api {
                 self.propose(&anonymous, String::new(), Vec::new(), Body::NoteAccesses(request)).await
             }
             Some(leader) if !leader.client_address.is_empty() => {
-                // There is no client. The unspecified address tells the leader that this node made the call itself.
+                // A forwarded call carries its client's address, but this call has no client. Send 0.0.0.0, which tells
+                // the leader that this node made the call itself.
                 let address = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
                 let signed_address = self.forwarding_key.sign(&request, address, self.node.cluster_clock_ms());
                 self.forwarder.call(&leader, Request::new(request), Some(signed_address)).await

@@ -17,7 +17,8 @@ service! {
 }
 
 impl Api {
-    /// Checks a student in on the leader. Wrong codes are throttled, because a room code has only six digits.
+    /// Handles a student's attendance check-in. Runs on the leader. Wrong codes are throttled, because a room code has
+    /// only six digits.
     async fn check_in_here(&self, caller: &Caller, request: CheckInRequest) -> Result<CheckInResponse, Status> {
         let user_id = self.query(caller, |view| Ok(view.actor.user()?.user_id.clone())).await?;
         let guess = self.begin_code_guess(caller, "room", &user_id)?;

@@ -117,7 +117,8 @@ impl Api {
             })
             .await;
         if matches!(checked, Ok(None)) {
-            // This may be a retry after a lost response. In that case the code is used up, but the new password works.
+            // The code is invalid, but the client may be retrying a successful activation whose response was lost. In
+            // that case the new password is already set, so try signing in with it.
             let result = self.authenticator.authenticate(&request.username, request.new_password).await;
             let identity = guess.finish(result)?.ok_or_else(wrong_code)?;
             return self.issue_sign_in_token(caller, identity, label).await;
@@ -156,7 +157,8 @@ impl Api {
             || errors::refused(Reason::BadCredentials, "the old password is wrong; nothing was changed");
         let result = self.authenticator.authenticate(&user.username, request.old_password).await;
         if matches!(result, Ok(None)) {
-            // This may be a retry after a lost response. In that case the new password is already set.
+            // The old password is wrong, but the client may be retrying a successful change whose response was lost.
+            // Report success if the new password is already set.
             let result = self.authenticator.authenticate(&user.username, request.new_password).await;
             return guess.finish(result)?.map(|_| v1::ChangePasswordResponse {}).ok_or_else(wrong_password);
         }

@@ -27,7 +27,7 @@ service! {
             let caller = Caller::of(&request)?;
             let request = request.into_inner();
             let grades = self.query(&caller, move |view| registrar::settled_final_grades(view, &request)).await?;
-            // Clients of every release retry after this answer.
+            // Report a recalculation in progress as `BUSY`, because even the oldest clients retry on that error.
             grades.map(Response::new).ok_or_else(|| errors::busy("the grades are being recalculated; try again"))
         }
     }

@@ -23,7 +23,8 @@ service! {
             self.write(request, Body::LeaseChecks).await
         }
 
-        /// Records a runner's report. The node that receives the report first truncates it to fit in the log.
+        /// Records a runner's report, after truncating it to fit in the log. The truncation happens on the node that
+        /// the runner called.
         async fn report_check(
             &self,
             mut request: Request<ReportCheckRequest>,

@@ -78,7 +78,8 @@ impl<D: Disk> Replica<D> {
         }
         let Some(entry) = change.to_conf_change() else { return };
         if mutated(Mutation::ChangesTwice) {
-            // Otherwise, raft-rs would replace the second change with an empty entry.
+            // This deliberate bug proposes a second change while the first is pending. Make raft-rs forget the first
+            // change, or it would replace the second with an empty entry.
             self.raw.raft.pending_conf_index = 0;
         }
         let proposed = self.admit(0).is_ok() && self.raw.propose_conf_change(Vec::new(), entry).is_ok();

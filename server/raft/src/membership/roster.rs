@@ -143,7 +143,8 @@ impl Roster {
             let record = self.records.entry(*node).or_insert(founder);
             record.stage = match record.stage {
                 Stage::Enrolled | Stage::Member => Stage::Member,
-                // If the node was removed while it was being added, it must leave again.
+                // The node's removal may have been requested while the change that adds it was in flight. Mark the node
+                // as leaving, so that the leader removes it from the configuration.
                 Stage::Leaving | Stage::Removed => Stage::Leaving,
             };
             self.last = self.last.max(*node);

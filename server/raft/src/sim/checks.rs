@@ -156,8 +156,8 @@ impl Checks {
                 let may_write_first = leader.is_some_and(|leader| *leader == node || !leads(*leader, entry.term));
                 self.members.check_change_written(node, (entry.index, entry.term), may_write_first, log, committed)?;
             }
-            // A sole voter may forget a term that never became durable. That is harmless, since no other node has seen
-            // the term.
+            // Don't compare a sole voter's entries with earlier copies. It may crash before its term is durable, and
+            // then reuse the term for different entries. That is harmless, since no other node has seen the term.
             if self.members.is_sole_voter(node) {
                 continue;
             }

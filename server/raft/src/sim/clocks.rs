@@ -19,11 +19,11 @@ pub(crate) const MAX_CLOCK_ERROR_MS: i64 = 1_500;
 /// The clock errors to inject. They model a barely noticeable error, a small slip, a wrong time zone and a dead
 /// battery.
 const FAULTS_MS: &[i64] = &[2_500, -2_500, 5_000, 3_600_000, -3_600_000, 30 * 86_400_000, -400 * 86_400_000];
-/// The number of small errors at the start of `FAULTS_MS`. If there are too few clocks to outvote a wrong one, the
-/// state machine has to accept the wrong time, so only small errors are injected.
+/// The first `SMALL_FAULTS` errors in `FAULTS_MS` are only a few seconds each. Only these are injected if the cluster
+/// has too few clocks to outvote a wrong one, because the state machine then has to accept the wrong time.
 const SMALL_FAULTS: usize = 3;
-/// Each clock fault in a run is enlarged by this amount times the number of earlier clock faults, so that no two are
-/// equal.
+/// Keeps the clock errors in a run distinct. The second error is enlarged by this amount, the third by twice this
+/// amount, and so on.
 const FAULT_SPACING_MS: i64 = 10_000;
 /// An idle leader advances cluster time at least this often.
 const IDLE_MS: i64 = 5_000;

@@ -91,8 +91,10 @@ impl<M: Machine> World<M> {
         let justified = if rejection.removed {
             gone(&peer) || outside(&peer)
         } else {
-            // A joining node may have been admitted only after it was rejected. Also, a node's hello may be overtaken
-            // by a later report of that node's applied index. The hello then looks stale and is rejected once.
+            // Two other kinds of rejection are valid:
+            // - The peer is a joining node, which may not have been a member yet when it sent the hello.
+            // - The peer's hello arrived after a newer report of its applied index. The log position in the hello then
+            //   makes the peer look as if it had lost entries, so it is rejected once.
             let overtaken = rejection.reason.contains("comes back with a log that ends");
             overtaken || [id, peer].iter().any(|node| self.nodes[node].wiped || gone(node)) || self.nodes[&peer].joined
         };

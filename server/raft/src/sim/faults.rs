@@ -362,7 +362,7 @@ impl<M: Machine> World<M> {
         self.set_clock(node, error_ms)
     }
 
-    /// Sets all clocks except one wrong by the same amount, as a faulty shared host or time server would.
+    /// Gives every node except `correct_node` the same clock error, as a faulty shared host or time server would.
     fn inject_shared_clock_fault(&mut self, correct_node: NodeId) -> Outcome {
         self.checks.counters.clocks_wrong_alike += 1;
         let (length, error_ms) = (200 + self.rng.below(5_000), self.draw_shared_clock_fault());

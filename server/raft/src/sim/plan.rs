@@ -277,7 +277,7 @@ fn draw_faults(rng: &mut Rng, nodes: NodeId) -> Vec<(FaultKind, u64)> {
     let possible = SINGLE_NODE_FAULTS.iter().chain(if nodes > 1 { MULTI_NODE_FAULTS } else { &[] });
     let mut chosen: Vec<(FaultKind, u64)> = Vec::new();
     for kind in possible {
-        // There are many failpoints, so more runs are needed to cover them all.
+        // Enable failpoint crashes more often than other faults, because it takes many runs to reach every failpoint.
         if rng.chance(if *kind == A::Failpoint { 700 } else { 400 }) {
             chosen.push((*kind, 1 + rng.below(8)));
         }

@@ -88,7 +88,7 @@ fn spare_replaces_offline_voter() {
 }
 
 #[test]
-fn returning_learner_is_promoted_only_in_a_pair() {
+fn demoted_voter_is_promoted_only_with_another_learner() {
     assert_decisions(&[
         ("no room for one alone", "v1* v2 v4 l3", NO_CHANGE),
         ("room with another", "v1* v2 v4 l3 l5", "nodes 3 and 5 become voters"),

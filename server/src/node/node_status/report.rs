@@ -45,7 +45,8 @@ impl StatusBoard {
         self.stats.fill_status(&mut status);
         let state = self.lock();
         let mut notices = own_notices(&state, &self.own.client_address, self.stats.disk_space());
-        // Without a leader, operators would mistake these notices for the cause of the outage.
+        // Hide the extra notices while there is no leader, since operators would mistake them for the cause of the
+        // outage.
         if state.replica.leader != 0 {
             notices.extend(extra_notices);
         }
