@@ -145,7 +145,8 @@ async fn sign_in_with_device_code(provider: &OpenIdProvider, key: &SealingKey) -
     }
 }
 
-/// Fails if nothing in the claims can find an account. `table` is the table of settings that names the claims.
+/// Fails if the claims have neither a SIS id nor a usable username to match an account with. `table` is the
+/// configuration table that the error tells the operator to edit.
 fn require_identifier(claims: &Claims, table: &str) -> Result<(), String> {
     if claims.sis_user_id.is_empty() && identities::normalize_username(&claims.username).is_none() {
         return Err(format!(
@@ -155,7 +156,7 @@ fn require_identifier(claims: &Claims, table: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns notes about settings that would surprise the first users.
+/// Returns advice for the operator about settings that may not work as intended with this provider's claims.
 fn provider_notes(claims: &Claims, settings: &OidcSettings) -> Vec<String> {
     let mut notes = Vec::new();
     let names = &settings.claims;
@@ -236,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn notes_domain_and_missing_groups() {
+    fn warns_about_username_domain_and_missing_groups() {
         let claims = Claims { username: "zoe@uni.example".into(), group_list: GroupList::Missing, ..Claims::default() };
         let settings = OidcSettings { course_creators: vec!["staff".into()], ..OidcSettings::default() };
         let notes = provider_notes(&claims, &settings).join("\n");

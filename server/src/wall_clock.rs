@@ -279,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn continuity_ends_when_clock_jumps_or_lags() {
+    fn clock_is_not_continuous_after_jump_or_lag() {
         let clock = WallClock::new(false);
         let is_continuous = || clock.trust(0) == Trust::Continuous;
         let now_ms = clock.now_ms();

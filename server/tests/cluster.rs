@@ -286,7 +286,8 @@ fn trap_6_rejects_node_with_wiped_disk() {
 fn each_term_starts_by_recording_leaderless_time() {
     let mut cluster = Cluster::start(100_000);
     for _ in 0..3 {
-        // Propose a command on every status change, so that a new leader receives a command before doing anything else.
+        // Propose a command on every status change. A new leader then receives a command as early as possible, but must
+        // still write the term's opening command first.
         for node in 1..=3 {
             let eager = cluster.node(node);
             let mut changed = eager.status_changed();
@@ -309,7 +310,8 @@ fn each_term_starts_by_recording_leaderless_time() {
     let mut terms = BTreeSet::new();
     let commands = read_entries(&log, 2, u64::MAX).unwrap().into_iter().filter(|entry| !entry.data.is_empty());
     for entry in commands {
-        // Entries about the cluster itself have no body. They must also come after the term's opening command.
+        // Entries about the cluster itself have no body. Don't skip them: they must not be the first command of a term
+        // either.
         let body = Command::decode(&entry.data[..]).unwrap().body;
         if terms.insert(entry.term) {
             let opening = matches!(

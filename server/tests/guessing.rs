@@ -270,7 +270,8 @@ fn with_token<T>(message: T, token: &str) -> Request<T> {
     request
 }
 
-/// Failed sign-ins with the username `join USER_ID` must not count against that user's limit for join codes.
+/// A user's guesses of join codes are counted under the name `join USER_ID`. An attacker who tries to sign in with that
+/// name must not use up the user's guesses.
 #[tokio::test(flavor = "multi_thread")]
 async fn crafted_username_cannot_block_course_join() {
     let test_node = TestNode::new();

@@ -16,7 +16,8 @@ pub struct Repository {
 }
 
 impl Class {
-    /// Waits until the cluster stores git history. A new cluster raises its feature level a moment after it starts.
+    /// Waits until the cluster's feature level supports git history. A new cluster only reaches that level a moment
+    /// after it starts.
     pub fn await_git_history(&self) {
         wait::until("the feature level", TIMEOUT, || {
             let level = self.cluster.status()["feature_level"].as_u64()?;

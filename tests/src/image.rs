@@ -4,8 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Writes `docker.tar` and `oci.tar`. The second layer deletes `/deleted`. `/run` is a symlink that leads out of the
-/// image, to the folder `outside`.
+/// A shell script that builds a two-layer image and saves it as `docker.tar` and `oci.tar`. The second layer removes
+/// the file `/deleted`. The image's `/run` is a symlink to the folder `outside` on the host.
 const BUILD: &str = r#"mkdir -p outside one/bin one/etc one/opt/tools two
 for name in bash cat env head sleep touch; do
     program=$(type -P $name)

@@ -90,7 +90,8 @@ impl MailServer {
         locked(&self.shared.refused).push(address.to_owned());
     }
 
-    /// Makes the server reject the sender, or accept it again. Like Postfix, it only says so in reply to `RCPT TO`.
+    /// Sets whether the server rejects the sender's address. Like Postfix, the server delays the rejection until its
+    /// reply to `RCPT TO`.
     pub fn set_rejects_sender(&self, rejects: bool) {
         self.shared.rejects_sender.store(rejects, Ordering::SeqCst);
     }

@@ -15,7 +15,7 @@ use crate::cluster::{self, TIMEOUT};
 use crate::program::{Person, RunResult, bin};
 use crate::wait;
 
-/// The course material for the tutor tests. It is page 1 of `notes`.
+/// The text that the tutor tests upload as the course material `notes`. All of it is on page 1.
 pub const NOTES: &str = "# Loops\n\nA while loop repeats its body as long as its condition is true. When the condition becomes \
                          false, the loop ends. If it never becomes false, the loop is infinite.\n";
 

@@ -26,7 +26,7 @@ points = "6"
 level = [{ title = "Always", points = "6" }, { title = "Mostly", points = "4" }]
 "#;
 
-/// A question that each round adds to the question bank.
+/// A question that is added to the question bank after each node's upgrade.
 const ITEM: &str = r#"
 [[item]]
 kind = "choice"

@@ -80,7 +80,7 @@ impl Fixture {
         self.class.instructor.run(&["checker", "show", "cs101/hw1"]).json()[name].as_u64().expect("a number")
     }
 
-    /// Waits until the trial run has ended, and returns it.
+    /// Waits until the checker's trial run has ended, and returns its result.
     fn await_trial(&self) -> Value {
         wait::until("the trial run", TIMEOUT, || {
             let trial = self.class.instructor.run(&["checker", "show", "cs101/hw1"]).json()["checker"]["trial"].clone();
@@ -124,7 +124,7 @@ fn autogrades_submission_and_shows_results() {
 }
 
 #[test]
-fn trial_names_missing_tool() {
+fn trial_run_reports_missing_tool() {
     let fixture = Fixture::new();
     fixture.class.file("tests/run_autograder", "#!/bin/sh\nno-such-tool\n");
     fixture.set_checker(&[]);
@@ -221,8 +221,9 @@ fn submission_with_deeply_nested_folders_is_checked() {
     wait::until("the result", TIMEOUT, || (checked.count("checked") == 1).then_some(()));
 }
 
-/// The checker's first test deletes `/bin` in its copy of the system. The sandbox for the second test then fails to
-/// start, just as it would on a faulty machine.
+/// A submission that breaks its own sandbox must not make the runner pause. Here, the checker's first test deletes
+/// `/bin` in its copy of the system. The sandbox for the second test then fails to start, just as it would on a faulty
+/// machine.
 #[test]
 fn submissions_cannot_pause_runner() {
     let checked = Fixture::new();
@@ -360,7 +361,7 @@ echo "{\"score\": $score}" > ../results/results.json
 "#;
 
 #[test]
-fn tests_read_git_history_and_modes() {
+fn autograder_sees_git_history_and_file_modes() {
     let fixture = Fixture::new();
     let class = &fixture.class;
     class.await_git_history();
@@ -382,7 +383,8 @@ fn tests_read_git_history_and_modes() {
     assert!(bob.text_output(&["check", "show", "cs101/hw1"]).contains("Submit with `git push`"));
 }
 
-/// The model gets the code and the visible result, but no hidden test. The correction that it writes is withheld.
+/// The model receives the student's code and the visible test result, but nothing about hidden tests. If the model
+/// writes corrected code, the student doesn't see that code.
 #[test]
 fn tutor_explains_failed_test_without_solving_it() {
     const RESULTS: &str = r#"#!/bin/bash

@@ -7,7 +7,7 @@ use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, Cluster, wait};
 use serde_json::Value;
 
-/// Two hours.
+/// How far ahead the wrong clocks are: two hours.
 const AHEAD_MS: &str = "7200000";
 const REFUSED: i32 = 1;
 /// How long the tests keep the clocks wrong.

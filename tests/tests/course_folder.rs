@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 const REFUSED: i32 = 1;
 const TASK: &str = "assignments/hw1/task.md";
 
-/// The example of `course init`, applied as the course `demo`.
+/// The example folder that `course init` creates, applied to a cluster as the course `demo`.
 struct Example {
     class: Class,
     dir: PathBuf,
@@ -56,7 +56,7 @@ impl Example {
 }
 
 #[test]
-fn merges_edits_from_both_sides() {
+fn merges_folder_edits_with_server_edits() {
     let example = Example::new();
     example.assert_in_step();
     assert_eq!(example.run("course show demo")["state"], "unpublished");
@@ -73,7 +73,7 @@ fn merges_edits_from_both_sides() {
     assert!(example.read(TASK).contains("expected output.\ntitle = \"Screen\"\n"), "{}", example.read(TASK));
     example.assert_in_step();
 
-    // A conflict also stops the changes that have none.
+    // One conflict blocks the whole apply, including the changes that don't conflict.
     example.run("assignment update demo/hw1 --title Theirs");
     example.edit(TASK, "Screen", "Ours");
     example.edit("course.toml", "Introduction", "Guide");
@@ -89,7 +89,7 @@ fn merges_edits_from_both_sides() {
     example.course("apply", &["--yes", "--delete"]).ok();
     example.class.admin.run_line("assignment show demo/quiz1").refused(REFUSED, "NOT_FOUND");
 
-    // The copy has the tests, and the folder can follow it to the next term.
+    // Copying the course to the next term also copies its tests. `pull --course` then switches the folder to the copy.
     let due = example.read(TASK);
     example.run("course copy demo next --shift 26w");
     assert_eq!(example.run("assignment show next/hw1")["has_checker"], true);
@@ -110,7 +110,7 @@ fn plan_shows_whose_grades_change() {
     example.course("apply", &["--yes", "--scale"]).ok();
     assert_eq!(example.run("submission list demo/hw1")["submissions"][0]["grade"]["score"], "20");
 
-    // The new group and its assignment exist only in the preview.
+    // The plan must predict the effect of a group and an assignment that don't exist on the server yet.
     example.class.file("demo/assignments/exam/task.md", "+++\ntitle = 'Exam'\npoints = 50\ngroup = 'exams'\n+++\n");
     example.edit("course.toml", "[[module]]", "[[group]]\nkey = 'exams'\nweight = 100\n\n[[module]]");
     // The preview must also cope with a long plan.
@@ -122,7 +122,8 @@ fn plan_shows_whose_grades_change() {
     let change = &impact["letter_changes"][0];
     assert_eq!([&change["student"]["username"], &change["before"], &change["after"]], ["ada", "C", "F"], "{impact}");
 
-    // A refusal comes before the first change. The tests have kept their total of 10, which the folder doesn't state.
+    // Deleting `hw1` is refused before anything is changed, so `exam` isn't created either. Note that `hw1` differs on
+    // the server: its tests still have a total of 10 points, which the folder doesn't state.
     fs::remove_dir_all(example.dir.join("assignments/hw1")).expect("it exists");
     example.course("apply", &["--yes", "--delete", "--overwrite", "hw1"]).refused(REFUSED, "WRONG_STATE");
     example.class.admin.run_line("assignment show demo/exam").refused(REFUSED, "NOT_FOUND");

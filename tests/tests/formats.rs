@@ -1,4 +1,4 @@
-//! Tests workbooks, Word documents and other systems' gradebooks with the real programs.
+//! Tests support for spreadsheet files, Word documents and other systems' gradebooks, using the real programs.
 
 use std::fs;
 use std::io::{Cursor, Write as _};
@@ -27,7 +27,7 @@ const DOCX: [(&str, &str); 3] = [
 ];
 
 #[test]
-fn scores_by_criterion_go_back_to_canvas() {
+fn imported_rubric_scores_are_exported_to_canvas() {
     let class = Class::shared();
     let run = |arguments: &[&str]| class.instructor.run(arguments).json();
     class.assignment("by-criterion", &["--points", "25"]);
@@ -47,7 +47,7 @@ fn scores_by_criterion_go_back_to_canvas() {
 }
 
 #[test]
-fn word_document_is_read_and_found() {
+fn word_document_is_readable_and_searchable() {
     let class = Class::shared();
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in DOCX {
@@ -64,7 +64,7 @@ fn word_document_is_read_and_found() {
 }
 
 #[test]
-fn page_is_drawn_only_for_those_who_may_read_it() {
+fn rendering_a_page_requires_read_access() {
     let class = Class::shared();
     let pdf = concat!(env!("CARGO_MANIFEST_DIR"), "/../data/sample-course/materials/01-values-and-names.pdf");
     class.instructor.run(&["material", "add", "cs101", pdf, "--slug", "drawn"]).ok();

@@ -40,7 +40,7 @@ impl<'a> Homework<'a> {
         self.class.cluster.path(&format!("{}/{name}", self.slug)).display().to_string()
     }
 
-    /// Returns an empty folder of Ada's.
+    /// Creates an empty folder in which git runs as Ada.
     fn folder(&self, name: &str) -> Repository {
         Repository::at(&self.class.student, self.path(name).into())
     }
@@ -54,7 +54,7 @@ impl<'a> Homework<'a> {
         self.clone_as(&self.class.student, name)
     }
 
-    /// Returns a clone as release 0.2.0 made it, with only the root commit.
+    /// Simulates a clone made with release 0.2.0, which has only the root commit.
     fn released_clone(&self, student: &Person, name: &str) -> Repository {
         let clone = self.clone_as(student, name);
         let root = clone.git(&["rev-list", "--max-parents=0", "HEAD"]).ok().stdout;
@@ -63,7 +63,8 @@ impl<'a> Homework<'a> {
         clone
     }
 
-    /// Submits a clone's commit as release 0.2.0 pushed it: the files, and the commit's id in the comment.
+    /// Simulates a push made with release 0.2.0, which submits only the files and puts the commit id in the
+    /// submission's comment.
     fn released_push(&self, clone: &Repository) {
         let (folder, comment) = (clone.folder.to_str().unwrap(), format!("git commit {}", clone.id("HEAD")));
         self.class.student.run(&["submit", &self.name, folder, "--comment", &comment]).ok();
@@ -156,7 +157,7 @@ fn race(clones: [&Repository; 2], meanwhile: impl FnOnce()) -> &Repository {
 }
 
 #[test]
-fn one_student_on_two_computers() {
+fn student_can_push_from_two_computers() {
     let class = Class::shared();
     let homework = Homework::new(&class, "git-solo", &[]);
     let laptop = homework.clone_to("laptop");
@@ -196,7 +197,7 @@ fn one_student_on_two_computers() {
 }
 
 #[test]
-fn corrected_starter_files_merge() {
+fn pull_merges_corrected_starter_files() {
     let class = Class::shared();
     let homework = Homework::new(&class, "git-corrected", &[]);
     let (pulls, pushes) = (homework.clone_to("pulls"), homework.clone_to("pushes"));
@@ -209,7 +210,8 @@ fn corrected_starter_files_merge() {
     pulls.ok(&MERGE);
     assert_eq!(pulls.read("walk.py"), merged);
 
-    // After a push, `main` stays the submission.
+    // Once the student has pushed, `origin/main` stays at the submitted commit. The correction must be pulled from the
+    // `starter` branch.
     pushes.ok(&["push"]);
     assert!(pushes.ok(&["fetch"]).contains("git pull --no-rebase origin starter"));
     assert_eq!(pushes.id("origin/main"), pushes.id("HEAD"));
@@ -219,9 +221,10 @@ fn corrected_starter_files_merge() {
     assert!(!pushes.ok(&["fetch"]).contains("starter files"));
 }
 
-/// This is also the state of a clone whose starter files were replaced before the upgrade.
+/// After `--forget-starters`, an existing clone is based on starter files that the server no longer has. The same
+/// happens if the starter files were replaced before the cluster was upgraded to store git history.
 #[test]
-fn forgotten_starter_never_blocks_a_push() {
+fn old_clone_can_push_after_forget_starters() {
     let class = Class::shared();
     let homework = Homework::new(&class, "git-forgotten", &[]);
     let old = homework.clone_to("old");
@@ -234,7 +237,7 @@ fn forgotten_starter_never_blocks_a_push() {
 }
 
 #[test]
-fn submission_without_git_is_a_commit() {
+fn non_git_submission_appears_as_a_commit() {
     let class = Class::shared();
     let homework = Homework::new(&class, "git-loose", &[]);
     homework.submit(&["run.sh", "x.py"]);
@@ -277,7 +280,7 @@ fn disallowed_files_stay_in_history() {
 }
 
 #[test]
-fn own_repository_on_master() {
+fn student_can_push_master_from_own_repository() {
     let class = Class::shared();
     for (slug, format) in [("git-sha1", "sha1"), ("git-sha256", "sha256")] {
         let homework = Homework::new(&class, slug, &[]);
@@ -312,7 +315,8 @@ fn shallow_repository_is_submitted_without_history() {
     shallow.ok(&["push", &homework.address, "main"]);
     assert_eq!(homework.counted_files(), "a.py b.py c.py");
 
-    // Git can't protect a commit that it wasn't shown, so the hook does.
+    // The server didn't store the last pushed commit, so git can't tell that this push would drop it. The `pre-receive`
+    // hook refuses the push instead, unless the student passes `-o force`.
     shallow.ok(&["commit", "--amend", "--message", "Other words"]);
     shallow.fails(&["push", "--force", &homework.address, "main"], "git push -o force");
     shallow.ok(&["push", "-o", "force", &homework.address, "main"]);
@@ -346,7 +350,7 @@ fn grader_gets_history_and_changes() {
     );
 }
 
-/// A modified program can send any pack. The submitted files are what counts.
+/// A modified client can send arbitrary bytes as its git pack. A new clone must still contain the submitted files.
 #[test]
 fn damaged_pack_is_treated_as_absent() {
     let class = Class::shared();
@@ -424,7 +428,7 @@ fn teammates_keep_each_others_work() {
 }
 
 #[test]
-fn clones_of_release_keep_working() {
+fn clones_from_release_0_2_0_keep_working() {
     let class = Class::with_nodes(1);
     let bob = team_up(&class);
     let homework = Homework::new(&class, "old", &["--teams", "pairs"]);
@@ -451,8 +455,9 @@ fn clones_of_release_keep_working() {
     assert_eq!(homework.counted_files(), "a.py b.py run.sh walk.py");
 }
 
-/// In each round both members commit and push at once. In every other round, the leader is killed after both have
-/// connected, or a node is killed while the loser pushes again. The history also outgrows one chain of packs.
+/// In each round, both team members commit and push at the same time. One push is refused, so that member pulls and
+/// pushes again. Every other round kills the leader, either during the simultaneous pushes or during the retry. There
+/// are enough pushes to exceed the maximum length of a chain of git packs.
 #[test]
 fn twenty_pushes_survive_killed_nodes() {
     let mut class = Class::with_nodes(3);

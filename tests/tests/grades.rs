@@ -170,7 +170,8 @@ fn extension_removes_the_score_given_for_missing_work() {
     let audit = class.instructor.run(&["audit", "list", "cs101"]).json();
     let entry = audit["entries"].as_array().expect("entries").iter().find(|entry| entry["action"] == "grade.missing");
     assert_eq!(entry.map(|entry| text(entry, "after")), Some("no grade"), "{audit}");
-    // Move the general due date to after Ada's extended due date. Her extension follows, so there is no warning.
+    // Move the general due date past Ada's extended due date. Her due date moves with it, so there is no warning that
+    // she has less time than the others.
     let stderr = class.instructor.run(&["assignment", "update", HW, "--due", "+9d"]).ok().stderr;
     assert!(!stderr.contains("less time than everyone else"), "{stderr}");
     let shown = class.student.run(&["assignment", "show", HW]).json();

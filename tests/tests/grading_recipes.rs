@@ -1,4 +1,4 @@
-//! Runs the recipes in `docs/grading.md` as they are printed, and checks the grades that they give.
+//! Runs the example commands in `docs/grading.md` exactly as written, and checks the resulting grades.
 
 use lectern_tests::Class;
 use serde_json::{Value, json};
@@ -11,7 +11,7 @@ fn commands(heading: &str) -> Vec<Vec<String>> {
     let section = section.split("\n##").next().unwrap();
     let lines = section.split("```").skip(1).step_by(2).flat_map(str::lines).filter(|line| !line.is_empty());
     let split = |line: &str| {
-        // Every second part is in quotes.
+        // After splitting at quotation marks, the parts at odd indexes are the quoted arguments.
         let parts = line.split('"').enumerate();
         let words =
             parts.flat_map(|(at, part)| if at % 2 == 1 { vec![part] } else { part.split_whitespace().collect() });
@@ -27,7 +27,7 @@ fn run(class: &Class, heading: &str) -> Value {
     commands(heading).iter().map(run).collect::<Vec<_>>().pop().expect("the section has a command")
 }
 
-/// Creates the page's course, with posted grades for Ada.
+/// Creates the example course of `docs/grading.md`, with posted grades for Ada.
 fn course() -> Class {
     let class = Class::with_nodes(1);
     class.instructor.run(&["group", "create", "cs101/exams", "--name", "Exams", "--weight", "60"]).ok();
@@ -52,7 +52,7 @@ fn result(class: &Class) -> (Value, Value) {
 }
 
 #[test]
-fn recipes_give_their_grades() {
+fn documented_recipes_produce_expected_grades() {
     let class = course();
     let staff = |args: &[&str]| drop(class.instructor.run(args).ok());
     // 80 % in the homework and 65 % in the exams.
@@ -79,7 +79,7 @@ fn recipes_give_their_grades() {
     let admission = &run(&class, "Admission to the exam")["students"][0]["admission"];
     assert_eq!((&admission["admitted"], &admission["conditions"][0]["state"]), (&json!(true), &json!("not_met")));
 
-    // A copy has the same rules.
+    // Copying the course also copies its grading rules.
     class.admin.run(&["account", "update", "noether", "--course-creator", "true"]).ok();
     staff(&["course", "copy", "cs101", "cs102", "--shift", "26w"]);
     let policy = |course| class.instructor.run(&["policy", "show", course]).json()["policy"].clone();
@@ -89,7 +89,7 @@ fn recipes_give_their_grades() {
 }
 
 #[test]
-fn late_rules_are_accepted() {
+fn documented_late_work_commands_succeed() {
     let class = Class::with_nodes(1);
     for slug in ["report", "retake1"] {
         class.assignment(slug, &[]);

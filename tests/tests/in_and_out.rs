@@ -331,7 +331,7 @@ fn exported_course_can_be_imported_into_another_cluster() {
     }
     assert_eq!(after, before);
 
-    // A pulled folder holds the whole course.
+    // `course pull` writes the whole course to a folder, so `course plan` finds no differences afterwards.
     let dir = class.cluster.path("pulled");
     class.instructor.run(&["course", "pull", text(&dir), "--course", "cs101"]).ok();
     let plan = class.instructor.run(&["course", "plan", text(&dir)]).json();

@@ -31,7 +31,7 @@ fn await_emails(server: &MailServer, count: usize) -> Vec<Email> {
     })
 }
 
-/// Waits until a node's status says that mail waits for the given reason.
+/// Waits until a node's status reports that email is delayed because of `reason`.
 fn await_notice(class: &Class, reason: &str) {
     wait::until("the status to say that mail waits", TIMEOUT, || {
         let status = class.cluster.status();
@@ -87,7 +87,7 @@ fn email_is_queued_while_mail_server_is_down() {
     let subjects: Vec<&str> = emails.iter().map(|email| email.header("Subject")).collect();
     assert_eq!(subjects, ["cs101: your question was answered"; 2]);
 
-    // A fault of the sender delays the email, and doesn't count against Ada's address.
+    // If the mail server rejects the sender, the email is retried later. Ada's address must not be marked as refused.
     server.set_rejects_sender(true);
     class.instructor.run(&["announcement", "post", "cs101", "--title", "Exam moved", "--body", "To Monday."]).ok();
     await_notice(&class, "Sender address rejected");

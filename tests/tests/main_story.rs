@@ -9,7 +9,8 @@ use lectern_tests::cluster::{Cluster, make_file};
 use serde_json::Value;
 
 const MIB: usize = 1024 * 1024;
-/// A PDF of 17 pages. A whole book can exceed the extractor's time limit in an unoptimised build on a busy machine.
+/// A real PDF of only 17 pages. A much longer PDF could exceed the extractor's time limit in an unoptimised build on a
+/// busy machine.
 const REAL_PDF: &str = "/usr/share/doc/shared-mime-info/shared-mime-info-spec.pdf";
 
 /// Kills the leader twice, and then all nodes at once.

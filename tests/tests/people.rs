@@ -182,7 +182,7 @@ fn run_in_utc(who: &Person, args: &[&str]) -> String {
 }
 
 #[test]
-fn time_zone_of_account_is_preferred_to_time_zone_of_machine() {
+fn account_time_zone_overrides_machine_time_zone() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &["--due", "2031-05-01T12:00:00Z"]);
     let show = ["assignment", "show", "cs101/hw1"];

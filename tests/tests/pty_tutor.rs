@@ -70,7 +70,7 @@ fn ask(student: &mut Terminal, screenshots: &mut Screenshots) {
     student.keys("ctrl-s");
     student.wait_for("Notes, page 1");
     student.wait_for("o opens its page");
-    // The answer is higher than the screen.
+    // The answer doesn't fit on the screen, so scroll to the top.
     student.keys("g");
     student.wait_for("a full explanation");
     screenshots.capture("The answer, with its page", student);

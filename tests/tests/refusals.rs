@@ -33,7 +33,7 @@ fn removed_student_cannot_submit() {
 }
 
 #[test]
-fn work_submitted_after_closing_becomes_a_request_to_accept_late_work() {
+fn submission_after_closing_becomes_late_work_request() {
     let class = Class::shared();
     class.assignment("closed", &["--due", "2026-01-01 12:00", "--lock", "2026-01-02 12:00"]);
     let ran = class.student.run_with_input(&["submit", "cs101/closed", "--text", "-"], "late, but here");

@@ -31,9 +31,9 @@ struct Release {
     stored_at_ms: u128,
 }
 
-/// Commit a082e106.
+/// Release 0.1.0, at commit a082e106.
 const V0_1_0: Release = Release { version: "0.1.0", stored_at_ms: 1_798_106_400_000 };
-/// Commit a41340ec.
+/// Release 0.2.0, at commit a41340ec.
 const V0_2_0: Release = Release { version: "0.2.0", stored_at_ms: 1_798_268_132_827 };
 const RELEASES: [Release; 2] = [V0_1_0, V0_2_0];
 
@@ -299,8 +299,9 @@ fn data_from_0_2_0_gives_same_output() {
     check_term(V0_2_0);
 }
 
-/// Imitates each kind of client by sending an update that omits the `bonus` setting. The update is sent to the leader
-/// and to each follower. `scripts/settings-drill` runs this check with a real old program.
+/// Sends an update that omits the `bonus` setting, with the headers of various old and new clients. The setting must be
+/// kept if the client is too old to know it. The update is sent to the leader and to each follower.
+/// `scripts/settings-drill` runs this check with a real old program.
 #[test]
 fn old_clients_do_not_reset_settings_unknown_to_them() {
     let class = Class::with_nodes(3);

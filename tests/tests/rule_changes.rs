@@ -1,9 +1,11 @@
-//! Tests previews, consent and the end of term through the programs.
+//! End-to-end tests of changing grading rules: previewing a change, confirming that it may lower grades, and finalizing
+//! grades at the end of term.
 
 use lectern_tests::Class;
 use lectern_tests::terminal::Launch;
 
-/// Starts a class in which ada's late work in `hw1` has a posted 90 of 100. Lateness costs nothing yet.
+/// Starts a class in which Ada submitted `hw1` late and has a posted score of 90 out of 100. There is no late penalty
+/// yet.
 fn graded_class() -> Class {
     let class = Class::with_nodes(1);
     let due = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(3)).strftime("%FT%TZ").to_string();
@@ -21,7 +23,7 @@ fn cell(class: &Class, slug: &str) -> (String, bool) {
 }
 
 #[test]
-fn script_lowers_grades_only_with_consent() {
+fn scripted_rule_change_needs_flag_to_lower_grades() {
     let class = graded_class();
     let stricter = "policy set cs101 --late-percent 20 --late-every day";
     let preview = class.instructor.run_line(&format!("{stricter} --lower --dry-run")).json();
@@ -47,7 +49,7 @@ fn script_lowers_grades_only_with_consent() {
 }
 
 #[test]
-fn terminal_asks_before_grades_fall() {
+fn interactive_rule_change_asks_before_lowering_grades() {
     let class = graded_class();
     for (answer, result, score) in [("", "Nothing was changed", "90"), ("y", "20 % off", "70")] {
         let args = "policy set cs101 --late-percent 20 --late-every day".split(' ');
@@ -61,7 +63,7 @@ fn terminal_asks_before_grades_fall() {
 }
 
 #[test]
-fn form_offers_to_scale_typed_scores() {
+fn changing_max_points_offers_to_scale_scores() {
     let class = graded_class();
     let mut terminal = class.instructor.full_screen().start();
     terminal.wait_for("cs101");
@@ -77,7 +79,7 @@ fn form_offers_to_scale_typed_scores() {
 }
 
 #[test]
-fn corrected_key_regrades_attempts() {
+fn correcting_answer_key_regrades_attempts() {
     let class = Class::with_nodes(1);
     let question = |name: &str, right: [bool; 2]| {
         let options = format!("[{{ text = '3', right = {} }}, {{ text = '3.5', right = {} }}]", right[0], right[1]);
@@ -97,7 +99,7 @@ fn corrected_key_regrades_attempts() {
 }
 
 #[test]
-fn end_of_term_names_unfinished_work() {
+fn registrar_export_warns_about_unfinished_work() {
     let class = Class::with_nodes(1);
     class.another_student("bob");
     class.assignment("project", &["--due", "2020-01-01"]);

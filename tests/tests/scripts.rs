@@ -255,7 +255,7 @@ fn dev_dependencies_do_not_change_features() {
 }
 
 #[test]
-fn ca_that_is_still_in_use_is_only_retired_with_a_flag() {
+fn retiring_ca_in_use_requires_flag() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().to_str().expect("UTF-8");
     let certs = |args: &[&str]| script("certs", &[args, &["--dir", path]].concat());

@@ -37,7 +37,8 @@ impl Api {
         Ok(())
     }
 
-    /// Returns the CA for a node that may join. A node may repeat its join with an expired token, but gets no CA then.
+    /// Returns the CA's certificates and key for a joining node. Fails if the join token has expired, even though a
+    /// node may otherwise repeat its join with an expired token.
     pub(super) fn authority_for(&self, token_id: &[u8]) -> Result<CertificateAuthority, Status> {
         let (members, now_ms) = (self.node.members(), self.node.now_ms());
         if !members.tokens().iter().any(|token| token.token_id == token_id && token.expires_at_ms > now_ms) {
@@ -48,7 +49,7 @@ impl Api {
         Ok(CertificateAuthority { certificates: files.certificates, key: files.key, succession: files.succession })
     }
 
-    /// Redeems a worker's token, then gives the worker its account. Both steps can be repeated.
+    /// Redeems a worker's join token, then gives the worker its account. Both steps are safe to retry.
     pub(super) async fn admit_worker(&self, request: JoinWorkerRequest) -> Result<JoinWorkerResponse, Status> {
         let token_id = self.parse_join_token(&request.token)?.id().to_vec();
         if request.new_token_id.len() != blake3::OUT_LEN {
@@ -61,7 +62,8 @@ impl Api {
         let public_key = signing_request.as_ref().map_or(&[][..], SigningRequest::public_key);
         let claim = blake3::Hasher::new().update(&request.new_token_id).update(public_key).finalize();
         let redeem = RedeemJoinToken { token_id, kind: request.kind, claim: claim.as_bytes().to_vec() };
-        // A new leader may not have applied the token yet.
+        // A new leader may not have applied the log entry that created the token. A linearizable read waits until it
+        // has.
         self.node.read(|_, _| ()).await.map_err(|error| errors::from_node(&error))?;
         self.node.members().may_redeem(&redeem, self.node.now_ms()).map_err(errors::from_refusal)?;
         let authority = signing_request.is_some().then(|| self.authority()).transpose()?;
@@ -96,7 +98,8 @@ impl Api {
     }
 }
 
-/// Adds a tutor's certificate to the response. The host in it is the one that the operator named.
+/// Signs a certificate for a tutor and adds it to the response. The certificate is for the host name that the operator
+/// chose.
 fn certify_tutor(
     authority: &Authority,
     request: &SigningRequest,

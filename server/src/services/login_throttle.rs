@@ -98,7 +98,8 @@ impl LoginThrottle {
     pub fn refund(&mut self, account: &str, address: IpAddr) {
         if let Some(guesses) = self.by_account.get_mut(&key(account, address)) {
             guesses.count = guesses.count.saturating_sub(1);
-            // The previous wait had already ended when this attempt began, so don't restart that wait.
+            // Counting the attempt started a new wait. Move the last guess back in time to cancel that wait, since the
+            // user had already waited before this attempt.
             guesses.last_ms -= wait_after(guesses.count, FREE_GUESSES_WHEN_SPENT);
         }
         self.refund_address(address);
@@ -114,7 +115,8 @@ impl LoginThrottle {
 fn key(account: &str, address: IpAddr) -> (String, IpAddr) {
     // Truncate to the maximum username length, so that long invalid names can't bloat the table.
     let account: String = account.chars().take(lectern_lms::limits::USERNAME_CHARS).collect();
-    // Usernames have no spaces. A key with a space counts a signed-in user's code guesses, regardless of address.
+    // When a signed-in user guesses a code, `account` is the kind of code, a space and the user's id. Usernames never
+    // contain a space. Guesses of codes are counted regardless of the address.
     let from = if account.contains(' ') { IpAddr::V4(Ipv4Addr::UNSPECIFIED) } else { network(address) };
     (account.to_lowercase(), from)
 }

@@ -146,7 +146,8 @@ pub fn is_signed_by_node<Q: Call>(request: &Request<Q>, key: &ForwardingKey, clo
     }
 }
 
-/// Returns the client's contract header. If there is none, derives the header from the client's user agent.
+/// Returns the `lectern-contract` header, which says which version of the API the client knows. If the header is
+/// missing, derives its value from the client's user agent.
 pub fn contract_header(metadata: &MetadataMap) -> Option<&str> {
     match metadata.get(contract::HEADER) {
         Some(value) => Some(value.to_str().unwrap_or_default()),

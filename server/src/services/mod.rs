@@ -1,8 +1,8 @@
 //! The public gRPC services of one node.
 //!
 //! ```text
-//! connection ─► measure (metrics, room) ─► one service trait for each proto service, all on [`Api`]
-//!                                             │ write: write.rs        here when this node leads, else forward.rs, once
+//! connection ─► measure (metrics, limits) ─► one service trait for each proto service, all on [`Api`]
+//!                                             │ write: write.rs        on the leader; followers use forward.rs, once
 //!                                             │ read: read.rs          linearizable, on any node
 //!                                             │ streams: stream.rs     download, export, watch, status
 //!                                             ▼
@@ -185,7 +185,8 @@ impl Api {
         let passwords = Passwords::new()?;
         let authenticator = Box::new(PasswordAuthenticator { node: node.clone(), passwords: passwords.clone() });
         let forwarding_key = ForwardingKey::new(node.keys().forwarding_key());
-        // Queue at most one second's worth of chunks. After two seconds, a client assumes that the leader has failed.
+        // Queue only as many chunks as the node accepts in one second. A client that has to wait for two seconds
+        // assumes that the leader has failed.
         let chunks_queued = MAX_CHUNKS_QUEUED.min(node.chunks_per_second());
         Ok(Self(Arc::new(Inner {
             forwarding_key,

@@ -1,12 +1,13 @@
-//! Extracts the text of files page by page, and draws their pages. Both results are kept in bounded caches.
+//! Extracts the text of files page by page, and renders pages as images. The text and the images are kept in bounded
+//! caches.
 //!
-//! The cache is keyed by file id. If two people upload identical files, each file is parsed separately, so that
+//! The caches are keyed by file id. If two people upload identical files, each file is parsed separately, so that
 //! response times don't reveal which files other people have.
 //!
-//! PDFs and Word documents are parsed in a child process, from a copy in this node's scratch directory.
-//! At most two extractions or drawings run at a time,
-//! and none runs twice at once. Parse failures are cached too, so a broken file is only parsed once. Parsing
-//! continues if the caller cancels: clients time out early and retry, and the retry finds the cached text.
+//! PDFs and Word documents are parsed in a child process, from a copy in this node's scratch directory. At most two
+//! extraction or rendering jobs run at a time, and concurrent requests for the same result share one job. Parse
+//! failures are cached too, so a broken file is only parsed once. Parsing continues if the caller cancels: clients time
+//! out early and retry, and the retry finds the cached text.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -38,7 +39,7 @@ const CACHE_BYTES: usize = 64 << 20;
 /// The maximum number of cached files.
 const CACHE_FILES: usize = 1_024;
 
-/// How to extract the text of a file. A Word document is recognized by its name, whatever the format.
+/// How to extract the text of a file. This is ignored for Word documents, which are recognized by their file name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Format {
     /// Parse the file as a PDF, in the extractor process.
@@ -231,7 +232,8 @@ async fn read_document<F: Future<Output = FetchResult>>(
     .await
 }
 
-/// Calls `run` with the paths of the extractor and of `copy`. An error is cacheable only if the file is at fault.
+/// Calls `run` with the path of the extractor program and the path of `copy`. Only errors caused by the file's content
+/// are returned as a cacheable result.
 async fn run_helper<V: Send + 'static>(
     copy: ScratchFile,
     run: impl FnOnce(&Path, &Path) -> Result<V, ExtractError> + Send + 'static,
@@ -249,10 +251,12 @@ async fn run_helper<V: Send + 'static>(
     }
 }
 
-/// Returns the message to cache if the file caused the error. Otherwise fails, so that the next read tries again.
+/// If the file's content caused the error, returns a message to cache. Any other error is returned as `Err` and isn't
+/// cached, so the next read tries again.
 fn file_problem(error: &ExtractError) -> Result<Arc<str>, Status> {
     match error {
-        // A slow file reaches the CPU limit first, unless the machine is overloaded.
+        // A file that is slow to parse would have hit the CPU time limit. Hitting the wall-clock limit instead means
+        // that the machine is overloaded.
         ExtractError::TimedOut { after } if *after >= Limits::default().wall => {
             Err(errors::busy("this server is too busy to read the document; try again in a minute"))
         }

@@ -20,8 +20,8 @@ impl ReceiptService for Api {
         let request = request.into_inner();
         let facts = self.query(&caller, move |view| receipts::get_receipt(view, &request)).await?;
         let key = self.node.keys().receipt_key(&facts.key.salt);
-        // This node's key differs from the key in the state if the state was restored from another cluster's backup.
-        // The leader will soon set a new key.
+        // After a restore from another cluster's backup, the state still lists that cluster's public key, which doesn't
+        // match the key derived here. Refuse to sign until the leader sets a new key, which it does soon.
         if key.public().as_bytes() != facts.key.public_key {
             return Err(errors::from_failure(receipts::no_signing_key().into()));
         }

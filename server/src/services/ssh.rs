@@ -135,10 +135,11 @@ fn connection_of(pass: Pass) -> GateConnection {
     GateConnection { gate_id: pass.gate_id, connection_id: pass.connection_id }
 }
 
-/// Maps the client address reported by a gate to one of 256 unused networks, for throttling guesses.
+/// Returns the address under which guesses made through an SSH gate are throttled. The client address that the gate
+/// reports is hashed to one of 256 networks that no real client uses.
 ///
-/// A compromised gate can report any address. Because of the mapping, such a gate can't make unlimited guesses, and
-/// can't get directly connected users throttled.
+/// A compromised gate can report any address. With only 256 networks, it can't make unlimited guesses by inventing
+/// addresses. It also can't get a directly connected user throttled by reporting that user's address.
 fn throttle_address(reported: IpAddr) -> IpAddr {
     let bucket = blake3::hash(network(reported).to_string().as_bytes()).as_bytes()[0];
     Ipv6Addr::new(0x100, 0, 1, bucket.into(), 0, 0, 0, 0).into()
@@ -161,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn gate_sign_in_lasts_as_long_as_longest_connection() {
+    fn gate_sign_in_lifetime_equals_connection_time_limit() {
         assert_eq!(lectern_lms::limits::GATE_SIGN_IN_MS, gate::MAX_CONNECTION_MS);
     }
 }

@@ -120,7 +120,7 @@ mod tests {
 
     use super::*;
 
-    /// The client also receives keepalives while it waits for the permit.
+    /// Also checks that the client receives keepalives while the stream waits for its permit.
     #[tokio::test]
     async fn permit_is_held_until_response_is_read() {
         let limit = ConcurrencyLimit::new("tests", 1, 1);

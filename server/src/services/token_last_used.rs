@@ -11,8 +11,8 @@ use super::Api;
 use super::metadata::Caller;
 
 const HOUR_MS: i64 = 60 * 60 * 1000;
-/// The maximum number of tokens to track. At the limit, the map is cleared and the stored token records are consulted
-/// again.
+/// The maximum number of tokens to track in memory. At the limit, all are forgotten, so each token's next use reads its
+/// last-used time from the store again.
 const MAX_TOKENS: usize = 100_000;
 /// The maximum number of concurrent updates. A skipped update is retried the next time the token is used.
 const MAX_IN_FLIGHT: usize = 8;

@@ -183,10 +183,12 @@ impl Watcher {
 
 /// Returns the log index that a watch starts after, and the kind of its first event.
 ///
-/// Recovering a cluster without a majority can lose data, and the client must resync if it may be showing such data. So
-/// it resyncs if the request's epoch differs from `epoch`, or if the request's index is above `applied`. An index above
-/// `applied` must have been lost, because the preceding linearizable read would otherwise have waited until that index
-/// was applied.
+/// Recovering a cluster without a majority can lose data. A client that may be showing lost data gets a `RESYNC` event.
+/// There are two such cases:
+///
+/// * The request's epoch differs from `epoch`.
+/// * The request's index is above `applied`. The caller has just made a linearizable read, so this node would have
+///   applied that entry if it still existed.
 fn start_position(request: &WatchRequest, epoch: u64, applied: u64) -> (u64, EventKind) {
     match request.after_index {
         0 => (applied, EventKind::Heartbeat),

@@ -58,7 +58,8 @@ impl Setup {
         self.machine().config_dir.join("backup.env")
     }
 
-    /// Returns the value of a variable in `backup.env`. `prefix` is its name and the equals sign.
+    /// Returns the value of a variable in `backup.env`. `prefix` is the start of the variable's line, such as
+    /// `BACKUP_TO=`.
     fn backup_setting(&self, prefix: &str) -> Option<PathBuf> {
         let settings = files::read(&self.backup_settings()).ok()?;
         settings
@@ -73,14 +74,16 @@ impl Setup {
         self.backup_setting("BACKUP_PASSPHRASE_FILE=").unwrap_or_else(default)
     }
 
-    /// Returns the backup repository. A node that joined has none unless the operator names one.
+    /// Returns the path of the backup repository. Only the first node has a default path. A node that joined later has
+    /// no repository unless the operator configures one.
     fn repository(&self) -> Option<PathBuf> {
         let has_joined = self.machine().data_dir.join("joined.json").exists();
         let default = || (!has_joined).then(|| self.options.install.path("/var/backups/lectern"));
         self.backup_to.clone().or_else(|| self.backup_setting(BACKUP_TO)).or_else(default)
     }
 
-    /// Refuses a folder that the backup's unit can't write to, or that is emptied with the node.
+    /// Refuses a folder that the backup's systemd unit can't write to. Also refuses a folder inside the data directory,
+    /// where the backups would be lost along with the node's data.
     fn check_repository(&self, repository: &Path) -> Result<(), CliError> {
         let hidden = ["/tmp", "/var/tmp", "/etc", "/usr", "/boot"].map(PathBuf::from);
         let hidden = hidden.into_iter().filter(|_| self.options.install.root.is_none());
@@ -105,7 +108,8 @@ impl Setup {
         Ok(crate::join::stored_identity(&machine.data_dir)?.ok_or("the new node has no identity")?)
     }
 
-    /// Creates the CA, unless the node has one. Refuses if people or other nodes may already trust another CA.
+    /// Creates the CA, unless the node already has one. Fails if the node has run before or didn't create the cluster
+    /// alone, because users or other nodes may then already trust a different CA.
     fn create_authority(machine: &Machine<'_>, identity: &Identity) -> Result<(), CliError> {
         let Machine { data_dir, tls_dir, .. } = machine;
         if tls_dir.join("ca.pem").exists() {
@@ -191,7 +195,8 @@ impl Installer for Setup {
         let mut plan = self.machine().plan()?;
         if let Some(repository) = self.repository() {
             self.check_repository(&repository)?;
-            // The service's user can edit backup.env, so root creates no folder that only this file names.
+            // Don't create the folder if its path comes only from `backup.env`. The service's user can edit that file,
+            // and could otherwise make root create a folder anywhere.
             if self.backup_to.is_some() || self.backup_setting(BACKUP_TO).is_none() {
                 plan.folders.push(repository.clone());
             }

@@ -1,4 +1,4 @@
-//! `lectern-server join TOKEN`: sets up this machine as a further node of a cluster.
+//! `lectern-server join TOKEN`: sets up this machine as a new node of an existing cluster.
 
 use lectern_setup::{Installer, JoinTokenText, Plan, files, read_token};
 use serde_json::json;
@@ -14,7 +14,7 @@ pub(crate) struct JoinMachine {
 }
 
 impl JoinMachine {
-    /// Parses the token. `contacts` are tried before the nodes that the token names.
+    /// Parses the join token. The addresses in `contacts` are tried before the addresses listed in the token.
     pub(crate) fn new(token: &str, contacts: Vec<String>, host: String, options: Options) -> Result<Self, CliError> {
         let mut token = read_token(token)?;
         token.contacts.retain(|contact| !contacts.contains(contact));
@@ -62,7 +62,7 @@ impl Installer for JoinMachine {
             Stored::Running => return machine.installed().and_then(|it| self.require_cluster(&it.cluster_id, it.node)),
             Stored::Stopped(identity) => identity,
             Stored::Nothing => {
-                // A name that no longer resolves must not keep the other nodes from being asked.
+                // Skip host names that no longer resolve, so that they don't prevent joining through the other nodes.
                 let mut contacts = self.token.contacts.clone();
                 contacts.retain(|contact| std::net::ToSocketAddrs::to_socket_addrs(contact).is_ok());
                 if contacts.is_empty() {

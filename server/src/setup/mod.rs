@@ -77,14 +77,14 @@ struct Machine<'a> {
     tls_dir: PathBuf,
 }
 
-/// What the data directory holds.
+/// Whether the data directory holds a node, and whether that node is running.
 enum Stored {
     Nothing,
     Stopped(Identity),
     Running,
 }
 
-/// A node whose files are complete.
+/// A node for which setup has written all files.
 struct Installed {
     config: Config,
     cluster_id: String,
@@ -100,7 +100,7 @@ impl<'a> Machine<'a> {
         Self { host, options, config_dir, config_file, data_dir, tls_dir }
     }
 
-    /// Checks the configuration and the ports, and returns the plan for a node without backups.
+    /// Checks the configuration and the ports, and returns the installation plan. The plan doesn't include backups.
     fn plan(&self) -> Result<Plan, CliError> {
         let addresses = self.config()?.check()?;
         if !self.config_file.exists() {
@@ -123,7 +123,8 @@ impl<'a> Machine<'a> {
         })
     }
 
-    /// Returns the configuration on disk, or else the one to write. Refuses one that contradicts the options.
+    /// Loads the configuration file, or builds a new configuration if there is no file yet. Fails if an existing file
+    /// contradicts the command-line options.
     fn config(&self) -> Result<Config, CliError> {
         let wanted = Config::parse(&self.config_text())?;
         let path = self.config_file.display();
@@ -191,7 +192,7 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Writes the certificates and the configuration of a stopped node that has its CA.
+    /// Writes the node's certificates and configuration. The node must be stopped, and must already have the CA.
     fn configure(&self, identity: &Identity) -> Result<(), CliError> {
         let config = self.config()?;
         renewal::renew(&config, &identity.cluster_id, identity.node)?;

@@ -26,8 +26,9 @@ pub struct LogDb {
 impl LogDb {
     /// Opens the log, creating it if it doesn't exist.
     ///
-    /// Only a torn record at the very end of the log is tolerated, because that write was never acknowledged. By
-    /// default, RocksDB would silently truncate the log at any damaged record (trap 29).
+    /// A damaged record is an error. By default, RocksDB would instead silently truncate the log at that record (trap
+    /// 29 in `server/raft/tests/README.md`). The only exception is a partly written record at the very end of the log,
+    /// because that write was never acknowledged.
     pub fn open(path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
         require_current(path)?;
         torn_tail::truncate(path);

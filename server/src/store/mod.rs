@@ -2,27 +2,27 @@
 //!
 //! ```text
 //! <data>/LOCK               held while a process runs on this directory
-//! <data>/genesis.json       what the cluster was founded with; at founding nodes
-//! <data>/joined.json        what the node was told when it joined; at all others
-//! <data>/joining            the incarnation of a node that has no number yet
-//! <data>/operator.key       with which operators prove who they are where there is no TLS
+//! <data>/genesis.json       the cluster's bootstrap settings (only on the initial nodes)
+//! <data>/joined.json        the settings received when joining (only on nodes that joined later)
+//! <data>/joining            the incarnation id of a joining node that has no node id yet
+//! <data>/operator.key       the key that operators authenticate with when TLS is off
 //! <data>/log/               RocksDB: the replica's log and hard state; synced
 //! <data>/state/<name>/      RocksDB: the tables, applied index, configuration, hash chain; the log names the one in use
-//! <data>/staging/partial/   a peer's snapshot on its way in
-//! <data>/staging/<id>/      one that is complete, and not yet installed
-//! <data>/snapshots/<id>/    a checkpoint on its way out
-//! <data>/backup/            the socket where backups are asked for, and the checkpoint of the one being made
-//! <data>/scratch/           files whose text is being read
-//! <data>/search/            the index for searches, made of the state
-//! <data>/last-scrub         when all of this was last read and found good, Unix milliseconds
+//! <data>/staging/partial/   a snapshot being received from a peer
+//! <data>/staging/<id>/      a fully received snapshot that isn't installed yet
+//! <data>/snapshots/<id>/    a checkpoint being sent to a peer
+//! <data>/backup/            the socket for backup requests, and the checkpoint being backed up
+//! <data>/scratch/           temporary files for text extraction
+//! <data>/search/            the search index, built from the state
+//! <data>/last-scrub         the time of the last scrub that found no damage, in Unix milliseconds
 //! <data>/last-purge         the log index of the last finished purge, and its time in Unix milliseconds
-//! <data>/last-backup        when the newest backup was made that a majority had confirmed, Unix milliseconds
-//! <data>/strayed            why the node does not start again, where it holds something else than the others know it should
+//! <data>/last-backup        the time of the last majority-confirmed backup, in Unix milliseconds
+//! <data>/strayed            explains how the node's data diverged from the cluster's; blocks startup
 //! ```
 //!
 //! Invariants:
 //! * The state database has no write-ahead log. After a crash, unflushed changes are replayed from the Raft log. The
-//!   state is therefore flushed before the Raft log is compacted (trap 24).
+//!   state is therefore flushed before the Raft log is compacted (trap 24 in `server/raft/tests/README.md`).
 //! * The tables, applied index, configuration and hash chain are updated in one atomic batch.
 //! * A node switches to an installed snapshot with one synced batch in `log/`, which names the new state directory.
 //!   Unreferenced directories are deleted at startup. Only a partly received snapshot is kept for a while, so that the

@@ -82,8 +82,8 @@ impl StateDb {
             self.compact(column, pace)?;
         }
         self.purge_blob_files(pace)?;
-        // The current manifest ends with the last compaction, and still lists that compaction's input files. A flush
-        // replaces the manifest.
+        // The current manifest still lists the input files of the last compaction. Write and flush something, so that
+        // RocksDB replaces the manifest.
         let manifests = files(self.path(), |name| name.starts_with("MANIFEST-"))?;
         self.save_highest_applied()?;
         self.sync()?;
@@ -150,7 +150,8 @@ impl StateDb {
                 }
             }
             emptied.push(path);
-            // The copies never take more than a fifth of the free space.
+            // Delete the emptied files once the copies have used a fifth of the free space, which equals a quarter of
+            // the space that is still free.
             if copied > disk_space(self.path()).0 / 4 {
                 self.drop_emptied(&std::mem::take(&mut emptied), pace)?;
                 copied = 0;
@@ -168,10 +169,10 @@ impl StateDb {
 }
 
 impl LogDb {
-    /// Purges the log's files of all current and previously deleted entries.
+    /// Removes all entries from the log's files, including entries that were deleted earlier.
     ///
-    /// `truncate` must make the replica drop the entries up to the given index. That index is the last index in the
-    /// log. All entries must be dropped, because a blob file can only be deleted as a whole.
+    /// `truncate` is called with the log's last index, and must make the replica drop all entries up to that index. No
+    /// entry can be kept, because a blob file can only be deleted as a whole.
     pub(crate) fn purge(
         &self,
         pace: Pace<'_>,

@@ -36,7 +36,7 @@ fn last_row(store: &dyn Store, group: &[u8]) -> Option<Vec<u8>> {
 }
 
 #[test]
-fn written_record_is_cached_only_if_already_cached() {
+fn write_updates_only_records_already_in_cache() {
     let record_cache = RecordCache::new();
     record_cache.insert_value(Table::Users, b"a", None, 4);
     record_cache.insert_value(Table::Users, b"b", Some(b"2"), 4);

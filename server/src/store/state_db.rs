@@ -361,7 +361,7 @@ impl StateRead<'_> {
         StoreError::Disk(describe(error))
     }
 
-    /// Reads a value from RocksDB and offers it to the record cache.
+    /// Reads a value from RocksDB and passes it to the record cache, which decides whether to keep it.
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         let column = self.state.column(column_of(table));
         let read = self.state.db.get_cf_opt(column, database_key(table, key), &self.options());

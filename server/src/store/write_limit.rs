@@ -1,5 +1,5 @@
 //! Rate limit for RocksDB's flushes and compactions. At full speed they fill the disk's queue, which makes syncs of the
-//! Raft log ten times slower (decision 0065).
+//! Raft log ten times slower (see decision 0065 in `docs/decisions`).
 
 use std::path::Path;
 

@@ -81,7 +81,7 @@ impl Tls {
         Err(MaterialError::WrongName { path, found: self.0.owner.clone(), own })
     }
 
-    /// Opens the CA, to sign with it. Returns `None` if the node isn't configured to have its key.
+    /// Opens the CA for signing certificates. Returns `None` if this node isn't configured to hold the CA's key.
     pub(crate) fn open_authority(&self) -> Option<Result<Authority, CliError>> {
         let opened = renewal::open_authority(self.0.ca_dir.as_ref()?, self.0.owner.cluster());
         self.0.has_ca_key.store(opened.is_ok(), Ordering::Relaxed);

@@ -1,9 +1,10 @@
-//! Certificates that a node signs for itself, if it has the CA's key (`tls.ca_dir`).
+//! Creates and renews the certificates of a node that has the CA's key (`tls.ca_dir`).
 //!
-//! Besides its own certificate, the node keeps the files with which `lectern-monitor` works on this machine: an
-//! operator's certificate, and the members' addresses.
+//! The node also maintains the files that `lectern-monitor` needs on this machine: an operator's certificate, and the
+//! members' addresses.
 //!
-//! A renewal keeps the private key. It therefore replaces a single file, and can't leave a mismatched pair.
+//! A renewal reuses the private key and only replaces the certificate file. An interrupted renewal therefore can't
+//! leave a key and a certificate that don't match.
 
 use std::path::Path;
 use std::time::Duration;
@@ -23,7 +24,7 @@ use crate::subcommand::CliError;
 const INTERVAL: Duration = Duration::from_secs(5);
 const DAY_SECONDS: i64 = 24 * 60 * 60;
 
-/// Opens the CA in `dir`, and checks that it is the given cluster's.
+/// Opens the CA in `dir`, and checks that it belongs to the given cluster.
 pub(super) fn open_authority(dir: &Path, cluster: &str) -> Result<Authority, CliError> {
     let authority = Authority::open(dir).map_err(|error| match error {
         lectern_certs::CertsError::NoAuthority { problem, .. } => format!("{}: {problem}", dir.display()),
@@ -56,7 +57,8 @@ fn renew_with(authority: &Authority, config: &Config, node: u64) -> Result<(), C
         if key.exists() && !is_due(&certificate, &name, days, authority, expiry::now()) {
             continue;
         }
-        // Without its key, the old certificate must not outlive an interruption.
+        // Delete the old certificate before generating a new key. Otherwise, an interruption could leave the new key
+        // next to a certificate that doesn't match it.
         if !key.exists() && certificate.exists() {
             std::fs::remove_file(&certificate)?;
         }
@@ -73,7 +75,8 @@ fn is_due(certificate: &Path, name: &Name, days: u32, authority: &Authority, now
     let chain = read_certificates(certificate).unwrap_or_default();
     let [leaf, signer, ..] = &chain[..] else { return true };
     let Ok(Validity { not_before, not_after }) = Validity::of(leaf) else { return true };
-    // A certificate can't outlast its CA, so near the CA's end a renewal gains nothing.
+    // A certificate can't be valid for longer than its CA. If it already expires with the CA, renewing wouldn't extend
+    // it.
     let ends_soon = not_after - now < i64::from(days) * DAY_SECONDS / 3 && not_after < authority.not_after();
     let is_foreign = Name::of(leaf).as_ref() != Ok(name) || Fingerprint::of(signer) != authority.fingerprint();
     is_foreign || now < not_before || (ends_soon && now < authority.not_after())
@@ -133,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn renewal_is_due_in_last_third() {
+    fn renewal_is_due_in_last_third_of_lifetime() {
         let temp = tempfile::tempdir().unwrap();
         let authority = Authority::create(temp.path(), "c", ValidityPeriod::days(3_650)).unwrap();
         let path = authority.issue_node(1, &[], ValidityPeriod::days(90), false).unwrap().certificate;

@@ -1,4 +1,4 @@
-//! Measures `course plan` on a large course folder without changes.
+//! Measures `course plan` on a large course folder that already matches the server.
 
 use std::time::Instant;
 
@@ -39,7 +39,8 @@ impl Folder {
         class.admin.run(&["course", "apply", &dir, "--yes"]).ok();
         let apply_seconds = started.elapsed().as_secs_f64();
 
-        // The stored bytes would stay the same if a file were replaced, but its id would not.
+        // Detect needless uploads by comparing the listings. Uploading a file again gives it a new id, but doesn't
+        // change the number of bytes stored.
         let stored = || ["material", "assignment"].map(|kind| class.admin.run(&[kind, "list", "large"]).json());
         let before = stored();
         let mut seconds = Vec::new();

@@ -1,8 +1,9 @@
-//! Measures what grading rules cost. Each figure is measured in turns with its baseline:
+//! Measures the performance cost of grading rules. Each measurement alternates with its baseline:
 //!
-//! * Submissions on a cluster that derives grades, and on one that is held at the feature level before that.
-//! * Opening a large gradebook with five calculated columns, and without them.
-//! * Submissions while a late rule changes for all students, and while nothing changes.
+//! * Submissions on a cluster that derives grades from rules, compared with a cluster at an older feature level that
+//!   doesn't.
+//! * Opening a large gradebook with five calculated columns, compared with none.
+//! * Submissions while a late rule changes for all students, compared with no change.
 
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
@@ -22,7 +23,7 @@ use crate::stats::Stats;
 use crate::system::{CONNECTIONS, NODES, System, callers};
 use crate::{BenchResult, load, print_line};
 
-/// The last feature level at which grades are stored when they are entered.
+/// The last feature level that stores each grade when it is entered, instead of deriving it from the grading rules.
 const OLD_LEVEL: u32 = 9;
 /// The number of clients that submit as fast as they can.
 const BUSY_CLIENTS: usize = 128;
@@ -30,7 +31,7 @@ const BUSY_CLIENTS: usize = 128;
 const PACED_CLIENTS: (usize, Duration) = (32, Duration::from_millis(100));
 /// For each assignment, one in this many students has late work with a grade.
 const GRADED_ONE_IN: usize = 10;
-/// How late that work is.
+/// How long after the due date the graded work was submitted.
 const LATENESS: Duration = Duration::from_hours(36);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The group that holds all assignments.
@@ -168,7 +169,8 @@ impl Grades {
         ])
     }
 
-    /// Changes the late deduction once in each turn, and measures submissions until all grades have followed.
+    /// Changes the late deduction once per turn, and measures the latency of submissions while the grades are
+    /// recalculated.
     fn change_rule(&self, runtime: &Runtime, lectern: &mut Lectern, instructor: &Client) -> BenchResult<Comparison> {
         let (mut turns, mut longest) = (Vec::new(), Duration::ZERO);
         for turn in 0..self.turns {
@@ -200,7 +202,8 @@ fn assignment(slug: &str, due_at_ms: i64) -> Body {
     Body::CreateAssignment(v1::CreateAssignmentRequest { course, slug, settings: Some(settings), ..Default::default() })
 }
 
-/// Submits to the leader until `meanwhile` completes. Fails if a submission is refused. Lost answers are only counted.
+/// Submits to the leader until `meanwhile` completes. Fails if a submission is refused. A lost response is counted in
+/// the statistics, but isn't an error.
 fn submit<T>(
     runtime: &Runtime,
     lectern: &mut Lectern,
@@ -219,7 +222,7 @@ fn submit<T>(
     Ok((stats, result))
 }
 
-/// Changes the grading policy. Returns the time until all grades have followed.
+/// Changes the grading policy. Returns how long it took until all grades were recalculated.
 async fn set_policy(instructor: &Client, change: impl FnOnce(&mut v1::GradingPolicy)) -> BenchResult<Duration> {
     let current = instructor.call(v1::GetGradingPolicyRequest { course: COURSE.into() }).await?;
     let mut policy = current.policy.unwrap_or_default();

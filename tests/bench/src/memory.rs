@@ -138,7 +138,7 @@ mod tests {
         assert_eq!(state_size_for_memory(GB, 0), 100_000_000);
     }
 
-    /// Each row also has a note with the state size.
+    /// Also checks that each row of the report has a note with the state size.
     #[test]
     fn compares_total_resident_memory() {
         let usage = |total| [Resident { total, anonymous: total, file_backed: 0.0 }; 2];

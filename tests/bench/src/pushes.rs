@@ -11,7 +11,8 @@ use crate::report::rounded;
 use crate::system::NODES;
 use crate::{BenchResult, print_line};
 
-/// The number of pushes at the end that are compared with the first. They cover every length of a chain of packs.
+/// How many of the last pushes are compared with the first push. Each push adds a git pack to a chain, and a new chain
+/// starts after 20 packs. So 20 pushes cover every chain length.
 const MEASURED: u32 = 20;
 /// The slowest measured push may take this many times as long as the first.
 const TARGET: f64 = 3.0;

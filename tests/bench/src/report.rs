@@ -299,7 +299,7 @@ mod tests {
     }
 
     #[test]
-    fn error_messages_are_listed_below_the_results_of_a_load() {
+    fn load_line_lists_error_messages() {
         let mut stats = Stats::default();
         stats.record_latency(Duration::from_millis(2));
         stats.record_failure(crate::stats::CallFailure::Unknown("no answer".into()));

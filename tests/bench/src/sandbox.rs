@@ -16,7 +16,7 @@ use crate::{BenchResult, print_line};
 const CHECKS: usize = 20;
 /// The maximum time that the sandbox may add to a check.
 const TARGET_MS: f64 = 1000.0;
-/// Tests that take no time of their own.
+/// An autograder that finishes immediately, so that only the sandbox's overhead is measured.
 const RUN_AUTOGRADER: &str = "#!/bin/sh\necho '{\"score\": 1, \"max_score\": 1}' > results/results.json\n";
 
 /// Time whole checks whose tests do nothing, in a prepared image.

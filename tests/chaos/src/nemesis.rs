@@ -294,7 +294,8 @@ impl<S: Service> Nemesis<S> {
         let nodes = match dice.below(3) {
             0 => vec![self.leader().await?],
             1 => vec![self.random_node(dice)?],
-            // If all clocks jump together, the code below limits the offset, because cluster time never goes back.
+            // Shift all clocks. In this case the offset is limited to a minute below, because cluster time won't go
+            // back when the clocks are reset.
             _ => (1..=self.nodes.count()).collect(),
         };
         let offset = if nodes.len() == 1 { offset } else { offset % 60_000 };

@@ -94,8 +94,8 @@ impl Attempts {
             let calls = lock(&tracked.history);
             results.findings.extend(key::check_key(&format!("{}, key {}", self.name, tracked.key), &calls));
             results.count(calls.calls.len());
-            // Drop each unanswered append whose key was used first by another request. Such an append can't explain a
-            // value in the list.
+            // If another request used the key first, an unanswered append can't have taken effect. Drop that append, so
+            // that finding its value in the list counts as a violation.
             history.adds.retain(|add| add.end.is_some() || !calls.is_preempted(add.value));
             for call in &calls.calls {
                 history.calls_by_value.entry(call.value).or_insert_with(|| calls.rows());

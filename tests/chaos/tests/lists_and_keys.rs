@@ -107,7 +107,7 @@ fn rejects_inconsistent_responses_for_key() {
 }
 
 #[test]
-fn detects_refusal_that_wrongly_says_the_key_was_reused() {
+fn detects_false_key_reused_error() {
     let found = key_violation(vec![call(1, 0, Some((9, KeyAnswer::Taken)))]);
     assert!(found.contains("before anybody else"), "{found}");
     let found = key_violation(vec![call(1, 0, Some((9, KeyAnswer::Taken))), call(2, 20, Some((30, done(2, 1))))]);

@@ -228,7 +228,7 @@ fn assert_course_round_trip(archive: &[u8]) {
     }
     let written = writer.finish().expect("memory takes everything").into_inner();
     let again = open(&written).unwrap_or_else(|error| panic!("{error}"));
-    // A folder has its own order for some kinds of parts.
+    // Compare the parts by id, because the course folder format may reorder some kinds of parts.
     let [before, after] = [&course, again.course()].map(|course| Parts::of(course).expect("it is valid"));
     assert_eq!(after.by_id(), before.by_id());
 }

@@ -59,8 +59,11 @@ pub(crate) fn typed(bytes: &[u8]) {
     assert_round_trip_if_valid(text, |text| Scheme::parse(text).ok(), levels);
 }
 
-/// Compiles and explains a course's formulas. A line `name = formula` is a column, and any other line a result row.
-/// Each error must point into its formula, and each value must be either a number or a problem.
+/// Compiles and explains a course's grading formulas. An input line of the form `name = formula` defines a calculated
+/// column. Any other line is parsed as a row of the policy's `results`.
+///
+/// Checks that each error's position lies within its formula, and that each calculated value has either a number or an
+/// error message.
 pub(crate) fn formula(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
     let mut policy = v1::GradingPolicy::default();
@@ -121,7 +124,8 @@ fn assert_valid_ranges(text: &str, pieces: impl Iterator<Item = Range<usize>>) {
     }
 }
 
-/// Finds and converts formulas. Checks that they don't overlap, and that a conversion drops no operator.
+/// Finds LaTeX formulas in a text and converts them to Unicode. Checks that the formulas don't overlap, and that the
+/// conversion keeps every plus sign.
 pub(crate) fn latex(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
     let mut previous_end = 0;
@@ -129,7 +133,8 @@ pub(crate) fn latex(bytes: &[u8]) {
         assert!(previous_end <= formula.range.start && formula.body.end <= formula.range.end);
         previous_end = formula.range.end;
         let source = &text[formula.body];
-        // Labels and the options of arrays and rows are not shown.
+        // The conversion omits labels and the options of arrays and rows. They may contain plus signs, so skip such
+        // formulas.
         let is_all_shown = ["\\label", "array", "\\hspace", "\\\\["].iter().all(|hidden| !source.contains(hidden));
         if let Some(converted) = lectern_math::latex_to_unicode(source).filter(|_| is_all_shown) {
             let plus_signs = |text: &str| text.matches(['+', '⁺', '₊']).count();
@@ -151,8 +156,8 @@ pub(crate) fn markdown(bytes: &[u8]) {
     }
 }
 
-/// Diagnoses a failed test. The input is a student's file, a line `---`, and the test's output. Also checks that the
-/// question to the tutor can be parsed again.
+/// Diagnoses a failed test. The input is a student's source file and the test's output, separated by a `---` line. Also
+/// builds a question for the tutor from the input, and checks that the question round-trips.
 pub(crate) fn diagnosis(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     let (code, output) = text.split_once("\n---\n").unwrap_or((&*text, &*text));
@@ -209,7 +214,7 @@ pub(crate) fn pages(bytes: &[u8]) {
     assert_eq!(whole, sanitise(text));
 }
 
-/// Parses a join token. Checks that an accepted token survives being printed.
+/// Parses a join token, and checks that printing it and parsing it again gives the same token.
 pub(crate) fn join_token(bytes: &[u8]) {
     if let Ok(token) = String::from_utf8_lossy(bytes).parse::<lectern_setup::JoinTokenText>() {
         assert_eq!(token.to_string().parse(), Ok(token));

@@ -96,7 +96,8 @@ struct Tally {
     answerable: u32,
     right_first: u32,
     among_three: u32,
-    /// The right phrase is in the answer itself, and wasn't cut from an extract.
+    /// The number of answers whose own text contains an expected phrase. An answer can quote from the right passage and
+    /// still leave the phrase out.
     phrase_shown: u32,
     sure: u32,
     sure_and_right: u32,
@@ -178,7 +179,8 @@ fn measure(args: &Args) -> Outcome<Value> {
             for question in questions {
                 let by_words = tutor.searches("words");
                 let mut answer = ask(&mut student, &question.text).await?;
-                // On a busy machine the embedding can come too late. Try once more, so as to measure the search.
+                // On a busy machine, embedding the question can take too long, and the tutor falls back to keyword
+                // search. Ask once more, because the goal is to measure the search with embeddings.
                 if args.embedding.is_some() && tutor.searches("words") > by_words {
                     answer = ask(&mut student, &question.text).await?;
                     without_embedding += u32::from(tutor.searches("words") > by_words + 1);
@@ -289,7 +291,8 @@ async fn ask(student: &mut Asker, question: &str) -> Outcome<Answer> {
     Err(format!("`{question}` got no answer").into())
 }
 
-/// Returns the phrases of a right passage, with the due dates filled in.
+/// Returns the phrases that mark a passage as right for `question`. Replaces placeholders such as `{due hw2}` with the
+/// due date.
 fn phrases(class: &Class, question: &Question) -> Vec<String> {
     let due = |phrase: &str| phrase.strip_prefix("{due ").map(|rest| due_day(class, rest.trim_end_matches('}')));
     question.shows.iter().map(|phrase| due(phrase).unwrap_or_else(|| phrase.clone())).collect()

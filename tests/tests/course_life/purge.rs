@@ -58,8 +58,8 @@ fn assert_gone(folder: &Path, words: &[String]) {
 /// A student whose username, name and texts are random words.
 struct Student {
     username: String,
-    /// The words that the search index stores. Titles are only indexed as search terms, but those terms are in the same
-    /// index segments as these words.
+    /// The words that a scan must find in the search index. Thread titles are left out, because the index holds them
+    /// only as search terms. Those terms are in the same index segments as these words.
     searchable: Vec<String>,
     /// All of the student's random words.
     words: Vec<String>,
@@ -120,7 +120,7 @@ fn purge_removes_deleted_text_from_all_files() {
     let runner = runners.start(&class, "runner");
     class.student.run(&["thread", "ask", "cs101", "--title", "Room?", "--body", "Where do we meet?"]).ok();
     let (erased, classmate) = (Student::new(&class, "erased"), Student::new(&class, "classmate"));
-    // A runner keeps no work after a check.
+    // A runner deletes its copy of the submission after each check.
     assert_gone(&runners.path("runner"), &erased.words);
     runner.terminate();
 

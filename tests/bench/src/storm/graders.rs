@@ -13,7 +13,7 @@ use crate::caller::{ASSIGNMENT, COURSE};
 use crate::stats::{CallFailure, Stats};
 
 const GRADERS: usize = 4;
-/// How long a grader pauses between two passes.
+/// How long a grader waits before listing the submissions again.
 const READ_INTERVAL: Duration = Duration::from_millis(100);
 const PAGE_SIZE: u32 = 20;
 

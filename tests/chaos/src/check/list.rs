@@ -100,7 +100,7 @@ pub fn check_list(key: &str, history: &ListHistory) -> Vec<Finding> {
     findings
 }
 
-/// An operation and its position in the only possible order.
+/// An operation and its position in the linearization. The list's contents determine that position.
 struct OrderedOp {
     position: u64,
     call: Nanos,

@@ -219,7 +219,7 @@ mod tests {
     async fn blocked_data_arrives_after_partition_heals() {
         let (proxies, mut stream) = connect_to_echo_server("127.78.2").await;
         echo(&mut stream).await;
-        // Nothing that 2 sends reaches 1, so the echo waits.
+        // Block traffic from slot 2 to slot 1, which holds back the echo.
         proxies.cut(&Cuts::from([(2, 1)]));
         stream.write_all(b"ping").await.unwrap();
         let mut answer = [0; 4];
