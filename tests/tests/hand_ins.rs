@@ -43,9 +43,10 @@ fn receipt_passes_offline_verification_unless_modified() {
     assert!(text.contains(&line), "{text} has no {line}");
     assert!(text.contains(&format!("log: index {}, term {}\n", submission["index"], submission["term"])), "{text}");
 
-    // The instructor sees the same digest, and every node confirms the receipt.
+    // The instructor sees the same digest, and every node confirms the receipt, even after the student is renamed.
     let graded = class.instructor.run(&["submission", "show", "cs101/hw1", "ada"]).json();
     assert_eq!(graded["files"][0]["digest"], submission["files"][0]["digest"]);
+    class.admin.run(&["account", "update", "ada", "--username", "lovelace"]).ok();
     for node in 1..=3 {
         let there = class.instructor.via(&class.cluster.endpoint(node));
         assert_eq!(there.run(&["receipt", "verify", &saved_path]).json()["compared"], true);

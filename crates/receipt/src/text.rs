@@ -155,7 +155,7 @@ impl Receipt {
     }
 
     /// Compares two receipts for the same submission, and returns the lines that differ as (self, other) pairs. Ignores
-    /// the signing key.
+    /// the signing key and usernames, which can both change after a submission.
     pub fn differences<'a>(&'a self, other: &'a Self) -> Vec<(&'a str, &'a str)> {
         let lines = |receipt: &'a Self| receipt.signed.lines().filter(|line| !line.starts_with("key: "));
         let (mut ours, mut theirs) = (lines(self), lines(other));
@@ -163,11 +163,19 @@ impl Receipt {
         loop {
             match (ours.next(), theirs.next()) {
                 (None, None) => return differing,
+                (Some(one), Some(two)) if person(one).is_some() && person(one) == person(two) => {}
                 (one, two) if one != two => differing.push((one.unwrap_or("nothing"), two.unwrap_or("nothing"))),
                 _ => {}
             }
         }
     }
+}
+
+/// Returns the field name and the user id, if the line names a person.
+fn person(line: &str) -> Option<(&str, &str)> {
+    let (field, value) = line.split_once(": ")?;
+    let (_username, user_id) = value.rsplit_once(' ')?;
+    matches!(field, "student" | "submitted by staff").then_some((field, user_id))
 }
 
 #[cfg(test)]

@@ -116,6 +116,16 @@ fn comparison_ignores_signing_key() {
     assert_eq!(read(&submission(), 1).differences(&read(&late, 1)), [("late: no", "late: yes")]);
 }
 
+#[test]
+fn comparison_identifies_student_by_id() {
+    let read = |username: &str, user_id: &str| {
+        let submitter = Some(PersonRef { user_id: user_id.into(), username: username.into(), name: String::new() });
+        Receipt::read(sign("C", &Submission { submitter, ..submission() }, &key()).as_bytes()).unwrap()
+    };
+    assert_eq!(read("ada", "01A").differences(&read("lovelace", "01A")), []);
+    assert_eq!(read("ada", "01A").differences(&read("ada", "01B")), [("student: ada 01A", "student: ada 01B")]);
+}
+
 /// A single-byte edit to a receipt.
 #[derive(Clone, Debug)]
 enum Change {

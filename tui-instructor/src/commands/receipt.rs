@@ -30,7 +30,8 @@ async fn verify(args: &receipt::VerifyArgs, offline: bool, session: &Session) ->
         let fact = |name: &str| signed.receipt.field(name).unwrap_or_default().to_owned();
         let assignment = AssignmentRef { course: fact("course"), assignment: fact("assignment") };
         let student = fact("student");
-        let user = student.split(' ').next().unwrap_or_default();
+        // The field holds the username and the id. Use the id, since the student may have been renamed.
+        let user = student.rsplit(' ').next().unwrap_or_default();
         let attempt = fact("attempt").parse().unwrap_or_default();
         receipt::compare(&signed, &receipt::fetch(&assignment, user, attempt, session).await?)?;
     }
