@@ -53,7 +53,7 @@ pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_membership_joint", "1 while old and new voters both count"),
     Metric::counter("lectern_membership_changes_total", "Configurations applied"),
     Metric::gauge("lectern_clock_offset_seconds", "This node's clock minus the median of the cluster's"),
-    Metric::gauge("lectern_time_confirmed", "1 while this node's clock is synchronised or trusted"),
+    Metric::gauge("lectern_time_confirmed", "1 while the cluster's time is confirmed"),
     Metric::gauge("lectern_time_ahead_seconds", "The cluster's time minus this node's clock"),
     Metric::gauge("lectern_log_bytes", "Bytes of the log's table files"),
     Metric::gauge("lectern_state_bytes", "Bytes of the state's table and blob files"),

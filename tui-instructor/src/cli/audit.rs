@@ -9,11 +9,11 @@ use lectern_cli::section::SectionArg;
 /// The `audit` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum AuditCommand {
-    /// List the audit entries of a course or of the whole server, newest first.
+    /// List the audit entries of a course, or those outside all courses, newest first.
     ///
-    /// Only administrators can see the server's entries.
+    /// Only administrators can see the entries outside courses.
     List {
-        /// The course, such as `cs101`; by default the whole server.
+        /// The course, such as `cs101`; by default the entries outside all courses.
         course: Option<CourseArg>,
         /// Filters for the entries.
         #[command(flatten)]
@@ -24,7 +24,7 @@ pub enum AuditCommand {
     },
     /// Export all entries as CSV, or as JSON with --json.
     Export {
-        /// The course, such as `cs101`; by default the whole server.
+        /// The course, such as `cs101`; by default the entries outside all courses.
         course: Option<CourseArg>,
         /// Filters for the entries.
         #[command(flatten)]
