@@ -25,7 +25,7 @@ fn method_reference_is_up_to_date() {
 }
 
 fn render_reference() -> String {
-    let set = FileDescriptorSet::decode(V1_DESCRIPTORS).expect("the build wrote it");
+    let set = FileDescriptorSet::decode(V1_DESCRIPTORS).expect("the generated descriptors are valid");
     let mut page = String::from(
         "# Methods of the API\n\nRequests and responses are described in the linked files, beside each field. \
          [How to call them](api.md).\n",

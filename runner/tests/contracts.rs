@@ -46,7 +46,7 @@ fn gradescope_bundle_sees_expected_paths() {
     );
     for _ in 0..2 {
         let run = fixture.check(&[]);
-        assert_eq!((run.score(), run.log()), ("4.5", ""), "a run leaves nothing to the next");
+        assert_eq!((run.score(), run.log()), ("4.5", ""), "no state carries over between runs");
         assert_eq!(run.run_info["output"], "fine");
     }
 }

@@ -64,7 +64,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     time("assignment statistics", || statistics_of("hw7"))?;
     time("a student's grades", || {
         let request = v1::ListMyGradesRequest { course: "cs101".into(), page_size: 500, ..Default::default() };
-        grades::list_my_grades(&student_view, &request).expect("a student asks").encoded_len()
+        grades::list_my_grades(&student_view, &request).expect("a student can list their grades").encoded_len()
     })?;
     time("a student's home", || home::get_home(&student_view, &v1::GetHomeRequest {}).expect("ada asks").encoded_len())
 }
@@ -82,7 +82,7 @@ fn read_all_pages(view: &View<'_>) -> usize {
         bytes += page.encoded_len();
         rows += page.rows.len();
         if page.next_page_token.is_empty() {
-            assert_eq!(rows, STUDENTS as usize + 1, "everyone is there");
+            assert_eq!(rows, STUDENTS as usize + 1, "the gradebook lists every student");
             return bytes;
         }
         token = page.next_page_token;

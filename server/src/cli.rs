@@ -548,7 +548,7 @@ mod tests {
         for line in ["Type=notify", "OOMPolicy=continue", "SystemCallFilter=adjtimex clock_adjtime clock_adjtime64"] {
             assert!(node.lines().any(|found| found == line), "{line}");
         }
-        assert!(!node.contains("\nProtectClock="), "it could not ask whether the clock is synchronised");
+        assert!(!node.contains("\nProtectClock="), "ProtectClock would block the clock sync check");
     }
 
     #[test]

@@ -74,7 +74,7 @@ impl Joined {
 
     /// Serializes the record for its file in the data directory.
     pub fn to_json(&self) -> String {
-        let mut text = serde_json::to_string_pretty(self).expect("strings and numbers are always JSON");
+        let mut text = serde_json::to_string_pretty(self).expect("the identity serializes to JSON");
         text.push('\n');
         text
     }

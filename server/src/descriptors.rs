@@ -129,7 +129,7 @@ mod tests {
         raise_limit(Rlimit { current: Some(256), maximum: None }, refuse);
         assert_eq!(requested.take(), [None, Some(MACOS_MAX_OPEN_FILES)]);
         raise_limit(Rlimit { current: Some(20_000), maximum: None }, refuse);
-        assert_eq!(requested.take(), [None, Some(20_000)], "none are given back");
+        assert_eq!(requested.take(), [None, Some(20_000)], "the limit is never lowered");
     }
 
     #[test]

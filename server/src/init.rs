@@ -165,7 +165,7 @@ impl Genesis {
 
     /// Serializes the genesis as the contents of `genesis.json`.
     pub fn to_json(&self) -> String {
-        let mut text = serde_json::to_string_pretty(self).expect("strings and numbers are always JSON");
+        let mut text = serde_json::to_string_pretty(self).expect("the genesis serializes to JSON");
         text.push('\n');
         text
     }

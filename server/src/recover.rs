@@ -120,7 +120,7 @@ mod tests {
     fn recovery_makes_survivor_the_only_member() {
         let temp = bootstrapped_node(3);
         let survivor = Survivor::open(temp.path()).unwrap();
-        assert!(Survivor::open(temp.path()).is_err(), "it is taken");
+        assert!(Survivor::open(temp.path()).is_err(), "the directory is locked");
         let before = survivor.identity().clone();
         // Mark the node as diverged from the others. Recovery must clear the marker, since the operator chose to trust
         // this node.
@@ -133,7 +133,7 @@ mod tests {
         );
         let after = survivor.recover().unwrap();
         assert!(after.epoch > 1_700_000_000 && after.node == 2 && after.incarnation == before.incarnation);
-        assert!(!diverged_marker.exists(), "it may start");
+        assert!(!diverged_marker.exists(), "the divergence marker is removed");
         let again = Survivor::open(temp.path()).unwrap();
         assert_eq!(again.identity(), &after);
         assert_eq!(again.members.present().into_keys().collect::<Vec<_>>(), [2]);

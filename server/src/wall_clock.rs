@@ -284,12 +284,12 @@ mod tests {
         let is_continuous = || clock.trust(0) == Trust::Continuous;
         let now_ms = clock.now_ms();
         clock.observe_cluster_time(now_ms - 2 * HOUR, false);
-        assert!(!is_continuous(), "it may be two hours ahead");
+        assert!(!is_continuous(), "the clock may be two hours ahead");
         clock.observe_cluster_time(now_ms, false);
         assert!(is_continuous());
         clock.observe_cluster_time(now_ms - 2 * HOUR, false);
-        assert!(is_continuous(), "the state's time stands still");
-        assert_ne!(clock.trust(2 * HOUR), Trust::Continuous, "the system's clock was set");
+        assert!(is_continuous(), "stalled cluster time doesn't break continuity");
+        assert_ne!(clock.trust(2 * HOUR), Trust::Continuous, "the system clock jumped");
         clock.observe_cluster_time(now_ms + 2 * HOUR, false);
         assert!(!is_continuous());
         clock.observe_cluster_time(now_ms, false);
@@ -299,7 +299,7 @@ mod tests {
         assert!(!clock.needs_check());
         clock.observe_cluster_time(now_ms + 2 * HOUR, false);
         clock.observe_cluster_time(now_ms, true);
-        assert!(!is_continuous(), "an operator has corrected the state's time");
+        assert!(!is_continuous(), "an operator corrected the cluster time");
     }
 
     #[test]
@@ -325,19 +325,19 @@ mod tests {
         for second in 0..300 {
             assert_eq!(clock.read(5 * HOUR, HOUR + second * 1_000), 0);
         }
-        assert_eq!(clock.read(7, 2 * HOUR), 7, "put back, and slewed since");
+        assert_eq!(clock.read(7, 2 * HOUR), 7, "the step was reverted, leaving a small slew");
         assert_eq!(clock.notice(), None);
         assert_eq!(clock.read(5 * HOUR, 3 * HOUR), 7);
         assert!(clock.notice().is_some_and(|notice| notice.contains("299 minutes ahead")), "{:?}", clock.notice());
-        assert_eq!(clock.read(5 * HOUR, 3 * HOUR + STEP_PROBATION_MS - 1), 7, "its time started over");
+        assert_eq!(clock.read(5 * HOUR, 3 * HOUR + STEP_PROBATION_MS - 1), 7, "the probation period restarted");
         assert_eq!(clock.read(5 * HOUR + 3, 3 * HOUR + STEP_PROBATION_MS), 5 * HOUR + 3);
-        assert_eq!(clock.read(5 * HOUR + 60_000, 4 * HOUR), 5 * HOUR + 60_000, "a small step needs no proof");
+        assert_eq!(clock.read(5 * HOUR + 60_000, 4 * HOUR), 5 * HOUR + 60_000, "a small step is accepted immediately");
     }
 
     #[test]
     fn step_is_accepted_when_peer_agrees() {
         let mut clock = correct_clock();
-        assert_eq!(clock.read(8 * HOUR, HOUR), 0, "its machine was put aside, and has not noticed");
+        assert_eq!(clock.read(8 * HOUR, HOUR), 0, "an unconfirmed step is ignored");
         clock.compare(20);
         assert_eq!(clock.read(8 * HOUR, HOUR + 1), 0);
         clock.compare(8 * HOUR + 20);

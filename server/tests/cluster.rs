@@ -202,7 +202,7 @@ fn eventually<T>(description: &str, mut check: impl FnMut() -> Option<T>) -> T {
         if let Some(found) = check() {
             return found;
         }
-        assert!(Instant::now() < deadline, "{description} did not come within {TIMEOUT:?}");
+        assert!(Instant::now() < deadline, "timed out waiting for {description} after {TIMEOUT:?}");
         std::thread::yield_now();
     }
 }
@@ -278,7 +278,7 @@ fn trap_6_rejects_node_with_wiped_disk() {
     cluster.stop_node(leader);
     let remaining = if leader == 1 { 2 } else { 1 };
     eventually("the end of leadership", || cluster.node(remaining).leader().is_none().then_some(()));
-    assert_eq!(cluster.applied(3), 1, "it holds nothing but the founding");
+    assert_eq!(cluster.applied(3), 1, "node 3 has applied only the bootstrap entry");
     assert_eq!(cluster.advance(remaining), Err(NodeError::NoLeader));
 }
 
@@ -373,7 +373,7 @@ fn trap_21_largest_commands_reach_followers() {
     let target = cluster.applied(cluster.await_leader());
     cluster.start_node(3);
     eventually("node 3 to catch up", || (cluster.applied(3) >= target).then_some(()));
-    assert!(cluster.node(3).status().self_.unwrap().first_index < target - 4, "it came by snapshot");
+    assert!(cluster.node(3).status().self_.unwrap().first_index < target - 4, "node 3 should catch up from the log");
     cluster.apply_large_command();
     let leader = cluster.await_leader();
     let target = cluster.applied(leader);
@@ -443,7 +443,7 @@ fn lagging_node_catches_up_by_snapshot() {
     cluster.start_node(3);
     let mut watcher = cluster.node(3).subscribe(1);
     eventually("node 3 to catch up", || (cluster.applied(3) >= target).then_some(()));
-    assert!(cluster.node(3).status().self_.unwrap().first_index > 2_000, "it did not come by snapshot");
+    assert!(cluster.node(3).status().self_.unwrap().first_index > 2_000, "node 3 should catch up by snapshot");
     assert!(matches!(cluster.block_on(3, watcher.next()), Some(Feed::Resync(_))));
     let leader = cluster.await_leader();
     cluster.advance(leader).unwrap();

@@ -249,7 +249,7 @@ mod tests {
         assert_eq!(packed, fs::read(Bundle::open(tests.path()).unwrap().zip).unwrap());
         let copy = tests.path().join("copy.zip");
         fs::write(&copy, packed).unwrap();
-        assert!(Bundle::open(&copy).unwrap().has_setup, "a zip is read the same");
+        assert!(Bundle::open(&copy).unwrap().has_setup, "a zipped bundle has its setup script too");
     }
 
     #[test]

@@ -293,7 +293,7 @@ mod tests {
         assert_eq!(Cluster::from_views(&[view(1, 2, 5), view(2, 2, 5)]).leader, Some(2));
         assert_eq!(Cluster::from_views(&[view(1, 2, 5), view(3, 1, 4)]).leader, None);
         assert_eq!(Cluster::from_views(&[view(1, 1, 5)]).leader, None, "one of three is no majority");
-        assert_eq!(Cluster::from_views(&[view(1, 1, 5), view(1, 1, 5)]).leader, None, "asked twice, it counts once");
+        assert_eq!(Cluster::from_views(&[view(1, 1, 5), view(1, 1, 5)]).leader, None, "duplicate views of a node count once");
     }
 
     fn with_members(mut view: GetStatusResponse, members: &[(u64, MemberStanding)]) -> GetStatusResponse {
@@ -319,7 +319,7 @@ mod tests {
         assert_eq!((cluster.leader, cluster.voters()), (Some(1), BTreeSet::from([1, 2, 3])));
         assert_eq!(cluster.json()["nodes"][3]["standing"], "learner");
         let views: Vec<_> = [4, 5, 1].iter().map(|node| with_members(view(*node, 1, 5), &members)).collect();
-        assert_eq!(Cluster::from_views(&views).leader, None, "learners have no say");
+        assert_eq!(Cluster::from_views(&views).leader, None, "learners don't count towards a majority");
     }
 
     #[test]
@@ -330,7 +330,7 @@ mod tests {
         let cluster = Cluster::from_views(&views);
         assert_eq!(cluster.nodes.keys().copied().collect::<Vec<_>>(), [1, 2, 3]);
         assert!(cluster.member_status(4).is_none() && cluster.membership.as_ref().unwrap().seen_by_leader);
-        assert_eq!(cluster.outside.keys().copied().collect::<Vec<_>>(), [4], "it answers all the same");
+        assert_eq!(cluster.outside.keys().copied().collect::<Vec<_>>(), [4], "the removed node is listed as a non-member");
         assert_eq!(cluster.json()["outside"][0]["node"], 4);
     }
 
@@ -394,7 +394,7 @@ mod tests {
         for unknown in ["commit", "applied", "disk_free_bytes", "clock_offset_seconds", "version"] {
             assert_eq!(cluster.json()["nodes"][2][unknown], Value::Null, "{unknown}");
         }
-        assert_eq!(cluster.json()["nodes"][0]["commit"], 0, "what a node says itself is told");
+        assert_eq!(cluster.json()["nodes"][0]["commit"], 0, "a reachable node's commit index is reported");
         assert_eq!(
             Cluster::from_views(&[]).json(),
             json!({"leader": null, "term": 0, "feature_level": null, "nodes": []})

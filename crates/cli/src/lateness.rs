@@ -84,7 +84,7 @@ mod tests {
         assert_eq!(describe_penalty(None, Some(0)).as_deref(), Some("0 late days left"));
         let hourly = v1::LatePolicy { deduct: 50, interval: v1::LateInterval::Hour.into(), floor: 0 };
         assert_eq!(describe_penalty(Some(hourly), None).as_deref(), Some("0.5 % off for each hour begun"));
-        assert_eq!(describe_penalty(Some(v1::LatePolicy::default()), None), None, "lateness costs nothing");
+        assert_eq!(describe_penalty(Some(v1::LatePolicy::default()), None), None, "the policy has no late penalty");
     }
 
     #[test]
@@ -109,7 +109,7 @@ mod tests {
             let assignment = Some(v1::Assignment { mine: Some(mine), ..Default::default() });
             penalty_warning(&"cs101/lab2".parse().unwrap(), &v1::GetAssignmentResponse { assignment, now_ms })
         };
-        let question = warning_for(mine, 7_200_000).expect("it spends a day");
+        let question = warning_for(mine, 7_200_000).expect("a warning about spending a late day");
         assert!(question.contains("uses late days: 3 late days left, then 10 % off for each day begun."), "{question}");
         let without_days = v1::MySubmissionState { late_days_left: Some(0), ..mine };
         assert!(warning_for(without_days, 7_200_000).unwrap().contains("costs points"));

@@ -91,7 +91,7 @@ mod tests {
         assert!(save(&own, "").await && !own.exists());
         fs::write(&own, "of a program to come").unwrap();
         assert_eq!(read::<String>(own.clone()).await, "");
-        assert!(!save(&own.join("below"), "x").await, "nothing can be written below a file");
+        assert!(!save(&own.join("below"), "x").await, "saving fails if the parent is a file");
     }
 
     #[cfg(unix)]

@@ -47,7 +47,7 @@ async fn sync_preserves_user_changes() {
     );
     let third = sync(&root, &[("a", "2"), ("f", "1")]).await;
     assert_eq!(outcomes(&third), [("a", UserModified), ("b/c", Removed), ("f", Unchanged)]);
-    assert!(!root.join("b").exists(), "a folder that is empty goes with its last file");
+    assert!(!root.join("b").exists(), "the emptied directory is removed");
     let read = |name: &str| fs::read_to_string(root.join(name)).unwrap();
     assert_eq!([read("a"), read("e"), read("own")], ["mine", "mine, too", "never given"]);
 }
@@ -76,7 +76,7 @@ async fn force_overwrites_user_changes() {
 fn journal_is_exclusive_and_survives_truncation() {
     let dir = tempfile::tempdir().unwrap();
     let mut folder = MirrorDir::open(dir.path(), "tests").unwrap();
-    assert!(MirrorDir::open(dir.path(), "tests").is_err(), "another run is at work");
+    assert!(MirrorDir::open(dir.path(), "tests").is_err(), "another run holds the lock");
     folder.set_note("one", 1.into()).unwrap();
     drop(folder);
     assert!(MirrorDir::open(dir.path(), "other things").is_err());

@@ -60,7 +60,7 @@ mod tests {
         let names = Names::new([&lena, &lena2, &bob, &bob, &long, &longer]);
         assert_eq!(names.name(&lena), "lena (Lena Morrow)");
         assert_eq!(names.name(&lena2), "lena2 (lena morrow)");
-        assert_eq!(names.name(&bob), "Bob", "the same person twice is one");
+        assert_eq!(names.name(&bob), "Bob", "a person listed twice is not a name clash");
         assert_eq!(names.name(&longer), "mk2 (Maria Konstantinidis)");
         assert_eq!(Names::new([&lena]).name(&lena), "Lena Morrow");
     }

@@ -466,6 +466,6 @@ mod tests {
         // Work is still stored under the token, even after the server has reported the token's username.
         assert_eq!((session.owner_of("zoe"), session.owners_of("zoe")), (by_token.clone(), vec![by_token]));
         session.client().set_token(Some(lectern_client::Secret::new("lct_a")));
-        assert_eq!(session.owner_of("zoe"), "zoe in A", "she signed in");
+        assert_eq!(session.owner_of("zoe"), "zoe in A", "after sign-in the owner is the username");
     }
 }

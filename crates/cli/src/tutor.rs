@@ -404,7 +404,7 @@ mod tests {
         assert!(text.contains("[2] Notes, page 9 (not confirmed by it)"), "{text}");
         let syllabus = v1::Citation { material_title: "Syllabus".into(), verified: true, ..Default::default() };
         let text = format_sources(&v1::TutorAnswer { citations: vec![syllabus], ..Default::default() });
-        assert!(text.ends_with("[1] Syllabus"), "it is no material: {text}");
+        assert!(text.ends_with("[1] Syllabus"), "the syllabus has no read command: {text}");
         assert!(format_sources(&v1::TutorAnswer::default()).contains("not from your course"));
     }
 }

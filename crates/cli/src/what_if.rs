@@ -111,7 +111,7 @@ mod tests {
         assert_eq!(actual.dropped, [false, true, false]);
         let projected = with(&[("hw3", Some(10))]);
         assert_eq!((projected.total.current, projected.total.current_level.as_str()), (Some(9_000), "A"));
-        assert_eq!(with(&[("hw1", None)]).total.current, Some(2_000), "one is always kept");
+        assert_eq!(with(&[("hw1", None)]).total.current, Some(2_000), "the last score is never dropped");
         let excused = [v1::MyGrade { excused: true, ..row("hw1", None) }];
         let hypothetical = BTreeMap::from([("hw1".to_owned(), Some(POINT))]);
         assert_eq!(calculate(&excused, &[], &policy, &hypothetical).total.current, None);

@@ -217,7 +217,7 @@ mod tests {
         assert_eq!(names, [("hw/a.py", false), ("hw/b.py", true), ("up.txt", false)]);
         assert_eq!(unpacked[1].digest, *blake3::hash(b"2").as_bytes());
         assert_eq!(fs::read_to_string(into.join("hw/b.py")).unwrap(), "mine");
-        assert_eq!(fs::read_dir(into.join("hw")).unwrap().count(), 2, "nothing is left over");
+        assert_eq!(fs::read_dir(into.join("hw")).unwrap().count(), 2, "no temporary files remain");
         unpack(&zip, &into, true).unwrap();
         assert_eq!(fs::read_to_string(into.join("hw/b.py")).unwrap(), "2");
         assert!(unpack(&into.join("up.txt"), &into, false).unwrap_err().to_string().contains("cannot be unpacked"));

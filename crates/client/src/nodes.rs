@@ -311,7 +311,7 @@ mod tests {
     #[test]
     fn next_endpoints_fall_back_to_members() {
         let (nodes, options) = nodes();
-        assert_eq!(nodes.next_endpoints(), [""; 0], "nobody has said anything");
+        assert_eq!(nodes.next_endpoints(), [""; 0], "no node has responded yet");
         nodes.set_members(["127.0.0.1:3", "127.0.0.1:4", "10.0.0.1:7600"].into_iter(), &options);
         assert_eq!(nodes.next_endpoints(), ["127.0.0.1:3", "127.0.0.1:4"]);
     }
@@ -330,7 +330,7 @@ mod tests {
         nodes.set_members(["127.0.0.1:1", "127.0.0.1:2"].into_iter(), &options);
         assert_eq!(nodes.next_endpoints()[0], "127.0.0.1:2");
         connect(&all[0]).await;
-        assert_eq!(nodes.next_endpoints()[0], "127.0.0.1:1", "somebody answers where this client began");
+        assert_eq!(nodes.next_endpoints()[0], "127.0.0.1:1", "the configured node comes first once connected");
     }
 
     #[test]

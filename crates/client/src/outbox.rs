@@ -553,7 +553,7 @@ mod tests {
         for owner in ["bob in C1", "ada in C2", "token 0123456789abcdef"] {
             items.push(fixture.queue_in(&fixture.outbox_of(owner), "1").await);
         }
-        assert_eq!(fixture.outbox.list().unwrap(), items, "the same work of four owners is four things");
+        assert_eq!(fixture.outbox.list().unwrap(), items, "identical work is queued once per owner");
         for item in &items {
             let own = fixture.outbox_of(&item.owner);
             let auto_sent: Vec<_> = items.iter().filter(|other| own.can_auto_send(other)).collect();
@@ -572,7 +572,7 @@ mod tests {
         let new = fixture.queue("2").await;
         let old = fixture.outbox.find("0123456789ab").unwrap();
         assert_eq!(fixture.outbox.list().unwrap(), [old.clone(), new]);
-        assert!(!fixture.outbox.can_auto_send(&old), "nobody knows of which cluster that was");
+        assert!(!fixture.outbox.can_auto_send(&old), "the old item's cluster is unknown");
         assert_eq!(old.to_submission().files[0].path, item_dir.join("file-0"));
         fixture.outbox.discard(&old).unwrap();
         assert_eq!(fixture.order().len(), 1);
@@ -660,7 +660,7 @@ mod tests {
         assert!(held.is_some() && try_lock_item(&item.place).unwrap().is_none());
         assert_eq!(fixture.outbox.discard(&item).unwrap_err().reason(), "LOCAL_FILE");
         fixture.queue("1").await;
-        assert_eq!(fixture.order(), [&*other.id, &item.id], "it goes last also where it is being sent");
+        assert_eq!(fixture.order(), [&*other.id, &item.id], "a requeued item moves last even while locked");
         drop(held);
         fixture.outbox.discard(&item).unwrap();
         assert!(!fixture.outbox.contains(&item) && fixture.order() == [other.id]);

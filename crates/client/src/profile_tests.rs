@@ -78,7 +78,7 @@ fn owner_id_falls_back_to_token_hash() {
     let owner = |username: &str, token| profiles.owner("default", username, token);
     let by_token = owner("", Some(&bob));
     assert!(by_token != owner("", Some(&eve)) && !by_token.contains("lct_bob"), "{by_token}");
-    assert_eq!(owner("bob", Some(&bob)), by_token, "nobody knows in which cluster he is bob");
+    assert_eq!(owner("bob", Some(&bob)), by_token, "without a cluster id the token hash is used");
     profiles.record_sign_in("default", &ClusterTrust::default(), "C1", &["127.0.0.1:1".into()]).unwrap();
     assert_eq!((owner("bob", Some(&bob)), owner("bob", Some(&eve))), ("bob in C1".into(), "bob in C1".into()));
     assert_eq!((owner("", Some(&bob)), owner("", None)), (by_token, String::new()));
@@ -92,7 +92,7 @@ fn owner_is_kept_when_sign_in_has_no_cluster_id() {
     profiles.record_sign_in("default", &ClusterTrust::default(), "", &connected.endpoints).unwrap();
     assert_eq!(profiles.owner("default", "ada", None), "ada in C1");
     profiles.record_sign_in("default", &ClusterTrust::default(), "", &["127.0.0.1:2".into()]).unwrap();
-    assert_eq!(profiles.profile("default").unwrap().unwrap().cluster_id, None, "nobody knows who is there");
+    assert_eq!(profiles.profile("default").unwrap().unwrap().cluster_id, None, "the cluster at the new address is unknown");
 }
 
 #[test]
@@ -115,9 +115,9 @@ fn owner_id_survives_cluster_restore() {
     profiles.connect("default", &address, &pinned, &cluster_status("C3", &["C1", "C2"]), &[]).unwrap();
     assert_eq!(profiles.owners("default", "ada", None), ["ada in C3", "ada in C2", "ada in C1"]);
     profiles.connect("default", &address, &pinned, &cluster_status("C3", &[]), &[]).unwrap();
-    assert_eq!(profiles.owner("default", "ada", None), "ada in C1", "a node that waits for its state knows of none");
-    assert_eq!(sign_in(cluster_status("D2", &["D1"])), ["ada in D2"], "that one comes from another cluster");
-    assert_eq!(sign_in(cluster_status("C2", &["C1"])), ["ada in C2"], "nor was D2 any of those before it");
+    assert_eq!(profiles.owner("default", "ada", None), "ada in C1", "an empty list of former cluster ids is ignored");
+    assert_eq!(sign_in(cluster_status("D2", &["D1"])), ["ada in D2"], "D2 was restored from an unrelated cluster");
+    assert_eq!(sign_in(cluster_status("C2", &["C1"])), ["ada in C2"], "former ids are not inherited across D2");
 }
 
 #[test]
@@ -157,7 +157,7 @@ fn connecting_to_different_cluster_deletes_token() {
     profiles.save_token("default", token("lct_2")).unwrap();
     let pinned = ClusterTrust { trust: Trust::Fingerprint("ab".repeat(32).parse().unwrap()), ca: None };
     profiles.connect("default", &address, &pinned, "C2", &[]).unwrap();
-    assert!(profiles.token("default").unwrap().is_none(), "another authority is another cluster, whatever it says");
+    assert!(profiles.token("default").unwrap().is_none(), "a different CA clears the token");
 }
 
 /// Without TLS, only loopback addresses are saved.
@@ -182,7 +182,7 @@ fn endpoints_are_updated_unless_profile_has_changed() {
     assert_eq!(saved(), addresses(&[2, 3, 4, 1]));
     profiles.update_endpoints("default", &saved(), &[]).unwrap();
     profiles.update_endpoints("default", &addresses(&[7]), &addresses(&[7, 8])).unwrap();
-    assert_eq!(saved(), addresses(&[2, 3, 4, 1]), "nobody answered, or the run began elsewhere");
+    assert_eq!(saved(), addresses(&[2, 3, 4, 1]), "empty and stale updates are ignored");
     profiles.update_endpoints("another", &[], &addresses(&[7])).unwrap();
     assert_eq!(profiles.profile("another").unwrap(), None);
 }
@@ -216,7 +216,7 @@ fn saved_trust_is_kept_when_addresses_are_overridden() {
     profiles.remember_nodes("default", &["10.0.0.3:1".into()]).unwrap();
     assert_eq!(profiles.profile("default").unwrap().unwrap().endpoints.len(), 3);
     let elsewhere = resolve(&profiles, &Overrides::default(), &[("LECTERN_ENDPOINTS", "127.0.0.1:1")]).unwrap();
-    assert_eq!(elsewhere.cluster_trust, cluster_trust, "its token goes to nobody else");
+    assert_eq!(elsewhere.cluster_trust, cluster_trust, "the saved trust applies to overridden endpoints");
     let other = format!("10.0.0.9:1#sha256:{}", "cd".repeat(32));
     let named = resolve(&profiles, &Overrides::default(), &[("LECTERN_ENDPOINTS", &other)]).unwrap();
     assert_ne!(named.cluster_trust, cluster_trust);
@@ -262,11 +262,11 @@ fn receipt_keys_are_kept_until_profile_switches_cluster() {
     profiles.pin_receipt_keys("default", &keys[1..2]).unwrap();
     profiles.pin_receipt_keys("default", &keys[1..2]).unwrap();
     connect("C1");
-    assert_eq!(profiles.receipt_keys("default").unwrap(), keys[1..2], "those of before were of no named cluster");
+    assert_eq!(profiles.receipt_keys("default").unwrap(), keys[1..2], "keys pinned without a cluster id are dropped");
     profiles.pin_receipt_keys("default", &keys[2..]).unwrap();
     assert_eq!(profiles.receipt_keys("default").unwrap(), keys[1..]);
     profiles.record_sign_in("default", &ClusterTrust::default(), "C1", &["127.0.0.1:2".into()]).unwrap();
-    assert_eq!(profiles.receipt_keys("default").unwrap(), keys[1..], "somebody signed in by another node");
+    assert_eq!(profiles.receipt_keys("default").unwrap(), keys[1..], "signing in through another node keeps the keys");
     connect("C2");
     assert_eq!(profiles.receipt_keys("default").unwrap(), []);
 }

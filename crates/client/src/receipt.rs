@@ -165,7 +165,7 @@ mod tests {
         assert_eq!(first, dirs.state.join("receipts/default/ada/cs101/hw1-1.receipt"));
         let second = save(&dirs, "default", &signed("cs101", 2, 1)).unwrap();
         assert_eq!(save(&dirs, "default", &signed("cs101", 1, 2)).unwrap(), first);
-        assert_eq!(read(&first).unwrap(), signed("cs101", 1, 1), "the earlier key's is as good");
+        assert_eq!(read(&first).unwrap(), signed("cs101", 1, 1), "the receipt signed with the old key is kept");
         assert_eq!(list_saved(&dirs, "default").unwrap(), [first, second]);
         let outside = save(&dirs, "../x", &signed("../../etc", 1, 1)).unwrap();
         assert!(outside.starts_with(dirs.state.join("receipts")) && !outside.to_str().unwrap().contains(".."));

@@ -141,7 +141,7 @@ mod tests {
         assert_eq!(fs::read(&path).unwrap(), b"first");
         Destination::at(&path).unwrap().write(b"second", true).unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"second");
-        assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1, "nothing is left beside it");
+        assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1, "no temporary file remains");
     }
 
     #[test]

@@ -523,7 +523,7 @@ impl Cluster {
         let address = self.world().addresses[number].clone();
         let deadline = Instant::now() + TIMEOUT;
         while TcpStream::connect(&address).is_ok() {
-            assert!(Instant::now() < deadline, "{address} is listened on although its node was killed");
+            assert!(Instant::now() < deadline, "{address} still accepts connections after its node was killed");
             std::thread::yield_now();
         }
     }

@@ -270,7 +270,7 @@ async fn queued_work_does_not_replace_newer_submission() {
 
     let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
     cluster.world().attempts = vec![attempt(-86_400_000)];
-    assert!(outbox.send(&client, &item, &|_| {}).await.unwrap().is_some(), "it was handed in the day before");
+    assert!(outbox.send(&client, &item, &|_| {}).await.unwrap().is_some(), "an older submission doesn't block sending");
 }
 
 /// The local clock is corrected while the work waits in the outbox.
@@ -408,7 +408,7 @@ async fn in_memory_keys_prevent_duplicate_submission() {
         assert_eq!(
             cluster.applied_count::<v1::SubmitRequest>(),
             attempts,
-            "once it has arrived, the same is a new attempt"
+            "resubmitting delivered work creates a new attempt"
         );
     }
 }

@@ -214,7 +214,7 @@ mod tests {
 
     fn assert_round_trip(text: &str, encoding: &'static Encoding) {
         let (bytes, _, is_lossy) = encoding.encode(text);
-        assert!(!is_lossy, "{text} is not in {}", encoding.name());
+        assert!(!is_lossy, "{text} can't be encoded in {}", encoding.name());
         let decoded = decode(&bytes);
         assert_eq!((&*decoded.text, decoded.encoding, decoded.is_text()), (text, encoding.name(), true));
         assert!(decoded.warning().is_some_and(|warning| warning.message.contains(encoding.name())));

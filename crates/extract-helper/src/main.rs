@@ -120,7 +120,7 @@ fn print_end(end: &Answer, json: bool) -> Result<(), Failure> {
     if !json {
         return Ok(());
     }
-    let mut line = serde_json::to_string(end).expect("an answer is plain data");
+    let mut line = serde_json::to_string(end).expect("the response serializes to JSON");
     line.push('\n');
     io::stdout().write_all(line.as_bytes()).map_err(|error| output_failure(&error))
 }

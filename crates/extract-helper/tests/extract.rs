@@ -30,7 +30,7 @@ fn extract_with_script(name: &str, limits: &Limits) -> Result<Vec<Page>, Extract
     let helper = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/helpers").join(name);
     let started = Instant::now();
     let result = extract_pages(&helper, Path::new("any.pdf"), limits);
-    assert!(started.elapsed() < TIMEOUT, "{name} held its parent for {:?}", started.elapsed());
+    assert!(started.elapsed() < TIMEOUT, "{name} blocked the parent process for {:?}", started.elapsed());
     result
 }
 

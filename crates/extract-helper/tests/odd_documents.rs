@@ -9,7 +9,7 @@ fn extractor_survives_corrupted_pdfs() {
     let mut tally = Tally::default();
     tally.check_mutated_samples(Path::new(env!("CARGO_BIN_EXE_lectern-extract")));
     assert!(tally.failures.is_empty(), "{:#?}", tally.failures);
-    assert!(tally.read > 0 && tally.refused > 0, "the changes are neither harmless nor hopeless: {tally:?}");
+    assert!(tally.read > 0 && tally.refused > 0, "expected both readable and rejected mutants: {tally:?}");
 }
 
 #[test]

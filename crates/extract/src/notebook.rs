@@ -244,7 +244,7 @@ mod tests {
     use super::*;
 
     fn notebook(cells: &Value) -> Notebook {
-        Notebook::read(json!({"nbformat": 4, "cells": cells}).to_string().as_bytes()).expect("it has cells")
+        Notebook::read(json!({"nbformat": 4, "cells": cells}).to_string().as_bytes()).expect("the notebook is valid")
     }
 
     #[test]
@@ -305,7 +305,7 @@ mod tests {
         let file = serde_json::to_string_pretty(&cells).unwrap();
         let parsed = Notebook::read(file.as_bytes()).unwrap();
         let at = |text: &str| {
-            let line = file.lines().position(|line| line.contains(text)).expect("it is there") + 1;
+            let line = file.lines().position(|line| line.contains(text)).expect("the file contains the text") + 1;
             parsed.at_file_line(u32::try_from(line).unwrap()).map(|position| (position.cell, position.line))
         };
         assert_eq!(

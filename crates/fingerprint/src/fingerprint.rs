@@ -134,7 +134,7 @@ mod tests {
         let sent = fingerprint.to_proto();
         assert_eq!(Fingerprint::from_proto([7; 32], &sent), Some(fingerprint));
         let other = Fingerprint::from_proto([8; 32], &sent).unwrap();
-        assert!(!other.has_number("1200"), "digests mean nothing under another key");
+        assert!(!other.has_number("1200"), "digests don't match under another key");
     }
 
     #[test]

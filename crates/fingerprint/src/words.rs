@@ -140,7 +140,7 @@ mod tests {
         let asked = Quotes::new("hi! my quiz says: WHAT IS the capital of France?? and I do not know");
         assert!(asked.contains("What is the capital of **France**?"));
         assert!(!asked.contains("What is the capital of Spain?"));
-        assert!(!asked.contains("France"), "one word is no quotation");
+        assert!(!asked.contains("France"), "a single word doesn't count as a quotation");
         assert!(!asked.contains(""));
     }
 

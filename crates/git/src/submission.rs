@@ -237,6 +237,6 @@ mod tests {
         };
         let place = AssignmentRef::new("cs101", "hw1");
         assert!(late_warning(&place, &response(Some(2_000))).unwrap().starts_with("cs101/hw1 closed at "));
-        assert_eq!(late_warning(&place, &response(Some(20_000))), None, "lateness costs nothing there");
+        assert_eq!(late_warning(&place, &response(Some(20_000))), None, "the assignment has no late penalty");
     }
 }

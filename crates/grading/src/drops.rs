@@ -101,7 +101,7 @@ mod tests {
     fn never_drops_a_protected_score_or_the_last_score() {
         let never = Counted { never_drop: true, ..work(0, 10) };
         assert_eq!(dropped(&[never, work(5, 10), work(9, 10)], 1, 0), [1]);
-        assert_eq!(dropped(&[never, work(5, 10)], 5, 5), [1], "the other one stays");
+        assert_eq!(dropped(&[never, work(5, 10)], 5, 5), [1], "the protected score is kept");
         assert_eq!(dropped(&[work(5, 10), work(9, 10)], 7, 7), [0]);
         assert_eq!(dropped(&[work(5, 10)], 1, 1), Vec::<usize>::new());
         assert_eq!(dropped(&[], 1, 1), Vec::<usize>::new());

@@ -45,7 +45,7 @@ impl LateRule {
         let uncapped =
             share(i128::from(self.charged_intervals(late_ms, covered_days)) * i128::from(self.policy.deduct), possible);
         let max_deduction = (i128::from(entered) - share(self.policy.floor.into(), possible)).max(0);
-        i64::try_from(uncapped.min(max_deduction)).expect("at most what was entered")
+        i64::try_from(uncapped.min(max_deduction)).expect("the deduction is at most the entered score")
     }
 
     /// Returns the number of started intervals that are not covered by the student's late days.
@@ -72,7 +72,7 @@ pub(crate) fn share(hundredths: i128, possible: i64) -> i128 {
 
 /// Converts a percentage of `possible` to a score, rounded half up. The percentage is given in hundredths of a percent.
 pub fn percent_to_score(hundredths: u32, possible: i64) -> i64 {
-    i64::try_from(share(hundredths.into(), possible)).expect("a share of points fits")
+    i64::try_from(share(hundredths.into(), possible)).expect("a percentage of the points fits in i64")
 }
 
 #[cfg(test)]
@@ -93,7 +93,7 @@ mod tests {
         let first_day_end = DAY_MS + HOUR_MS;
         assert_eq!([of_100(0), of_100(1), of_100(first_day_end), of_100(first_day_end + 1)], [0, 10, 10, 20]);
         assert_eq!(of_100(30 * DAY_MS), 40, "50 are left");
-        assert_eq!(daily.deduction(30 * POINT, 100 * POINT, DAY_MS, 0), 0, "what is below the floor stays");
+        assert_eq!(daily.deduction(30 * POINT, 100 * POINT, DAY_MS, 0), 0, "a score below the floor is not reduced");
         let hourly = rule(50, LateInterval::Hour, 0);
         assert_eq!(hourly.deduction(POINT, 10 * POINT, 3 * HOUR_MS - 1, 0), 1_500);
         assert_eq!(rule(1_000, LateInterval::Unspecified, 0).deduction(POINT, POINT, DAY_MS, 0), 0);

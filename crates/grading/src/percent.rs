@@ -63,7 +63,7 @@ mod tests {
         let text = |score, possible| Percent::of(score, possible).map(|percent| percent.to_string());
         assert_eq!(text(2, 3).as_deref(), Some("66.67"));
         assert_eq!(text(1, 3).as_deref(), Some("33.33"));
-        assert_eq!(text(1, 20_000).as_deref(), Some("0.01"), "half of the last digit goes up");
+        assert_eq!(text(1, 20_000).as_deref(), Some("0.01"), "halves round up");
         assert_eq!(text(0, 5).as_deref(), Some("0.00"));
         assert_eq!(text(3, 2).as_deref(), Some("150.00"));
         assert_eq!(text(5, 0), None);

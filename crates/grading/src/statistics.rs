@@ -55,7 +55,7 @@ fn quartile(sorted: &[i64], quarters: usize) -> i64 {
 
 /// Divides two numbers, rounding half up.
 fn div_half_up(numerator: i128, denominator: i128) -> i64 {
-    i64::try_from((2 * numerator + denominator).div_euclid(2 * denominator)).expect("between two values that fit")
+    i64::try_from((2 * numerator + denominator).div_euclid(2 * denominator)).expect("the result lies between two i64 values")
 }
 
 /// Counts the percentages in each bucket. The buckets start at 0, 10, …, 90 and 100 %.
@@ -77,7 +77,7 @@ mod tests {
     #[test]
     fn quartiles_interpolate_like_spreadsheets() {
         let stats = Statistics::of(&mut [40, 10, 20, 30]).unwrap();
-        assert_eq!((stats.lower_quartile, stats.median, stats.upper_quartile), (18, 25, 33), "17.5 and 32.5 go up");
+        assert_eq!((stats.lower_quartile, stats.median, stats.upper_quartile), (18, 25, 33), "17.5 and 32.5 round up");
         assert_eq!((stats.lowest, stats.highest, stats.mean, stats.count), (10, 40, 25, 4));
         let one = Statistics::of(&mut [7]).unwrap();
         assert_eq!((one.lower_quartile, one.median, one.upper_quartile, one.mean), (7, 7, 7, 7));

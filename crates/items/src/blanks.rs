@@ -187,7 +187,7 @@ mod tests {
         assert_eq!((&*items[0].accepted, &*items[0].wrong_feedback), (&["Paris".to_owned()][..], "No."));
         assert_eq!(items[1].options.iter().map(|it| it.right).collect::<Vec<_>>(), [false, true]);
         assert_eq!((&*items[2].numbers[0].value, &*items[2].numbers[0].tolerance), ("48.9", "0.1"));
-        assert_eq!(drafts[0].remarks.len(), 2, "Lyon, and the three questions: {:?}", drafts[0].remarks);
+        assert_eq!(drafts[0].remarks.len(), 2, "expected remarks on Lyon and on the split: {:?}", drafts[0].remarks);
         for text in ["no {blank}", "{1:SA:=never closed", "{1:OTHER:=x}"] {
             assert!(cloze(Draft::default(), text, Format::Html).is_err(), "{text}");
         }

@@ -160,7 +160,7 @@ pub fn write(items: &[ItemContent]) -> String {
         numbers: it.numbers.iter().map(number).collect(),
     };
     let file = OutputFile { items: items.iter().map(item).collect() };
-    toml::to_string_pretty(&file).expect("strings, numbers and lists are TOML")
+    toml::to_string_pretty(&file).expect("the items serialize to TOML")
 }
 
 #[cfg(test)]

@@ -40,7 +40,7 @@ impl WeightedAnswer {
 }
 
 pub(crate) fn percent(whole: u32) -> Decimal {
-    Decimal::parse(&whole.to_string()).expect("digits are a number")
+    Decimal::parse(&whole.to_string()).expect("an integer parses as a decimal")
 }
 
 /// A question that is being converted from Moodle's format.

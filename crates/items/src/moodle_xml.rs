@@ -221,7 +221,7 @@ mod tests {
         assert_eq!((items[7].kind(), items.len(), imported.left_out()), (ItemKind::Essay, 8, 0));
         assert!(items[0].options.iter().any(|option| option.weight > 0));
         let lines: Vec<usize> = imported.notes.iter().map(|note| note.location.line).collect();
-        assert_eq!(lines, [10, 12], "the text, what the essay's graders read: {:?}", imported.notes);
+        assert_eq!(lines, [10, 12], "expected notes on the description and grader info: {:?}", imported.notes);
     }
 
     #[test]

@@ -149,7 +149,7 @@ pub fn write(settings: &QuizSettings) -> String {
         access_code: settings.access_code.clone(),
         entries: settings.entries.iter().map(entry).collect(),
     };
-    toml::to_string(&file).expect("strings, numbers and lists are TOML")
+    toml::to_string(&file).expect("the quiz serializes to TOML")
 }
 
 #[cfg(test)]

@@ -137,7 +137,7 @@ pub fn write(criteria: &[Criterion]) -> String {
         levels: it.levels.iter().map(level).collect(),
     };
     let file = Rubric { criteria: criteria.iter().map(criterion).collect() };
-    toml::to_string(&file).expect("strings, numbers and lists are TOML")
+    toml::to_string(&file).expect("the rubric serializes to TOML")
 }
 
 /// Returns an example rubric to use as a starting point.

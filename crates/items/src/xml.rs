@@ -122,7 +122,7 @@ pub(crate) fn parse(text: &str) -> Result<Element, Problem> {
                 if keeps_markup && !top.children.is_empty() {
                     text[*content_start..before].clone_into(&mut top.markup);
                 }
-                let (closed, _) = open.pop().expect("the reader matches the ends");
+                let (closed, _) = open.pop().expect("the reader checks that end tags match");
                 let Some((parent, _)) = open.last_mut() else {
                     return Err(Problem::new(line, "an element ends that was never opened"));
                 };

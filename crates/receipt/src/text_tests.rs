@@ -56,7 +56,7 @@ fn receipt_has_expected_text_and_verifies() {
     assert!(text.starts_with(&expected), "{text}");
     assert_eq!(text.len(), expected.len() + SIGNATURE_DIGITS + 1);
     assert_eq!(verify(text.as_bytes()), Ok(key().public()));
-    assert_eq!(sign("01K4CLUSTER", &submission(), &key()), text, "the same facts, the same bytes");
+    assert_eq!(sign("01K4CLUSTER", &submission(), &key()), text, "signing is deterministic");
 }
 
 #[test]

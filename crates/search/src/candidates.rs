@@ -162,7 +162,7 @@ mod tests {
         let loops = candidates("what is a loop", [9.0, 8.0, 1.0]);
         assert!(loops.is_sure_with_similarity(&[0.6, 0.5, 0.1]));
         assert!(!loops.is_sure_with_similarity(&[0.5, 0.6, 0.1]));
-        assert!(!loops.is_sure_with_similarity(&[0.2, 0.1, 0.1]), "nothing is close");
+        assert!(!loops.is_sure_with_similarity(&[0.2, 0.1, 0.1]), "no passage is similar enough");
         assert!(!candidates("event loop in JavaScript", [9.0, 8.0, 1.0]).is_sure_with_similarity(&[0.6, 0.5, 0.1]));
     }
 

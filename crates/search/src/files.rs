@@ -218,7 +218,7 @@ mod tests {
         // A new thread only sets its name once it is scheduled, so poll until the name appears.
         let deadline = Instant::now() + Duration::from_mins(1);
         while !writer_thread_exists() {
-            assert!(Instant::now() < deadline, "the library calls its threads something else");
+            assert!(Instant::now() < deadline, "no writer thread has the expected name");
             std::thread::yield_now();
         }
         assert!(is_writer_thread("merge_thread_0") && !is_writer_thread("raft"));

@@ -177,7 +177,7 @@ fn embedded_image_data_is_not_indexed() {
     let text = format!("A while loop repeats. ![plot](data:image/png;base64,{picture}) It ends.");
     let index = index_with(&[put_text("cs", "m", 0, &text)]);
     let found = index.search(&asker("cs"), "When does a while loop end?").expect("a search");
-    assert_eq!((found.len(), index.chunks()), (2, 2), "what stands before the picture, and after it");
+    assert_eq!((found.len(), index.chunks()), (2, 2), "one chunk before the picture and one after");
     assert!(found.iter().all(|passage| passage.text().len() < 10_000));
 }
 
@@ -186,7 +186,7 @@ fn off_topic_question_finds_nothing() {
     let index = index_with(&[put_text("cs", "m", 0, "A loop is what repeats its body.")]);
     assert!(matching_materials(&index, "cs", "What is photosynthesis?").is_empty());
     assert_eq!(matching_materials(&index, "cs", "What is a loop in photosynthesis?"), ["m"]);
-    assert_eq!(matching_materials(&index, "cs", "What is it?"), ["m"], "it may be `for` or `if` that is asked about");
+    assert_eq!(matching_materials(&index, "cs", "What is it?"), ["m"], "a query of only stop words still matches");
 }
 
 #[test]

@@ -221,7 +221,7 @@ mod tests {
         assert_eq!(read(&["1,234"], b';'), ["can be 1.2340 or 1234; write one of these"]);
         assert_eq!(read(&["1,234"], b','), ["can be 1.2340 or 1234; write one of these"]);
         assert_eq!(read(&["1.234"], b';'), ["can be 1.2340 or 1234; write one of these"]);
-        assert_eq!(read(&["8.333"], b','), ["8.333"], "as programs write it");
+        assert_eq!(read(&["8.333"], b','), ["8.333"], "the dot is read as a decimal point");
         assert_eq!(read(&["8.5", "8,5", "1.234"], b';')[2], "can be 1.2340 or 1234; write one of these");
         let numbers = NumberFormat::default();
         assert_eq!(numbers.read("1,234", Some(200_000)).map(|it| it.to_string()), Ok("1.234".into()));

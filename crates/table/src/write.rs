@@ -6,9 +6,9 @@ use csv::WriterBuilder;
 pub fn to_csv<R: AsRef<[String]>>(delimiter: u8, rows: &[R]) -> Vec<u8> {
     let mut writer = WriterBuilder::new().delimiter(delimiter).flexible(true).from_writer(Vec::new());
     for row in rows {
-        writer.write_record(row.as_ref()).expect("memory takes every row");
+        writer.write_record(row.as_ref()).expect("writing to memory cannot fail");
     }
-    writer.into_inner().expect("memory takes every row")
+    writer.into_inner().expect("writing to memory cannot fail")
 }
 
 /// Encodes a header and rows as CSV. Inserts blank lines so that each row appears at its given line number. A line

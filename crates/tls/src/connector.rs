@@ -53,7 +53,7 @@ impl Connector {
         tcp.set_nodelay(true)?;
         let Some(configure) = &self.configure else { return Ok(ClientStream::new(tcp, false)) };
         let name = ServerName::try_from(host.to_owned())
-            .unwrap_or_else(|_| ServerName::try_from(FALLBACK_SERVER_NAME).expect("the constant is a name"));
+            .unwrap_or_else(|_| ServerName::try_from(FALLBACK_SERVER_NAME).expect("the fallback server name is valid"));
         match TlsConnector::from(configure()).connect(name, tcp).await {
             Ok(tls) => ClientStream::new(tls, true).wait_until_accepted().await,
             Err(error) => Err(Problem::from_io_error(&error).map_or(error, io::Error::other)),

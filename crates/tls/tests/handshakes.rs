@@ -325,7 +325,7 @@ fn advertises_oldest_valid_trusted_ca() {
     let cluster = Cluster { dir, id: "C1" };
     assert_eq!(cluster.node(1).authority(), Some(second));
     let third = cluster.authority().rotate(ValidityPeriod::days(10)).unwrap().fingerprint();
-    assert_eq!(cluster.node(2).authority(), Some(second), "it is shown by all nodes");
+    assert_eq!(cluster.node(2).authority(), Some(second), "the oldest valid CA is still advertised");
     cluster.authority().retire().unwrap();
     assert_eq!(cluster.node(3).authority(), Some(third));
 }

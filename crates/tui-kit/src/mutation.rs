@@ -112,7 +112,7 @@ mod tests {
         assert_eq!(mutation.key(&"text"), first);
         assert_ne!(mutation.key(&"other"), first);
         mutation.start(RequestId(2));
-        assert_eq!(mutation.finish(RequestId(1), Ok(1)), None, "an old answer does not count");
+        assert_eq!(mutation.finish(RequestId(1), Ok(1)), None, "a stale response is ignored");
         assert_eq!(mutation.finish(RequestId(2), Ok(2)), Some(2));
         assert_ne!(mutation.key(&"text"), first);
     }

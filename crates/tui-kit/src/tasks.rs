@@ -164,11 +164,11 @@ mod tests {
         let send = |value| Issued { to: Some(ScreenId(1)), request: RequestId(1), work: Work::Program(value) };
         tasks.start(send(1));
         let answer = incoming.recv().await;
-        assert!(matches!(answer, Some(Incoming::Message { message: Err(_), .. })), "a user who is there can try again");
+        assert!(matches!(answer, Some(Incoming::Message { message: Err(_), .. })), "an open screen receives the error");
         tasks.start(send(2));
         tasks.cancel(vec![ScreenId(1)]);
         tokio::task::yield_now().await;
-        assert!(incoming.try_recv().is_err(), "it has been tried, and nobody is told");
+        assert!(incoming.try_recv().is_err(), "the error is not sent to a closed screen");
         is_available.store(true, Ordering::Relaxed);
         assert!(matches!(incoming.recv().await, Some(Incoming::Message { message: Ok(2), .. })));
     }

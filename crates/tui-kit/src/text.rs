@@ -262,7 +262,7 @@ mod tests {
     fn folding_removes_case_and_accents() {
         let names = ["Núñez", "Dvořáková", "Ødegaard", "Łukasz", "Weiß", "İnan"].map(folded);
         assert_eq!(names, ["nunez", "dvorakova", "odegaard", "lukasz", "weiss", "inan"]);
-        assert_eq!(folded("कि"), "कि", "a vowel sign is no accent");
+        assert_eq!(folded("कि"), "कि", "vowel signs are not stripped as accents");
     }
 
     #[test]

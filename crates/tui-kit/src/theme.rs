@@ -292,9 +292,9 @@ mod tests {
             ];
             match colour? {
                 Color::Reset => None,
-                Color::Indexed(index) => Some(Rgb::indexed(index).expect("none of the sixteen is named by its number")),
+                Color::Indexed(index) => Some(Rgb::indexed(index).expect("indexed colours are outside the ANSI range")),
                 named => {
-                    let at = ANSI_COLOURS.iter().position(|it| *it == named).expect("one of the sixteen");
+                    let at = ANSI_COLOURS.iter().position(|it| *it == named).expect("a named colour is an ANSI colour");
                     self.ansi_colours.split_whitespace().nth(at).map(rgb)
                 }
             }
@@ -376,7 +376,7 @@ mod tests {
     fn hints_are_grey_only_when_readable() {
         let dim = |at: usize| Theme::for_background(SCHEMES[at].ground(), None).dim.fg;
         assert!(matches!((dim(0), dim(1)), (Some(Color::Indexed(232..)), Some(Color::Indexed(232..)))));
-        assert_eq!((SCHEMES[2].name, dim(2)), ("Solarized Dark", None), "its text itself reaches no more");
+        assert_eq!((SCHEMES[2].name, dim(2)), ("Solarized Dark", None), "the scheme has too little contrast for dimming");
     }
 
     #[test]

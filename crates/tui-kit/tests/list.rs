@@ -137,15 +137,15 @@ fn loaded_harness(roster: Roster, names: &[Name]) -> Harness<People> {
 
 /// Responds to the oldest pending request.
 fn answer(people: &mut Harness<People>, answer: Answer) {
-    let request = people.take(|_| true).expect("the list asks");
+    let request = people.take(|_| true).expect("the list sent a request");
     people.finish(&request, vec![answer]);
 }
 
 /// Returns the index of the first screen row that contains `text`.
 fn row_of(people: &Harness<People>, text: &str) -> u16 {
     let screen = people.screen();
-    let row = screen.lines().position(|line| line.contains(text)).expect("it is shown");
-    u16::try_from(row).expect("screens are small")
+    let row = screen.lines().position(|line| line.contains(text)).expect("the text is on screen");
+    u16::try_from(row).expect("the row fits in u16")
 }
 
 #[test]
@@ -158,7 +158,7 @@ fn reloads_once_if_data_changes_while_loading() {
     assert_eq!(people.effects().count(), 1);
     answer(&mut people, Ok(vec!["ada"]));
     people.assert_shows("ada");
-    assert_eq!(people.effects().count(), 1, "what came may be older than the last change");
+    assert_eq!(people.effects().count(), 1, "a possibly stale response triggers a reload");
     answer(&mut people, Ok(vec!["ada", "cleo"]));
     people.assert_shows("cleo");
     assert_eq!(people.effects().count(), 0, "nothing changed since");
@@ -167,7 +167,7 @@ fn reloads_once_if_data_changes_while_loading() {
 #[test]
 fn ignores_unexpected_response() {
     let mut people = harness(Roster::default());
-    let request = people.take(|_| true).expect("the list asks");
+    let request = people.take(|_| true).expect("the list sent a request");
     people.finish(&request, vec![Ok(vec!["ada"]), Ok(vec!["ada", "bob", "cleo"])]);
     people.assert_shows("1 came.");
     people.assert_hides("cleo");

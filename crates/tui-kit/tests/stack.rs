@@ -306,7 +306,7 @@ fn quit_waits_for_pending_writes() {
 }
 
 fn finish_send(app: &mut Harness<Notes>, result: Result<(), Failure>) {
-    let save = app.take(|effect| matches!(effect, Effect::Save(_))).expect("it is being sent");
+    let save = app.take(|effect| matches!(effect, Effect::Save(_))).expect("a save is in flight");
     app.finish(&save, vec![Message::Sent(result)]);
 }
 

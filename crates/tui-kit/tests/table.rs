@@ -98,7 +98,7 @@ fn renders_sorted_table_in_plain_mode() {
     let screen = render_table(&table, 80, 24, true);
     let (text, _) = screen.split_once("\n---\n").unwrap();
     let non_ascii = text.chars().filter(|ch| !ch.is_ascii()).collect::<String>();
-    assert_eq!(non_ascii, "漢字\u{301}", "what is not ASCII came with the rows");
+    assert_eq!(non_ascii, "漢字\u{301}", "only the row data is non-ASCII");
     assert_snapshot!("table_80x24_plain", screen);
 }
 
@@ -168,7 +168,7 @@ fn strips_control_characters_from_cells() {
     assert_eq!(
         screen.split("\n---\n").next().unwrap().lines().count(),
         2,
-        "a newline in a cell makes no row: {screen}"
+        "a newline in a cell must not add a row: {screen}"
     );
 }
 

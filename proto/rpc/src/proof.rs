@@ -129,7 +129,7 @@ mod tests {
         }
         assert!(
             prover.check(&sign_in("ada"), "192.0.2.7", &proof, &[NOW + 60 * MAX_AGE_MS, NOW]),
-            "one clock is wrong"
+            "one wrong clock is tolerated"
         );
         assert!(Prover::from_hex("abc").is_none());
     }

@@ -12,7 +12,7 @@ use slapd::{BASE, LOCKED_AFTER, SERVICE_PASSWORD, Slapd};
 
 fn directory(settings: &str) -> Directory {
     let settings: LdapSettings = toml::from_str(settings).expect("the settings are TOML");
-    settings.check().expect("the settings are sound");
+    settings.check().expect("the settings are valid");
     Directory::new(settings).expect("the certificate can be verified")
 }
 
@@ -71,7 +71,7 @@ async fn service_account_finds_users() {
     );
     let directory = directory(&settings);
     let candidate = directory.find("zoe@uni.example").await.unwrap();
-    assert_eq!(candidate.bind_name(), Slapd::dn("zoe"), "guesses at zoe are counted together");
+    assert_eq!(candidate.bind_name(), Slapd::dn("zoe"), "all of zoe's logins share one bind name");
     assert_eq!(candidate.verify("zoe's password").await.unwrap().username, "zoe");
     assert_eq!(verify(&directory, "ines", "ines's password").await.unwrap().groups.len(), 1);
     for username in ["z*", "*", "zoe)(uid=*", "zoe\\2a", "nobody"] {

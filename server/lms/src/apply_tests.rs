@@ -70,7 +70,7 @@ fn old_cluster_can_be_upgraded_unless_it_has_coursework() {
     let bootstrap = FoundCluster { cluster_id: "c".into(), admin_username: "root".into(), ..FoundCluster::default() };
     let sign_out = command(2, Body::SignOut(SignOutRequest {})).encode_to_vec();
     run(&mut store, &command(1, Body::FoundCluster(bootstrap)).encode_to_vec()).unwrap();
-    assert_eq!(lookup::cluster(&store).unwrap().feature_level, 1, "as the first release founded it");
+    assert_eq!(lookup::cluster(&store).unwrap().feature_level, 1, "the cluster was bootstrapped at level 1");
     assert_eq!(reason(&run(&mut store, &sign_out).unwrap()), "NOT_SIGNED_IN");
     let mut with_a_course = store.clone();
     let (table, key) = (crate::store::tables::Table::Courses, b"course".to_vec());
@@ -79,7 +79,7 @@ fn old_cluster_can_be_upgraded_unless_it_has_coursework() {
     assert_eq!(run(&mut with_a_course, &sign_out).unwrap_err(), ApplyError::TooOld { index: 2, level: 1 });
     run(&mut store, &advance(2).encode_to_vec()).unwrap();
     let rounds = store.range(crate::store::tables::Table::OutcomeRounds, &[], None, crate::store::Order::Ascending, 1);
-    assert!(rounds.unwrap().is_empty(), "it began them at its own level");
+    assert!(rounds.unwrap().is_empty(), "no outcome rounds are created at the old level");
     let raise = RaiseFeatureLevel { level: levels::FLOOR };
     run(&mut store, &command(3, Body::RaiseFeatureLevel(raise)).encode_to_vec()).unwrap();
     assert_eq!(reason(&run(&mut store, &sign_out).unwrap()), "NOT_SIGNED_IN");

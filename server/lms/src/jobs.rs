@@ -140,5 +140,5 @@ fn is_published(assignment: &AssignmentRecord) -> bool {
 
 fn time_of(key: &[u8]) -> i64 {
     let bytes = key.get(..TIME_BYTES).and_then(|bytes| <[u8; TIME_BYTES]>::try_from(bytes).ok());
-    i64::try_from(u64::from_be_bytes(bytes.expect("keys of the schedule begin with a time"))).unwrap_or(i64::MAX)
+    i64::try_from(u64::from_be_bytes(bytes.expect("schedule keys start with a timestamp"))).unwrap_or(i64::MAX)
 }

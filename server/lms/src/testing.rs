@@ -178,7 +178,7 @@ impl World {
         let applied = crate::apply(self.index, 1, &command.encode_to_vec(), &mut overlay).expect("the command applies");
         let changes = overlay.into_changes();
         for Change { table, key, .. } in &changes {
-            assert!(table.shape().fits(key), "{table:?} has no key such as {key:?}");
+            assert!(table.shape().fits(key), "{table:?} has a malformed key: {key:?}");
         }
         self.store.commit(changes);
         self.events = applied.events;

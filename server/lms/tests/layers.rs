@@ -93,7 +93,7 @@ fn refusal_messages_are_defined_in_catalog() {
         let has_inline_message = source.contains("Refusal::new(") && !name.contains("test");
         assert!(
             !has_inline_message,
-            "{name} makes a sentence part of the state: add the refusal to store/words/because/"
+            "{name} has an inline refusal message: move it to store/words/because/"
         );
     }
 }

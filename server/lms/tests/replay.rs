@@ -65,7 +65,7 @@ fn replay(store: &mut MemoryStore, index: u64, command: &[u8], digest: &[u8], ou
         Err(error) => return Some(error.to_string()),
     };
     let changes = overlay.into_changes();
-    let outcome = Outcome::decode(outcome).expect("it was an outcome");
+    let outcome = Outcome::decode(outcome).expect("the recorded outcome decodes");
     if applied.outcome != outcome {
         return Some(format!("answers {:?}\ninstead of {outcome:?}", applied.outcome));
     }
@@ -79,12 +79,12 @@ fn replay(store: &mut MemoryStore, index: u64, command: &[u8], digest: &[u8], ou
 #[test]
 fn first_release_commands_replay_identically() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/replay/0.1.0");
-    let scenarios = fs::read(path).expect("the stories are there");
+    let scenarios = fs::read(path).expect("the replay file is readable");
     let mut parts = Parts { rest: &scenarios, seen: Vec::new() };
     let (mut store, mut title, mut command_number) = (MemoryStore::default(), String::new(), 0);
     let (mut kinds, mut differences, mut diverged) = (BTreeSet::new(), Vec::new(), false);
     while let Some(step) = parts.next() {
-        let mut part = || parts.next().expect("a step is whole");
+        let mut part = || parts.next().expect("the recorded step is complete");
         match step {
             b"W" => {
                 (store, title, command_number, diverged) =
@@ -103,7 +103,7 @@ fn first_release_commands_replay_identically() {
                 if diverged {
                     continue;
                 }
-                let decoded = Command::decode(command).expect("it was a command");
+                let decoded = Command::decode(command).expect("the recorded command decodes");
                 if let Some(difference) = replay(&mut store, index, command, digest, outcome) {
                     differences.push(format!("command {command_number} of {title}: {decoded:?}\n{difference}"));
                     diverged = true;
@@ -114,5 +114,5 @@ fn first_release_commands_replay_identically() {
         }
     }
     assert!(differences.is_empty(), "{} stories differ\n{}", differences.len(), differences.join("\n\n"));
-    assert!(kinds.len() >= 90, "the stories have these commands alone: {kinds:?}");
+    assert!(kinds.len() >= 90, "the scenarios cover too few commands: {kinds:?}");
 }

@@ -98,7 +98,7 @@ static GENESIS: LazyLock<Tables> = LazyLock::new(|| {
     let mut tables =
         Tables(vec![Arc::default(); ALL_TABLES.iter().map(|table| *table as usize + 1).max().unwrap_or(0)]);
     for table in ALL_TABLES {
-        let rows = world.store.range(*table, &[], None, Order::Ascending, usize::MAX).expect("memory can be read");
+        let rows = world.store.range(*table, &[], None, Order::Ascending, usize::MAX).expect("in-memory reads cannot fail");
         for (key, value) in &rows {
             tables.put(*table, key, Some(value));
         }
@@ -171,7 +171,7 @@ const REQUEST_KINDS: &[Kind] = &[
 /// Generates a request deterministically from its number. Returns the caller's username, the kind and the body.
 fn generate_request(request: u64) -> (String, &'static str, Body) {
     let mut rng = Rng::new(request);
-    let (kind, make) = *rng.pick(REQUEST_KINDS).expect("there are kinds");
+    let (kind, make) = *rng.pick(REQUEST_KINDS).expect("REQUEST_KINDS is not empty");
     let (username, body) = make(request, &mut rng);
     (username, kind, body)
 }
@@ -302,9 +302,9 @@ fn request_number(key: &str) -> u64 {
 
 /// Returns the idempotency record stored for a request, if any.
 fn idempotency_record(store: &dyn Store, username: &str, request: u64) -> Option<IdempotencyRecord> {
-    let user = store.get(Table::UsersByName, username.as_bytes()).expect("memory can be read")?;
-    let user = String::from_utf8(user).expect("ids are text");
-    store.record(Table::Idempotency, &key2(&user, &idempotency_key(request))).expect("memory can be read")
+    let user = store.get(Table::UsersByName, username.as_bytes()).expect("in-memory reads cannot fail")?;
+    let user = String::from_utf8(user).expect("ids are UTF-8");
+    store.record(Table::Idempotency, &key2(&user, &idempotency_key(request))).expect("in-memory reads cannot fail")
 }
 
 fn is_refused(outcome: &Outcome) -> bool {
@@ -353,11 +353,11 @@ impl Machine for Lms {
     }
 
     fn is_due(&self, now_ms: i64) -> bool {
-        jobs::next_due(&self.tables).expect("memory can be read").is_some_and(|due| due <= now_ms)
+        jobs::next_due(&self.tables).expect("in-memory reads cannot fail").is_some_and(|due| due <= now_ms)
     }
 
     fn now_ms(&self) -> i64 {
-        lookup::cluster(&self.tables).expect("memory can be read").now_ms
+        lookup::cluster(&self.tables).expect("in-memory reads cannot fail").now_ms
     }
 
     fn holds(&self, request: u64) -> bool {
@@ -409,7 +409,7 @@ impl Machine for Lms {
 fn apply_one(logged: LoggedCommand<'_>, overlay: &mut Overlay<'_>) -> ApplyResult {
     let LoggedCommand { index, term, command } = logged;
     let applied = lectern_lms::apply(index, term, command, overlay).expect("simulated commands can be applied");
-    let key = Command::decode(command).expect("it was applied").idempotency_key;
+    let key = Command::decode(command).expect("an applied command decodes").idempotency_key;
     let request = request_number(&key);
     let outcome = blake3::hash(&applied.outcome.encode_to_vec());
     let (mut kind, mut effective) = (ADVANCE, true);

@@ -80,7 +80,7 @@ struct MutationResult {
 #[test]
 fn every_mutation_is_caught() {
     let scripts = scripts();
-    assert_eq!(failing_scripts(&scripts), Vec::<String>::new(), "without a mistake every script plays as written");
+    assert_eq!(failing_scripts(&scripts), Vec::<String>::new(), "all scripts pass without a mutation");
     let remaining = Mutex::new(Mutation::ALL.iter().copied());
     let results = Mutex::new(Vec::new());
     panic::set_hook(Box::new(|_| {}));
@@ -183,9 +183,9 @@ fn shorten(description: &str) -> String {
 }
 
 fn write_docs(table: &str) {
-    let page = fs::read_to_string(README_PATH).expect("the page is there");
-    let (before, rest) = page.split_once(TABLE_MARKERS.0).expect("the page has a place for the table");
-    let (_, after) = rest.split_once(TABLE_MARKERS.1).expect("the table has an end");
+    let page = fs::read_to_string(README_PATH).expect("the README is readable");
+    let (before, rest) = page.split_once(TABLE_MARKERS.0).expect("the README has the table's start marker");
+    let (_, after) = rest.split_once(TABLE_MARKERS.1).expect("the README has the table's end marker");
     fs::write(README_PATH, format!("{before}{}{table}{}{after}", TABLE_MARKERS.0, TABLE_MARKERS.1))
         .expect("the page can be written");
 }

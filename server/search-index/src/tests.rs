@@ -222,7 +222,7 @@ async fn users_find_only_visible_content() {
     assert_eq!(
         node.search_titles(&finder, "ada", "merge").await,
         ["Ours"],
-        "the state has the last word, before the index knows"
+        "stale index hits are filtered by the current state"
     );
 }
 
@@ -266,7 +266,7 @@ async fn index_panic_is_returned_as_error() {
     assert!(run_blocking(|| Ok(is_index_thread())).await.unwrap());
     let error = run_blocking(|| -> Result<(), SearchError> { panic!("a text that it cannot bear") }).await.unwrap_err();
     assert!(matches!(error, IndexError::Task(_)), "{error}");
-    assert!(!tokio::task::spawn_blocking(is_index_thread).await.unwrap(), "the thread may do other things again");
+    assert!(!tokio::task::spawn_blocking(is_index_thread).await.unwrap(), "the index thread flag is reset after a panic");
     let tantivy_thread = std::thread::Builder::new().name("merge_thread_0".into()).spawn(is_index_thread).unwrap();
     assert!(tantivy_thread.join().unwrap());
 }
@@ -343,5 +343,5 @@ async fn indexes_new_content_during_initial_scan() {
     node.announce("Git", true);
     node.file_permits.add_permits(1);
     node.await_titles(&finder, "ada", "merge", &["Git"]).await;
-    assert!(!finder.is_complete(), "the file of cs103 is not read yet");
+    assert!(!finder.is_complete(), "the file of cs103 is not indexed yet");
 }

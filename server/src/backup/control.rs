@@ -82,7 +82,7 @@ pub(super) struct SocketPath {
 
 /// Encodes a request or response as one line of JSON.
 pub(super) fn encode_line(message: &impl Serialize) -> String {
-    let mut line = serde_json::to_string(message).expect("strings and numbers are always JSON");
+    let mut line = serde_json::to_string(message).expect("the message serializes to JSON");
     line.push('\n');
     line
 }

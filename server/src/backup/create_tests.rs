@@ -132,7 +132,7 @@ fn node_can_delete_files_during_backup() {
     let repository = Repository::open(&node.repository(), PASSPHRASE, Access::Write).unwrap();
     let start_backup = |max_open_files| PendingBackup::start(&repository, &node.node(), false, max_open_files).unwrap();
     let locking_backup = start_backup(RESERVED_DESCRIPTORS);
-    assert!(matches!(DataDir::lock(&node.node()), Err(DataDirError::Locked(_))), "too few files may be open");
+    assert!(matches!(DataDir::lock(&node.node()), Err(DataDirError::Locked(_))), "a low open-file limit makes the backup hold the lock");
     drop(locking_backup);
     let pending = start_backup(u64::MAX);
     assert!(!pending.remaining.is_empty());
@@ -233,7 +233,7 @@ fn failed_restore_creates_no_node() {
     fs::write(&object, bytes).unwrap();
     let problem = node.restore_to("c").unwrap_err().to_string();
     assert!(problem.contains(object.to_str().unwrap()) && problem.contains("damaged"), "{problem}");
-    assert!(StoppedNode::open(&node.temp.path().join("c")).is_err(), "a half restored directory is no node");
+    assert!(StoppedNode::open(&node.temp.path().join("c")).is_err(), "a partly restored directory can't be opened");
     assert!(!node.newest_is_valid());
 }
 

@@ -76,7 +76,7 @@ pub(super) fn encrypt(
         cipher
             .seal_in_place_append_tag(nonce(number, last), Aad::from(purpose), &mut ciphertext)
             .map_err(|_| io::Error::other("a piece could not be encrypted"))?;
-        let length = u32::try_from(ciphertext.len()).expect("a piece is about a MiB");
+        let length = u32::try_from(ciphertext.len()).expect("the ciphertext length fits in u32");
         to.write_all(&(length | if last { LAST_PIECE_FLAG } else { 0 }).to_be_bytes())?;
         to.write_all(&ciphertext)?;
         if last {

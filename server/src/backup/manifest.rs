@@ -79,7 +79,7 @@ impl Manifest {
     }
 
     pub(super) fn to_json(&self) -> Vec<u8> {
-        serde_json::to_vec(self).expect("strings and numbers are always JSON")
+        serde_json::to_vec(self).expect("the manifest serializes to JSON")
     }
 
     /// Parses and validates the decrypted manifest of backup `id`.

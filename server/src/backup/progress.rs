@@ -11,7 +11,7 @@ impl Progress {
     /// Creates a progress bar for a total of `bytes` bytes.
     pub(super) fn new(label: &'static str, bytes: u64) -> Self {
         let style = ProgressStyle::with_template("{msg} {bytes} of {total_bytes} ({bytes_per_sec}, {eta} left)")
-            .expect("the template is one");
+            .expect("the progress template is valid");
         let bar = ProgressBar::with_draw_target(Some(bytes), ProgressDrawTarget::stderr());
         Self(bar.with_style(style).with_message(label))
     }

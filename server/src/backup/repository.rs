@@ -74,7 +74,7 @@ impl Repository {
         let repository_id = ulid::Ulid::generate().to_string();
         let (_, key) = Keys::generate(passphrase, &repository_id)?;
         let header = Header { format: FORMAT, repository_id: repository_id.clone(), key };
-        let mut text = serde_json::to_vec_pretty(&header).expect("strings and numbers are always JSON");
+        let mut text = serde_json::to_vec_pretty(&header).expect("the header serializes to JSON");
         text.push(b'\n');
         // Write the header last, because its presence marks the directory as a repository.
         let (path, partial) = (root.join(HEADER_FILE), root.join(PARTIAL).join(HEADER_FILE));
@@ -153,7 +153,7 @@ impl Repository {
             fs::remove_file(&partial).map_err(io_error("delete", &partial))?;
             return Ok(Stored { content, added_bytes: 0 });
         }
-        create_private_dir(path.parent().expect("an object lies in a directory"))?;
+        create_private_dir(path.parent().expect("an object path has a parent"))?;
         let added_bytes = fs::metadata(&partial).map_err(io_error("read", &partial))?.len();
         fs::rename(&partial, &path).map_err(io_error("write", &path))?;
         Ok(Stored { content, added_bytes })

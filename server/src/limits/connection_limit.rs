@@ -371,7 +371,7 @@ mod tests {
         assert!(fourth.evicted_another && was_closed(&mut silent) && !was_closed(&mut idle));
         let _fifth = enter(5, LATER_MS).unwrap();
         assert!(was_closed(&mut idle) && !was_closed(&mut calling));
-        assert_eq!(enter(6, LATER_MS).err(), Some(Full::Total(3)), "one is in a call, and two have just come");
+        assert_eq!(enter(6, LATER_MS).err(), Some(Full::Total(3)), "busy and recent connections are not evicted");
         drop(open);
         let _sixth = enter(6, LATER_MS).unwrap();
         assert!(was_closed(&mut calling));
@@ -396,7 +396,7 @@ mod tests {
         let _third = limit.admit_at(address("2001:db8::3"), LATER_MS).unwrap();
         assert!(was_closed(&mut own[0]) && !was_closed(&mut own[1]) && !was_closed(&mut other));
         let _second = limit.admit_at(address("::ffff:10.0.0.9"), LATER_MS).unwrap();
-        assert_eq!(limit.connections().by_network[&address("10.0.0.9")], 2, "an address has one form");
+        assert_eq!(limit.connections().by_network[&address("10.0.0.9")], 2, "addresses are normalised before counting");
     }
 
     #[test]
@@ -408,11 +408,11 @@ mod tests {
         let mut calling = enter(0).unwrap();
         let _open = calling.slot.calls().begin();
         let (mut first, mut second) = (enter(1).unwrap(), enter(2).unwrap());
-        assert_eq!(enter(3).err(), Some(Full::Newcomers(2)), "they have just come");
+        assert_eq!(enter(3).err(), Some(Full::Newcomers(2)), "recent connections are not evicted");
         assert!(enter(LATER_MS).unwrap().evicted_another);
         assert!(was_closed(&mut first) && !was_closed(&mut second));
         let _now_called = second.slot.calls().begin();
-        assert!(!enter(LATER_MS).unwrap().evicted_another, "who has called is no newcomer");
+        assert!(!enter(LATER_MS).unwrap().evicted_another, "a connection that made a call is not a newcomer");
         assert!(!was_closed(&mut called) && !was_closed(&mut calling));
     }
 

@@ -105,7 +105,7 @@ mod tests {
         drop(quota.take_many(&"ada", 2).unwrap());
         assert!(quota.take_many(&"ada", 3).is_err());
         drop(other);
-        assert!(quota.held.lock().unwrap().by_key.is_empty(), "nothing is kept of who holds nothing");
+        assert!(quota.held.lock().unwrap().by_key.is_empty(), "keys with no usage are removed");
     }
 
     #[test]

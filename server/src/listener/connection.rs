@@ -256,7 +256,7 @@ mod tests {
 
         assert!(connection.as_mut().poll_write(&mut cx, b"one, ").is_ready());
         assert!(connection.as_mut().poll_flush(&mut cx).is_pending());
-        assert!(woken.0.load(Ordering::Relaxed), "it is asked again at once");
+        assert!(woken.0.load(Ordering::Relaxed), "the task is woken immediately");
         assert!(Pin::new(&mut theirs).poll_read(&mut cx, &mut received).is_pending());
         assert!(connection.as_mut().poll_write(&mut cx, b"two").is_ready());
         assert!(connection.as_mut().poll_flush(&mut cx).is_ready());
@@ -271,7 +271,7 @@ mod tests {
         let mut cx = Context::from_waker(Waker::noop());
         assert!(Pin::new(&mut connection).poll_write(&mut cx, &[7; IMMEDIATE_FLUSH_BYTES]).is_ready());
         assert!(Pin::new(&mut connection).poll_flush(&mut cx).is_pending());
-        assert!(connection.stalled.is_some(), "its time runs");
+        assert!(connection.stalled.is_some(), "the stall timer is running");
         connection.stalled = Some(Box::pin(tokio::time::sleep(Duration::ZERO)));
         let flushed = std::future::poll_fn(|cx| Pin::new(&mut connection).poll_flush(cx)).await;
         assert_eq!(flushed.unwrap_err().kind(), io::ErrorKind::TimedOut);

@@ -306,6 +306,6 @@ mod tests {
         let mut caller = elsewhere.connect(address).await.unwrap();
         caller.write_all(b"PRI").await.unwrap();
         let connected = tokio::time::timeout(HANDSHAKE_DEADLINE, accepted.recv()).await;
-        assert!(connected.is_ok_and(|connection| connection.is_some()), "the silent ones have all handshakes");
+        assert!(connected.is_ok_and(|connection| connection.is_some()), "stalled handshakes blocked another address");
     }
 }

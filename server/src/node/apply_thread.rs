@@ -245,7 +245,7 @@ impl Applier {
             Ok(opened) => opened,
             Err(problem) => fatal::stop(&problem),
         };
-        assert_eq!(meta.index, index, "a staged snapshot is what its message says");
+        assert_eq!(meta.index, index, "the staged snapshot has the announced index");
         let read = lookup::cluster(&state.newest());
         let read = read.and_then(|cluster| Ok((cluster, lookup::predecessors(&state.newest())?)));
         let (cluster, predecessors) = match read {

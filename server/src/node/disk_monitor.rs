@@ -83,7 +83,7 @@ mod tests {
     fn warns_when_free_space_is_below_reserve() {
         let space = |free, total| DiskSpace { free, total, reserve: 64 << 20 };
         assert!(space(64 << 20, 1 << 30).is_enough() && space(64 << 20, 1 << 30).notice().is_empty());
-        assert!(space(0, 0).is_enough(), "nothing is known");
+        assert!(space(0, 0).is_enough(), "unknown disk space counts as enough");
         let notice = space((64 << 20) - 1, 1 << 30).notice();
         assert!(notice.contains("63 MiB free") && notice.contains("64 MiB; free some space"), "{notice}");
     }

@@ -130,7 +130,7 @@ impl Subscription {
             return Some(Feed::Resync(applied));
         }
         self.next_number = Some(next);
-        let offset = usize::try_from(next - ring.first_number).expect("the ring is in memory");
+        let offset = usize::try_from(next - ring.first_number).expect("the ring offset fits in usize");
         let event = ring.events.get(offset)?.clone();
         self.next_number = Some(next + 1);
         Some(Feed::Event(event))

@@ -189,7 +189,7 @@ mod tests {
         inbox.push(Input::Read { id: 1 });
         let soon = Instant::now() + Duration::from_millis(20);
         assert_eq!(inbox.drain(soon, READS).0.len(), 1);
-        assert!(Instant::now() >= soon, "nothing else came");
+        assert!(Instant::now() >= soon, "a read alone doesn't end the wait");
         inbox.push(Input::Read { id: 2 });
         inbox.push(Input::Tick);
         assert_eq!(inbox.drain(Instant::now() + Duration::from_secs(5), READS).0.len(), 2);

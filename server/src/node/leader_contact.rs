@@ -141,7 +141,7 @@ mod tests {
         assert_eq!(contact.leaderless_since_ms(60_000), 60_000);
         contact.command_applied(4, 0);
         contact.leader_seen(4, 1_000);
-        assert_eq!(contact.leaderless_since_ms(60_000), 60_000, "a snapshot brought it there");
+        assert_eq!(contact.leaderless_since_ms(60_000), 60_000, "the outage starts no earlier than cluster time");
     }
 
     #[test]
@@ -156,7 +156,7 @@ mod tests {
         contact.mark_awake(MORNING_MS, true);
         contact.leader_seen(4, MORNING_MS);
         contact.command_applied(4, 3_990);
-        assert!(!contact.is_open(4), "that command was proposed the evening before");
+        assert!(!contact.is_open(4), "a command from before the pause doesn't open the term");
         assert_eq!(contact.leaderless_since_ms(3_990), 3_999);
         contact.command_applied(4, MORNING_MS + 50);
         contact.leader_seen(4, MORNING_MS + 60);
@@ -182,7 +182,7 @@ mod tests {
         contact.mark_awake(1_000, true);
         contact.mark_awake(61_000, true);
         contact.command_applied(5, 1_500);
-        assert!(contact.is_open(5), "it told of the time before it when it opened its term");
+        assert!(contact.is_open(5), "a newer term opens despite the suspension");
     }
 
     /// Commands are still accepted while the clock is unconfirmed.
@@ -194,7 +194,7 @@ mod tests {
         contact.leader_seen(4, 1_000);
         contact.mark_awake(7_201_000, false);
         contact.command_applied(4, 900);
-        assert!(contact.is_open(4), "commands are taken, with the last time that was confirmed");
+        assert!(contact.is_open(4), "commands are accepted at the last confirmed time");
         contact.mark_awake(9_000, true);
         assert!(!contact.is_open(4));
         assert_eq!(contact.leaderless_since_ms(900), 1_000);

@@ -485,7 +485,7 @@ mod tests {
         assert_eq!(
             enrolled_id(members.apply(at(7, 2 * HOUR_MS), enrol("d4", 7))),
             Ok(4),
-            "though it is used up, and expired"
+            "a retry succeeds with a spent, expired token"
         );
         assert!(enrolled_id(members.apply(at(8, 2), enrol("d5", 7))).unwrap_err().contains("used up"));
         members.apply(at(9, 3), by_ada(Kind::Remove(4)));
@@ -498,7 +498,7 @@ mod tests {
         members.apply(at(5, 0), token(7, 2));
         assert!(enrolled_id(members.apply(at(6, 1), enrol("d4", 8))).unwrap_err().contains("does not know"));
         assert!(enrolled_id(members.apply(at(6, HOUR_MS), enrol("d4", 7))).unwrap_err().contains("expired"));
-        assert_eq!(enrolled_id(members.apply(at(7, HOUR_MS - 1), enrol("d4", 7))), Ok(4), "refusals use nothing up");
+        assert_eq!(enrolled_id(members.apply(at(7, HOUR_MS - 1), enrol("d4", 7))), Ok(4), "rejected requests don't use up the token");
         members.apply(at(8, 2), by_ada(Kind::RevokeJoinToken(vec![7; 32])));
         assert!(enrolled_id(members.apply(at(9, 3), enrol("d5", 7))).unwrap_err().contains("does not know"));
         assert!(members.tokens().is_empty());
@@ -509,11 +509,11 @@ mod tests {
         let mut members = three_voters();
         members.apply(at(5, 0), token(7, 1));
         members.apply(at(6, 1), enrol("d4", 7));
-        assert_eq!(members.may_join("d4", &[7; 32], 2 * HOUR_MS), Ok(()), "its answer was lost, it asks again");
+        assert_eq!(members.may_join("d4", &[7; 32], 2 * HOUR_MS), Ok(()), "an enrolled node can retry its join");
         members.apply(at(7, 2), by_ada(Kind::RevokeJoinToken(vec![7; 32])));
         assert!(members.may_join("d4", &[7; 32], 3).unwrap_err().message.contains("was revoked"));
         members.apply(at(8, 3), token(8, 1));
-        assert_eq!(members.may_join("d4", &[8; 32], 4), Ok(()), "with another token it goes on");
+        assert_eq!(members.may_join("d4", &[8; 32], 4), Ok(()), "the node can join with a new token");
         assert_eq!(enrolled_id(members.apply(at(9, 4), enrol("d4", 8))), Ok(4));
         assert!(enrolled_id(members.apply(at(10, 5), enrol("d5", 8))).unwrap_err().contains("used up"));
     }

@@ -461,12 +461,12 @@ mod tests {
         board.set_replica(ReplicaView { leader: 2, commit: 40, ..view.clone() });
         board.set_applied(40, 1);
         board.peer_introduced(2, Member::default());
-        assert_eq!(board.state_age_ms(DAY_MS), Some(DAY_MS), "the leader has not said yet how far it is");
+        assert_eq!(board.state_age_ms(DAY_MS), Some(DAY_MS), "the leader hasn't reported its applied index");
         board.peer_applied(2, 900);
-        assert_eq!(board.state_age_ms(DAY_MS), Some(DAY_MS), "it waits for a snapshot");
+        assert_eq!(board.state_age_ms(DAY_MS), Some(DAY_MS), "the node is waiting for a snapshot");
         board.set_applied(900, 1);
         assert!(board.state_age_ms(DAY_MS).is_some_and(|age| age < DAY_MS));
         board.set_replica(ReplicaView { leader: 1, commit: 901, ..view });
-        assert_eq!(board.state_age_ms(7), Some(7), "it leads, and has not applied everything yet");
+        assert_eq!(board.state_age_ms(7), Some(7), "the leader has unapplied entries");
     }
 }

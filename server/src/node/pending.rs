@@ -131,7 +131,7 @@ mod tests {
         let ticket = pending.register(Some(taken)).unwrap();
         let id = ticket.id;
         drop(ticket);
-        assert_eq!(capacity.available_permits(), 3, "what it proposed is still in the log");
+        assert_eq!(capacity.available_permits(), 3, "the proposal still holds its capacity");
         pending.resolve(id, Err(NodeError::OutcomeUnknown));
         assert_eq!(capacity.available_permits(), 10);
     }

@@ -314,9 +314,9 @@ mod tests {
         let (began, interval) = (Instant::now(), Duration::from_millis(100));
         let at = |ms: u64| began + Duration::from_millis(ms);
         assert_eq!(tick_after(at(100), at(100), interval), at(200));
-        assert_eq!(tick_after(at(100), at(130), interval), at(200), "a tick that is late moves no other");
+        assert_eq!(tick_after(at(100), at(130), interval), at(200), "a late tick doesn't shift the schedule");
         assert_eq!(tick_after(at(100), at(199), interval), at(200));
-        assert_eq!(tick_after(at(100), at(200), interval), at(300), "one was missed");
-        assert_eq!(tick_after(at(100), at(60_000), interval), at(60_100), "six hundred were missed");
+        assert_eq!(tick_after(at(100), at(200), interval), at(300), "one tick was missed");
+        assert_eq!(tick_after(at(100), at(60_000), interval), at(60_100), "600 ticks were missed");
     }
 }

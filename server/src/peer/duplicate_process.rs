@@ -92,18 +92,18 @@ mod tests {
         let mut duplicates = DuplicateProcesses::default();
         let now = Instant::now();
         assert_eq!(duplicates.open_stream(2, b"one", "10.0.0.2:7601", now), Ok(()));
-        assert_eq!(duplicates.open_stream(2, b"one", "10.0.0.2:7601", now), Ok(()), "its other stream");
+        assert_eq!(duplicates.open_stream(2, b"one", "10.0.0.2:7601", now), Ok(()), "the same process can open a second stream");
         let refused = duplicates.open_stream(2, b"two", "10.0.0.9:7601", now).unwrap_err();
         assert!(refused.contains("10.0.0.2:7601"), "{refused}");
         duplicates.close_stream(2, b"two");
         duplicates.close_stream(2, b"one");
-        assert!(duplicates.open_stream(2, b"two", "", now).is_err(), "one stream is left");
+        assert!(duplicates.open_stream(2, b"two", "", now).is_err(), "the first process still has an open stream");
         duplicates.close_stream(2, b"one");
         assert_eq!(duplicates.open_stream(2, b"two", "10.0.0.2:7601", now), Ok(()));
         duplicates.close_stream(2, b"one");
         assert!(
             duplicates.open_stream(2, b"one", "", now).is_err(),
-            "what the first left behind ends nothing of the second"
+            "a stale close doesn't affect the new process"
         );
     }
 
@@ -112,7 +112,7 @@ mod tests {
         let mut duplicates = DuplicateProcesses::default();
         let now = Instant::now();
         duplicates.record_applied(2, b"one", 7);
-        assert_eq!(duplicates.applied(2, b"one"), 0, "it is not there");
+        assert_eq!(duplicates.applied(2, b"one"), 0, "an unconnected process is not tracked");
         duplicates.open_stream(2, b"one", "", now).unwrap();
         duplicates.record_applied(2, b"one", 7);
         duplicates.record_applied(2, b"one", 5);
@@ -124,7 +124,7 @@ mod tests {
         );
         duplicates.close_stream(2, b"one");
         duplicates.open_stream(2, b"two", "", now).unwrap();
-        assert_eq!(duplicates.applied(2, b"two"), 0, "its directory may be a copy from before");
+        assert_eq!(duplicates.applied(2, b"two"), 0, "a new process doesn't inherit the applied index");
     }
 
     #[test]

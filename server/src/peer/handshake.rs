@@ -151,7 +151,7 @@ mod tests {
         let proof = key.prove(Side::Caller, &caller, &answerer);
         assert!(!key.verify(&proof, Side::Answerer, &caller, &answerer), "given back");
         assert!(!key.verify(&proof, Side::Caller, &answerer, &caller), "turned round");
-        assert!(!key.verify(&proof, Side::Caller, &caller, &introduce(2)), "heard, and said again");
+        assert!(!key.verify(&proof, Side::Caller, &caller, &introduce(2)), "a replayed proof is rejected");
         let changed =
             Introduction { hello: Hello { node_id: 3, ..Hello::default() }.encode_to_vec(), ..caller.clone() };
         assert!(!key.verify(&proof, Side::Caller, &changed, &answerer), "another hello");
@@ -167,7 +167,7 @@ mod tests {
         let start = SnapshotStart { snapshot_id: "s".into(), ..SnapshotStart::default() };
         let signed = sender.sign(&start);
         assert_eq!(receiver.verify(&signed), Some(start.clone()));
-        assert_eq!(receiver.verify(&signed), None, "it was opened before");
+        assert_eq!(receiver.verify(&signed), None, "a replayed message is rejected");
         let later = sender.sign(&start);
         let changed = VouchedStart { start: SnapshotStart::default().encode_to_vec(), ..later.clone() };
         assert_eq!(receiver.verify(&changed), None);

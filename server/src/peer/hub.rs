@@ -377,7 +377,7 @@ mod tests {
         let (address, mut dialed) = watch::channel("10.0.0.4:7601".to_owned());
         let links = BTreeMap::from([(4, Link { queue: Arc::default(), address, listed_address: String::new() })]);
         hang_up(&links, 4);
-        assert!(dialed.changed().await.is_ok(), "nobody dials it any more");
+        assert!(dialed.changed().await.is_ok(), "the dialer was not told to reconnect");
         assert_eq!(*dialed.borrow(), "10.0.0.4:7601");
     }
 }

@@ -136,7 +136,7 @@ mod tests {
         peer_session.record_applied(45);
         assert_eq!(durable_index(&introduced), 45);
         let restarted = Hello { boot: b"another".to_vec(), ..introduced };
-        assert_eq!(durable_index(&restarted), 40, "this one may have lost something");
+        assert_eq!(durable_index(&restarted), 40, "a restarted peer may have lost entries");
     }
 
     #[test]
@@ -153,7 +153,7 @@ mod tests {
         let first = two.begin(Side::Answerer, &hello(1), session()).unwrap();
         let second = two.begin(Side::Answerer, &hello(1), session()).unwrap();
         drop(first);
-        assert_eq!(two.verify_snapshot_start(&signed), Ok(start.clone()), "the newest counts");
+        assert_eq!(two.verify_snapshot_start(&signed), Ok(start.clone()), "the newest session is used");
         let from_other_node = SnapshotStart { hello: Some(hello(3)), ..start.clone() };
         assert!(two.verify_snapshot_start(&one.sign_snapshot_start(2, &from_other_node).unwrap()).is_err());
         drop((second, outbound));

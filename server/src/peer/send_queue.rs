@@ -157,9 +157,9 @@ mod tests {
     async fn bulk_queue_rejects_frames_after_overflow_until_it_is_empty() {
         let (queues, mut outgoing) = queues();
         assert!(queues.send(raft(1, MAX_BULK_BYTES - 1), false) && queues.send(raft(2, 1), false));
-        assert!(!queues.send(raft(3, 1), false), "there is no room");
+        assert!(!queues.send(raft(3, 1), false), "the queue is full");
         assert_eq!(next_byte(&mut outgoing).await, 1);
-        assert!(!queues.send(raft(4, 1), false), "there is room, and it follows the lost one");
+        assert!(!queues.send(raft(4, 1), false), "frames are rejected until the queue drains");
         assert_eq!(next_byte(&mut outgoing).await, 2);
         assert!(queues.send(raft(5, 1), false));
     }

@@ -77,7 +77,7 @@ mod tests {
     /// read.
     async fn read_body(size_kib: usize, auth_after_kib: usize) -> Result<usize, Code> {
         let request = limit_body(Request::new(Body::new(TestBody(size_kib))));
-        let authenticated = request.extensions().get::<AuthFlag>().cloned().expect("it is put there");
+        let authenticated = request.extensions().get::<AuthFlag>().cloned().expect("the request has an AuthFlag");
         let (mut body, mut read_kib) = (request.into_body(), 0);
         while let Some(frame) = std::future::poll_fn(|cx| Pin::new(&mut body).poll_frame(cx)).await {
             frame.map_err(|status| status.code())?;

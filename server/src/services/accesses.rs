@@ -135,10 +135,10 @@ mod tests {
     fn records_each_read_once_per_day() {
         let accesses = Accesses::default();
         assert!(accesses.add([work_read("ada")].into(), 0));
-        assert!(!accesses.add([work_read("bob"), work_read("ada")].into(), 1), "somebody looks after them already");
+        assert!(!accesses.add([work_read("bob"), work_read("ada")].into(), 1), "a flush is already scheduled");
         let batch = accesses.next_batch();
         assert_eq!(batch.len(), 2);
-        assert_eq!(accesses.next_batch(), batch, "what was not written down waits");
+        assert_eq!(accesses.next_batch(), batch, "an unrecorded batch is returned again");
         accesses.mark_recorded(batch);
         assert!(accesses.next_batch().is_empty());
         assert!(!accesses.add([work_read("ada")].into(), DAY_MS - 1));

@@ -272,7 +272,7 @@ mod tests {
 
     fn fail_at(login_throttle: &mut LoginThrottle, account: &str, times: u32, now_ms: i64) {
         for _ in 0..times {
-            login_throttle.begin(account, HOME, now_ms).expect("a free guess");
+            login_throttle.begin(account, HOME, now_ms).expect("the attempt is not throttled");
         }
     }
 

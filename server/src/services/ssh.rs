@@ -158,7 +158,7 @@ mod tests {
         let networks: BTreeSet<IpAddr> = reported.map(|address| network(throttle_address(address))).collect();
         assert_eq!(networks.len(), 256);
         let [one, other] = ["2001:db8::1", "2001:db8::2"].map(|text| throttle_address(text.parse().unwrap()));
-        assert_eq!(one, other, "one IPv6 network is one guesser");
+        assert_eq!(one, other, "an IPv6 network is throttled as one address");
     }
 
     #[test]

@@ -138,7 +138,7 @@ mod tests {
         assert_eq!(messages.last(), Some(&"it is your turn"));
         let mut next = pin!(limit.enter());
         let is_free = std::future::poll_fn(|context| Poll::Ready(next.as_mut().poll(context).is_ready())).await;
-        assert!(!is_free, "not everything is taken yet");
+        assert!(!is_free, "the permit is held until the response is consumed");
         drop(extensions);
         drop(next.await.unwrap());
     }

@@ -235,7 +235,7 @@ mod tests {
             |epoch, after_index| start_position(&WatchRequest { after_index, epoch, ..WatchRequest::default() }, 7, 40);
         assert_eq!(start(0, 0), (40, EventKind::Heartbeat));
         assert_eq!([start(7, 30), start(0, 30)], [(30, EventKind::Heartbeat); 2]);
-        assert_eq!(start(1, 30), (40, EventKind::Resync), "entry 30 may be another one now");
+        assert_eq!(start(1, 30), (40, EventKind::Resync), "entry 30 may differ in the new epoch");
         assert_eq!(start(0, 41), (40, EventKind::Resync));
     }
 

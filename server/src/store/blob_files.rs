@@ -121,7 +121,7 @@ mod tests {
     fn small_deletions_do_not_trigger_gc() {
         let temp = tempfile::tempdir().unwrap();
         let state = eight_files(temp.path());
-        assert_eq!(blob_file_count(&state), 8, "each is where it was written");
+        assert_eq!(blob_file_count(&state), 8, "no blob files were rewritten");
         write(&state, std::iter::once(0), false);
         compact(&state);
         state.tune_blob_gc(None);
@@ -136,7 +136,7 @@ mod tests {
         let state = eight_files(temp.path());
         write(&state, (0..8).chain(100..108), false);
         state.tune_blob_gc(None);
-        assert_eq!(blob_file_count(&state), 8, "it has time");
+        assert_eq!(blob_file_count(&state), 8, "GC is deferred while space is not low");
         state.tune_blob_gc(Some(0));
         assert_eq!(blob_file_count(&state), 0);
     }
@@ -158,9 +158,9 @@ mod tests {
         write(&state, 0..8, false);
         compact(&state);
         state.tune_blob_gc(Some(0));
-        assert_eq!(blob_file_count(&state), 8, "there is no room for copies");
+        assert_eq!(blob_file_count(&state), 8, "there is no free space to rewrite files");
         state.tune_blob_gc(Some(1 << 30));
-        assert_eq!(blob_file_count(&state), 5, "what was left in the oldest four is in one now");
+        assert_eq!(blob_file_count(&state), 5, "the oldest four files are merged into one");
         state.tune_blob_gc(Some(1 << 30));
         assert_eq!(blob_file_count(&state), 1);
         for number in 100..108 {
@@ -180,6 +180,6 @@ mod tests {
         state.tune_blob_gc(None);
         write(&state, [51, 151].into_iter(), true);
         compact(&state);
-        assert_eq!(blob_file_count(&state), 6, "of ten, what was left in the oldest five is in one now");
+        assert_eq!(blob_file_count(&state), 6, "the oldest five of ten files are merged into one");
     }
 }

@@ -304,12 +304,12 @@ mod tests {
             // memtables allocate memory in blocks.
             let deadline = Instant::now() + Duration::from_mins(1);
             while caches.write_buffers.get_usage() > 2 * 8 * MIB {
-                assert!(Instant::now() < deadline, "write buffers take {}", caches.write_buffers.get_usage());
+                assert!(Instant::now() < deadline, "write buffers use {} bytes", caches.write_buffers.get_usage());
                 std::thread::yield_now();
             }
             let used = caches.blocks.get_usage();
-            assert!(used <= 28 * MIB, "blocks and write buffers take {used}");
+            assert!(used <= 28 * MIB, "blocks and write buffers use {used} bytes");
         }
-        assert!(caches.blocks.get_usage() > 4 * MIB, "write buffers and blocks are charged to it");
+        assert!(caches.blocks.get_usage() > 4 * MIB, "write buffers and blocks are charged to the cache");
     }
 }

@@ -371,7 +371,7 @@ mod tests {
         assert_eq!(mode(&new), PRIVATE_MODE);
         open_to_all(&new);
         drop(DataDir::lock(&new).unwrap());
-        assert_eq!(mode(&new), PRIVATE_MODE, "as earlier releases left it");
+        assert_eq!(mode(&new), PRIVATE_MODE, "an existing node directory is made private");
         fs::create_dir(&empty).unwrap();
         open_to_all(&empty);
         drop(DataDir::lock(&empty).unwrap());
@@ -380,7 +380,7 @@ mod tests {
         fs::write(other.join("letters"), "").unwrap();
         open_to_all(&other);
         drop(DataDir::lock(&other).unwrap());
-        assert_eq!(mode(&other), 0o755, "somebody else's");
+        assert_eq!(mode(&other), 0o755, "an unrelated directory keeps its mode");
     }
 
     #[test]

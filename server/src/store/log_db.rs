@@ -195,7 +195,7 @@ mod tests {
         log.write(&batch).unwrap();
         assert!(log.size_bytes() > 8 << 20);
         log.reclaim(0);
-        assert!(log.size_bytes() > 8 << 20, "there is no room for copies");
+        assert!(log.size_bytes() > 8 << 20, "there is no free space to rewrite files");
         log.reclaim(1 << 20);
         assert!(log.size_bytes() < 2 << 20, "{}", log.size_bytes());
         assert_eq!(log.get(&[b'e', 7]).unwrap().map(|entry| entry.len()), Some(1 << 20));

@@ -96,7 +96,7 @@ mod tests {
             directories.each_ref().map(|directory| directory.exists())
         };
         assert_eq!(remaining(&|| is_low_on_space((STARTUP_FREE_BYTES, 1 << 40))), [true; 7]);
-        assert_eq!(remaining(&|| is_low_on_space((0, 0))), [true; 7], "nothing is known of the disk");
+        assert_eq!(remaining(&|| is_low_on_space((0, 0))), [true; 7], "unknown disk space doesn't count as low");
         let low_once = Cell::new(true);
         assert_eq!(remaining(&|| low_once.replace(false)), [true, true, false, false, false, false, false]);
         assert_eq!(

@@ -44,12 +44,12 @@ fn write_updates_only_records_already_in_cache() {
     let changes =
         [put(Table::Users, b"a", b"1"), delete(Table::Users, b"b"), put(Table::Users, b"never asked for", b"3")];
     record_cache.before_write(&changes, 5);
-    assert_eq!(record_cache.value(Table::Users, b"a", 5), None, "it is not written yet");
+    assert_eq!(record_cache.value(Table::Users, b"a", 5), None, "the write is still in progress");
     record_cache.after_write(&changes, 5);
     assert_eq!(record_cache.value(Table::Users, b"a", 5), Some(Some(b"1".to_vec().into())));
     assert_eq!(record_cache.value(Table::Users, b"b", 5), Some(None));
     assert_eq!(record_cache.value(Table::Users, b"never asked for", 5), None);
-    assert_eq!(record_cache.value(Table::UsersByName, b"a", 5), None, "a key means something else in each table");
+    assert_eq!(record_cache.value(Table::UsersByName, b"a", 5), None, "cache keys are per table");
 }
 
 /// If a reader's snapshot predates a write, the reader must not see the new value and must not cache the old value.
@@ -58,7 +58,7 @@ fn stale_reader_bypasses_cache() {
     let record_cache = RecordCache::new();
     record_cache.insert_value(Table::Users, b"a", Some(b"old"), 4);
     record_cache.before_write(&[put(Table::Users, b"a", b"new")], 5);
-    assert_eq!(record_cache.value(Table::Users, b"a", 4), None, "his snapshot may hold either");
+    assert_eq!(record_cache.value(Table::Users, b"a", 4), None, "a stale reader bypasses the cache");
     record_cache.after_write(&[put(Table::Users, b"a", b"new")], 5);
     assert_eq!(record_cache.value(Table::Users, b"a", 4), None);
     record_cache.insert_value(Table::Users, b"a", Some(b"old"), 4);
@@ -198,5 +198,5 @@ fn concurrent_readers_see_consistent_snapshots() {
         done.store(true, Ordering::Relaxed);
     });
     let value = state.record_cache.value(Table::Users, &[0], BATCHES);
-    assert_eq!(value, Some(Some(BATCHES.to_be_bytes().to_vec().into())), "what was written last is remembered");
+    assert_eq!(value, Some(Some(BATCHES.to_be_bytes().to_vec().into())), "the latest write is cached");
 }

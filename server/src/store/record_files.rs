@@ -125,7 +125,7 @@ pub(super) fn check_blob_file(path: &Path, mut on_read: impl FnMut(usize)) -> io
         Ok(Some(Damage { path: path.into(), problem: format!("the blob record at {at} {what}") }))
     };
     let mut at = BLOB_FILE_HEADER;
-    file.seek_relative(i64::try_from(at).expect("a small number"))?;
+    file.seek_relative(i64::try_from(at).expect("the header size fits in i64"))?;
     let mut record = Vec::new();
     while at + BLOB_RECORD_HEADER as u64 + BLOB_FILE_FOOTER <= length {
         let mut header = [0; BLOB_RECORD_HEADER];

@@ -94,7 +94,7 @@ impl ScrubCopy {
 
     /// Verifies about `max_bytes` of rows in a column family, starting after the key `after`.
     pub(crate) fn read(&self, column: &str, after: Option<&[u8]>, max_bytes: usize) -> Result<ScrubStep, ScrubProblem> {
-        let db = self.db.as_ref().expect("it is open until it is dropped");
+        let db = self.db.as_ref().expect("the database is open until drop");
         let handle = db.cf_handle(column).expect("every column family is opened with the database");
         let mut cursor = db.raw_iterator_cf_opt(handle, bulk_read());
         match after {
@@ -120,7 +120,7 @@ impl ScrubCopy {
 
     /// Looks up the first and last key of every table file. This reads the bloom filters, which a scan doesn't touch.
     pub(crate) fn check_filters(&self) -> Result<(), ScrubProblem> {
-        let db = self.db.as_ref().expect("it is open until it is dropped");
+        let db = self.db.as_ref().expect("the database is open until drop");
         let failed = |error: rocksdb::Error| self.classify_error(error.as_ref());
         for file in db.live_files().map_err(failed)? {
             let handle =

@@ -113,7 +113,7 @@ fn damaged_reads_stay_counted_until_a_scrub_finds_no_damage() {
     assert!(failed > 0 && state.damaged_reads() == failed, "{failed} reads failed");
     state.note_damage();
     state.note_clean_scrub(failed);
-    assert_eq!(state.damaged_reads(), 1, "one came meanwhile");
+    assert_eq!(state.damaged_reads(), 1, "damage noted during the scrub stays counted");
 }
 
 /// Copies a database's files to another directory, since opening a database can modify them.
@@ -147,7 +147,7 @@ fn flipped_bits_in_table_are_detected_or_harmless() {
     }
     // The bloom filter is about 1% of this table. RocksDB ignores a damaged filter, so flipped bits in the filter go
     // unnoticed.
-    assert!(harmless <= 2, "{harmless} flipped bits of {STEPS} are not found");
+    assert!(harmless <= 2, "{harmless} of {STEPS} bit flips went undetected");
     scrub_state(&copy_database(&dir, &temp.path().join("good"))).unwrap();
 }
 

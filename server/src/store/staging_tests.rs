@@ -73,7 +73,7 @@ fn chunks_in(state: &StateDb) -> Vec<u8> {
     let is_here = |number: &u8| {
         let (digest, newest) = (digest_of_chunk(*number), state.newest());
         let here = newest.get(Table::Chunks, &digest).unwrap() == Some(bytes_of_chunk(*number));
-        assert_eq!(state.lists_chunk(&digest).unwrap(), here, "the index fits the chunks");
+        assert_eq!(state.lists_chunk(&digest).unwrap(), here, "the index matches the stored chunks");
         here
     };
     (0..=255).filter(is_here).collect()
@@ -99,7 +99,7 @@ fn fetches_missing_chunks_and_drops_stale_ones() {
     assert_eq!(staged.members().unwrap().as_deref(), Some(&b"new"[..]));
     assert_eq!(staged.newest().get(Table::Users, &[0, 0, 1, 0]).unwrap().as_deref(), Some(&b"new 256"[..]));
     assert_eq!(chunks_in(&staged), [2, 3, 4, 5]);
-    assert_eq!(chunks_in(&own), [1, 2, 3], "the state in use stays as it is");
+    assert_eq!(chunks_in(&own), [1, 2, 3], "the live state is unchanged");
 }
 
 #[test]

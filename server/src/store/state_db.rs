@@ -151,8 +151,8 @@ impl StateDb {
         let applied: [u8; 16] = applied.try_into().map_err(|_| damaged("the applied index"))?;
         let (index, term) = applied.split_at(8);
         Ok(AppliedMeta {
-            index: u64::from_be_bytes(index.try_into().expect("half of sixteen bytes")),
-            term: u64::from_be_bytes(term.try_into().expect("half of sixteen bytes")),
+            index: u64::from_be_bytes(index.try_into().expect("the slice has 8 bytes")),
+            term: u64::from_be_bytes(term.try_into().expect("the slice has 8 bytes")),
             conf_state: get(CONF_STATE)?.unwrap_or_default(),
             chain: match get(CHAIN)? {
                 Some(chain) => chain.try_into().map_err(|_| damaged("the hash chain"))?,
@@ -567,7 +567,7 @@ mod tests {
         let opened = StateDb::open(&copy, &caches()).unwrap();
         assert_eq!(opened.newest().get(Table::Users, b"d").unwrap(), None);
         assert_eq!(opened.newest().get(Table::Chunks, b"digest").unwrap(), Some(vec![9; 10_000]));
-        assert_eq!(opened.members().unwrap().as_deref(), Some(&b"us"[..]), "members that did not change stay");
+        assert_eq!(opened.members().unwrap().as_deref(), Some(&b"us"[..]), "the unchanged membership is kept");
     }
 
     #[test]

@@ -103,6 +103,6 @@ mod tests {
         assert!(refused(&temp.path().join("nowhere")));
         assert_eq!(fs::read_dir(temp.path()).unwrap().count(), 0);
         bootstrap_node(temp.path());
-        assert!(StoppedNode::open(temp.path()).unwrap().state().unwrap().is_none(), "it never started");
+        assert!(StoppedNode::open(temp.path()).unwrap().state().unwrap().is_none(), "the node never started");
     }
 }

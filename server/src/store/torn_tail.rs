@@ -121,7 +121,7 @@ mod tests {
             let before = size(&file);
             let read_only = LogDb::open_read_only(temp.path(), &caches()).unwrap();
             assert_eq!(values(&read_only), [b"synced"], "{from}");
-            assert_eq!(size(&file), before, "nothing changes for who only looks");
+            assert_eq!(size(&file), before, "a read-only open doesn't truncate the file");
             drop(read_only);
             assert_eq!(values(&open(temp.path())), [b"synced"], "{from}");
             assert_eq!(values(&open(temp.path())), [b"synced"], "{from}");

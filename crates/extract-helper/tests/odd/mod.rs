@@ -88,7 +88,7 @@ impl Rng {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
         self.0 ^= self.0 << 17;
-        usize::try_from(self.0 % bound as u64).expect("it is below a usize")
+        usize::try_from(self.0 % bound as u64).expect("the value fits in usize")
     }
 
     fn byte(&mut self) -> u8 {

@@ -87,7 +87,7 @@ impl Default for OpenElements {
 
 impl OpenElements {
     fn top(&mut self) -> &mut Element {
-        self.0.last_mut().expect("the fragment does not end")
+        self.0.last_mut().expect("the root element is never closed")
     }
 
     fn text(&mut self, text: &str) {
@@ -140,7 +140,7 @@ impl OpenElements {
 
     fn end_down_to(&mut self, at: usize) {
         while self.0.len() > at.max(1) {
-            let element = self.0.pop().expect("there are more");
+            let element = self.0.pop().expect("the stack is not empty");
             self.close(element);
         }
     }

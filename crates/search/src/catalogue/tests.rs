@@ -55,12 +55,12 @@ fn matches_words_prefixes_and_phrases() {
         assert_eq!(on_page(query), [7], "{query}");
     }
     assert_eq!(on_page("loop"), [1, 7]);
-    assert_eq!(on_page("\"loops\""), [7], "as it is written");
+    assert_eq!(on_page("\"loops\""), [7], "a quoted word is not stemmed");
     assert_eq!(on_page("\"needs no loops\""), [7]);
-    assert_eq!(on_page("\"loop"), [1, 7], "the quotation goes on");
+    assert_eq!(on_page("\"loop"), [1, 7], "an unclosed quote is not an exact match");
     let mut title_hits = on_page("lectu");
     title_hits.sort_unstable();
-    assert_eq!(title_hits, [0, 1, 7], "the title by itself, and over each page");
+    assert_eq!(title_hits, [0, 1, 7], "a title match hits the item and each page");
     for query in ["recu ", "recursion iteration", "", "…", "AND OR (", "\"no needs\"", "\"notes A loop\"", "rec.*"] {
         assert_eq!(on_page(query), [0_u32; 0], "{query}");
     }
@@ -102,7 +102,7 @@ fn hidden_items_do_not_affect_ranking() {
     for number in 0..50 {
         items.push(item(&format!("x{number}"), "X", VisibleTo::ByPerson("bob".into()), words("median")));
     }
-    assert_eq!(order(items), before, "or ada would learn what bob asks about");
+    assert_eq!(order(items), before, "private items must not affect others' ranking");
 }
 
 #[test]
@@ -115,7 +115,7 @@ fn long_book_does_not_hide_other_hits() {
     ]);
     let keys = keys(search(&catalogue, "ada", false, "integral"));
     assert!(keys.ends_with(&["book".into(), "question".into()]), "{keys:?}");
-    assert!(keys.len() < 50, "{} passages are read", keys.len());
+    assert!(keys.len() < 50, "too many passages returned: {}", keys.len());
 }
 
 #[test]
@@ -160,9 +160,9 @@ fn applies_updates_and_removals() {
     let catalogue = catalogue(vec![item("m1", "Sorting", by_course(0), vec![page(3, "Merge sort is stable.")])]);
     let renamed = Item { text: None, stamp: "s2".into(), ..item("m1", "Searching", by_course(NOW + 1), Vec::new()) };
     catalogue.apply(vec![Change::Put(renamed.clone())]).unwrap();
-    assert_eq!(search(&catalogue, "ada", false, "merge"), [], "it is released later now");
+    assert_eq!(search(&catalogue, "ada", false, "merge"), [], "the release date is now in the future");
     assert_eq!(search(&catalogue, "tom", true, "merge"), [("m1".to_owned(), 3)]);
-    assert_eq!(keys(search(&catalogue, "tom", true, "sorting")), ["m1"], "the text says sort");
+    assert_eq!(keys(search(&catalogue, "tom", true, "sorting")), ["m1"], "the body text still matches");
     assert_eq!(search(&catalogue, "tom", true, "searching merge"), [("m1".to_owned(), 3)]);
     let stamps = Stamps { stamp: "s2".into(), text: "t1".into() };
     assert_eq!(catalogue.stamps_of("m1").unwrap(), Some(stamps.clone()));
@@ -249,7 +249,7 @@ fn replacing_text_frees_disk_space() {
     put(0);
     let initial_bytes = catalogue.bytes();
     (1..12).for_each(put);
-    assert!(catalogue.bytes() < 4 * initial_bytes, "{} bytes, and {initial_bytes} at first", catalogue.bytes());
+    assert!(catalogue.bytes() < 4 * initial_bytes, "the index grew to {} bytes from {initial_bytes}", catalogue.bytes());
 }
 
 #[test]
@@ -265,8 +265,8 @@ fn update_leaves_other_segments_untouched() {
     catalogue.apply(vec![put("a", "not stable")]).unwrap();
     catalogue.close().unwrap();
     let after = segments();
-    assert!(large.iter().all(|file| after.contains(file)), "nothing in it has changed");
-    assert!(!after.contains(&small), "half of it is gone");
+    assert!(large.iter().all(|file| after.contains(file)), "the unchanged segment is not rewritten");
+    assert!(!after.contains(&small), "the half-deleted segment is rewritten");
 }
 
 proptest::proptest! {

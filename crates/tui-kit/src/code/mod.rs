@@ -111,7 +111,7 @@ fn next_token(
         }
         return (at + quote.len(), None);
     }
-    let letter = rest.chars().next().expect("there is a rest");
+    let letter = rest.chars().next().expect("the remaining text is not empty");
     if letter.is_ascii_digit() && !follows_word_char(line, at) {
         let end = rest.find(|c: char| !(c.is_ascii_alphanumeric() || matches!(c, '.' | '_'))).unwrap_or(rest.len());
         return (at + end, Some(Kind::Number));

@@ -162,6 +162,6 @@ mod tests {
         assert_eq!(CourseRow::Open(Box::new(hidden)).note(), "unpublished");
         home.courses.retain(|course| course.slug == "last");
         home.closed.clear();
-        assert_eq!(row_names(&home, false), ["last"], "nothing is folded behind a row alone");
+        assert_eq!(row_names(&home, false), ["last"], "a lone past course is not folded");
     }
 }

@@ -227,7 +227,7 @@ pub fn check_scopes(scopes: &'static [Scope]) {
             for action in group.actions {
                 let before = names.insert(action.name, group.name);
                 assert!(before.is_none(), "{}: `{}` is in {before:?} and {}", scope.name, action.name, group.name);
-                assert!(action.help.ends_with('.'), "{}.{}: its help is no sentence", group.name, action.name);
+                assert!(action.help.ends_with('.'), "{}.{}: help must end with a full stop", group.name, action.name);
                 assert!(works_without_alt(action), "{}.{}: it needs a key without Alt", group.name, action.name);
             }
         }

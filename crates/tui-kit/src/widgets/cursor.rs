@@ -142,7 +142,7 @@ mod tests {
         assert_eq!(cursor.mouse(event(click, 6), 3), Outcome::Changed);
         assert_eq!((cursor.selected(), cursor.mouse(event(click, 6), 3)), (1, Outcome::Chosen));
         assert_eq!(cursor.mouse(event(click, 8), 3), Outcome::Ignored, "below the last row");
-        assert_eq!(cursor.mouse(event(MouseEventKind::ScrollDown, 4), 3), Outcome::Ignored, "above the first");
+        assert_eq!(cursor.mouse(event(MouseEventKind::ScrollDown, 4), 3), Outcome::Ignored, "above the first row");
         assert_eq!(cursor.mouse(event(MouseEventKind::ScrollDown, 5), 3), Outcome::Changed);
         assert_eq!(cursor.selected(), 2);
         cursor.hide();

@@ -585,7 +585,7 @@ mod tests {
             assert!(editor.act(&UNDO));
             assert_eq!(editor.text(), "mine");
             assert!(editor.act(&UNDO));
-            assert!(editor.text() == before, "what was there before is there again");
+            assert!(editor.text() == before, "undo restores the previous text");
         }
     }
 

@@ -198,7 +198,7 @@ mod tests {
         for second in 6..9 {
             progress.sample(5 * MIB + (second - 5) * 2 * MIB, i64::try_from(second).unwrap() * 1000);
         }
-        assert_eq!(progress.rate(), Some(2 * MIB), "what was before is forgotten");
+        assert_eq!(progress.rate(), Some(2 * MIB), "old samples don't affect the rate");
         assert_eq!(progress.seconds_left(), Some(5));
         progress.sample(11 * MIB, 12_000);
         assert_eq!((progress.rate(), progress.seconds_left()), (Some(0), None));
@@ -228,7 +228,7 @@ mod tests {
             progress.sample(u64::from(step) * 10, i64::from(step / 100));
         }
         assert!(progress.samples.len() <= 300);
-        assert_eq!(progress.rate(), Some(999_990 * 1_000 / 999), "as if all were kept");
+        assert_eq!(progress.rate(), Some(999_990 * 1_000 / 999), "dropping samples doesn't change the rate");
     }
 
     #[test]

@@ -364,7 +364,7 @@ mod tests {
         let bottom = render_reader(&reader, 40, 10);
         assert!(bottom.starts_with("page 3 of 3") && bottom.contains("Line 12 of page 3"), "{bottom}");
         reader.act(&DOWN);
-        assert_eq!(render_reader(&reader, 40, 10), bottom, "there is nothing below");
+        assert_eq!(render_reader(&reader, 40, 10), bottom, "scrolling stops at the bottom");
         reader.act(&TOP);
         reader.act(&UP);
         assert_eq!(reader.current_page(), 1);
@@ -395,7 +395,7 @@ mod tests {
         reader.go_to_page(20);
         assert_eq!(reader.pages_to_fetch(), Some(20..23));
         reader.mark_requested(20..23);
-        assert_eq!(reader.pages_to_fetch(), Some(19..20), "the page before, for going back");
+        assert_eq!(reader.pages_to_fetch(), Some(19..20), "the previous page is prefetched");
         reader.act(&BOTTOM);
         assert_eq!(reader.pages_to_fetch(), Some(42..43));
         for number in 3..43 {
@@ -448,7 +448,7 @@ mod tests {
         reader.act(&FIND);
         assert!(reader.text_focus());
         reader.paste("LINE 12");
-        assert!(render_reader(&reader, 40, 10).contains("2 of 3"), "the first from here on");
+        assert!(render_reader(&reader, 40, 10).contains("2 of 3"), "search starts at the current position");
         press(&mut reader, "esc");
         assert_eq!((reader.current_page(), reader.text_focus()), (2, false));
         find(&mut reader, "line 12");
@@ -459,8 +459,8 @@ mod tests {
         assert!(screen.contains("1 of 3") && screen.contains("Line 12 of page 1"), "{screen}");
         reader.act(&PREVIOUS_MATCH);
         assert!(render_reader(&reader, 40, 10).contains("3 of 3"));
-        assert!(reader.act(&BACK), "the marks go");
-        assert!(!reader.act(&BACK), "the screen's own");
+        assert!(reader.act(&BACK), "Back clears the search highlights");
+        assert!(!reader.act(&BACK), "a second Back is left to the screen");
     }
 
     #[test]

@@ -35,7 +35,7 @@ impl SealingKey {
     /// Encrypts a pending sign-in and binds it to the provider `issuer`.
     pub(super) fn seal(&self, pending: &Pending, issuer: &str) -> Vec<u8> {
         let nonce: [u8; NONCE_LEN] = random();
-        let mut text = serde_json::to_vec(pending).expect("strings and numbers are always JSON");
+        let mut text = serde_json::to_vec(pending).expect("the pending sign-in serializes to JSON");
         let sealed = self.0.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(issuer), &mut text);
         sealed.expect("the text is far below the cipher's limit");
         [&nonce[..], &text].concat()
@@ -58,7 +58,7 @@ pub(super) fn random_text<const N: usize>() -> String {
 
 fn random<const N: usize>() -> [u8; N] {
     let mut bytes = [0; N];
-    SystemRandom::new().fill(&mut bytes).expect("a system that runs TLS has random numbers");
+    SystemRandom::new().fill(&mut bytes).expect("the system random generator works");
     bytes
 }
 

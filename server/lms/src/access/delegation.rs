@@ -77,7 +77,7 @@ mod tests {
         query: impl FnOnce(&View<'_>) -> crate::Result<T>,
     ) -> Result<T, String> {
         let delegation =
-            class.world.query(who, |view| tutors::delegation(view, request))?.expect("it says what is to be done");
+            class.world.query(who, |view| tutors::delegation(view, request))?.expect("the request yields a delegation");
         class.world.query(who, |view| query(&View { actor: &view.actor.clone().with_delegation(delegation), ..*view }))
     }
 
@@ -117,7 +117,7 @@ mod tests {
         };
         assert_eq!([enter("cs101"), enter("hist1"), enter(&hist1)], [true, false, false]);
         let hidden = class.world.query("ada", |view| tutors::delegation(view, &request));
-        assert_eq!(hidden.unwrap_err(), "NOT_FOUND", "nobody is given more than they may read");
+        assert_eq!(hidden.unwrap_err(), "NOT_FOUND", "a user can't delegate access they lack");
     }
 
     /// The tutor can read only the delegated thread and content that students may read, even if the user is an
@@ -154,7 +154,7 @@ mod tests {
         assert_eq!(
             query_as_tutor(&class, "dean", &request, listed),
             Ok(0),
-            "an administrator's rights go with no delegation"
+            "admin rights are not delegated"
         );
         let elsewhere = ListMasteryRequest { course: "hist1".into(), ..ListMasteryRequest::default() };
         let mastery = query_as_tutor(&class, "dean", &request, |view| quizzes::list_mastery(view, &elsewhere));

@@ -50,7 +50,7 @@ fn limited_ta_grades_only_own_sections() {
     let hw1 = class.assignment("hw1", 10, |_| {});
     class.submission(&hw1, &ada, 1, false);
     class.submission(&hw1, &bob, 1, false);
-    assert_eq!(grade(&mut class, "tom", "bob").unwrap_err(), "NOT_FOUND", "decided in apply");
+    assert_eq!(grade(&mut class, "tom", "bob").unwrap_err(), "NOT_FOUND", "apply enforces the section limit");
     grade(&mut class, "tom", "ada").unwrap();
     class.move_to("bob", "A");
     grade(&mut class, "tom", "bob").unwrap();
@@ -175,7 +175,7 @@ fn section_limit_is_only_valid_for_ta_and_existing_sections() {
     assert_eq!(tom.only_sections, ["A", "B"]);
     let role = |kind: EnrollmentType| v1::UpdateEnrollmentRequest { r#type: Some(kind.into()), ..Default::default() };
     let tom = update(&mut class, "tom", role(EnrollmentType::Instructor)).unwrap();
-    assert_eq!(tom.only_sections, [""; 0], "who runs the course sees everyone");
+    assert_eq!(tom.only_sections, [""; 0], "instructors have no section limit");
     assert_eq!(update(&mut class, "tom", role(EnrollmentType::Ta)).unwrap().only_sections, [""; 0]);
     let request = v1::ListAuditRequest { course: "cs101".into(), ..Default::default() };
     let audit = class.world.query("ines", |view| crate::requests::audit::list_audit(view, &request)).unwrap().entries;
@@ -199,7 +199,7 @@ fn section_limit_of_ta_is_imported_from_roster() {
         Ok::<_, String>((done.rows[0].message.clone(), names))
     };
     let (message, names) = import(&mut class, "").unwrap();
-    assert_eq!((&*message, names), ("moves to section B", vec!["A".to_owned()]), "nothing is said of a limit");
+    assert_eq!((&*message, names), ("moves to section B", vec!["A".to_owned()]), "an import without a limit keeps the existing one");
     let (message, names) = import(&mut class, "TRUE").unwrap();
     assert_eq!((&*message, names), ("is limited to their section", vec!["B".to_owned()]));
     assert_eq!(import(&mut class, "true").unwrap().0, "is enrolled as ta");
@@ -210,7 +210,7 @@ fn section_limit_of_ta_is_imported_from_roster() {
     let leaves = v1::UpdateEnrollmentRequest { state: Some(EnrollmentState::Deleted.into()), ..Default::default() };
     update(&mut class, "tom", leaves).unwrap();
     let back = import(&mut class, "").unwrap();
-    assert_eq!(back, ("will be enrolled as ta".into(), vec![]), "what he was limited to before he left is over");
+    assert_eq!(back, ("will be enrolled as ta".into(), vec![]), "re-enrolling clears the old section limit");
 }
 
 #[test]

@@ -202,13 +202,13 @@ fn staff_cannot_identify_anonymous_authors() {
                 let work = found(&part, &work);
                 seen += work.len();
                 let names = found(&part, &names);
-                assert!(work.is_empty() || names.is_empty(), "{staff} is told {work:?} together with {names:?}");
+                assert!(work.is_empty() || names.is_empty(), "{staff} sees {work:?} together with {names:?}");
             }
         }
-        assert!(seen > 5, "{staff} sees the work: {seen}");
+        assert!(seen > 5, "{staff} sees the work in only {seen} responses");
         for (_, question) in ["ada", "bob", &*ada, &*bob].into_iter().flat_map(Scene::questions_about) {
             let answer = response_bytes(&scene, staff, &*question);
-            assert_eq!(found(&answer, &work), [""; 0], "{staff} asked by name");
+            assert_eq!(found(&answer, &work), [""; 0], "{staff} found anonymous work by its author");
         }
     }
     for event in &scene.events {
@@ -217,5 +217,5 @@ fn staff_cannot_identify_anonymous_authors() {
     let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "blind".into(), ..Default::default() };
     scene.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post));
     let responses = Scene::questions_about("bob").into_iter().flat_map(|(_, it)| scene.class.world.query("tom", &*it));
-    assert!(contains(&responses.collect::<Vec<_>>().concat(), "words-of-blind-work"), "now he is");
+    assert!(contains(&responses.collect::<Vec<_>>().concat(), "words-of-blind-work"), "posting grades reveals the author");
 }

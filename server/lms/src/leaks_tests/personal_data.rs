@@ -264,7 +264,7 @@ fn earlier_erasures_are_completed_after_upgrade() {
     class.world.raise_feature_level(levels::COMPLETE_DELETION);
     class.advance(0);
     assert_gone(&class, &["words-of-ada-alone"]);
-    assert_eq!(tables_with(&class, "kept-essay-of-bob"), [Submissions].into(), "bob was erased without his work");
+    assert_eq!(tables_with(&class, "kept-essay-of-bob"), [Submissions].into(), "erasing bob kept his work");
     class.advance(HOUR_MS);
     assert_ne!(disk_purge::requested_index(&class.world.store), Ok(0));
 }

@@ -247,12 +247,12 @@ fn leak_tests_cover_every_read_method() {
     let asked: Vec<&str> =
         scene.questions().into_iter().chain(Scene::questions_about("")).map(|(name, _)| name).collect();
     let reads: Vec<&str> = KINDS.iter().filter(|(_, kind)| *kind == "Read").map(|(method, _)| *method).collect();
-    assert!(reads.len() > 40, "the list of methods is read");
+    assert!(reads.len() > 40, "too few read methods were found");
     for method in reads {
         let is_asked = asked.contains(&&*format!("{method}Request"));
         assert!(
             is_asked || EXEMPT_METHODS.contains(&method),
-            "{method} is a new way to read: add it to `questions`, or say why not"
+            "add the new read {method} to `questions` or EXEMPT_METHODS"
         );
     }
 }

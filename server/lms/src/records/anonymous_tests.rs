@@ -116,11 +116,11 @@ fn names_are_hidden_until_grades_are_posted() {
         );
         assert_eq!(get_submission(&class, staff, "ada").unwrap_err(), "WRONG_STATE");
     }
-    assert_eq!(get_submission(&class, "ada", "").unwrap().submitter.unwrap().username, "ada", "one knows oneself");
+    assert_eq!(get_submission(&class, "ada", "").unwrap().submitter.unwrap().username, "ada", "students see their own name");
     assert_eq!(get_submission(&class, "ada", &number_of(&class, "bob")).unwrap_err(), "WRONG_ROLE");
     assert_eq!(grade(&mut class, "ada", 7).unwrap_err(), "WRONG_STATE");
     grade(&mut class, &ada, 7).unwrap();
-    assert_eq!(post(&mut class, &["ada"]).unwrap_err(), "WRONG_STATE", "one by one would tell who is who");
+    assert_eq!(post(&mut class, &["ada"]).unwrap_err(), "WRONG_STATE", "posting per student would reveal identities");
     assert_eq!(post(&mut class, &[]).unwrap(), 1);
     let names: Vec<String> =
         list_submissions(&class, "tom").into_iter().map(|row| row.submitter.unwrap().username).collect();
@@ -128,7 +128,7 @@ fn names_are_hidden_until_grades_are_posted() {
     assert_eq!(
         get_submission(&class, "tom", &ada).unwrap().submitter.unwrap().username,
         "ada",
-        "an open screen goes on"
+        "the anonymous number still resolves after posting"
     );
 }
 
@@ -297,16 +297,16 @@ fn changing_anonymous_grading_is_restricted() {
     assert_eq!(update(&mut class, "tom", settings()).unwrap_err(), "WRONG_ROLE");
     update(&mut class, "ines", settings()).unwrap();
     let bob = number_of(&class, "bob");
-    assert!(bob.starts_with(PREFIX), "who had handed in has a number, too");
-    assert_eq!(update(&mut class, "ines", open.clone()).unwrap_err(), "WRONG_STATE", "posting alone shows names");
+    assert!(bob.starts_with(PREFIX), "existing submitters get a number too");
+    assert_eq!(update(&mut class, "ines", open.clone()).unwrap_err(), "WRONG_STATE", "only posting grades may reveal names");
     grade(&mut class, &bob, 7).unwrap();
     post(&mut class, &[]).unwrap();
     update(&mut class, "ines", open).unwrap();
-    assert_eq!(update(&mut class, "ines", settings()).unwrap_err(), "WRONG_STATE", "they have been seen");
+    assert_eq!(update(&mut class, "ines", settings()).unwrap_err(), "WRONG_STATE", "the names were already revealed");
     let hide =
         v1::PostGradesRequest { course: "cs101".into(), assignment: SLUG.into(), hide: true, ..Default::default() };
     class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(hide)).unwrap();
-    assert_eq!(update(&mut class, "ines", settings()).unwrap_err(), "WRONG_STATE", "and are not forgotten");
+    assert_eq!(update(&mut class, "ines", settings()).unwrap_err(), "WRONG_STATE", "hiding grades doesn't restore anonymity");
 }
 
 #[test]
@@ -319,7 +319,7 @@ fn existing_submissions_are_numbered_in_batches() {
     }
     update(&mut class, "ines", settings()).unwrap();
     let numbered = |class: &Class| class.world.store.len(Table::AnonymousNumbers);
-    assert_eq!(numbered(&class), BATCH, "one command does a bounded part of it");
+    assert_eq!(numbered(&class), BATCH, "one command numbers only one batch");
     class.advance(0);
     assert_eq!(numbered(&class), BATCH + 1);
 }

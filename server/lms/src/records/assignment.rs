@@ -19,7 +19,7 @@ pub(crate) fn published_assignments(store: &dyn Store, course_id: &str) -> Resul
     let mut published = Vec::new();
     paging::each(store, tables::Assignments, &key1(course_id), MAX_ASSIGNMENTS, |mut assignment| {
         if !assignment.deleted && is_published(&assignment) {
-            assignment.settings.as_mut().expect("a published one has settings").description.clear();
+            assignment.settings.as_mut().expect("a published assignment has settings").description.clear();
             published.push(assignment);
         }
         Ok(())

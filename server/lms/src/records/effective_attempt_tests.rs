@@ -102,7 +102,7 @@ fn slow_upload_does_not_replace_newer_attempt() {
     assert_eq!(arrived.counted.unwrap().attempt, 1);
     assert_eq!(grader_view(&class).counted, arrived.counted);
     assert_eq!((cell(&class).attempts, cell(&class).needs_grading), (2, false));
-    assert_eq!(choose(&mut class, "ada", 2).unwrap().attempt, 2, "the student may say otherwise");
+    assert_eq!(choose(&mut class, "ada", 2).unwrap().attempt, 2, "the student can still choose attempt 2");
     assert_eq!(choose(&mut class, "ada", 0).unwrap().attempt, 1);
 }
 
@@ -147,14 +147,14 @@ fn gradebook_and_audit_reflect_the_chosen_attempt() {
     let seen = grader_view(&class);
     assert!(!seen.submission.unwrap().grade.unwrap().grade_matches_current_submission);
     submit(&mut class);
-    assert_eq!(grader_view(&class).counted.unwrap().attempt, 2, "a choice stands");
+    assert_eq!(grader_view(&class).counted.unwrap().attempt, 2, "the chosen attempt still counts");
     assert!(grade(&mut class, 2, 9, 1).grade_matches_current_submission);
     assert!(!cell(&class).needs_grading);
     let back = choose(&mut class, "ada", 0).unwrap();
     assert_eq!((back.attempt, back.because()), (1, CountsBecause::OnTime));
     assert!(cell(&class).needs_grading, "the grade is for attempt 2");
     choose(&mut class, "ada", 2).unwrap();
-    assert!(!cell(&class).needs_grading, "it has its grade already");
+    assert!(!cell(&class).needs_grading, "attempt 2 is already graded");
     let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
     let audit = class.world.query("ines", |view| crate::requests::audit::list_audit(view, &request)).unwrap().entries;
     let messages: Vec<_> = audit.iter().filter(|it| it.action == "submission.choose").map(|it| &*it.after).collect();
@@ -167,7 +167,7 @@ fn gradebook_and_audit_reflect_the_chosen_attempt() {
 #[test]
 fn student_can_only_choose_own_existing_attempt() {
     let mut class = class_past_due_date();
-    assert_eq!(choose(&mut class, "bob", 1).unwrap_err(), "NOT_FOUND", "bob has handed nothing in");
+    assert_eq!(choose(&mut class, "bob", 1).unwrap_err(), "NOT_FOUND", "bob has no submission");
     assert_eq!(choose(&mut class, "ada", 2).unwrap_err(), "NOT_FOUND");
     assert_eq!(choose(&mut class, "tom", 1).unwrap_err(), "WRONG_ROLE");
     assert_eq!(choose(&mut class, "eve", 1).unwrap_err(), "NOT_FOUND");
@@ -191,7 +191,7 @@ fn only_counted_attempt_spends_late_days() {
     assert_eq!(spent(&class), 0);
     choose(&mut class, "ada", 2).unwrap();
     assert_eq!(spent(&class), 2);
-    assert_eq!(grade(&mut class, 2, 8, 0).points_deducted, 0, "the bank pays");
+    assert_eq!(grade(&mut class, 2, 8, 0).points_deducted, 0, "late days cover the delay");
     choose(&mut class, "ada", 1).unwrap();
     assert_eq!(spent(&class), 0);
 }
@@ -204,14 +204,14 @@ fn switching_attempts_cannot_spend_late_days_twice() {
     class.world.now_ms += DAY_MS;
     submit(&mut class);
     choose(&mut class, "ada", 2).unwrap();
-    assert_eq!(grade(&mut class, 2, 8, 0).points_deducted, 0, "the bank pays");
+    assert_eq!(grade(&mut class, 2, 8, 0).points_deducted, 0, "late days cover the delay");
     choose(&mut class, "ada", 1).unwrap();
     let due_at_ms = class.world.now_ms - 26 * HOUR_MS;
     class.assignment("hw2", 10, |settings| settings.due_at_ms = Some(due_at_ms));
     assert_eq!(class.submit("ada", "hw2", "as late", "").unwrap().submission.unwrap().late_days, 2);
     choose(&mut class, "ada", 2).unwrap();
     let again = grader_view(&class).submission.unwrap().grade.unwrap();
-    assert_eq!((again.attempt, again.points_deducted), (2, 0), "it was submitted first");
+    assert_eq!((again.attempt, again.points_deducted), (2, 0), "the earlier submission gets the late days");
     let row = gradebook_rows::Row::read(&class.world.store, &class.course_id, &class.ada).unwrap();
     assert_eq!([1, 2].map(|number| row.cell(number).late_days), [2, 0]);
 }
@@ -225,7 +225,7 @@ fn only_recent_attempts_are_considered_for_selection() {
     }
     assert_eq!(choose(&mut class, "ada", 0).unwrap().attempt, 1);
     choose(&mut class, "ada", 2).unwrap();
-    assert_eq!(choose(&mut class, "ada", 0).unwrap().attempt, 202, "the one in time lies too far back");
+    assert_eq!(choose(&mut class, "ada", 0).unwrap().attempt, 202, "the on-time attempt is beyond the scan limit");
 }
 
 /// A simple reference implementation that returns the attempt that counts after the given actions.

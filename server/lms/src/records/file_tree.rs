@@ -30,7 +30,7 @@ pub(crate) fn chaining_value(chunk_index: u32, data: &[u8]) -> ChainingValue {
 /// Merges the chunks' chaining values, in file order, into the file's digest. Panics if there are fewer than two
 /// values.
 pub(crate) fn merge(values: &[ChainingValue]) -> blake3::Hash {
-    assert!(values.len() >= 2, "a file of one chunk has the chunk's own digest");
+    assert!(values.len() >= 2, "merging needs at least two chunks");
     let (left, right) = values.split_at(left_chunks(values.len()));
     merge_subtrees_root(&subtree(left), &subtree(right), Mode::Hash)
 }

@@ -63,7 +63,7 @@ fn late_deduction_applies_unless_waived() {
     assert_eq!(grade(&mut class, "hw1", 3, false).score, 5 * POINT, "the floor");
     let request = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
     let mine = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
-    assert_eq!(mine.total.unwrap().current, None, "and still hidden");
+    assert_eq!(mine.total.unwrap().current, None, "the grade is still hidden");
 }
 
 /// Work within the grace period isn't late. After the grace period, lateness is measured from the due date.
@@ -77,7 +77,7 @@ fn lateness_is_measured_from_due_date() {
     assert_eq!(grade(&mut class, "hw1", 1, false).points_deducted, 0);
     class.world.now_ms += 24 * HOUR_MS - 60_000;
     submit(&mut class, "hw1");
-    assert_eq!(grade(&mut class, "hw1", 2, false).points_deducted, POINT, "24 hours to the millisecond are one day");
+    assert_eq!(grade(&mut class, "hw1", 2, false).points_deducted, POINT, "exactly 24 hours count as one day");
     class.world.now_ms += 1;
     submit(&mut class, "hw1");
     assert_eq!(grade(&mut class, "hw1", 3, false).points_deducted, 2 * POINT);
@@ -91,11 +91,11 @@ fn submission_spends_only_available_late_days() {
     class.set_policy(daily_policy(3)).unwrap();
     class.world.now_ms += 27 * HOUR_MS;
     assert_eq!(submit(&mut class, "hw1"), 2);
-    assert_eq!(grade(&mut class, "hw1", 1, false).points_deducted, 0, "two of three days cover it");
-    assert_eq!(submit(&mut class, "hw1"), 2, "a later attempt spends instead, not as well");
+    assert_eq!(grade(&mut class, "hw1", 1, false).points_deducted, 0, "two of the three late days cover the delay");
+    assert_eq!(submit(&mut class, "hw1"), 2, "resubmitting doesn't spend late days twice");
     class.world.now_ms += 150 * HOUR_MS;
-    assert_eq!(submit(&mut class, "hw2"), 1, "one is left");
-    assert_eq!(grade(&mut class, "hw2", 1, false).points_deducted, 3 * POINT, "four days begun less one");
+    assert_eq!(submit(&mut class, "hw2"), 1, "only one late day is left");
+    assert_eq!(grade(&mut class, "hw2", 1, false).points_deducted, 3 * POINT, "four days late, minus one late day");
 }
 
 #[test]
@@ -107,7 +107,7 @@ fn excused_work_spends_no_late_days() {
     class.world.now_ms += 27 * HOUR_MS;
     assert_eq!(submit(&mut class, "hw1"), 2);
     class.set_override("hw1", "ada", v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() });
-    assert_eq!(submit(&mut class, "hw2"), 2, "they are there again");
+    assert_eq!(submit(&mut class, "hw2"), 2, "excusing hw1 refunds its late days");
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn waiver_applies_only_to_graded_attempt() {
     class.world.now_ms += 27 * HOUR_MS;
     submit(&mut class, "hw1");
     grade(&mut class, "hw1", 1, true);
-    assert_eq!(submit(&mut class, "hw1"), 2, "it waits for a grade of its own");
+    assert_eq!(submit(&mut class, "hw1"), 2, "the waiver doesn't cover a new attempt");
     assert_eq!(submit(&mut class, "hw2"), 0);
 }
 

@@ -45,7 +45,7 @@ fn bootstrap_invites_first_admin_once() {
     let mut world = World::new();
     assert_eq!(world.run::<()>("", bootstrap_command()), Ok(()));
     let cluster = lookup::cluster(&world.store).unwrap();
-    assert_eq!((cluster.cluster_id.as_str(), cluster.feature_level), ("c1", levels::NEWEST), "the level stays");
+    assert_eq!((cluster.cluster_id.as_str(), cluster.feature_level), ("c1", levels::NEWEST), "the feature level is unchanged");
     assert_eq!(cluster.founded_at_ms, world.now_ms);
     let record = by_username(&world.store, "ROOT").unwrap().unwrap();
     assert_eq!(record.code_hash, [7; 32]);
@@ -131,10 +131,10 @@ fn changing_sis_id_frees_old_id() {
     };
     assert_eq!((owner(&world, "S7").as_deref(), owner(&world, "sis-ada")), (Some("ada"), None));
     assert_eq!(run_update(&mut world, "root", sis_id("root", "S7")), Err("DUPLICATE_NAME".into()));
-    run_update(&mut world, "root", sis_id("ada", "S7")).expect("it is her own");
-    run_update(&mut world, "root", sis_id("root", "sis-ada")).expect("nobody has it any more");
+    run_update(&mut world, "root", sis_id("ada", "S7")).expect("a user can keep their own SIS id");
+    run_update(&mut world, "root", sis_id("root", "sis-ada")).expect("the old SIS id is free again");
     for user in ["ada", "root"] {
-        run_update(&mut world, "root", sis_id(user, "")).expect("any number of accounts may have none");
+        run_update(&mut world, "root", sis_id(user, "")).expect("empty SIS ids don't conflict");
     }
     assert_eq!((owner(&world, "S7"), owner(&world, "sis-ada"), owner(&world, "")), (None, None, None));
     let trail = world.query("root", |view| audit::list_audit(view, &ListAuditRequest::default())).unwrap().entries;

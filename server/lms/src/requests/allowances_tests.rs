@@ -116,7 +116,7 @@ fn retakes_are_limited() {
         let submission_types = vec![v1::SubmissionType::OnPaper.into()];
         class.assignment(slug, 10, |it| (it.retake, it.submission_types) = (Some(retake()), submission_types));
     }
-    assert!(is_accepted(&mut class, "redo1") && is_accepted(&mut class, "redo1"), "a student pays once");
+    assert!(is_accepted(&mut class, "redo1") && is_accepted(&mut class, "redo1"), "the allowance is charged only once");
     assert_eq!(grade(&mut class, "paper1", 0, 7), Ok(7));
     assert_eq!(class.submit("ada", "redo2", "work", "").unwrap_err(), "WRONG_STATE");
     assert_eq!(grade(&mut class, "paper2", 0, 7).unwrap_err(), "WRONG_STATE");

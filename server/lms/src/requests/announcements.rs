@@ -288,7 +288,7 @@ mod tests {
         assert!(class.world.events.is_empty(), "read already");
         assert_eq!(list(&class, "ada", 2, &token).unwrap().0, [("Welcome".into(), false)]);
         assert_eq!(list(&class, "bob", 2, &token).unwrap().0, [("Welcome".into(), true)]);
-        assert!(!first.unread, "its author knows it");
+        assert!(!first.unread, "the announcement is read for its author");
     }
 
     #[test]
@@ -336,7 +336,7 @@ mod tests {
         );
         class.world.now_ms += 1;
         let retitled = update(&mut class, "ines", "Room", "See you there.", Some(0)).unwrap();
-        assert_eq!((retitled.revision, retitled.original_body), (1, None), "its text is the first one");
+        assert_eq!((retitled.revision, retitled.original_body), (1, None), "a title edit stores no original body");
         assert_eq!(class.world.events.last().unwrap().audience, Audience::Course);
         assert_eq!(update(&mut class, "tom", "Room", "Room 7.", Some(0)).unwrap_err(), "STALE_REVISION");
         update(&mut class, "tom", "Room", "Room 7.", Some(1)).unwrap();

@@ -168,11 +168,11 @@ fn attachments_are_visible_only_if_assignment_is_visible() {
         |class: &Class, who: &str| class.world.query(who, |view| files::open_file(view, &attachments[0].file_id));
     assert_eq!(read(&class, "ada").unwrap_err(), "NOT_FOUND");
     assert!(read(&class, "tom").is_ok());
-    assert_eq!(update(&mut class, 2, settings(), None).unwrap().attachments.len(), 2, "kept when not named");
+    assert_eq!(update(&mut class, 2, settings(), None).unwrap().attachments.len(), 2, "attachments are kept if the update omits them");
     assert!(read(&class, "ada").is_ok());
     assert_eq!(read(&class, "eve").unwrap_err(), "NOT_FOUND");
     assert_eq!(update(&mut class, 3, settings(), Some(String::new())).unwrap().attachments, []);
-    assert!(read(&class, "ada").is_ok(), "an earlier version of the starter files");
+    assert!(read(&class, "ada").is_ok(), "earlier starter files stay readable");
     update(&mut class, 4, AssignmentSettings { published: false, ..settings() }, None).unwrap();
     assert_eq!(read(&class, "ada").unwrap_err(), "NOT_FOUND");
 }
@@ -214,13 +214,13 @@ fn shows_late_deduction_and_remaining_days() {
     assert_eq!(lateness(&class, "ada"), (Some(1_000), Some(3)));
     class.world.now_ms += 3 * HOUR_MS;
     class.submit("ada", "hw1", "two hours late", "").unwrap();
-    assert_eq!(lateness(&class, "ada"), (Some(1_000), Some(2)), "she has spent one");
-    assert_eq!(lateness(&class, "bob"), (Some(1_000), Some(3)), "and bob none");
+    assert_eq!(lateness(&class, "ada"), (Some(1_000), Some(2)), "ada has spent one late day");
+    assert_eq!(lateness(&class, "bob"), (Some(1_000), Some(3)), "bob has spent no late days");
     let request = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
     let grades = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
-    assert_eq!(grades.late_days_left, Some(2), "her grades say the same");
+    assert_eq!(grades.late_days_left, Some(2), "the grade list shows the same late days");
     class.set_override("hw1", "bob", v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() });
-    assert_eq!(lateness(&class, "bob"), (None, None), "what he is excused from cannot be late");
+    assert_eq!(lateness(&class, "bob"), (None, None), "excused work has no late penalty");
 }
 
 /// Creates `hw1`, which opens in an hour and has one attachment. Returns the attachment's file id.
@@ -246,7 +246,7 @@ fn create_unopened_assignment(class: &mut Class) -> String {
 fn can_read_content(class: &Class, who: &str, file_id: &str) -> [bool; 3] {
     let has_content = |assignment: v1::Assignment| {
         let settings = assignment.settings.unwrap();
-        assert_eq!((&*settings.title, settings.points_possible), ("Homework", 10 * POINT), "these are no secret");
+        assert_eq!((&*settings.title, settings.points_possible), ("Homework", 10 * POINT), "title and points stay visible");
         assert!(settings.due_at_ms.is_some() && settings.unlock_at_ms.is_some());
         let has_description = settings.description == "Prove it.";
         assert_eq!(
@@ -321,14 +321,14 @@ fn assignment_is_over_after_due_date() {
     class.submit("ada", "hw1", "in time", "").unwrap();
     let in_time_until_ms = now_ms + HOUR_MS + i64::from(limits::GRACE_SECONDS) * 1000;
     class.world.now_ms = in_time_until_ms;
-    assert_eq!(is_over(&class), [false, false], "within the grace");
+    assert_eq!(is_over(&class), [false, false], "within the grace period");
     class.world.now_ms = in_time_until_ms + 1;
-    assert_eq!(is_over(&class), [true, false], "bob can hand in late");
+    assert_eq!(is_over(&class), [true, false], "bob can still submit late");
     let paper = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "paper".into() };
     let paper = class.world.query("bob", |view| get_assignment(view, &paper)).unwrap().assignment.unwrap();
-    assert!(paper.mine.unwrap().over, "nothing is handed in here");
+    assert!(paper.mine.unwrap().over, "an on-paper assignment is over once due");
     class.world.now_ms = lock_at_ms + 1;
-    assert_eq!(is_over(&class), [true, true], "nothing is taken any more");
+    assert_eq!(is_over(&class), [true, true], "the assignment is locked");
 
     class.world.now_ms = in_time_until_ms + 1;
     class.submit("bob", "hw1", "late", "").unwrap();
@@ -345,7 +345,7 @@ fn assignment_without_due_date_ends_on_close() {
     class.assignment("hw1", 10, |it| (it.due_at_ms, it.lock_at_ms) = (None, Some(lock_at_ms)));
     let is_over = |class: &Class| get(class, "ada").unwrap().mine.unwrap().over;
     class.world.now_ms = lock_at_ms;
-    assert!(!is_over(&class), "it can be handed in");
+    assert!(!is_over(&class), "submissions are still accepted");
     class.world.now_ms += 1;
     assert!(is_over(&class));
 }

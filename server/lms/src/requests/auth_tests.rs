@@ -114,7 +114,7 @@ fn code_from_operator_reactivates_suspended_admin() {
     assert_eq!(
         issue(&mut world, "", "boss", 1, vec![1; 32]),
         Err("ACCOUNT_INACTIVE".into()),
-        "not by the old password"
+        "the old password can't be used to sign in"
     );
     suspend(&mut world, "boss");
     assert_eq!(activate(&mut world, "boss", vec![8; 32], vec![1; 32]), Err("BAD_CREDENTIALS".into()));
@@ -130,7 +130,7 @@ fn named_token_belongs_to_caller() {
     let response = issue(&mut world, "ada", "root", 0, vec![1; 32]).unwrap();
     assert_eq!(response.user.unwrap().username, "ada");
     assert_eq!(issue(&mut world, "", "ada", 0, vec![2; 32]), Err("NOT_SIGNED_IN".into()));
-    assert_eq!(issue(&mut world, "ada", "ada", 0, vec![1; 32]), Err("INVALID_ARGUMENT".into()), "a hash used before");
+    assert_eq!(issue(&mut world, "ada", "ada", 0, vec![1; 32]), Err("INVALID_ARGUMENT".into()), "a token hash can't be reused");
 }
 
 /// Named tokens are never evicted.
@@ -185,7 +185,7 @@ fn activation_consumes_code_and_activates_enrollments() {
     assert_eq!(enrollment.state(), lectern_proto::v1::EnrollmentState::Active);
     assert_eq!(lookup::course(&world.store, "cs101").unwrap().unwrap().student_count, 1);
     assert_eq!(activate(&mut world, "bob", vec![9; 32], vec![2; 32]), Err("BAD_CREDENTIALS".into()), "used already");
-    assert_eq!(activate(&mut world, "bob", Vec::new(), vec![2; 32]), Err("BAD_CREDENTIALS".into()), "no open code");
+    assert_eq!(activate(&mut world, "bob", Vec::new(), vec![2; 32]), Err("BAD_CREDENTIALS".into()), "bob has no pending code");
 }
 
 #[test]

@@ -42,7 +42,7 @@ fn lists_upcoming_dates_in_order() {
         [("past", DateKind::Due), ("soon", DateKind::Due), ("exam", DateKind::Opens), ("exam", DateKind::Closes)];
     assert_eq!(all, expected.map(|(slug, kind)| (slug.to_owned(), kind)));
     assert_eq!(dates(&class, "eve", &ListDatesRequest::default()), []);
-    assert_eq!(dates(&class, "root", &ListDatesRequest::default()), [], "an admin takes part in nothing");
+    assert_eq!(dates(&class, "root", &ListDatesRequest::default()), [], "the admin is not enrolled in any course");
     let named = ListDatesRequest { course: "cs101".into(), ..ListDatesRequest::default() };
     assert_eq!(class.world.query("eve", |view| list_dates(view, &named)).unwrap_err(), "NOT_FOUND");
     assert_eq!(dates(&class, "root", &named), upcoming);

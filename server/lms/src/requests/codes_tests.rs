@@ -161,7 +161,7 @@ fn operator_issues_codes_only_for_admins() {
     let root = account::existing(&world.store, "root").unwrap();
     assert_eq!(root.code_hash, [8; 32]);
     let owner = Audience::User(root.user.unwrap().user_id);
-    assert!(world.events.iter().any(|event| event.audience == owner), "the owner hears of it");
+    assert!(world.events.iter().any(|event| event.audience == owner), "the account's owner is notified");
     for (username, create) in [("ines", false), ("ines", true), ("eve", false)] {
         assert_eq!(set_by_operator(&mut world, username, create), Err("NOT_FOUND".into()), "{username}");
     }
@@ -218,7 +218,7 @@ fn valid_code_is_renewed_only_on_request() {
     issue(&mut world, "ines", "cs101", &["bob"]).unwrap();
     assert_eq!((code_counts(&world, "ines", false), code_counts(&world, "ines", true)), (Ok((0, 0, 1)), Ok((1, 0, 0))));
     world.now_ms += DAY_MS;
-    assert_eq!(code_counts(&world, "ines", false), Ok((1, 0, 0)), "it has expired");
+    assert_eq!(code_counts(&world, "ines", false), Ok((1, 0, 0)), "the code has expired");
 }
 
 #[test]
@@ -243,5 +243,5 @@ fn changing_account_rights_revokes_code() {
     let promote = UpdateUserRequest { user: "bob".into(), rights: Some(ADMIN), ..UpdateUserRequest::default() };
     world.run::<UpdateUserResponse>("root", Body::UpdateUser(promote)).unwrap();
     let record = account::existing(&world.store, "bob").unwrap();
-    assert!(record.code_hash.is_empty(), "ines must not become an administrator with it");
+    assert!(record.code_hash.is_empty(), "the code must not give ines admin access");
 }

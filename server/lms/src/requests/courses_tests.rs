@@ -82,7 +82,7 @@ fn create_course_is_idempotent() {
     let first = world.run_with_key("ines", "k1", body());
     assert_eq!(world.run_with_key("ines", "k1", body()), first);
     assert_eq!(world.store.len(Table::Courses), 1);
-    assert!(world.events.is_empty(), "a repetition tells watchers nothing");
+    assert!(world.events.is_empty(), "a retry emits no events");
 }
 
 #[test]
@@ -149,7 +149,7 @@ fn update_rejects_stale_revision() {
     assert_eq!(lookup::course(&world.store, "cs101").unwrap().unwrap().syllabus, "Loops.");
     assert_eq!(write(&mut world, "Loops.", Some(1)), Ok(1), "nothing was changed");
     assert_eq!(write(&mut world, "Loops and proofs.", Some(1)), Ok(2));
-    assert_eq!(write(&mut world, "Proofs.", None), Ok(3), "a user who names no revision means any");
+    assert_eq!(write(&mut world, "Proofs.", None), Ok(3), "omitting the revision skips the conflict check");
 }
 
 /// A course that was ever published counts as published, even if it is unpublished now. Deleting a course frees its
@@ -161,7 +161,7 @@ fn only_admins_delete_published_course() {
     move_to(&mut world, "ines", CourseState::Available).unwrap();
     assert_eq!(move_to(&mut world, "ines", CourseState::Deleted), Err("WRONG_ROLE".into()));
     move_to(&mut world, "ines", CourseState::Unpublished).unwrap();
-    assert_eq!(move_to(&mut world, "ines", CourseState::Deleted), Err("WRONG_ROLE".into()), "they saw it before");
+    assert_eq!(move_to(&mut world, "ines", CourseState::Deleted), Err("WRONG_ROLE".into()), "the course was published before");
     move_to(&mut world, "root", CourseState::Deleted).unwrap();
     assert_eq!(move_to(&mut world, "root", CourseState::Available), Err("NOT_FOUND".into()));
     assert_eq!((slugs(&world, "ines", false), slugs(&world, "root", true)), (Ok(vec![]), Ok(vec![])));
@@ -225,7 +225,7 @@ fn check_course_validates_without_creating() {
     assert_eq!(check(&world, "ines", create_request("cs101"), false), Ok(()));
     assert_eq!(world.store.len(Table::Courses), 0);
     let for_ada = CreateCourseRequest { instructor: "ada".into(), ..create_request("cs101") };
-    assert_eq!(check(&world, "ines", for_ada.clone(), false), refused("WRONG_ROLE"), "she could not fill it");
+    assert_eq!(check(&world, "ines", for_ada.clone(), false), refused("WRONG_ROLE"), "ines can't create a course for another instructor");
     assert_eq!(check(&world, "root", for_ada, false), Ok(()));
     create_as(&mut world, "ines", create_request("cs101")).unwrap();
     assert_eq!(check(&world, "ines", create_request("cs101"), false), refused("DUPLICATE_NAME"));

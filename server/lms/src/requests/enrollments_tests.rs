@@ -237,7 +237,7 @@ fn filters_members_by_partial_name() {
     };
     assert_eq!(found("ines", "TOM"), ["tom"]);
     assert_eq!(found("ada", "name of i"), ["ines"]);
-    assert_eq!(found("ada", "bob"), [""; 0], "who is no member is not found");
+    assert_eq!(found("ada", "bob"), [""; 0], "non-members are not found");
 }
 
 #[test]

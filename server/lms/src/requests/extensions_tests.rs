@@ -110,7 +110,7 @@ fn older_request_cannot_replace_newer_submission() {
     let second = class.submit("ada", "hw1", "better", "").unwrap().extension_request.unwrap();
     decide(&mut class, "ines", &second.request_id, true).unwrap();
     assert_eq!(decide(&mut class, "ines", &first.request_id, true).unwrap_err(), "WRONG_STATE");
-    assert_eq!(list(&class, "tom", true).len(), 1, "it is still to be decided");
+    assert_eq!(list(&class, "tom", true).len(), 1, "the request is still pending");
     decide(&mut class, "ines", &first.request_id, false).unwrap();
 }
 

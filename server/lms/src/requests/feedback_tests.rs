@@ -65,7 +65,7 @@ fn preview_matches_saved_result() {
     assert!(previewed.changes.iter().all(|change| change.changed && change.before.is_none()));
 
     let again = save(&mut class, "tom", request).unwrap();
-    assert!(again.changes.iter().all(|change| !change.changed), "the same once more changes nothing: {again:?}");
+    assert!(again.changes.iter().all(|change| !change.changed), "repeating the request changes nothing: {again:?}");
 }
 
 /// Below feature level 10, an upload session doesn't store whether its files are executable.
@@ -167,7 +167,7 @@ fn student_can_open_files_after_posting() {
     assert_eq!(
         (grade.score, &*grade.feedback_files[0].name),
         (8 * POINT, "remarks.txt"),
-        "another score keeps the files"
+        "changing the score keeps the files"
     );
 
     let without_files = StudentFeedback { attempt: 1, base_revision: 2, replace_files: true, ..row("ada", 8) };

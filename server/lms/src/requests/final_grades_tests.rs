@@ -55,7 +55,7 @@ fn override_is_hidden_until_course_completes() {
     class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
     set(&mut class, "ines", Some(9_000), 0).unwrap();
     let for_staff = |event: &crate::Event| matches!(event.audience, Audience::Staff | Audience::StaffOf(_));
-    assert!(class.world.events.iter().all(for_staff), "no event tells of it");
+    assert!(class.world.events.iter().all(for_staff), "events go only to staff");
     assert_eq!((student_total(&class).r#override, student_total(&class).r#final), (None, Some(5_000)));
     class.set_course_state(CourseState::Completed);
     assert_eq!((student_total(&class).r#override, student_total(&class).override_revision), (Some(9_000), 0));

@@ -129,7 +129,7 @@ fn assignment_cannot_use_unknown_group() {
     let run = |class: &mut Class, who: &str| -> RunResult<v1::UpdateAssignmentResponse> {
         class.world.run(who, Body::UpdateAssignment(moved.clone()))
     };
-    assert_eq!(run(&mut class, "tom").unwrap_err(), "WRONG_ROLE", "what counts how much is the instructor's");
+    assert_eq!(run(&mut class, "tom").unwrap_err(), "WRONG_ROLE", "only instructors can set group weights");
     run(&mut class, "ines").unwrap();
 }
 
@@ -180,7 +180,7 @@ fn update_ignores_deleted_assignment_in_never_drop_list() {
             class.world.run("ines", Body::UpdateAssignmentGroup(request));
         response.map(|response| response.group.unwrap().settings.unwrap().never_drop)
     };
-    assert_eq!(update(&["hw9".into()]).unwrap_err(), "NOT_FOUND", "there never was one");
+    assert_eq!(update(&["hw9".into()]).unwrap_err(), "NOT_FOUND", "hw9 doesn't exist");
     assert!(update(&settings.never_drop).unwrap().is_empty());
 }
 
@@ -196,15 +196,15 @@ fn student_totals_include_only_posted_grades() {
     post(&mut class, "hw1");
     post(&mut class, "hw2");
     let some = my_grades(&class, 0);
-    assert_eq!(some.total.unwrap().current, Some(2_000), "hw2 is dropped; of hw3 nothing shows");
+    assert_eq!(some.total.unwrap().current, Some(2_000), "hw2 is dropped and hw3 is not posted");
     post(&mut class, "hw3");
     let all = my_grades(&class, 1);
     assert_eq!(all.grades.len(), 1, "totals are of the whole course, not of the page");
     assert_eq!(all.total.as_ref().unwrap().current, Some(5_500), "11 of 20");
-    assert_eq!(all.total.unwrap().r#final, Some(3_300), "60 % of that, and nothing of the exam");
+    assert_eq!(all.total.unwrap().r#final, Some(3_300), "60 % of 11/20, and zero for the exam");
     let dropped: Vec<bool> = my_grades(&class, 0).grades.iter().map(|row| row.dropped).collect();
     assert_eq!(dropped, [false, true, false, false]);
-    assert_eq!(all.group_totals.len(), 3, "the last is of what is in no group");
+    assert_eq!(all.group_totals.len(), 3, "the last total is for ungrouped assignments");
     assert_eq!((all.group_totals[0].current_score, all.group_totals[0].current_possible), (11 * POINT, 20 * POINT));
 }
 
@@ -221,7 +221,7 @@ fn staff_totals_include_unposted_grades() {
     assert_eq!(book.columns[3].group_id, book.groups[1].group_id);
     class.world.now_ms += 2 * HOUR_MS;
     let home = class.world.query("ada", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
-    assert_eq!(home.courses[0].current_percent, None, "nothing of it is posted");
+    assert_eq!(home.courses[0].current_percent, None, "no grades are posted");
 }
 
 #[test]

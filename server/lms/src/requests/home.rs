@@ -79,7 +79,7 @@ fn course_summary(
         code: access.course.code.clone(),
         title: access.course.title.clone(),
         my_type: u32::try_from(i32::from(access.enrollment_type())).unwrap_or(0),
-        unread_announcements: u32::try_from(announcements.len()).expect("a few hundred are looked at"),
+        unread_announcements: u32::try_from(announcements.len()).expect("the announcement scan is bounded"),
         unread_messages: counts.unread_messages,
         term: term::find(view.store, &access.course.term)?,
         done: access.has_completed(),
@@ -276,7 +276,7 @@ mod tests {
             due(&class, "ada"),
             expected.map(|(slug, submitted, missing)| (slug.to_owned(), submitted, missing))
         );
-        assert_eq!(due(&class, "tom"), [], "staff hand nothing in");
+        assert_eq!(due(&class, "tom"), [], "staff have no work due");
         class.set_course_state(CourseState::Completed);
         assert_eq!(due(&class, "ada"), [], "nothing is due any more");
     }
@@ -302,7 +302,7 @@ mod tests {
         let key = key2(&quiz, &class.ada);
         class.put_raw(Table::OpenQuizAttempts, key, 1_u32.to_be_bytes().into());
         assert_eq!(due(&class, "ada"), [("q1".to_owned(), false, false)]);
-        assert!(home(&class, "ada").due[0].under_way, "its time runs");
+        assert!(home(&class, "ada").due[0].under_way, "the attempt is in progress");
         assert_eq!(due(&class, "bob"), []);
     }
 
@@ -332,9 +332,9 @@ mod tests {
         set_grade(&mut class, "hw1", "ada", false);
         assert_eq!(home(&class, "ada").grades, []);
         assert_eq!(home(&class, "ada").courses[0].current_possible, 0);
-        assert_eq!(home(&class, "ada").due[0].score, None, "not in the list of what is due, either");
+        assert_eq!(home(&class, "ada").due[0].score, None, "the due list hides the unposted score");
         post_hw1_grades(&mut class);
-        assert_eq!(home(&class, "ada").due[0].score, Some(7 * POINT), "what is due says that it is graded");
+        assert_eq!(home(&class, "ada").due[0].score, Some(7 * POINT), "the due list shows the posted score");
         assert_eq!(home(&class, "bob").due[0].score, None);
         assert_eq!(home(&class, "ada").grades.len(), 1);
         assert_eq!(home(&class, "bob").grades, []);

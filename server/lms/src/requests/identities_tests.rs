@@ -84,7 +84,7 @@ fn first_sign_in_activates_account_and_enrollment() {
     assert_eq!((&*user.username, &*user.name, &*user.email), ("ada", "Name of ada", "a.lovelace@uni.example"));
     let state = enrollment::find(&world.store, &course_id, &ada).unwrap().unwrap().state();
     assert_eq!((user.state(), state), (UserState::Active, EnrollmentState::Active));
-    assert!(record(&world, "ada").code_hash.is_empty(), "a code on paper opens the account no longer");
+    assert!(record(&world, "ada").code_hash.is_empty(), "the one-time code is revoked");
 }
 
 #[test]
@@ -138,7 +138,7 @@ fn right_to_create_courses_depends_on_group_membership() {
     let by_hand = UpdateUserRequest { user: "bob".into(), rights, ..UpdateUserRequest::default() };
     world.run::<UpdateUserResponse>("root", Body::UpdateUser(by_hand)).unwrap();
     assert!(may_create(sign_in(&mut world, staff).unwrap()));
-    assert!(may_create(sign_in(&mut world, claims("uuid-2", "bob", "")).unwrap()), "an administrator gave it");
+    assert!(may_create(sign_in(&mut world, claims("uuid-2", "bob", "")).unwrap()), "a right granted by an admin is kept");
 }
 
 #[test]
@@ -175,7 +175,7 @@ fn only_last_admin_keeps_local_password() {
     sign_in(&mut world, claims("uuid-8", "boss", "sis-boss")).unwrap();
     let has_password = |username| !record(&world, username).password_hash.is_empty();
     assert_eq!([has_password("bob"), has_password("root"), has_password("boss")], [false, false, true]);
-    assert_eq!(record(&world, "root").password_version, 2, "a sign-in under way with the old one fails");
+    assert_eq!(record(&world, "root").password_version, 2, "in-flight sign-ins with the old password fail");
 }
 
 #[test]

@@ -36,7 +36,7 @@ fn invitee_can_accept_or_decline() {
     assert_eq!(answer(&mut class, "eve", true).unwrap_err(), "NOT_FOUND");
     invite(&mut class, "eve");
     assert_eq!(courses(&class, "eve"), (vec!["hist1".into()], vec![("cs101".into(), EnrollmentState::Invited)]));
-    assert_eq!(answer(&mut class, "ada", true).unwrap_err(), "NOT_FOUND", "she takes part already");
+    assert_eq!(answer(&mut class, "ada", true).unwrap_err(), "NOT_FOUND", "ada is already enrolled");
     assert_eq!(answer(&mut class, "eve", false).unwrap(), EnrollmentState::Deleted);
     assert_eq!(courses(&class, "eve").1, []);
     assert_eq!(answer(&mut class, "eve", true).unwrap_err(), "NOT_FOUND");

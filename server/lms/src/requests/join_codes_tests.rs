@@ -54,13 +54,13 @@ fn code_enrolls_student_in_its_section() {
     assert_eq!((&*joined.course_slug, &*joined.section), ("cs101", "A"));
     let eve = enrollment(&class, "eve").unwrap();
     assert_eq!((eve.r#type(), eve.state()), (EnrollmentType::Student, EnrollmentState::Active));
-    assert_eq!(join(&mut class, "eve", 1).unwrap(), joined, "asked again, as after a lost answer");
+    assert_eq!(join(&mut class, "eve", 1).unwrap(), joined, "joining is idempotent");
     assert_eq!(join(&mut class, "ada", 1).unwrap_err(), "DUPLICATE_NAME", "she is in another section");
-    assert_eq!(join(&mut class, "tom", 1).unwrap_err(), "DUPLICATE_NAME", "a Ta does not become a student");
+    assert_eq!(join(&mut class, "tom", 1).unwrap_err(), "DUPLICATE_NAME", "a TA can't join as a student");
     assert_eq!(enrollment(&class, "tom").unwrap().r#type(), EnrollmentType::Ta);
     let list = v1::ListJoinCodesRequest { course: "cs101".into(), ..Default::default() };
     let listed = class.world.query("ines", |view| list_join_codes(view, &list)).unwrap().join_codes;
-    assert_eq!(listed[0].uses, 1, "repeated and refused ones use nothing up");
+    assert_eq!(listed[0].uses, 1, "repeated and rejected joins don't count as uses");
     assert_eq!(class.world.query("tom", |view| list_join_codes(view, &list)).unwrap_err(), "WRONG_ROLE");
 }
 
@@ -81,7 +81,7 @@ fn section_of_invitation_wins_over_section_of_code() {
         class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(request)).unwrap();
         let joined = join(&mut class, user, 1).unwrap();
         assert_eq!(joined.section, expected_section);
-        assert_eq!(join(&mut class, user, 1).unwrap(), joined, "asked again, as after a lost answer");
+        assert_eq!(join(&mut class, user, 1).unwrap(), joined, "joining is idempotent");
     }
 }
 
@@ -91,7 +91,7 @@ fn unusable_codes_get_the_same_refusal() {
     for number in 0..4 {
         class.world.person(&format!("new{number}"), AccountRights::default());
     }
-    assert_eq!(join(&mut class, "new0", 1).unwrap_err(), "BAD_CREDENTIALS", "there is none");
+    assert_eq!(join(&mut class, "new0", 1).unwrap_err(), "BAD_CREDENTIALS", "the join code doesn't exist");
     create_code(&mut class, "ines", 1, 1).unwrap();
     join(&mut class, "new0", 1).unwrap();
     assert_eq!(join(&mut class, "new1", 1).unwrap_err(), "BAD_CREDENTIALS", "used up");
@@ -107,7 +107,7 @@ fn unusable_codes_get_the_same_refusal() {
     assert_eq!(join(&mut class, "new2", 3).unwrap_err(), "BAD_CREDENTIALS", "expired");
     create_code(&mut class, "ines", 4, 0).unwrap();
     class.set_course_state(CourseState::Completed);
-    assert_eq!(join(&mut class, "new3", 4).unwrap_err(), "BAD_CREDENTIALS", "nobody joins what is over");
+    assert_eq!(join(&mut class, "new3", 4).unwrap_err(), "BAD_CREDENTIALS", "a completed course can't be joined");
 }
 
 #[test]

@@ -87,7 +87,7 @@ fn grade_email_is_sent_once() {
     let MailTask { course_id, subject, last_index } = before;
     let done = vec![DoneMailMark { course_id, subject, last_index }];
     note(&mut class, NoteMail { done, ..NoteMail::default() });
-    assert_eq!(pending_emails(&class).len(), 2, "the mark stays, since another grade came after it was read");
+    assert_eq!(pending_emails(&class).len(), 2, "a newer grade keeps the mail task pending");
     send(&mut class);
     assert_eq!((pending_emails(&class), class.world.store.len(Table::MailMarks)), (vec![], 0));
     class.world.now_ms += 1;
@@ -137,7 +137,7 @@ fn unread_staff_answer_causes_email() {
     };
     send(&mut class);
     reply(&mut class, "bob");
-    assert_eq!(pending_emails(&class), [], "a classmate's words may be no answer");
+    assert_eq!(pending_emails(&class), [], "a classmate's reply sends no email");
     reply(&mut class, "tom");
     assert_eq!(pending_emails(&class), [expected_email("ada", MailKind::Answer, "1")]);
     send(&mut class);
@@ -190,7 +190,7 @@ fn reminder_is_sent_one_day_before_due() {
     assert_eq!(
         pending_emails(&class),
         [expected_email("bob", MailKind::Due, "hw1")],
-        "another due date is another reminder"
+        "a new due date triggers a new reminder"
     );
 }
 

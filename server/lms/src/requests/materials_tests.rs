@@ -207,7 +207,7 @@ fn student_who_reopens_material_is_counted_once() {
         class.world.run::<v1::MarkOpenedResponse>(who, Body::MarkOpened(request)).unwrap();
     }
     assert!(get(&class, "ada", "a").unwrap().opened);
-    assert_eq!(get(&class, "ada", "a").unwrap().opened_count, 0, "not for students");
+    assert_eq!(get(&class, "ada", "a").unwrap().opened_count, 0, "the open count is hidden from students");
     let staff_view = get(&class, "tom", "a").unwrap();
     assert_eq!((staff_view.opened, staff_view.opened_count), (false, 2));
 }
@@ -237,7 +237,7 @@ fn staff_see_when_students_first_opened_material() {
     let (second, end) = openings("tom", &token).unwrap();
     assert_eq!([first, second], [[("ada".to_owned(), 2)], [("bob".to_owned(), 1)]]);
     assert_eq!(end, "");
-    assert_eq!(openings("ada", "").unwrap_err(), "WRONG_ROLE", "students do not look at one another");
+    assert_eq!(openings("ada", "").unwrap_err(), "WRONG_ROLE", "students can't list who opened a material");
 }
 
 #[test]

@@ -66,20 +66,20 @@ fn notifies_when_grade_is_posted_or_changed() {
     class.assignment("hw1", 10, |_| {});
     let grade_notification = [(NotificationKind::Grade, "Title of hw1".to_owned())];
     grade(&mut class, 7, 0);
-    assert_eq!(list_unread(&class, "ada"), [], "it is hidden");
+    assert_eq!(list_unread(&class, "ada"), [], "a hidden grade causes no notification");
     class.world.now_ms += 1;
     post(&mut class);
     assert_eq!(list_unread(&class, "ada"), grade_notification);
     assert_eq!((list_unread(&class, "bob"), list_unread(&class, "tom")), (vec![], vec![]));
     let id = listed(&class, "ada", true).remove(0).id;
     mark(&mut class, "ada", MarkReadRequest { notification_ids: vec![id], ..MarkReadRequest::default() });
-    assert_eq!(class.world.events.len(), 1, "other windows of hers hear of it");
+    assert_eq!(class.world.events.len(), 1, "ada's other sessions receive an event");
     assert_eq!((list_unread(&class, "ada"), listed(&class, "ada", false).len()), (vec![], 1));
     class.world.now_ms += 1;
     grade(&mut class, 8, 1);
     assert_eq!(list_unread(&class, "ada"), grade_notification);
     class.world.now_ms += MAX_AGE_MS + 1;
-    assert_eq!(listed(&class, "ada", false), [], "it is no news any more");
+    assert_eq!(listed(&class, "ada", false), [], "the notification has expired");
 }
 
 #[test]

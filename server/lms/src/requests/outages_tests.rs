@@ -115,7 +115,7 @@ fn extension_skips_manually_edited_date() {
     class.set_due_date("hw2", noon + 200 * 60_000);
     let more = extend(&mut class, "ines", extension(noon, 24, 2), "").unwrap();
     let due: Vec<_> = moved(&more, noon).into_iter().map(|(slug, _, due, _)| (slug, due)).collect();
-    assert_eq!(due, [("hw1".to_owned(), Some(241)), ("hw2".to_owned(), None)], "its lock date goes on alone");
+    assert_eq!(due, [("hw1".to_owned(), Some(241)), ("hw2".to_owned(), None)], "only the lock date of hw2 moves");
 }
 
 #[test]

@@ -99,7 +99,7 @@ fn missing_status_uses_overridden_due_date() {
     let later = OverrideSettings { due: Some(at(class.world.now_ms + 5 * HOUR_MS)), ..OverrideSettings::default() };
     set(&mut class, "ines", request("ada", "", 0, later)).unwrap();
     class.world.now_ms += 2 * HOUR_MS;
-    assert_eq!([cell(&class, 0).missing, cell(&class, 1).missing], [false, true], "ada has until later");
+    assert_eq!([cell(&class, 0).missing, cell(&class, 1).missing], [false, true], "ada has an extension");
     assert_eq!([state(&class, "ada").missing, state(&class, "bob").missing], [false, true]);
     class.world.now_ms += 5 * HOUR_MS;
     assert!(cell(&class, 0).missing && state(&class, "ada").missing);
@@ -218,5 +218,5 @@ fn latest_section_due_date_wins() {
     assert_eq!(state(&class, "ada").due_at_ms, Some(now_ms + 4 * HOUR_MS));
     let own = OverrideSettings { due: Some(at(now_ms + 2 * HOUR_MS)), ..OverrideSettings::default() };
     set(&mut class, "ines", request("ada", "", 0, own)).unwrap();
-    assert_eq!(state(&class, "ada").due_at_ms, Some(now_ms + 2 * HOUR_MS), "their own goes before both");
+    assert_eq!(state(&class, "ada").due_at_ms, Some(now_ms + 2 * HOUR_MS), "a student's override beats both sections' dates");
 }

@@ -90,7 +90,7 @@ fn receipt_requires_signing_key_and_permission() {
     assert_eq!(receipt(&class, "tom", "ada"), Ok(own));
     assert_eq!(receipt(&class, "bob", "ada").unwrap_err(), "WRONG_ROLE");
     assert_eq!(receipt(&class, "eve", "ada").unwrap_err(), "NOT_FOUND");
-    assert_eq!(receipt(&class, "bob", "").unwrap_err(), "NOT_FOUND", "bob has handed nothing in");
+    assert_eq!(receipt(&class, "bob", "").unwrap_err(), "NOT_FOUND", "bob has no submission");
 }
 
 #[test]

@@ -54,7 +54,7 @@ fn export_is_refused_while_anonymous_grades_are_unposted() {
     let mut class = Class::new();
     class.assignment("blind", 10, |settings| settings.anonymous_grading = true);
     class.submit("ada", "blind", "my work", "").unwrap();
-    assert!(export(&class, "ines", false).is_ok(), "it counts as any work without a grade");
+    assert!(export(&class, "ines", false).is_ok(), "the submission is treated as ungraded work");
     let (course, assignment) = ("cs101".to_owned(), "blind".to_owned());
     let list =
         v1::ListSubmissionsRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };

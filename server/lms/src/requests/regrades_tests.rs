@@ -135,9 +135,9 @@ fn every_reply_and_decision_causes_a_notification() {
     class.world.run::<v1::ReplyThreadResponse>("ada", reply("The third.")).unwrap();
     assert_eq!(unread(&class, "tom"), 1);
     decide(&mut class, "tom", None).unwrap();
-    assert_eq!(unread(&class, "ada"), 1, "of the decision");
+    assert_eq!(unread(&class, "ada"), 1, "ada is notified of the decision");
     class.world.run::<v1::ReplyThreadResponse>("ada", reply("Thank you.")).unwrap();
-    assert_eq!(unread(&class, "tom"), 1, "also after the decision");
+    assert_eq!(unread(&class, "tom"), 1, "replies still notify after the decision");
     assert_eq!(regrade_seen_by(&class, "ada").outcome(), RegradeOutcome::Denied, "which stands");
 }
 
@@ -172,17 +172,17 @@ fn request_is_assigned_to_original_grader_after_curve() {
         ..Default::default()
     };
     let refused = class.world.expect_refusal("tom", Body::SetGrade(stale)).message;
-    assert!(refused.contains("(ines) has graded this"), "whose change that was: {refused}");
+    assert!(refused.contains("(ines) has graded this"), "the error names the last grader: {refused}");
 }
 
 #[test]
 fn only_assignee_or_instructor_can_reassign() {
     let mut class = class();
     ask_for_regrade(&mut class, "ada", "").unwrap();
-    assert_eq!(route(&mut class, "tom", "bob").unwrap_err(), "NOT_FOUND", "bob is no grader");
+    assert_eq!(route(&mut class, "tom", "bob").unwrap_err(), "NOT_FOUND", "bob is not a grader");
     assert_eq!(route(&mut class, "tom", "ines").unwrap().routed_to.unwrap().username, "ines");
     assert_eq!((open_counts(&class, "tom"), open_counts(&class, "ines")), ((1, 0), (1, 1)));
-    assert_eq!(route(&mut class, "tom", "tom").unwrap_err(), "WRONG_ROLE", "it is not his any more");
+    assert_eq!(route(&mut class, "tom", "tom").unwrap_err(), "WRONG_ROLE", "the request is no longer assigned to tom");
     assert_eq!(decide(&mut class, "tom", None).unwrap_err(), "WRONG_ROLE");
     assert_eq!(route(&mut class, "ines", "").unwrap().routed_to, None);
     assert_eq!(open_counts(&class, "ines"), (1, 1));
@@ -193,13 +193,13 @@ fn only_assignee_or_instructor_can_reassign() {
 fn rejects_request_if_duplicate_or_late_or_grade_is_unposted() {
     let mut class = class();
     ask_for_regrade(&mut class, "ada", "").unwrap();
-    assert_eq!(ask_for_regrade(&mut class, "ada", "").unwrap_err(), "WRONG_STATE", "one at a time");
+    assert_eq!(ask_for_regrade(&mut class, "ada", "").unwrap_err(), "WRONG_STATE", "only one request can be open at a time");
     ask_for_regrade(&mut class, "ada", "Proof").unwrap();
     post(&mut class, true);
     assert_eq!(
         ask_for_regrade(&mut class, "bob", "").unwrap_err(),
         "WRONG_STATE",
-        "there is no grade that he knows of"
+        "bob has no posted grade"
     );
     post(&mut class, false);
     for (who, reason) in [("tom", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
@@ -232,7 +232,7 @@ fn granting_requires_new_score_and_current_revision() {
     assert_eq!(decide_with(&mut class, "tom", false, Some(9), 1).unwrap_err(), "INVALID_ARGUMENT");
     set_grade(&mut class, "ines", "ada", 8, 1);
     assert_eq!(decide_with(&mut class, "tom", true, Some(9), 1).unwrap_err(), "STALE_REVISION");
-    assert_eq!(open_counts(&class, "tom"), (1, 1), "and it is still open");
+    assert_eq!(open_counts(&class, "tom"), (1, 1), "the request is still open");
     let granted = decide_with(&mut class, "tom", true, None, 0).unwrap();
     assert_eq!((granted.score_before, granted.score_after), (Some(7 * POINT), Some(8 * POINT)));
 }
@@ -279,7 +279,7 @@ fn student_can_withdraw_own_request() {
     let set = |class: &mut Class, who: &str, state| {
         class.world.run::<v1::SetThreadStateResponse>(who, resolve(state)).map(|_| ())
     };
-    assert_eq!(set(&mut class, "tom", ThreadState::Resolved).unwrap_err(), "WRONG_ROLE", "he decides it");
+    assert_eq!(set(&mut class, "tom", ThreadState::Resolved).unwrap_err(), "WRONG_ROLE", "a grader can't resolve without a decision");
     set(&mut class, "ada", ThreadState::Resolved).unwrap();
     assert_eq!(regrade_seen_by(&class, "ada").outcome(), RegradeOutcome::Withdrawn);
     assert_eq!(open_counts(&class, "tom"), (0, 0));
@@ -327,7 +327,7 @@ fn regrade_applies_to_whole_team() {
     let mut class = class_with_team();
     let asked = ask_for_regrade(&mut class, "bob", "").unwrap().regrade.unwrap();
     assert_eq!(asked.team.into_iter().map(|person| person.username).collect::<Vec<_>>(), ["ada"]);
-    assert_eq!((unread(&class, "ada"), unread(&class, "carl")), (1, 0), "she is told, and nobody else");
+    assert_eq!((unread(&class, "ada"), unread(&class, "carl")), (1, 0), "only the teammate is notified");
     let get = v1::GetThreadRequest { course: "cs101".into(), number: 1, ..Default::default() };
     assert_eq!(class.world.query("carl", |view| threads::get_thread(view, &get)).unwrap_err(), "NOT_FOUND");
     assert_eq!(ask_for_regrade(&mut class, "ada", "").unwrap_err(), "WRONG_STATE", "her team has asked already");
@@ -335,7 +335,7 @@ fn regrade_applies_to_whole_team() {
     class.world.run::<v1::ReplyThreadResponse>("ada", Body::ReplyThread(reply)).unwrap();
     let withdraw = v1::SetThreadStateRequest { course: "cs101".into(), number: 1, state: ThreadState::Resolved.into() };
     let withdrawn = class.world.run::<v1::SetThreadStateResponse>("ada", Body::SetThreadState(withdraw));
-    assert_eq!(withdrawn.unwrap_err(), "WRONG_ROLE", "a user who asked takes it back");
+    assert_eq!(withdrawn.unwrap_err(), "WRONG_ROLE", "only the requester can withdraw");
     decide(&mut class, "tom", Some(9)).unwrap();
     for (who, user_id) in [("ada", class.ada.clone()), ("bob", class.bob.clone())] {
         let regrade = regrade_seen_by(&class, who);
@@ -382,5 +382,5 @@ fn individual_grade_is_regraded_without_team() {
     assert_eq!(unread(&class, "ada"), 0);
     decide_with(&mut class, "tom", true, Some(6), 2).unwrap();
     assert_eq!((points_of(&class, &class.ada), points_of(&class, &class.bob)), (7, 6));
-    assert_eq!(ask_for_regrade(&mut class, "ada", "").unwrap().regrade.unwrap().team, [], "nor does she ask for him");
+    assert_eq!(ask_for_regrade(&mut class, "ada", "").unwrap().regrade.unwrap().team, [], "ada's request excludes bob");
 }

@@ -153,7 +153,7 @@ fn deletes_expired_work_but_keeps_grades() {
     assert_eq!(
         work_row_counts(&class).len(),
         WORK_TABLES.len() - 2,
-        "all of it but grading that waits, and an attempt chosen to count"
+        "all tables but the grading queue and chosen attempts"
     );
     assert_eq!(set_retention_as(&mut class, "ines", keep_for_months("cs101", 6)).unwrap().deletes_at_ms, None);
     set_state(&mut class, "ines", CourseState::Completed, false).unwrap();
@@ -175,7 +175,7 @@ fn deletes_expired_work_but_keeps_grades() {
     class.world.now_ms += 1;
     while crate::jobs::next_due(&class.world.store).unwrap().is_some_and(|due| due <= class.world.now_ms) {
         class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
-        assert_eq!(grades_of_ada(&class), grades, "a student reads their grades while the work goes");
+        assert_eq!(grades_of_ada(&class), grades, "grades stay readable while work is deleted");
         let listed = class.world.query("ines", |view| {
             threads::list_threads(view, &v1::ListThreadsRequest { course: "cs101".into(), ..Default::default() })
         });
@@ -260,7 +260,7 @@ fn erasing_user_deletes_only_their_work() {
     let submissions = store.prefix(Table::Submissions, &[], None, Order::Ascending, 9).unwrap();
     assert_eq!(submissions.len(), 2, "the team's work stays, for each of its members");
     let remaining = preview(&class, "ines", "cs101", "").unwrap();
-    assert_eq!(remaining.submissions, 2, "what is deleted is counted no more");
+    assert_eq!(remaining.submissions, 2, "deleted submissions are not counted");
     let store = &class.world.store;
     let tables = [Table::Files, Table::QuizAttempts, Table::Threads, Table::Drafts].map(|table| store.len(table));
     assert_eq!(tables, [0, 0, 1, 1]);
@@ -285,5 +285,5 @@ fn admin_deletes_course_with_work_and_grades() {
     let tables = [Table::Grades, Table::GradebookRows, Table::FinalGrades, Table::Usage];
     // The usage row for the course as a whole remains.
     assert_eq!(tables.map(|table| class.world.store.len(table)), [0, 0, 0, 1]);
-    assert!(audit_trail(&class).iter().any(|(action, _)| action == "grade.set"), "the trail stays");
+    assert!(audit_trail(&class).iter().any(|(action, _)| action == "grade.set"), "the audit trail is kept");
 }

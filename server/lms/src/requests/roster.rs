@@ -99,7 +99,7 @@ impl PlannedUsers {
 }
 
 fn count(rows: usize) -> u32 {
-    u32::try_from(rows).expect("an import has few rows")
+    u32::try_from(rows).expect("the row count fits in u32")
 }
 
 /// Enrols people in a course, and invites those who have no account yet.

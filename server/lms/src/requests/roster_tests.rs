@@ -84,9 +84,9 @@ fn roster_import_matches_its_preview() {
     );
     assert!(response.rows[1].message.contains("password in the file is not used"));
     assert!(response.rows[2].message.contains("keeps its own name"));
-    assert_eq!(lookup::user(&world.store, "unused").unwrap(), None, "whom nobody enrols is not invited");
+    assert_eq!(lookup::user(&world.store, "unused").unwrap(), None, "a user without an enrolment is not invited");
     let eve = lookup::user(&world.store, "eve").unwrap().unwrap().user.unwrap();
-    assert_eq!((eve.name.as_str(), eve.state()), ("=HYPERLINK(1) @SUM", UserState::Invited), "cells are text");
+    assert_eq!((eve.name.as_str(), eve.state()), ("=HYPERLINK(1) @SUM", UserState::Invited), "formulas are stored as plain text");
     assert_eq!(lookup::user(&world.store, "ada").unwrap().unwrap().user.unwrap().name, "Name of ada");
     let course = lookup::course(&world.store, "cs101").unwrap().unwrap();
     assert_eq!(course.student_count, 2);
@@ -115,7 +115,7 @@ fn suspended_account_does_not_block_import() {
     world.run::<UpdateUserResponse>("root", Body::UpdateUser(suspend)).unwrap();
     let request = roster(ROSTER, USERS);
     let response = import(&mut world, &request).unwrap();
-    assert_eq!((response.enrolled, response.unchanged), (2, 1), "ada stays where she is");
+    assert_eq!((response.enrolled, response.unchanged), (2, 1), "ada's enrolment is unchanged");
 }
 
 /// The registrar's files still list people who have left.
@@ -145,10 +145,10 @@ fn departed_users_do_not_block_import() {
             (ImportAction::Unchanged, "has another row, which counts"),
         ]
     );
-    assert_eq!(lookup::course(&world.store, "cs101").unwrap().unwrap().student_count, 1, "ada is there");
+    assert_eq!(lookup::course(&world.store, "cs101").unwrap().unwrap().student_count, 1, "ada is still enrolled");
     assert_eq!(lookup::user(&world.store, "carl").unwrap(), None);
     let twice = import(&mut world, &roster("user_id,role,section_id\nada,student,L1\nada,student,L2\n", ""));
-    assert_eq!(twice.unwrap_err().reason, "BAD_ROWS", "nobody is in two sections");
+    assert_eq!(twice.unwrap_err().reason, "BAD_ROWS", "two sections for one student are rejected");
 }
 
 #[test]
@@ -324,7 +324,7 @@ fn partial_import_skips_and_reports_bad_rows() {
     let enrollments = "user_id,role\ns1,student\ns2,student\nnobody,student\ncarl,student\nines,student\nada,dean\n";
     let request = partial_roster(enrollments, users);
     world.set_feature_level(levels::SECTIONS - 1);
-    assert_eq!(import(&mut world, &request).unwrap_err().reason, "BAD_ROWS", "as older releases have it");
+    assert_eq!(import(&mut world, &request).unwrap_err().reason, "BAD_ROWS", "older feature levels reject these rows");
     world.set_feature_level(levels::NEWEST);
     let preview = world.query("ines", |view| preview_roster(view, &request)).unwrap();
     let response = import(&mut world, &request).unwrap();
@@ -357,7 +357,7 @@ fn merges_section_rows_into_one_enrolment() {
         ]
     );
     assert_eq!(sections_of_member(&world, "ada"), ["Lecture", "Lab A"]);
-    assert_eq!(sections_of_member(&world, "tom"), ["Lab A", "S3"], "two sections have no name in common");
+    assert_eq!(sections_of_member(&world, "tom"), ["Lab A", "S3"], "section names stay unique");
     let again = import(&mut world, &partial_roster(lecture, "")).unwrap();
     assert_eq!(again.unchanged, 5, "{:?}", row_results(&again));
 
@@ -421,7 +421,7 @@ fn stored_row_format_depends_on_feature_level() {
         world.set_feature_level(level);
         let body = || Body::ImportRoster(roster(ROSTER, USERS));
         let first = world.run_with_key("ines", "key", body());
-        assert_eq!(world.run_with_key("ines", "key", body()), first, "the same again");
+        assert_eq!(world.run_with_key("ines", "key", body()), first, "a retry returns the same response");
         let Some(outcome::Result::Response(bytes)) = &first.result else { panic!("{first:?}") };
         assert_eq!(ImportRosterResponse::decode(&**bytes).unwrap().rows.is_empty(), !is_text);
         assert_eq!(first.rows.is_empty(), is_text);

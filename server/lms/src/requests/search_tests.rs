@@ -59,7 +59,7 @@ fn hits_are_filtered_by_current_visibility() {
     assert_eq!(staff, [&locked, &locked, &hidden, &hidden, "Mine", "Mine"]);
     assert_eq!(found(&class, "eve"), []);
     class.world.now_ms = later;
-    assert_eq!(found(&class, "ada").len(), 2, "it has opened");
+    assert_eq!(found(&class, "ada").len(), 2, "the assignment is now unlocked");
 }
 
 #[test]
@@ -83,7 +83,7 @@ fn drops_hits_in_text_edited_since_indexing() {
     };
     class.world.run::<v1::UpdateAssignmentResponse>("ines", Body::UpdateAssignment(request)).unwrap();
     let hits = class.world.query("ada", |view| check_candidates(view, before.clone())).unwrap();
-    assert_eq!(hits.iter().map(|hit| hit.page).collect::<Vec<_>>(), [0], "its title is as it was, its text is not");
+    assert_eq!(hits.iter().map(|hit| hit.page).collect::<Vec<_>>(), [0], "only the unchanged title still matches");
 }
 
 /// Also checks that an extension can make an assignment's text searchable earlier for one student.
@@ -131,7 +131,7 @@ fn events_determine_which_documents_are_reindexed() {
     let module = Event { kind: v1::EventKind::Module, ..event.clone() };
     assert_eq!(touched(&class.world.store, &module).unwrap(), Touched::Course);
     let course = Event { kind: v1::EventKind::Course, ..event };
-    assert_eq!(touched(&class.world.store, &course).unwrap(), Touched::Nothing, "somebody joined it");
+    assert_eq!(touched(&class.world.store, &course).unwrap(), Touched::Nothing, "an enrolment needs no reindexing");
     class.set_course_state(CourseState::Deleted);
     assert_eq!(touched(&class.world.store, &course).unwrap(), Touched::Course);
 }
@@ -165,7 +165,7 @@ fn hidden_messages_are_not_searchable() {
     // The clock hasn't advanced, so the stamp must change without a new timestamp.
     let hide = v1::HideMessageRequest { course: "cs101".into(), number: 1, message: 1, ..Default::default() };
     class.world.run::<v1::HideMessageResponse>("tom", Body::HideMessage(hide)).unwrap();
-    assert_eq!(hit_pages(&class), [0], "its thread is there, and its words are not");
+    assert_eq!(hit_pages(&class), [0], "the thread matches but the hidden message doesn't");
     let thread = DocumentId::Thread(1);
     assert_eq!(text(&class.world.store, &class.course_id, &thread).unwrap(), Some(Text::Pages(Vec::new())));
     let make_private = v1::MakeThreadPrivateRequest { course: "cs101".into(), number: 1, ..Default::default() };
@@ -194,7 +194,7 @@ fn drops_stale_hits_in_edited_announcement() {
     };
     class.world.run::<v1::UpdateAnnouncementResponse>("tom", Body::UpdateAnnouncement(update)).unwrap();
     let hits = class.world.query("ada", |view| check_candidates(view, before)).unwrap();
-    assert_eq!(hits.iter().map(|hit| hit.page).collect::<Vec<_>>(), [0], "its title is the same");
+    assert_eq!(hits.iter().map(|hit| hit.page).collect::<Vec<_>>(), [0], "the unchanged title still matches");
 }
 
 #[test]

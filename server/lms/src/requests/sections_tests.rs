@@ -45,7 +45,7 @@ fn students_can_join_a_section_created_in_advance() {
     assert_eq!(listed(&class, "tom").unwrap(), [("A".to_owned(), 0), ("B".to_owned(), 1)]);
     assert_eq!(listed(&class, "ada").unwrap_err(), "WRONG_ROLE");
     join(&mut class, "tom", "A", Some("A"));
-    assert_eq!(listed(&class, "tom").unwrap(), [("A".to_owned(), 0)], "he sees no other");
+    assert_eq!(listed(&class, "tom").unwrap(), [("A".to_owned(), 0)], "tom sees only his own section");
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn only_unused_section_can_be_deleted() {
         create(&mut class, "ines", name).unwrap();
     }
     join(&mut class, "ada", "B", None);
-    assert_eq!(delete(&mut class, "B").unwrap_err(), "WRONG_STATE", "ada is in it");
+    assert_eq!(delete(&mut class, "B").unwrap_err(), "WRONG_STATE", "the section still has a member");
     join(&mut class, "ada", "A", None);
     let due = v1::OverriddenDate { at_ms: Some(class.world.now_ms + 2 * HOUR_MS) };
     let mut dates = v1::SetOverrideRequest {
@@ -67,7 +67,7 @@ fn only_unused_section_can_be_deleted() {
         ..v1::SetOverrideRequest::default()
     };
     class.world.run::<v1::SetOverrideResponse>("ines", Body::SetOverride(dates.clone())).unwrap();
-    assert_eq!(delete(&mut class, "B").unwrap_err(), "WRONG_STATE", "hw1 has dates for it");
+    assert_eq!(delete(&mut class, "B").unwrap_err(), "WRONG_STATE", "hw1 has an override for the section");
     (dates.settings, dates.base_revision) = (None, 1);
     class.world.run::<v1::SetOverrideResponse>("ines", Body::SetOverride(dates)).unwrap();
     delete(&mut class, "B").unwrap();

@@ -90,7 +90,7 @@ fn pledge_time_is_used_if_upload_ends_after_closing() {
     class.world.now_ms += 30 * 60_000;
     class.send_chunks("ada", pledge.upload.as_ref().unwrap(), files);
     assert_eq!(attempts_of(&class, "ada").pledges.len(), 1);
-    assert!(attempts_of(&class, "ada").attempts.is_empty(), "a pledge is no submission");
+    assert!(attempts_of(&class, "ada").attempts.is_empty(), "a pledge doesn't count as a submission");
     let submission = submitted(class.submit("ada", "hw1", "", &pledge.pledge_id));
     assert_eq!((submission.submitted_at_ms, submission.late), (pledged_at, false));
     assert_eq!(submission.stamped_at_ms, class.world.now_ms);
@@ -298,7 +298,7 @@ fn staff_can_list_all_or_ungraded_submissions() {
     page.page_token = first.next_page_token;
     let second = class.world.query("tom", |view| list_submissions(view, &page)).unwrap();
     assert_eq!(second.submissions[0].submitter.as_ref().unwrap().username, "bob");
-    assert_eq!(second.next_page_token, "", "nothing but staff follows");
+    assert_eq!(second.next_page_token, "", "only staff remain, so there is no next page");
 }
 
 #[test]
@@ -372,7 +372,7 @@ fn rejects_comment_changed_after_pledge() {
     assert_eq!(pledge_and_submit("", "the rest of my essay"), Err("DIGEST_MISMATCH".into()));
     assert_eq!(pledge_and_submit("a note", "another note"), Err("DIGEST_MISMATCH".into()));
     assert_eq!(pledge_and_submit("a note", "a note"), Ok("a note".into()));
-    assert_eq!(pledge_and_submit("a note", ""), Ok(String::new()), "less than was pledged is fine");
+    assert_eq!(pledge_and_submit("a note", ""), Ok(String::new()), "submitting less than was pledged is allowed");
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn courses_in_term(class: &Class, term: &str) -> Vec<String> {
 fn course_is_assigned_to_term_by_name() {
     let mut class = Class::new();
     assert_eq!(create(&mut class, "ines", "Autumn 2026", (None, None)).unwrap_err(), "WRONG_ROLE");
-    assert_eq!(set_course_term(&mut class, "autumn 2026").unwrap().in_term, None, "words, while there are no terms");
+    assert_eq!(set_course_term(&mut class, "autumn 2026").unwrap().in_term, None, "the term is free text until terms are defined");
     let now = class.world.now_ms;
     let autumn = create(&mut class, "root", "Autumn 2026", (Some(now), Some(now + HOUR_MS))).unwrap();
     let course = set_course_term(&mut class, "AUTUMN 2026").unwrap();
@@ -45,7 +45,7 @@ fn course_stays_in_renamed_term() {
     let rename = v1::UpdateTermRequest { term: "autumn".into(), name: "Fall".into(), ..Default::default() };
     class.world.run::<v1::UpdateTermResponse>("root", Body::UpdateTerm(rename)).unwrap();
     assert_eq!(courses_in_term(&class, "Fall"), ["cs101"]);
-    assert_eq!(courses_in_term(&class, "Autumn"), ["cs101"], "by its former name, too");
+    assert_eq!(courses_in_term(&class, "Autumn"), ["cs101"], "the term's former name still matches");
     assert_eq!(courses_in_term(&class, "Spring"), [""; 0]);
     assert_eq!(courses_in_term(&class, ""), ["cs101", "hist1"]);
     assert_eq!(create(&mut class, "root", "AUTUMN", (None, None)).unwrap_err(), "DUPLICATE_NAME");

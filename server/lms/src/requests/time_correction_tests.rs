@@ -43,7 +43,7 @@ fn submission_records_unconfirmed_clock_time() {
     let confirmed_ms = class.world.now_ms;
     class.world.unconfirmed_at_ms = confirmed_ms + 2 * HOUR_MS;
     let submitted = submit(&mut class).submission.unwrap();
-    assert!(!submitted.late, "the due date has not passed by any time that is confirmed");
+    assert!(!submitted.late, "the confirmed time is before the due date");
     assert_eq!(times(&class, 1), (confirmed_ms, Some(confirmed_ms + 2 * HOUR_MS)));
     assert_eq!(lookup::cluster(&class.world.store).unwrap().now_ms, confirmed_ms);
     class.world.unconfirmed_at_ms = 0;
@@ -73,7 +73,7 @@ fn correction_rewinds_time_and_marks_future_submissions() {
     submit(&mut class);
     class.world.now_ms = corrected_ms;
     submit(&mut class);
-    assert_eq!(times(&class, 3), (wrong_ms, None), "time does not run back by itself");
+    assert_eq!(times(&class, 3), (wrong_ms, None), "time doesn't rewind without a correction");
     correct(&mut class, None, None);
     assert_eq!(lookup::cluster(&class.world.store).unwrap().now_ms, corrected_ms);
     assert_eq!(times(&class, 1), (real_ms, None));
@@ -82,7 +82,7 @@ fn correction_rewinds_time_and_marks_future_submissions() {
     }
     submit(&mut class);
     assert_eq!(times(&class, 4), (corrected_ms, None));
-    assert_eq!(attempt(&class, 0).attempt, 4, "no attempt from the future stays the latest");
+    assert_eq!(attempt(&class, 0).attempt, 4, "the new attempt supersedes future-dated ones");
     let outages: Vec<(Vec<u8>, OutageRecord)> =
         class.world.store.records(Table::Outages, &[], None, Order::Ascending, 10).unwrap();
     assert!(outages.iter().all(|(_, outage)| outage.ended_at_ms <= corrected_ms), "{outages:?}");
@@ -105,17 +105,17 @@ fn correction_clears_wrong_late_and_missing_status() {
     class.world.now_ms = real_ms + 2 * HOUR_MS;
     submit(&mut class);
     class.advance(0);
-    assert!(attempt(&class, 1).late && score(&class).is_some(), "by the false time both were due");
+    assert!(attempt(&class, 1).late && score(&class).is_some(), "both were due by the wrong clock");
     class.world.now_ms = real_ms + 60_000;
     correct(&mut class, None, None);
     assert!(!attempt(&class, 1).late);
     let key = key3(&hw1, &class.ada, 1_u32);
     let record: SubmissionRecord = class.world.store.record(Table::Submissions, &key).unwrap().unwrap();
-    assert!(!record.late, "its receipt says so, too");
-    assert_eq!(score(&class), None, "there is still time");
+    assert!(!record.late, "the stored record is not late either");
+    assert_eq!(score(&class), None, "the work is not due after the correction");
     class.world.now_ms = real_ms + 2 * HOUR_MS;
     class.advance(0);
-    assert!(score(&class).is_some(), "now it is missing");
+    assert!(score(&class).is_some(), "the work is now scored as missing");
     assert!(!attempt(&class, 1).late);
 }
 
@@ -133,5 +133,5 @@ fn moving_time_forward_is_recorded_as_outage() {
     correct(&mut class, Some(began_ms + 1_000), Some(began_ms + 1_000));
     assert_eq!((times(&class, 1).1, times(&class, 2).1), (None, Some(began_ms + 1_000)));
     let due_ms = dates::after_outages(&class.world.store, began_ms + HOUR_MS).unwrap();
-    assert!(due_ms > began_ms + week_ms, "nobody is late for what fell due in it");
+    assert!(due_ms > began_ms + week_ms, "due dates in the skipped period are extended");
 }

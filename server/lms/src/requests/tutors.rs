@@ -219,7 +219,7 @@ mod tests {
         }
         let before: Vec<Vec<String>> = askers.iter().map(|asker| tutor_addresses(&class, asker)).collect();
         for tutor in ["owl:1", "lark:1", "crow:1"] {
-            assert!(before.iter().any(|order| order[0] == tutor), "nobody begins with {tutor}");
+            assert!(before.iter().any(|order| order[0] == tutor), "{tutor} is never first in the order");
         }
         leave(&mut class, "owl", "");
         for (asker, mut order) in askers.iter().zip(before) {
@@ -247,9 +247,9 @@ mod tests {
         assert_eq!(prepared.thread.unwrap().messages.len(), 1);
         assert_eq!(prepared.assignment.unwrap().slug, "hw1");
         assert_eq!(prepared.course.unwrap().slug, "cs101");
-        assert_eq!(prepared.assignments.unwrap().assignments[0].slug, "hw1", "for its dates");
+        assert_eq!(prepared.assignments.unwrap().assignments[0].slug, "hw1", "assignments are included for their dates");
         class.change_settings("hw1", |settings| settings.published = false);
-        assert_eq!(prepare(&class, "ada").unwrap_err(), "WRONG_STATE", "it would pass for a question on the material");
+        assert_eq!(prepare(&class, "ada").unwrap_err(), "WRONG_STATE", "a question on an unpublished assignment is rejected");
         class.change_settings("hw1", |settings| settings.published = true);
         assert_eq!(prepare(&class, "ines").unwrap_err(), "WRONG_ROLE");
         assert_eq!(prepare(&class, "bob").unwrap_err(), "NOT_FOUND");

@@ -79,7 +79,7 @@ fn cannot_claim_chunk_of_another_user_by_digest() {
     // doesn't have the content.
     let pledge = class.pledge("bob", "hw1", files).unwrap();
     let upload_id = pledge.upload.unwrap().upload_id;
-    assert_eq!(missing_chunks(&class, "bob", &upload_id), Ok(vec![0, 1]), "presence does not show");
+    assert_eq!(missing_chunks(&class, "bob", &upload_id), Ok(vec![0, 1]), "another user's chunks are reported as missing");
     assert_eq!(class.submit("bob", "hw1", "", &pledge.pledge_id), Err("CHUNKS_MISSING".into()));
     let mut empty = chunk(&upload_id, 0, 0, &secret);
     empty.data = vec![0; CHUNK_BYTES].into();
@@ -127,7 +127,7 @@ fn unfinished_uploads_are_counted_against_quotas() {
     class.submit_files("ada", "hw1", &[("a", &[1; 40])]).unwrap();
     let open = class.pledge("ada", "hw1", &[("b", &[2; 40])]).unwrap();
     assert_eq!(class.pledge("ada", "hw1", &[("c", &[3; 30])]).unwrap_err(), "QUOTA_EXCEEDED");
-    assert!(class.pledge("bob", "hw1", &[("c", &[3; 30])]).is_ok(), "another student has another quota");
+    assert!(class.pledge("bob", "hw1", &[("c", &[3; 30])]).is_ok(), "quotas are per student");
     let request = v1::WithdrawPledgeRequest { pledge_id: open.pledge_id };
     class.world.run::<v1::WithdrawPledgeResponse>("ada", Body::WithdrawPledge(request)).unwrap();
     assert!(class.pledge("ada", "hw1", &[("c", &[3; 30])]).is_ok());

@@ -119,9 +119,9 @@ fn all_records_are_scanned_in_batches_during_a_round() {
     for n in 0..SWEEP_BATCH + 10 {
         world.run_with_key("root", &format!("k{n}"), create(&format!("p{n}")));
     }
-    assert_eq!(advance(&mut world, IDEMPOTENCY_MS + 1), 10, "a part of them");
+    assert_eq!(advance(&mut world, IDEMPOTENCY_MS + 1), 10, "only one batch expires per command");
     world.run_with_key("root", "young", create("late"));
-    assert_eq!(advance(&mut world, 0), 1, "the rest of the round");
+    assert_eq!(advance(&mut world, 0), 1, "the next command expires the remainder");
     assert_eq!(advance(&mut world, IDEMPOTENCY_MS / 2 - 1), 1);
     assert_eq!(advance(&mut world, IDEMPOTENCY_MS / 2 + 2), 0);
 }

@@ -44,11 +44,11 @@ fn scores_missing_work_when_grace_period_ends() {
     set_missing_policy(&mut class, Some(2_500));
     class.submission(&hw1, &bob, 1, false);
     advance_time(&mut class, HOUR_MS + 60_000);
-    assert_eq!(grade(&class, &hw1, &ada), None, "the grace is not over");
+    assert_eq!(grade(&class, &hw1, &ada), None, "the grace period is not over");
     advance_time(&mut class, 1);
     let given = grade(&class, &hw1, &ada).unwrap();
     assert_eq!((given.entered_score, given.automatic, given.posted), (25_000, true, false));
-    assert_eq!(grade(&class, &hw1, &bob), None, "bob handed in");
+    assert_eq!(grade(&class, &hw1, &bob), None, "bob has submitted");
     let audited = |view: &crate::View<'_>| {
         audit::list_audit(view, &v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() })
     };
@@ -70,10 +70,10 @@ fn skips_students_who_are_excused_or_have_extension() {
     let excused = v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() };
     class.set_override("hw1", "ada", excused);
     advance_time(&mut class, 10 * HOUR_MS);
-    assert_eq!(grade(&class, &hw1, &ada), None, "excused beats everything");
+    assert_eq!(grade(&class, &hw1, &ada), None, "excused work is never scored as missing");
     class.set_override("hw1", "ada", v1::OverrideSettings::default());
     advance_time(&mut class, 1);
-    assert_eq!(grade(&class, &hw1, &ada).unwrap().entered_score, 0, "the excuse was taken back");
+    assert_eq!(grade(&class, &hw1, &ada).unwrap().entered_score, 0, "the work is no longer excused");
 }
 
 /// Removing the policy removes its scores.
@@ -157,7 +157,7 @@ fn sweeps_once_a_minute_during_quiz() {
         class.world.run_with_key("", "", Body::Advance(Advance::default()));
         steps += 1;
     }
-    assert_eq!(steps, 3 * 5, "five times, in three batches");
+    assert_eq!(steps, 3 * 5, "five sweeps of three batches each");
 }
 
 /// Returns the old value, new value and reason of the latest audit entry about missing work.
@@ -194,13 +194,13 @@ fn extension_removes_score_until_new_due_date() {
     assert_eq!(grade(&class, &hw1, &ada), None);
     assert_eq!(Row::read(&class.world.store, &class.course_id, &ada).unwrap().cell(1).score, None);
     assert_eq!(assignment_counts::of(&class.world.store, &hw1).unwrap().posted, 1);
-    assert!(grade(&class, &hw1, &bob).is_some(), "bob was given nothing");
+    assert!(grade(&class, &hw1, &bob).is_some(), "bob has no extension");
     let [before, after, why] = last_audit_entry(&class);
     assert_eq!((&*before, &*after), ("for missing work: ada", "no grade"));
     assert_eq!(why, "by the current dates it was not missing");
     advance_time(&mut class, 2 * HOUR_MS);
     let again = grade(&class, &hw1, &ada).unwrap();
-    assert_eq!((again.entered_score, again.revision), (0, 3), "a user who saw the first must not change this one");
+    assert_eq!((again.entered_score, again.revision), (0, 3), "the removed grade's revision is not reused");
 }
 
 #[test]
@@ -243,7 +243,7 @@ fn score_is_removed_on_joining_section_with_later_due_date() {
     class.move_to("ada", "B");
     advance_time(&mut class, 0);
     assert_eq!(grade(&class, &hw1, &class.ada), None);
-    assert!(grade(&class, &hw1, &class.bob).is_some(), "bob is where he was");
+    assert!(grade(&class, &hw1, &class.bob).is_some(), "bob's section is unchanged");
     set_state(&mut class, "bob", v1::EnrollmentState::Deleted);
     let reenroll = v1::EnrollRequest {
         course: "cs101".into(),

@@ -19,12 +19,12 @@ fn assert_retry_restores_texts(class: &mut Class, who: &str, body: Body, texts: 
     let Some(outcome::Result::Response(response)) = &first.result else { panic!("{who} is refused: {first:?}") };
     for text in texts {
         let found = response.windows(text.len()).any(|window| window == text.as_bytes());
-        assert!(found, "the answer has the text of {} bytes", text.len());
+        assert!(found, "the response contains the {}-byte text", text.len());
     }
     let user_id = class.world.query(who, |view| Ok(view.actor.user_id().to_owned())).unwrap();
     let key = key2(&user_id, "k");
     let record: IdempotencyRecord = class.world.store.record(Table::Idempotency, &key).unwrap().unwrap();
-    assert!(record.outcome.len() < MAX_RECORD_BYTES, "{} bytes are recorded", record.outcome.len());
+    assert!(record.outcome.len() < MAX_RECORD_BYTES, "the stored outcome is too large: {} bytes", record.outcome.len());
     assert_eq!(class.world.run_with_key(who, "k", body), first);
     // Delete the record so that the next call can reuse the key.
     class.world.store.commit(vec![crate::Change { table: Table::Idempotency, key, value: None }]);

@@ -57,7 +57,7 @@ fn student_text_is_charged_to_student_and_course() {
     assert_eq!(ada_and_course_bytes(&class), (28, 28));
     let reply = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "So".into() };
     class.world.run::<v1::ReplyThreadResponse>("tom", Body::ReplyThread(reply)).unwrap();
-    assert_eq!(ada_and_course_bytes(&class), (28, 30), "the staff's words count for the course only");
+    assert_eq!(ada_and_course_bytes(&class), (28, 30), "staff replies count only towards the course");
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn refuses_text_over_quota() {
     assert_eq!(ada_and_course_bytes(&class), (10, 10));
     class.submit("bob", "hw1", "has room", "").unwrap();
     class.change_course(|course| course.course_quota_bytes = 20);
-    assert_eq!(class.submit("ada", "hw1", "three", ""), Err("QUOTA_EXCEEDED".into()), "the course is full");
+    assert_eq!(class.submit("ada", "hw1", "three", ""), Err("QUOTA_EXCEEDED".into()), "the course quota is used up");
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn announcement_uses_quota_until_deleted() {
             ..v1::UpdateAnnouncementRequest::default()
         };
         class.world.run::<v1::UpdateAnnouncementResponse>("ines", Body::UpdateAnnouncement(request)).unwrap();
-        assert_eq!(used(&class, NO_ID), bytes, "the first text stays, and no other");
+        assert_eq!(used(&class, NO_ID), bytes, "only the original and current texts use quota");
     }
     let request = v1::DeleteAnnouncementRequest { course: "cs101".into(), announcement_id };
     class.world.run::<v1::DeleteAnnouncementResponse>("ines", Body::DeleteAnnouncement(request)).unwrap();

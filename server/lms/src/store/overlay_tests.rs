@@ -149,7 +149,7 @@ fn chunks_are_hashed_by_digest_at_newer_levels() {
     };
     let [before, now] = [levels::CHUNKS_BY_DIGEST - 1, levels::CHUNKS_BY_DIGEST];
     assert_ne!(digest(before, b"a", b"one"), digest(before, b"a", b"two"));
-    assert_eq!(digest(now, b"a", b"one"), digest(now, b"a", b"two"), "no other bytes have this digest");
+    assert_eq!(digest(now, b"a", b"one"), digest(now, b"a", b"two"), "only the chunk's key is hashed");
     assert_ne!(digest(now, b"a", b"one"), digest(now, b"b", b"one"));
     assert_ne!(digest(now, b"a", b"one"), digest(now, b"a", b"three"));
 }

@@ -384,7 +384,7 @@ impl Cluster {
         let (mut at, mut delivered) = (0, 0);
         while at < self.queue.len() {
             delivered += 1;
-            assert!(delivered < MAX_DELIVERIES, "the cluster never comes to rest");
+            assert!(delivered < MAX_DELIVERIES, "the cluster never stops sending messages");
             let (from, to, message) = &self.queue[at];
             if !matches(*from, *to, &describe(message)) {
                 at += 1;

@@ -9,7 +9,7 @@ fn golden_scripts_match_expected_output() {
     let scripts = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/scripts");
     let mut paths: Vec<_> = std::fs::read_dir(scripts).unwrap().map(|entry| entry.unwrap().path()).collect();
     paths.sort();
-    assert!(paths.len() >= 15, "the scripts are in {scripts}");
+    assert!(paths.len() >= 15, "too few scripts in {scripts}");
     for path in paths {
         eprintln!("{}", path.display());
         goldenscript::run(&mut script::Script::default(), &path)

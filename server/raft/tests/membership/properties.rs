@@ -41,7 +41,7 @@ fn clusters() -> impl Strategy<Value = Observations> {
     (prop::collection::vec(node_observations(), 1..10), contact, flags).prop_map(
         |(nodes, contact_since, (ready, joint, busy))| {
             let mut nodes: BTreeMap<NodeId, NodeObservation> = (1..).zip(nodes).collect();
-            let leader = nodes.get_mut(&1).expect("there is one at least");
+            let leader = nodes.get_mut(&1).expect("node 1 exists");
             (leader.role, leader.silent_since, leader.healthy_since) = (MemberRole::Voter, None, Some(0));
             Observations { leader: 1, ready, joint, busy, contact_since, nodes }
         },

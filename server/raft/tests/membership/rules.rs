@@ -49,7 +49,7 @@ fn ready_learners_are_promoted_in_pairs() {
         ),
     ]);
     let three = Settings { target_voters: 3, ..settings() };
-    assert_eq!(decision_text(&parse_cluster("v1* v2 v3 l4 l5"), &three), NO_CHANGE, "where three are wanted");
+    assert_eq!(decision_text(&parse_cluster("v1* v2 v3 l4 l5"), &three), NO_CHANGE, "the target of three voters is met");
 }
 
 #[test]
@@ -226,10 +226,10 @@ fn answer_is_provisional_until_health_is_known() {
     let lag = settings().lag_ms;
     for request in [Remove(3), Drain(2), Transfer(2)] {
         assert!(provisional(None, request) && provisional(Some(NOW - lag), request), "{request:?}");
-        assert!(!provisional(Some(NOW - lag - 1), request), "{request:?}: this one knows");
+        assert!(!provisional(Some(NOW - lag - 1), request), "{request:?}: node health is known by now");
     }
     for request in [Join, Restore(4), Remove(4), Remove(9), Transfer(4)] {
-        assert!(!provisional(None, request), "{request:?}: who is well does not matter");
+        assert!(!provisional(None, request), "{request:?}: doesn't depend on node health");
     }
 }
 

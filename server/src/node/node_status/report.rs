@@ -194,7 +194,7 @@ mod tests {
         board.set_reachable_from(2, false);
         assert!(
             board.is_reachable() && board.status(0, ClusterTime::default(), None).self_.unwrap().notice.is_empty(),
-            "that may be node 2's own trouble"
+            "one peer's failure report causes no notice"
         );
         board.set_reachable_from(3, false);
         assert!(!board.is_reachable());
@@ -202,7 +202,7 @@ mod tests {
         let notice = board.status(0, ClusterTime::default(), None).self_.unwrap().notice;
         assert!(notice.contains("client address n1:7600") && notice.contains("free some space"), "{notice}");
         board.peer_connected(3, false);
-        assert!(board.is_reachable(), "what it said before it left does not count");
+        assert!(board.is_reachable(), "a disconnected peer's report is ignored");
         board.peer_connected(4, false);
         assert!(!board.is_reachable());
         board.set_reachable_from(2, true);

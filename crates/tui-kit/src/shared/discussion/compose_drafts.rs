@@ -257,7 +257,7 @@ mod tests {
         assert_eq!((&*unsent.key, &*unsent.body, unsent.private), (first, "\"What\"\nis\tmeant?\n", true));
         assert!(save(&file, second, &question("Part 2, once more")).await);
         delete(&file, second).await;
-        assert_eq!(load_latest(file).await, None, "the second was made of the first");
+        assert_eq!(load_latest(file).await, None, "the second draft replaced the first");
         std::fs::remove_dir_all(&folder).unwrap();
     }
 

@@ -154,7 +154,7 @@ fn typed_path_opens_directory_or_selects_file() {
     type_path(&mut picker, "~/../bob/..", "enter");
     assert_eq!(picker.dir(), Path::new("/home"));
     type_path(&mut picker, "~/.profile", "enter");
-    assert_eq!(picker.chosen(), [PathBuf::from("/home/ada/.profile")], "what is hidden is shown when it is named");
+    assert_eq!(picker.chosen(), [PathBuf::from("/home/ada/.profile")], "a hidden file can be chosen by name");
 }
 
 #[test]

@@ -77,7 +77,7 @@ impl Form {
     pub fn new(fields: impl IntoIterator<Item = Field>) -> Self {
         let fields: Vec<Field> = fields.into_iter().collect();
         let names: BTreeSet<&str> = fields.iter().map(|field| &*field.name).collect();
-        assert_eq!(names.len(), fields.len(), "two fields of a form have one name: {names:?}");
+        assert_eq!(names.len(), fields.len(), "duplicate field names: {names:?}");
         Self { fields, focused: 0, busy: false, first_row: Cell::new(0), wakes_at: Cell::new(None) }
     }
 

@@ -126,7 +126,7 @@ fn conflicts_are_reported_when_edits_are_merged() {
     assert_eq!(now.merge_edits(&before), ["Title", "New score"]);
     assert_eq!(["title", "score", "code", "term"].map(|field| now.text(field)), ["Loops!", "8", "CS 102", "2027"]);
     assert!(render_form(&now, 80, 24).contains("Others made it \"Minutes\"."));
-    assert!(now.check(&ctx(false)).is_ok(), "that keeps nobody from sending it");
+    assert!(now.check(&ctx(false)).is_ok(), "a merge conflict doesn't block submitting");
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn enter_moves_to_next_field_or_submits_from_last_field() {
     press(&mut form, "enter");
     assert_eq!((form.text("statement").as_str(), form.focused()), ("\n", "statement"));
     assert!(form.act(&NEXT_FIELD));
-    assert!(!form.text_focus(), "keys are actions on a choice");
+    assert!(!form.text_focus(), "a choice field has no text focus");
     press(&mut form, "right space");
     assert_eq!(form.choice("kind"), "quiz");
     press(&mut form, "right left left down");

@@ -177,7 +177,7 @@ fn scrolling_stops_at_last_row() {
     assert_eq!(bottom.lines().nth(9), Some("[1] Three states."), "{bottom}");
     view.act(&DOWN);
     assert_eq!(render_view(&view, 80, 10, &dark()), bottom);
-    assert!(render_view(&view, 80, 100, &dark()).starts_with("Consensus"), "it all fits");
+    assert!(render_view(&view, 80, 100, &dark()).starts_with("Consensus"), "text that fits doesn't scroll");
 }
 
 #[test]

@@ -56,7 +56,7 @@ fn spare_width_goes_to_truncated_columns() {
     let mut table = Table::new(columns, |row: &Row| row.1.to_owned(), "");
     table.set_rows(vec![(12, "marguerite"), (3, "bob")]);
     assert!(render_table(&table, 31, 3).contains("▸ marguerite  xxxxxxxxxxxx\n"));
-    assert!(render_table(&table, 28, 3).contains("▸ marguer…  xxxxxxxxxxxx\n"), "what fills comes first");
+    assert!(render_table(&table, 28, 3).contains("▸ marguer…  xxxxxxxxxxxx\n"), "the fill column gets its width first");
     // Column widths don't shrink when the rows change.
     table.set_rows(vec![(3, "bob")]);
     assert!(render_table(&table, 31, 3).contains("▸ bob         xxx\n"));
@@ -149,7 +149,7 @@ fn filter_applies_while_typing_and_esc_clears_it() {
     assert_eq!(table.selected().unwrap().1, "bob");
     assert!(table.act(&BACK));
     assert_eq!(table.shown_count(), 3);
-    assert!(!table.act(&BACK), "without a filter Esc is the screen's");
+    assert!(!table.act(&BACK), "without a filter Esc is left to the screen");
 }
 
 #[test]

@@ -209,5 +209,5 @@ fn results_are_identical_on_every_platform() {
         hasher.update(&number.millionths().to_le_bytes());
     }
     let digest = hasher.finalize().to_hex();
-    assert_eq!(&digest[..16], "c5e6eef33b209e1f", "apply would come to other numbers than other nodes, or than before");
+    assert_eq!(&digest[..16], "c5e6eef33b209e1f", "mastery results changed, so replicas would diverge");
 }

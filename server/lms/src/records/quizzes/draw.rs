@@ -42,7 +42,7 @@ impl Draw {
         let mut bytes = [0; 8];
         self.numbers.fill(&mut bytes);
         let scaled = (u128::from(u64::from_be_bytes(bytes)) * bound as u128) >> 64;
-        usize::try_from(scaled).expect("below a usize")
+        usize::try_from(scaled).expect("the value fits in usize")
     }
 
     /// Shuffles the values uniformly, using the Fisher-Yates algorithm.
@@ -97,7 +97,7 @@ mod tests {
             let context = Context { index: 7, term: 3, now_ms: 0, unconfirmed_at_ms: None, feature_level: 0 };
             Draw::new(&world.store, &context, "quiz", "ada", 1).unwrap().choose((1..=20).collect(), 20)
         };
-        assert_ne!(draw_with(1), draw_with(2), "all but the secret is the same");
+        assert_ne!(draw_with(1), draw_with(2), "the draw depends on the secret");
     }
 
     #[test]

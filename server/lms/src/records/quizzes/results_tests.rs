@@ -68,10 +68,10 @@ fn results_stay_hidden_until_extensions_end() {
     exam.set_override("bob", v1::OverrideSettings { lock, ..Default::default() });
     exam.take("ada", &[chosen(&[2])]);
     exam.advance_time(2 * LIMIT_MS + LIMIT_MS / 2);
-    assert_eq!(visible_parts(&exam), (false, false, false), "bob may begin");
+    assert_eq!(visible_parts(&exam), (false, false, false), "bob can still start the quiz");
     exam.start("bob").unwrap();
     exam.advance_time(LIMIT_MS / 2 - 1);
-    assert_eq!(visible_parts(&exam), (false, false, false), "bob is at it");
+    assert_eq!(visible_parts(&exam), (false, false, false), "bob's attempt is in progress");
     exam.advance_time(2);
     assert_eq!(visible_parts(&exam), (true, true, true));
 }

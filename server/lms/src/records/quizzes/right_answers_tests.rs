@@ -64,15 +64,15 @@ fn guards_all_answers_until_quiz_closes() {
     let mut exam = exam();
     let number = ask(&mut exam, "q1", "I do not understand the third one.", AskedOf::Tutor);
     let (quoted, fingerprint) = guarded(&exam, "owl", number).unwrap();
-    assert!(quoted.is_empty(), "it is named, and not quoted");
+    assert!(quoted.is_empty(), "the question is mentioned but not quoted");
     assert!(fingerprint.has_number("3.14"));
     assert!(fingerprint.has_phrase("ada lovelace"));
     assert!(fingerprint.has_phrase("two item kind choice"));
-    assert!(!fingerprint.has_phrase("one item kind choice"), "that is wrong");
+    assert!(!fingerprint.has_phrase("one item kind choice"), "wrong options are not guarded");
     assert!(!fingerprint.has_phrase("one item kind ordering"), "options of an ordering are in the question");
 
     exam.advance_time(2 * HOUR_MS);
-    assert!(guarded(&exam, "owl", number).unwrap().1.is_empty(), "now everybody may know");
+    assert!(guarded(&exam, "owl", number).unwrap().1.is_empty(), "answers are not guarded after the quiz closes");
 }
 
 #[test]

@@ -66,7 +66,7 @@ fn accepts_thousands_separators() {
     for text in ["1000", "1,000", "1 000", "1,000.0", "1.000,0"] {
         assert!(is_right(text), "{text}");
     }
-    assert!(!is_right("1.000"), "kilometres for metres");
+    assert!(!is_right("1.000"), "1.000 is read as 1, not 1000");
 }
 
 #[test]
@@ -89,7 +89,7 @@ fn typographic_quotes_and_dashes_are_treated_as_ascii() {
         assert!(mark(&accepted(stored), &[], typed_answer(typed), POINT, &[]).right, "{stored}: {typed}");
     }
     let older = TypedAnswer { with_lookalikes: false, ..typed_answer("D'Arcy") };
-    assert!(!mark(&accepted("D’Arcy"), &[], older, POINT, &[]).right, "as older nodes compare it");
+    assert!(!mark(&accepted("D’Arcy"), &[], older, POINT, &[]).right, "the older comparison distinguishes apostrophes");
 }
 
 #[test]
@@ -154,9 +154,9 @@ fn total_is_rescaled_after_dropping_questions() {
     assert_eq!(
         total_of(vec![question(2, false), question(1, false), question(0, true)]),
         5,
-        "3 of 4, of 6: 4.5 rounded"
+        "3/4 of 6 points is 4.5, rounded to 5"
     );
-    assert_eq!(total_of(vec![question(0, true)]), 6, "nothing is left to lose points by");
+    assert_eq!(total_of(vec![question(0, true)]), 6, "full points if no question counts");
 }
 
 #[cfg(test)]

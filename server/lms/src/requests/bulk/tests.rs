@@ -359,7 +359,7 @@ fn import_does_not_grade_newer_submissions() {
     assert_eq!(
         (score(&class, "ada", "hw1"), queue_len(&class)),
         (Some(9 * POINT), 1),
-        "nobody has read the second one"
+        "the second attempt still needs grading"
     );
 }
 
@@ -381,7 +381,7 @@ fn curve_is_audited_and_can_be_undone() {
     assert_eq!((&*adjusted[0].before, &*adjusted[0].reason), ("8, hidden, feedback of 10 bytes", "why"));
 
     let undo = |id: &str| request("", What::Undo(id.into()));
-    assert_eq!(change(&mut class, "tom", undo(&scaled.change_id)).unwrap_err(), "WRONG_ROLE", "it is not his");
+    assert_eq!(change(&mut class, "tom", undo(&scaled.change_id)).unwrap_err(), "WRONG_ROLE", "tom can't undo another user's change");
     let undone = change_as_previewed(&mut class, "ines", undo(&scaled.change_id));
     let scores = |book: &v1::GetGradebookResponse| -> Vec<Option<i64>> {
         book.rows.iter().flat_map(|row| row.cells.iter().map(|cell| cell.score)).collect()
@@ -430,7 +430,7 @@ fn undo_skips_grades_changed_later() {
     assert_eq!(
         grade(&mut class, "tom", "ada", 3, 0).unwrap(),
         3,
-        "the grade that was taken away is not mistaken for this one"
+        "the undone grade's revision is not reused"
     );
 }
 
@@ -539,7 +539,7 @@ fn imported_row_affects_only_one_team_member() {
     let together = change_as_previewed(&mut class, "ines", csv("student,lab\nada,7\nbob,7\n"));
     assert_eq!((together.changed, scores(&class)), (2, [Some(7); 2]));
     grade_team(&mut class, "ada", 8, 1);
-    assert_eq!(scores(&class), [Some(8); 2], "the same for all is the team's grade");
+    assert_eq!(scores(&class), [Some(8); 2], "equal scores remain a team grade");
 
     let alone = csv("student,lab\nada,9\n");
     assert_eq!(
@@ -549,7 +549,7 @@ fn imported_row_affects_only_one_team_member() {
     change_as_previewed(&mut class, "ines", alone);
     assert_eq!(scores(&class), [Some(9), Some(8)]);
     grade_team(&mut class, "bob", 6, 2);
-    assert_eq!(scores(&class), [Some(9), Some(6)], "hers is her own since then");
+    assert_eq!(scores(&class), [Some(9), Some(6)], "ada keeps her individual grade");
 }
 
 #[test]
@@ -581,7 +581,7 @@ fn curve_keeps_team_grade_despite_excused_member() {
     change_as_previewed(&mut class, "ines", request("lab", What::Rule(rule)));
     assert_eq!((score(&class, "ada", "lab"), score(&class, "bob", "lab")), (Some(6 * POINT), Some(5 * POINT)));
     grade_team(&mut class, "bob", 8, 1);
-    assert_eq!(score(&class, "ada", "lab"), Some(8 * POINT), "what the team is given is hers, too");
+    assert_eq!(score(&class, "ada", "lab"), Some(8 * POINT), "ada still receives the team grade");
 }
 
 #[cfg(test)]

@@ -25,7 +25,7 @@ fn retry_does_not_wait_for_lost_runner() {
     checked.submit("ada", "7");
     let lease = checked.lease("robin", 1).remove(0);
     checked.fail("robin", &lease);
-    assert!(checked.lease("robin", 1).is_empty(), "it is Rita's turn");
+    assert!(checked.lease("robin", 1).is_empty(), "the retry is reserved for another runner");
     checked.class.advance(REASSIGN_AFTER_MS);
     assert_eq!(checked.lease("robin", 1).len(), 1);
 }

@@ -83,7 +83,7 @@ fn first_result_is_kept_when_report_is_repeated() {
     let ada = checked.class.ada.clone();
     checked.submit("ada", "7");
     let lease = checked.lease("robin", 1).remove(0);
-    assert!(!checked.report("rita", &lease, report(1)), "it is Robin's");
+    assert!(!checked.report("rita", &lease, report(1)), "robin holds the lease");
     assert!(checked.report("robin", &lease, report(7)) && checked.report("robin", &lease, report(9)));
     assert_eq!(checked.score(&ada), Some((7, 1)));
     assert_eq!(checked.check("ada", "").unwrap().report.unwrap().score, 7 * POINT);
@@ -182,7 +182,7 @@ fn checks_are_paused_while_checker_is_stopped() {
     checked.submit("bob", "8");
     checked.set_stopped(true);
     assert!(checked.lease("robin", 9).is_empty());
-    assert!(checked.report("robin", &lease, report(7)), "what runs may end");
+    assert!(checked.report("robin", &lease, report(7)), "a running check can still report");
     assert_eq!(checked.score(&ada), None);
     checked.set_stopped(false);
     assert_eq!(checked.score(&ada), Some((7, 1)));
@@ -233,7 +233,7 @@ fn checker_does_not_overwrite_manual_grade() {
     let needs_grading_key = crate::store::keys::key2(&checked.assignment_id, &bob);
     assert!(
         checked.class.world.store.contains(Table::NeedsGrading, &needs_grading_key).unwrap(),
-        "tom looks at the new attempt"
+        "the new attempt needs manual grading"
     );
     let choose = v1::ChooseAttemptRequest {
         course: "cs101".into(),
@@ -315,7 +315,7 @@ fn rerun_can_be_previewed_applied_and_undone() {
     }
     let counted = checked.checker("ines").rerun.unwrap();
     assert_eq!([counted.done, counted.up, counted.down, counted.same, counted.failed], [2, 1, 1, 0, 0]);
-    assert_eq!(checked.score(&ada), Some((7, 1)), "nothing is applied yet");
+    assert_eq!(checked.score(&ada), Some((7, 1)), "the new results are not applied yet");
     assert_eq!(checked.check("ada", "").unwrap().version, 1);
     checked.rerun(RerunAction::Apply).unwrap();
     assert_eq!([checked.score(&ada), checked.score(&bob)], [Some((6, 1)), Some((5, 1))]);
@@ -369,7 +369,7 @@ fn setup_script_needs_admin_approval() {
     let approved = CheckerSettings { has_setup: true, setup_approved: true, ..graded() };
     assert_eq!(checked.change("ines", approved.clone()).unwrap_err(), "WRONG_ROLE");
     let set = checked.change("root", approved.clone()).unwrap();
-    assert_eq!((set.version, set.settings.unwrap().setup_approved), (1, true), "an approval is no new version");
+    assert_eq!((set.version, set.settings.unwrap().setup_approved), (1, true), "approving doesn't create a version");
     assert_eq!(checked.lease("robin", 1).len(), 1);
     let kept =
         checked.change("ines", CheckerSettings { results_per_day: 3, setup_approved: false, ..approved.clone() });
@@ -386,7 +386,7 @@ fn checker_files_are_kept_while_needed() {
     checked.submit("ada", "7");
     let upload_id = checked.class.upload("ines", &[("tests.zip", b"new tests")]);
     checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap();
-    assert_eq!(file_count(&checked), 2, "ada's work waits for the first ones");
+    assert_eq!(file_count(&checked), 2, "ada's pending check keeps the old files");
     checked.check_all();
     assert_eq!(file_count(&checked), 1);
     let remove = v1::SetCheckerRequest {
@@ -432,7 +432,7 @@ fn check_is_deleted_with_its_last_submission() {
     for _ in 0..10 {
         checked.class.advance(0);
     }
-    assert!(!checked.report("robin", &alone, report(8)), "nobody needs it");
+    assert!(!checked.report("robin", &alone, report(8)), "the check was deleted with its submission");
     assert!(checked.report("robin", &shared, report(7)));
     assert_eq!(all_checks(&checked).len(), 1);
     assert_eq!(checked.counts(), [0, 0, 1, 0]);
@@ -629,7 +629,7 @@ proptest! {
         let submissions: Vec<(Vec<u8>, SubmissionRecord)> =
             store.records(Table::Submissions, &[], None, Order::Ascending, 1_000).unwrap();
         for (key, _) in &submissions {
-            let row: CheckedAttemptRecord = store.record(Table::CheckedAttempts, key).unwrap().expect("it has a check");
+            let row: CheckedAttemptRecord = store.record(Table::CheckedAttempts, key).unwrap().expect("the attempt has a check");
             prop_assert!(checks.contains_key(&row.check_id));
         }
         let [waiting, running, done, failed] = checked.counts();

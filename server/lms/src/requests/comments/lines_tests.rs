@@ -79,7 +79,7 @@ fn only_author_or_instructor_edits_comment() {
     let first = comment(&mut class, "ines", on_line(1, "Good.", "")).unwrap().remove(0);
     assert_eq!(comment(&mut class, "tom", on_line(1, "Bad.", &first.comment_id)).unwrap_err(), "WRONG_ROLE");
     let changed = comment(&mut class, "ines", on_line(9, "Very good.", &first.comment_id)).unwrap().remove(0);
-    assert_eq!((changed.line, &*changed.text), (1, "Very good."), "it stays where it is");
+    assert_eq!((changed.line, &*changed.text), (1, "Very good."), "the edited comment keeps its line");
     assert_eq!(comment(&mut class, "ines", on_line(1, "", &first.comment_id)).unwrap(), []);
     assert_eq!(comment(&mut class, "ines", on_line(1, "x", &first.comment_id)).unwrap_err(), "NOT_FOUND");
 }
@@ -114,7 +114,7 @@ fn notebook_comment_has_cell_and_line() {
     assert_eq!(locations, [(0, 79), (2, 4), (3, 1)]);
     let changed = v1::CommentOnLineRequest { comment_id: comments[1].comment_id.clone(), ..in_cell(0, 1, "Why four?") };
     let comments = comment(&mut class, "tom", changed).unwrap();
-    assert_eq!((comments[1].cell, comments[1].line, &*comments[1].text), (2, 4, "Why four?"), "it stays in its place");
+    assert_eq!((comments[1].cell, comments[1].line, &*comments[1].text), (2, 4, "Why four?"), "the comment keeps its cell and line");
     let nowhere = v1::CommentOnLineRequest { cell: 1, ..on_line(1, "no cell", "") };
     assert!(comment(&mut class, "tom", nowhere).is_err());
     let needed = |cell| levels::required_level(&Body::CommentOnLine(in_cell(cell, 1, "a")));

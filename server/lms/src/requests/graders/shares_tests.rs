@@ -174,7 +174,7 @@ fn grader_is_notified_of_new_students() {
     assert_eq!(unread_notifications(&class, "tom"), four);
     assert_eq!(unread_notifications(&class, "ines"), []);
     let is_for_tom = |event: &crate::Event| event.audience == Audience::User(id_of(&class, "tom"));
-    assert!(class.world.events.iter().any(is_for_tom), "his programs ask again");
+    assert!(class.world.events.iter().any(is_for_tom), "tom receives an event");
     let home = class.world.query("tom", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     assert_eq!(home.courses[0].unread_notifications, 1);
     let everything = v1::MarkReadRequest { everything: true, ..v1::MarkReadRequest::default() };
@@ -182,13 +182,13 @@ fn grader_is_notified_of_new_students() {
     class.world.now_ms += 1;
     let mut ada = v1::AssignGradersRequest { users: vec!["ada".into()], ..request(&["ines"]) };
     assign(&mut class, "ines", ada.clone()).unwrap();
-    assert_eq!(unread_notifications(&class, "tom"), [], "fewer are no news");
+    assert_eq!(unread_notifications(&class, "tom"), [], "losing students causes no notification");
     ada.graders = vec!["tom".into()];
     assign(&mut class, "ines", ada).unwrap();
     assert_eq!(unread_notifications(&class, "tom"), four);
     let none = v1::AssignGradersRequest { anew: true, ..request(&[]) };
     assign(&mut class, "ines", none).unwrap();
-    assert_eq!(unread_notifications(&class, "tom"), [], "the news is gone with its reason");
+    assert_eq!(unread_notifications(&class, "tom"), [], "unassigning removes the notification");
 }
 
 fn id_of(class: &Class, who: &str) -> String {

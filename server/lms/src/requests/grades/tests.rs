@@ -86,7 +86,7 @@ fn student_sees_grade_only_while_posted() {
     assert_eq!(events[0].audience, Audience::User(ada.clone()));
     assert_eq!(post(&mut class, "ines", &[], false), Ok(0), "posted already");
     assert_eq!(seen_by(&class, "ada", &ada).unwrap().feedback, "Well argued.");
-    assert_eq!(seen_by(&class, "bob", &ada), None, "a grade is nobody else's business");
+    assert_eq!(seen_by(&class, "bob", &ada), None, "other students can't see the grade");
     assert_eq!(seen_by(&class, "bob", &bob), None);
     let mine = my_grades(&class, "ada").unwrap();
     assert_eq!((mine.current_score, mine.current_possible), (9 * POINT, 10 * POINT));
@@ -138,7 +138,7 @@ fn latest_attempt_leaves_queue_when_it_is_graded() {
     class.submission(&hw1, &ada, 2, false);
     let old = set(&mut class, "tom", v1::SetGradeRequest { attempt: 1, ..grade_request("ada", 9, 0) }).unwrap();
     assert!(!old.grade_matches_current_submission);
-    assert_eq!(class.world.store.len(Table::NeedsGrading), 1, "attempt 2 still waits");
+    assert_eq!(class.world.store.len(Table::NeedsGrading), 1, "attempt 2 still needs grading");
     let new = set(&mut class, "tom", v1::SetGradeRequest { attempt: 2, ..grade_request("ada", 10, 1) }).unwrap();
     assert!(new.grade_matches_current_submission && new.attempt == 2);
     assert_eq!(class.world.store.len(Table::NeedsGrading), 0);
@@ -169,12 +169,12 @@ fn grading_a_submission_requires_attempt_number() {
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();
     let zero = set(&mut class, "tom", grade_request("ada", 0, 0)).unwrap();
-    assert_eq!(zero.attempt, 0, "nothing was handed in, and the grader says so");
+    assert_eq!(zero.attempt, 0, "a grade without a submission has attempt 0");
     let unseen = v1::SetGradeRequest { attempt: 1, ..grade_request("ada", 1, 1) };
     assert_eq!(set(&mut class, "tom", unseen.clone()), Err("NOT_FOUND".into()));
     class.submission(&hw1, &ada, 1, false);
     assert_eq!(set(&mut class, "tom", grade_request("ada", 1, 1)), Err("ATTEMPT_REQUIRED".into()));
-    assert_eq!(class.world.store.len(Table::NeedsGrading), 1, "it still waits for a grade");
+    assert_eq!(class.world.store.len(Table::NeedsGrading), 1, "the submission still needs grading");
     assert_eq!(set(&mut class, "tom", unseen).unwrap().attempt, 1);
 }
 
@@ -274,7 +274,7 @@ fn my_grades_are_paged() {
     set(&mut class, "tom", grade_request("ada", 9, 0)).unwrap();
     post(&mut class, "ines", &[], false).unwrap();
     class.world.now_ms += HOUR_MS + 60_000;
-    assert!(!my_grades(&class, "ada").unwrap().grades[1].missing, "within the grace");
+    assert!(!my_grades(&class, "ada").unwrap().grades[1].missing, "within the grace period");
     class.world.now_ms += 1;
     let (mut token, mut listed) = (String::new(), Vec::new());
     loop {
@@ -335,7 +335,7 @@ fn invited_student_can_be_graded() {
         let before: EnrollmentRecord = class.world.store.record(Table::Enrollments, &key).unwrap().unwrap();
         class.put(Table::Enrollments, key, &EnrollmentRecord { state: state.into(), ..before });
     }
-    assert_eq!(set(&mut class, "tom", grade_request("new", 5, 0)).unwrap().attempt, 0, "handed in on paper");
+    assert_eq!(set(&mut class, "tom", grade_request("new", 5, 0)).unwrap().attempt, 0, "submitted on paper");
     assert_eq!(set(&mut class, "tom", grade_request("old", 5, 0)).unwrap_err(), "NOT_FOUND");
     assert_eq!(post(&mut class, "ines", &["new"], false), Ok(1));
     let list = v1::ListSubmissionsRequest {

@@ -27,7 +27,7 @@ fn resumed_attempt_keeps_answers_and_revisions() {
     assert_eq!((again.attempt, again.resumed, again.ends_at_ms), (1, true, begun.ends_at_ms));
     // A second client that hasn't seen the first answer sends a stale revision.
     assert_eq!(exam.save("ada", (1, 1), chosen(&[3]), 0), Err("STALE_REVISION".into()));
-    assert_eq!(exam.save("ada", (1, 3), typed("3.14"), 0).unwrap().revision, 1, "another question is another matter");
+    assert_eq!(exam.save("ada", (1, 3), typed("3.14"), 0).unwrap().revision, 1, "each question has its own revision");
     assert_eq!(exam.save("ada", (1, 1), chosen(&[3]), 1).unwrap().revision, 2);
     let shown = exam.attempt("ada", "", 0).unwrap();
     assert_eq!(shown.questions[0].answer, Some(chosen(&[3])));
@@ -53,10 +53,10 @@ fn rejects_invalid_answers() {
     }
     assert_eq!(exam.save("ada", (1, 6), chosen(&[1]), 0), Err("NOT_FOUND".into()));
     assert_eq!(exam.save("ada", (2, 1), chosen(&[1]), 0), Err("NOT_FOUND".into()));
-    assert_eq!(exam.save("bob", (1, 1), chosen(&[1]), 0), Err("NOT_FOUND".into()), "bob began none");
+    assert_eq!(exam.save("bob", (1, 1), chosen(&[1]), 0), Err("NOT_FOUND".into()), "bob has no attempt");
     exam.save("ada", (1, 1), chosen(&[1]), 0).unwrap();
     exam.save("ada", (1, 1), Answer::default(), 1).unwrap();
-    assert_eq!(exam.attempt("ada", "", 1).unwrap().questions_answered, 0, "an answer can be taken back");
+    assert_eq!(exam.attempt("ada", "", 1).unwrap().questions_answered, 0, "an answer can be cleared");
 }
 
 #[test]
@@ -112,7 +112,7 @@ fn questions_from_pool_are_random_and_distinct() {
         assert_eq!(stored.points_possible, 8 * POINT);
         draws.insert(stored.questions.iter().map(|question| question.item).collect::<Vec<_>>());
     }
-    assert_eq!(draws.len(), 2, "ada and bob are asked other things");
+    assert_eq!(draws.len(), 2, "ada and bob draw different questions");
 }
 
 /// A store wrapper that counts the question rows returned by range scans.
@@ -184,7 +184,7 @@ fn access_code_is_required_only_for_new_attempt() {
     assert_eq!(exam.start("ada"), Err("WRONG_ACCESS_CODE".into()));
     assert_eq!(exam.start_with("ada", "Swordfish"), Err("WRONG_ACCESS_CODE".into()));
     assert!(!exam.start_with("ada", " swordfish ").unwrap().resumed);
-    assert!(exam.start("ada").unwrap().resumed, "a user who lost the connection need not find the code again");
+    assert!(exam.start("ada").unwrap().resumed, "resuming needs no access code");
 }
 
 #[test]

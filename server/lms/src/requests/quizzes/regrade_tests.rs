@@ -68,7 +68,7 @@ fn regrade_applies_to_same_option_in_every_question_version() {
     let request = v1::UpdateItemRequest { course: "cs101".into(), number: 1, version: 1, content: Some(content) };
     exam.class.world.run::<v1::UpdateItemResponse>("tom", Body::UpdateItem(request)).unwrap();
     assert_eq!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[2]).unwrap().changed, 1);
-    assert_eq!(scores(&exam), [4, 4], "what ada chose as the first option is the second one now");
+    assert_eq!(scores(&exam), [4, 4], "the regrade follows the reordered option");
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn curved_grades_are_flagged_for_review_after_regrade() {
     let curve = exam.class.curve("q1", 1);
     assert_eq!((scores(&exam), waiting(&exam)), ([3, 5], 0));
     regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap();
-    assert_eq!((scores(&exam), waiting(&exam)), ([3, 5], 1), "ada has two points more in her attempt");
+    assert_eq!((scores(&exam), waiting(&exam)), ([3, 5], 1), "ada's curved grade is flagged for review");
     exam.class.change_grades("q1", What::Undo(curve));
     assert_eq!((scores(&exam), waiting(&exam)), ([4, 4], 0));
 }
@@ -174,7 +174,7 @@ fn large_regrade_continues_in_scheduled_batches() {
         exam.class.submission(&id, &last, 1, false);
     }
     assert!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap().more);
-    assert_eq!(exam.stored(&last, 1).score, 0, "the last one waits");
+    assert_eq!(exam.stored(&last, 1).score, 0, "the last attempt awaits the next batch");
     exam.advance_time(1);
     assert_eq!(exam.stored(&last, 1).score, 2 * POINT);
     assert_eq!(exam.grade(&last).unwrap().entered_score, 2 * POINT);

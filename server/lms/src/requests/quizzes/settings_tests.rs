@@ -19,9 +19,9 @@ fn points_of_assignment_are_the_sum_of_its_questions() {
     assert_eq!(exam.set(settings(with_pool)).unwrap().points_possible, 13 * POINT);
     assert_eq!((exam.quiz("ada").points_possible, exam.quiz("ada").questions), (13 * POINT, 4));
     exam.start("ada").unwrap();
-    assert_eq!(exam.set(settings(vec![single(1)])), Err("WRONG_STATE".into()), "an attempt was begun for 13 points");
+    assert_eq!(exam.set(settings(vec![single(1)])), Err("WRONG_STATE".into()), "the total is fixed once an attempt has started");
     let others = vec![QuizEntry { points: 13 * POINT, ..single(1) }];
-    assert!(exam.set(settings(others)).is_ok(), "other questions for as many points");
+    assert!(exam.set(settings(others)).is_ok(), "questions can change if the total is the same");
 }
 
 #[test]
@@ -111,7 +111,7 @@ fn assignment_update_cannot_change_points_or_type() {
     exam.start("ada").unwrap();
     let text: UpdateResult =
         exam.class.world.run("ines", update(&|it| it.submission_types = vec![SubmissionType::Text.into()]));
-    assert_eq!(text, Err("WRONG_STATE".into()), "ada is at it");
+    assert_eq!(text, Err("WRONG_STATE".into()), "ada's attempt is in progress");
     let title: UpdateResult = exam.class.world.run("ines", update(&|it| it.title = "Another".into()));
     assert!(title.is_ok());
 }
@@ -124,6 +124,6 @@ fn quiz_cannot_use_archived_question() {
     assert_eq!(exam.set(settings(vec![single(1)])), Err("NOT_FOUND".into()));
     let any =
         QuizEntry { pool: Some(ItemPool { draw: 5, ..ItemPool::default() }), points: POINT, ..QuizEntry::default() };
-    assert_eq!(exam.set(settings(vec![any])), Err("INVALID_ARGUMENT".into()), "four are left");
+    assert_eq!(exam.set(settings(vec![any])), Err("INVALID_ARGUMENT".into()), "only four unarchived items remain");
     assert_eq!(item(v1::ItemKind::Choice).points, 2 * POINT);
 }

@@ -116,7 +116,7 @@ fn blank_or_regraded_essay_needs_no_grading() {
     assert_eq!(exam.grade(&ada).unwrap().entered_score, 4 * POINT);
     assert!(!needs_grading(&exam));
     regrade(&mut exam, RegradeRule::None, "").unwrap();
-    assert!(needs_grading(&exam), "it is for a person again");
+    assert!(needs_grading(&exam), "the essay needs manual grading again");
 }
 
 /// Every attempt that can affect the grade must be scored. The quiz's `KeepScore` setting decides which attempts those

@@ -110,7 +110,7 @@ fn each_attempt_has_its_own_marks() {
     fixture.class.submission(&fixture.assignment_id.clone(), &ada, 2, false);
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &[mark("right", 0, &["l0"])]) };
     fixture.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(second)).unwrap();
-    assert_eq!(fixture.grade(&ada).unwrap().attempt, 1, "the first one's grade stands until the second is marked");
+    assert_eq!(fixture.grade(&ada).unwrap().attempt, 1, "attempt 1 keeps the grade until attempt 2 is marked");
     assert!(fixture.needs_grading(&ada));
     let request =
         v1::GetMarkingRequest { course: "cs101".into(), assignment: "hw1".into(), user: "ada".into(), attempt: 0 };
@@ -214,7 +214,7 @@ fn marks_are_preserved_by_bulk_changes() {
     fixture.mark("tom", "bob", &[mark("tests", 0, &["l1"]), mark("style", 0, &[])]).unwrap();
     assert_eq!((grade_summary(&fixture, "ada"), grade_summary(&fixture, "bob")), ((6, -3, 3), (6, 0, 3)));
     let undone = fixture.class.change_grades("hw1", What::Undo(imported.change_id));
-    assert_eq!(undone.changed, 0, "both were marked since then");
+    assert_eq!(undone.changed, 0, "both were marked after the import");
 }
 
 /// Also checks that the granted score is stored as an adjustment to the marks.
@@ -235,7 +235,7 @@ fn regrade_request_is_sent_to_grader_of_criterion() {
     let asked: v1::RequestRegradeResponse = fixture.class.world.run("ada", ask("title of STYLE")).unwrap();
     let thread = asked.thread.unwrap();
     assert_eq!(thread.title, "Regrade of hw1: Title of style");
-    assert_eq!(fixture.class.world.run::<()>("ada", ask("style")).unwrap_err(), "WRONG_STATE", "the same one");
+    assert_eq!(fixture.class.world.run::<()>("ada", ask("style")).unwrap_err(), "WRONG_STATE", "the criterion already has an open request");
     let mine = v1::ListRegradesRequest { course: course.clone(), mine: true, ..Default::default() };
     let listed = |who| {
         fixture

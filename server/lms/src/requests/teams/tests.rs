@@ -150,14 +150,14 @@ fn team_grade_can_be_overridden_per_member() {
         let queue = class.world.query("ines", |view| attempts::list_submissions(view, &request)).unwrap().submissions;
         queue.into_iter().map(|row| row.submitter.unwrap().username).collect::<Vec<_>>()
     };
-    assert_eq!(waiting(&class), ["ada"], "one stands for all");
+    assert_eq!(waiting(&class), ["ada"], "a team is queued for grading once");
     assert_eq!(grade(&mut class, "ada", 8, |_| {}), ["bob"]);
     assert_eq!(waiting(&class), [""; 0]);
     assert_eq!((score(&class, "ada"), score(&class, "bob")), (Some(8), Some(8)));
     assert_eq!(grade(&mut class, "bob", 5, |request| request.only_this_student = true), [""; 0]);
     assert_eq!((score(&class, "ada"), score(&class, "bob")), (Some(8), Some(5)));
-    assert_eq!(grade(&mut class, "ada", 9, |_| {}), [""; 0], "his own grade stays");
-    assert_eq!(grade(&mut class, "bob", 7, |_| {}), ["ada"], "until he is graded with the team again");
+    assert_eq!(grade(&mut class, "ada", 9, |_| {}), [""; 0], "bob's individual grade is kept");
+    assert_eq!(grade(&mut class, "bob", 7, |_| {}), ["ada"], "bob can be graded with the team again");
     assert_eq!((score(&class, "ada"), score(&class, "bob")), (Some(7), Some(7)));
 }
 
@@ -212,14 +212,14 @@ fn attempts_belong_to_members_at_submission_time() {
     let mut class = class();
     submit(&mut class, "ada", "first").unwrap();
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
-    assert_eq!(get_submission(&class, "carl", "").unwrap_err(), "NOT_FOUND", "what was handed in before is not his");
+    assert_eq!(get_submission(&class, "carl", "").unwrap_err(), "NOT_FOUND", "carl can't see attempts from before he joined");
     submit(&mut class, "carl", "second").unwrap();
     let text_and_attempts = |who: &str| {
         let response = get_submission(&class, who, "").unwrap();
         (response.submission.unwrap().text, response.attempts)
     };
     assert_eq!(text_and_attempts("ada"), ("second".into(), 2));
-    assert_eq!(text_and_attempts("carl"), ("second".into(), 2), "attempts are numbered together");
+    assert_eq!(text_and_attempts("carl"), ("second".into(), 2), "attempts are numbered per team");
     assert_eq!(text_and_attempts("bob"), ("first".into(), 1));
     let choose =
         v1::ChooseAttemptRequest { course: course(), assignment: "hw1".into(), attempt: 1, ..Default::default() };
@@ -227,7 +227,7 @@ fn attempts_belong_to_members_at_submission_time() {
     assert_eq!(refused.unwrap_err(), "NOT_FOUND");
     class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choose)).unwrap();
     assert_eq!(get_submission(&class, "bob", "").unwrap().counted.unwrap().attempt, 1);
-    assert_eq!(grade(&mut class, "ada", 6, |_| {}), ["bob"], "of those who had a part in it");
+    assert_eq!(grade(&mut class, "ada", 6, |_| {}), ["bob"], "the grade goes to the members at submission time");
 }
 
 /// Once the team has submitted newer work, a former member's grade and chosen attempt no longer affect the team.
@@ -242,7 +242,7 @@ fn former_member_is_graded_separately() {
     class.world.run::<v1::ChooseAttemptResponse>("bob", Body::ChooseAttempt(choose)).unwrap();
     assert_eq!(get_submission(&class, "ada", "").unwrap().counted.unwrap().attempt, 2);
     assert_eq!(grade(&mut class, "ada", 9, |_| {}), ["carl"]);
-    assert_eq!(grade(&mut class, "bob", 5, |_| {}), [""; 0], "for ada other work counts");
+    assert_eq!(grade(&mut class, "bob", 5, |_| {}), [""; 0], "a different attempt counts for ada");
     assert_eq!(["ada", "bob", "carl"].map(|who| score(&class, who)), [Some(9), Some(5), Some(9)]);
 }
 
@@ -329,9 +329,9 @@ fn late_submission_ends_assignment_for_whole_team() {
     submit(&mut class, "ada", "late").unwrap();
     assert_eq!(is_over(&class), [true, true, false]);
     set_team(&mut class, "ines", "Alpha", &["ada", "bob", "carl"]).unwrap();
-    assert_eq!(is_over(&class), [true; 3], "a user who joins has no attempt, and the team has");
+    assert_eq!(is_over(&class), [true; 3], "the team's attempt also applies to a new member");
     extend(&mut class, "bob");
-    assert_eq!(is_over(&class), [false; 3], "more time of one is the team's");
+    assert_eq!(is_over(&class), [false; 3], "one member's extension applies to the team");
 }
 
 /// Returns a class whose `hw1` has closed, so that submitting creates a late-work request.
@@ -387,7 +387,7 @@ fn attempt_limit_applies_to_whole_team() {
     submit(&mut class, "ada", "our words").unwrap();
     assert_eq!(submit(&mut class, "bob", "more").unwrap_err(), "NO_ATTEMPTS_LEFT");
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
-    assert_eq!(submit(&mut class, "carl", "more").unwrap_err(), "NO_ATTEMPTS_LEFT", "he brings none along");
+    assert_eq!(submit(&mut class, "carl", "more").unwrap_err(), "NO_ATTEMPTS_LEFT", "a new member adds no attempts");
     submit(&mut class, "bob", "alone").unwrap_err();
 }
 
@@ -419,9 +419,9 @@ fn own_draft_stays_readable_after_joining_team() {
 fn team_draft_is_shared_with_members_only() {
     let mut class = class();
     save_draft(&mut class, "ada", "We think");
-    assert_eq!(class.world.events.len(), 2, "both are told");
+    assert_eq!(class.world.events.len(), 2, "both members are notified");
     let second = save_draft(&mut class, "bob", "We think so");
-    assert_eq!(second.conflicting_revision, Some(1), "nobody overwrites the other");
+    assert_eq!(second.conflicting_revision, Some(1), "concurrent drafts conflict");
     let request = v1::GetDraftRequest { course: course(), assignment: "hw1".into(), revision: 0, own: false };
     let read = |who: &str| class.world.query(who, |view| drafts::get_draft(view, &request)).map(|it| it.draft.unwrap());
     let draft = read("ada").unwrap();
@@ -442,7 +442,7 @@ fn self_sign_up_ends_when_work_starts() {
         let request = v1::LeaveTeamRequest { course: course(), team_set: "labs".into() };
         class.world.run::<v1::LeaveTeamResponse>(who, Body::LeaveTeam(request)).map(|_| ())
     };
-    assert_eq!(join(&mut class, "carl", "Alpha").unwrap_err(), "WRONG_STATE", "the staff make these teams");
+    assert_eq!(join(&mut class, "carl", "Alpha").unwrap_err(), "WRONG_STATE", "only staff can assign these teams");
     let request = v1::UpdateTeamSetRequest {
         course: course(),
         team_set: "labs".into(),
@@ -604,7 +604,7 @@ fn ta_limited_to_sections_can_grade_only_visible_members() {
     class.world.run::<v1::UpdateEnrollmentResponse>("ines", change("tom", None, Some("A"))).unwrap();
     assert_eq!(set_team(&mut class, "tom", "Alpha", &["ada"]).unwrap_err(), "WRONG_ROLE");
     let submission = get_submission(&class, "tom", "ada").unwrap().submission.unwrap();
-    assert_eq!(submission.team.unwrap().members.len(), 1, "bob is named nowhere");
+    assert_eq!(submission.team.unwrap().members.len(), 1, "bob is no longer listed as a member");
     let request = v1::SetGradeRequest {
         course: course(),
         assignment: "hw1".into(),

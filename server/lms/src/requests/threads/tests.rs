@@ -61,7 +61,7 @@ fn list(class: &Class, who: &str, open_only: bool) -> Vec<u64> {
             ..v1::ListThreadsRequest::default()
         };
         let page = class.world.query(who, |view| list_threads(view, &request)).unwrap();
-        assert!(page.threads.len() == 2 || page.next_page_token.is_empty(), "pages are full but for the last");
+        assert!(page.threads.len() == 2 || page.next_page_token.is_empty(), "every page but the last is full");
         numbers.extend(page.threads.iter().map(|thread| thread.number));
         token = page.next_page_token;
         if token.is_empty() {
@@ -111,7 +111,7 @@ fn state_of_thread_is_updated_by_replies() {
 fn anonymous_asker_is_hidden_from_other_students() {
     let mut class = Class::new();
     let mine = ask(&mut class, "ada", question(ThreadVisibility::Course, true)).unwrap();
-    assert_eq!(mine.author.unwrap().username, "ada", "she knows who she is");
+    assert_eq!(mine.author.unwrap().username, "ada", "an anonymous author sees her own name");
     assert_eq!(class.world.events[0].audience, Audience::Course);
     reply(&mut class, "bob", 1, "Good question.").unwrap();
     reply(&mut class, "ada", 1, "Thanks.").unwrap();
@@ -153,7 +153,7 @@ fn unread_count_depends_on_last_message_read() {
     assert_eq!(class.world.events[0].audience, Audience::User(class.ada.clone()));
     assert_eq!(unread(&class, "ada"), (1, vec![false, false, true]));
     mark_as_read(&mut class, "ada", 1, 1).unwrap();
-    assert!(class.world.events.is_empty(), "a mark never moves back");
+    assert!(class.world.events.is_empty(), "the read marker never moves back");
     assert_eq!(unread(&class, "ada").0, 1);
     mark_as_read(&mut class, "ada", 1, 0).unwrap();
     mark_as_read(&mut class, "bob", 1, 99).unwrap();
@@ -187,7 +187,7 @@ fn asker_can_only_reference_visible_assignment() {
     assert_eq!(ask(&mut class, "ada", on("secret")).unwrap_err(), "NOT_FOUND");
     assert_eq!(ask(&mut class, "ada", on("hw9")).unwrap_err(), "NOT_FOUND");
     assert_eq!(ask(&mut class, "tom", on("secret")).unwrap().assignment_slug, "secret");
-    assert_eq!(get(&class, "ada", 2).unwrap().thread.unwrap().assignment_slug, "", "not even by a thread on it");
+    assert_eq!(get(&class, "ada", 2).unwrap().thread.unwrap().assignment_slug, "", "a thread doesn't reveal an unpublished assignment");
 }
 
 /// Covers empty and overlong text, unknown and full threads, and completed courses.
@@ -271,7 +271,7 @@ fn hourly_post_limit_applies_only_to_students() {
         reply(&mut class, "ada", 1, "And another thing.").unwrap();
     }
     assert_eq!(reply(&mut class, "ada", 1, "And another thing.").unwrap_err(), "TOO_MANY");
-    ask(&mut class, "bob", thread()).expect("nobody takes another one's room");
+    ask(&mut class, "bob", thread()).expect("the thread limit is per user");
     for _ in 0..=limits::MESSAGES_PER_HOUR {
         reply(&mut class, "tom", 1, "Patience.").unwrap();
     }
@@ -332,7 +332,7 @@ fn only_author_and_staff_see_hidden_message() {
         assert_eq!(hide(&mut class, who, message, false).unwrap_err(), reason, "{who}");
     }
     hide(&mut class, "tom", 2, false).unwrap();
-    assert_eq!(class.world.events[0].audience, Audience::Course, "a user who has it open asks again");
+    assert_eq!(class.world.events[0].audience, Audience::Course, "the whole course is notified to reload");
     assert_eq!(visible_and_unread(&class, "ada"), (vec![1, 3], 1, 1));
     assert_eq!(visible_and_unread(&class, "bob"), (vec![1, 2, 3], 1, 1));
     assert_eq!(visible_and_unread(&class, "ines"), (vec![1, 2, 3], 2, 2));
@@ -356,11 +356,11 @@ fn making_thread_private_hides_it_from_classmates() {
     };
     assert_eq!(make_private(&mut class, "ada").unwrap_err(), "WRONG_ROLE");
     assert_eq!(make_private(&mut class, "tom"), Ok(ThreadVisibility::Private));
-    assert_eq!(class.world.events[0].audience, Audience::Course, "a user who sees it no longer asks again");
+    assert_eq!(class.world.events[0].audience, Audience::Course, "users who lost access are notified too");
     assert_eq!(get(&class, "bob", 1).unwrap_err(), "NOT_FOUND");
     assert_eq!((list(&class, "bob", false), list(&class, "ada", false)), (vec![], vec![1]));
     reply(&mut class, "ada", 1, "Thanks.").unwrap();
     assert_eq!(class.world.events[0].audience, Audience::UserAndStaff(class.ada.clone()));
     assert_eq!(make_private(&mut class, "ines"), Ok(ThreadVisibility::Private));
-    assert!(class.world.events.is_empty(), "it was so already");
+    assert!(class.world.events.is_empty(), "an unchanged visibility emits no event");
 }

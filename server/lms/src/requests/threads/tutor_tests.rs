@@ -249,7 +249,7 @@ fn staff_correction_replaces_tutor_answer() {
     assert_eq!(correct(&mut class, "ada", 2, "No.").unwrap_err(), "WRONG_ROLE");
     hand_over(&mut class, "ada").unwrap();
     correct(&mut class, "tom", 2, "Or at `break`.").unwrap();
-    assert_eq!(open_thread_count(&class, "tom"), 0, "it was handed over, and is answered");
+    assert_eq!(open_thread_count(&class, "tom"), 0, "the correction resolves the escalated thread");
     let twice = correct(&mut class, "ines", 2, "Also at `break`.").unwrap();
     assert_eq!(twice.original_body, request(1, TutorEnd::Answered).body);
     let shown = &get(&class, "ada").unwrap().messages[1];
@@ -266,7 +266,7 @@ fn correction_rejects_stale_revision() {
     let late = correct_at_revision(&mut class, "ines", 2, "Or never.", Some(0));
     assert_eq!(late.unwrap_err(), "STALE_REVISION");
     let unseen = correct_at_revision(&mut class, "ines", 2, "", Some(0));
-    assert_eq!(unseen.unwrap_err(), "STALE_REVISION", "nor does anyone vouch for words that they have not read");
+    assert_eq!(unseen.unwrap_err(), "STALE_REVISION", "approval requires the current revision");
     assert_eq!(correct_at_revision(&mut class, "ines", 2, "Or never.", Some(1)).unwrap().revision, 2);
 }
 
@@ -278,7 +278,7 @@ fn pending_approval_is_cleared_when_staff_reply() {
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
     reply(&mut class, "tom", "Look at page 3.").unwrap();
     assert_eq!(open_thread_count(&class, "ines"), 0);
-    assert!(get(&class, "ada").unwrap().messages[1].body.is_empty(), "it stays with the staff");
+    assert!(get(&class, "ada").unwrap().messages[1].body.is_empty(), "the unapproved answer stays hidden");
 }
 
 #[test]

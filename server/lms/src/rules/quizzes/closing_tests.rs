@@ -15,7 +15,7 @@ fn timeout_submits_saved_answers() {
     let ends = exam.start("ada").unwrap().ends_at_ms.unwrap();
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
     exam.advance_time(LIMIT_MS);
-    assert!(exam.save("ada", (1, 2), chosen(&[1]), 0).is_ok(), "the last moment is in time");
+    assert!(exam.save("ada", (1, 2), chosen(&[1]), 0).is_ok(), "an answer exactly at the deadline is accepted");
     exam.advance_time(1);
     let done = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((done.completed_at_ms, done.timed_out, done.score), (Some(ends), true, Some(3 * POINT)));
@@ -55,7 +55,7 @@ fn rejects_late_answer_before_close_job_runs() {
     exam.class.world.now_ms += LIMIT_MS + 1;
     assert_eq!(exam.save("ada", (1, 1), chosen(&[2]), 0), Err("ATTEMPT_OVER".into()));
     let next = exam.start("ada").unwrap();
-    assert_eq!((next.attempt, next.resumed), (2, false), "a user who comes back first closes what is over");
+    assert_eq!((next.attempt, next.resumed), (2, false), "starting again closes the expired attempt");
     assert!(exam.attempt("ada", "", 1).unwrap().timed_out);
 }
 
@@ -107,7 +107,7 @@ fn time_limit_is_scaled_by_percentage_of_extra_time() {
     assert_eq!(exam.quiz("ada").time_limit_seconds, u32::try_from(LIMIT_MS * 3 / 2 / 1000).unwrap());
     assert_eq!(exam.quiz("bob").time_limit_seconds, u32::try_from(LIMIT_MS / 1000).unwrap());
     exam.advance_time(LIMIT_MS + 1);
-    assert!(!exam.attempt("ada", "", 1).unwrap().timed_out, "the old end is looked at, and is none");
+    assert!(!exam.attempt("ada", "", 1).unwrap().timed_out, "the original deadline no longer applies");
     assert_eq!(set_time_limit(&mut exam, 2 * LIMIT_MS), Some(begun.now_ms + 3 * LIMIT_MS));
     assert_eq!(set_extra_time_percent(&mut exam, 401), Err("INVALID_ARGUMENT".into()));
     set_extra_time_percent(&mut exam, 0).unwrap();
@@ -199,12 +199,12 @@ fn outage_does_not_consume_time_limit() {
     simulate_outage(&mut exam, begun.now_ms + 60_000, begun.now_ms + 60_000 + lost);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().ends_at_ms, Some(ends + lost));
     exam.advance_time(ends + lost - exam.class.world.now_ms);
-    assert!(exam.save("ada", (1, 1), chosen(&[2]), 0).is_ok(), "the last moment is in time");
+    assert!(exam.save("ada", (1, 1), chosen(&[2]), 0).is_ok(), "an answer exactly at the deadline is accepted");
     exam.advance_time(1);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, Some(ends + lost));
     let submission =
         effective_attempt::of(&exam.class.world.store, &exam.id, &exam.class.ada).unwrap().submission.unwrap();
-    assert!(!submission.late, "it was due when the quiz closed, and the outage is not her fault");
+    assert!(!submission.late, "an outage doesn't make the attempt late");
 }
 
 #[test]

@@ -154,7 +154,7 @@ fn keeps_best_attempt_after_late_deduction() {
     let exam = with_better_late_attempt(5_000, 0);
     let grade = exam.grade(&exam.class.ada).unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (4 * POINT, 0, 1));
-    assert!(!cell(&exam).late, "the one that counts was in time");
+    assert!(!cell(&exam).late, "the counted attempt was on time");
 }
 
 #[test]
@@ -299,5 +299,5 @@ fn attempt_in_progress_is_not_marked_missing() {
     let rows = exam.class.world.query("tom", |view| gradebook::get_gradebook(view, &request)).unwrap().rows;
     assert_eq!(rows.iter().map(|row| row.cells[0].missing).collect::<Vec<_>>(), [false, true]);
     exam.finish("ada", 1).unwrap();
-    assert!(cell(&exam).late, "handed in after the due date");
+    assert!(cell(&exam).late, "submitted after the due date");
 }

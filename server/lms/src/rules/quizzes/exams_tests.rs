@@ -42,8 +42,8 @@ fn student_cannot_post_or_ask_tutor_during_exam() {
         assert_eq!(ask(&mut exam, "ada", asked_of), Err(refused()));
     }
     assert_eq!(reply(&mut exam, "ada", earlier_thread).map(drop), Err(refused()));
-    assert!(ask(&mut exam, "bob", AskedOf::Tutor).is_ok(), "bob takes no exam");
-    assert!(reply(&mut exam, "tom", earlier_thread).is_ok(), "the staff answer all the same");
+    assert!(ask(&mut exam, "bob", AskedOf::Tutor).is_ok(), "bob is not taking an exam");
+    assert!(reply(&mut exam, "tom", earlier_thread).is_ok(), "staff can still reply");
     exam.finish("ada", 1).unwrap();
     assert!(ask(&mut exam, "ada", AskedOf::Tutor).is_ok());
     assert!(reply(&mut exam, "ada", earlier_thread).is_ok());
@@ -70,7 +70,7 @@ fn student_cannot_save_team_draft_or_join_team_during_exam() {
     };
     exam.start("ada").unwrap();
     assert_eq!(draft(&mut exam, "ada", "lab"), Err("EXAM_RUNNING".into()));
-    assert_eq!(draft(&mut exam, "ada", "essay"), Ok(()), "that is hers alone");
+    assert_eq!(draft(&mut exam, "ada", "essay"), Ok(()), "individual drafts are still allowed");
     assert_eq!(draft(&mut exam, "bob", "lab"), Ok(()));
     let (course, team_set, team) = ("cs101".into(), "labs".into(), "What is the first answer?".into());
     let joined: TestResult<v1::JoinTeamResponse> =

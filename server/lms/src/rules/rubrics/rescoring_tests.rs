@@ -26,7 +26,7 @@ fn rubric_change_recalculates_and_audits_grades() {
     assert_eq!((&*entries[0].subject, &*entries[0].reason), ("cs101/hw1 bob", "ines changed the rubric: as we agreed"));
     assert_eq!((&*entries[0].before, &*entries[0].after), ("3 for attempt 1, hidden", "5 for attempt 1, hidden"));
     let tom = fixture.class.world.query("tom", |view| Ok(view.actor.user_id().to_owned())).unwrap();
-    assert_eq!(fixture.grade(&bob).unwrap().grader_user_id, tom, "it is still whose grade it was");
+    assert_eq!(fixture.grade(&bob).unwrap().grader_user_id, tom, "the original grader is kept");
 }
 
 /// The new criterion adds no points until it is scored.
@@ -66,7 +66,7 @@ fn rewording_rubric_keeps_curve_and_late_deduction() {
         .unwrap();
     fixture.class.curve("hw1", 2);
     let final_score = |fixture: &RubricFixture| grade::score(&fixture.grade(&carl).unwrap()) / POINT;
-    assert_eq!(final_score(&fixture), 7, "6 of 10, of which 5 are left, and 2 more");
+    assert_eq!(final_score(&fixture), 7, "6 points, minus 1 for lateness, plus 2 from the curve");
     let post = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
     fixture.class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
     let mut reworded = criteria();
@@ -243,5 +243,5 @@ fn pending_batches_are_cancelled_when_rubric_changes_again() {
     fixture.set("ines", criteria_worth(3), 2).unwrap();
     fixture.class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
     assert_eq!(count_with_score(&fixture, 8), BATCH + 20);
-    assert_eq!(fixture.audit("grade.rubric").len(), 2 * BATCH + 20, "nobody was graded by the rubric in between twice");
+    assert_eq!(fixture.audit("grade.rubric").len(), 2 * BATCH + 20, "the superseded rubric's batches are cancelled");
 }

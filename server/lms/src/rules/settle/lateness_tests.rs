@@ -85,7 +85,7 @@ fn outage_extension_clears_lateness() {
     class.end_outage(2 * HOUR_MS);
     // The due date fell within the outage, so it moved to a minute after the outage ended.
     submit_late_and_grade(&mut class, 25);
-    assert_eq!((cell(&class).late_days, grade_of_ada(&class).points_deducted), (1, POINT), "one of two days is free");
+    assert_eq!((cell(&class).late_days, grade_of_ada(&class).points_deducted), (1, POINT), "a late day covers one of the two days");
     let extension =
         v1::OutageExtension { course: "cs101".into(), started_at_ms, reach_seconds: 0, extra_seconds: 30 * 60 * 60 };
     let request = v1::ExtendForOutageRequest { extension: Some(extension), ..Default::default() };
@@ -145,7 +145,7 @@ fn attempt_counts_once_it_is_no_longer_late() {
         grade(&mut class, 1);
         class.world.now_ms += 3 * HOUR_MS;
         class.submit("ada", "hw1", "second", "").unwrap();
-        assert_eq!(submission(&class, "ada", 0).counted.unwrap().attempt, 1, "a late one replaces nothing");
+        assert_eq!(submission(&class, "ada", 0).counted.unwrap().attempt, 1, "a late attempt doesn't replace an on-time one");
         if chosen {
             choose(&mut class, 1);
         }
@@ -169,7 +169,7 @@ fn extension_does_not_revive_replaced_attempt() {
     assert_eq!(is_late, [false, true]);
     assert_eq!((submission(&class, "ada", 0).counted.unwrap().attempt, cell(&class).needs_grading), (2, false));
     choose(&mut class, 1);
-    assert_eq!(submission(&class, "ada", 0).counted.unwrap().attempt, 1, "the student may still want it");
+    assert_eq!(submission(&class, "ada", 0).counted.unwrap().attempt, 1, "the student can still choose attempt 1");
 }
 
 #[test]
@@ -200,7 +200,7 @@ fn undoing_import_does_not_reapply_refunded_deduction() {
     let imported = class.change_grades("hw1", What::Csv(b"student,hw1\nada,5\n".to_vec())).change_id;
     let due_ms = class.world.now_ms;
     class.postpone("hw1", due_ms);
-    assert_eq!(grade_of_ada(&class).score, 5 * POINT, "nothing was deducted of what a file says");
+    assert_eq!(grade_of_ada(&class).score, 5 * POINT, "an imported score has no deduction to refund");
     class.change_grades("hw1", What::Undo(imported));
     assert_eq!(grade_of_ada(&class).score, 9 * POINT);
 }

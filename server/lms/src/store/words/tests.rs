@@ -22,7 +22,7 @@ fn all_phrases_are_well_formed() {
             assert!(phrase.values.contains(&placeholder), "{} has no value {placeholder}", phrase.name);
         }
         for text in [phrase.says, phrase.advice] {
-            assert!(!text.ends_with(['.', ';', ' ']), "{}: programs end the sentence", phrase.name);
+            assert!(!text.ends_with(['.', ';', ' ']), "{}: must not end with punctuation or a space", phrase.name);
         }
     }
 }
@@ -35,7 +35,7 @@ fn released_templates_match_catalog() {
         let (name, text) = line.split_once('\t').expect("a name and a sentence");
         let phrase = catalog::find(name).unwrap_or_else(|| panic!("{name} is in the state, and no phrase any more"));
         for placeholder in placeholders(text) {
-            let placeholder: usize = placeholder.parse().expect("the number of a value");
+            let placeholder: usize = placeholder.parse().expect("a placeholder is a numeric index");
             assert!(placeholder < phrase.values.len(), "{name} has no value {placeholder}");
         }
     }

@@ -97,7 +97,7 @@ fn previously_seen_question_does_not_affect_mastery() {
     assert!(!first.seen_before);
     let shown = answer(&mut class, "ada", first.number, None).unwrap();
     assert!(!shown.counted && !shown.result.unwrap().right_options.is_empty());
-    assert!(practise(&mut class, "ada", true).counted, "the other item");
+    assert!(practise(&mut class, "ada", true).counted, "the unseen item counts");
     let again = next(&mut class, "ada", "").unwrap();
     assert!(again.seen_before);
     assert!(!answer(&mut class, "ada", again.number, Some(pick(&again, true))).unwrap().counted);
@@ -174,7 +174,7 @@ fn only_first_quiz_answers_affect_mastery() {
     let learnt = mastery(&exam.class, "ada", "").unwrap();
     assert_eq!((learnt[0].topic.as_str(), learnt[0].answers, learnt[0].right), ("loops", 3, 2));
     exam.take("ada", &[chosen(&[2]), chosen(&[1, 3]), typed("3.14"), typed("Ada Lovelace")]);
-    assert_eq!(mastery(&exam.class, "ada", "").unwrap(), learnt, "the fourth was left out when its answer was shown");
+    assert_eq!(mastery(&exam.class, "ada", "").unwrap(), learnt, "a skipped question doesn't count once revealed");
 }
 
 #[test]
@@ -191,7 +191,7 @@ fn mastery_is_not_updated_until_scores_are_visible() {
     add_items(&mut exam.class, items(1, "trees")).unwrap();
     release(&mut exam.class, "tom", &[6]).unwrap();
     next(&mut exam.class, "ada", "").unwrap();
-    assert_eq!(mastery(&exam.class, "ada", "").unwrap(), [], "the quiz is open still");
+    assert_eq!(mastery(&exam.class, "ada", "").unwrap(), [], "the quiz is still open");
     exam.advance_time(2 * HOUR_MS);
     next(&mut exam.class, "ada", "").unwrap();
     assert_eq!(mastery(&exam.class, "ada", "").unwrap()[0].answers, 1);
