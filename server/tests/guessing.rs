@@ -146,11 +146,11 @@ async fn concurrent_sign_ins_are_limited_per_address() {
             password: "not the password".into(),
             ..SignInRequest::default()
         };
-        guesses.spawn(async move { client.sign_in(request).await.expect_err("nobody is called so") });
+        guesses.spawn(async move { client.sign_in(request).await.expect_err("the user does not exist") });
     }
     let answers = guesses.join_all().await;
     let refused: Vec<&Status> = answers.iter().filter(|answer| answer.code() != Code::Unauthenticated).collect();
-    assert!(!refused.is_empty(), "all of them waited");
+    assert!(!refused.is_empty(), "no sign-in was rejected for overload");
     assert!(refused.iter().all(|answer| answer.message().contains("from your address")), "{:?}", refused[0]);
 }
 
@@ -164,7 +164,7 @@ async fn rejects_endless_unauthenticated_stream() {
     grpc.ready().await.unwrap();
     let path = PathAndQuery::from_static(SignInRequest::PATH);
     let call = tokio::time::timeout(TIMEOUT, grpc.client_streaming(Request::new(endless), path, BytesCodec));
-    let answer = call.await.expect("it is listened to").unwrap_err();
+    let answer = call.await.expect("the endless call is rejected before the timeout").unwrap_err();
     assert_eq!(answer.code(), Code::Unauthenticated, "{answer:?}");
 }
 
@@ -192,7 +192,7 @@ async fn unread_responses_count_against_call_limit() {
         let mut client = client.clone();
         calls.spawn(async move { client.get_status(GetStatusRequest {}).await });
     }
-    let ended = tokio::time::timeout(TIMEOUT, calls.join_next()).await.expect("one is too many for its address");
+    let ended = tokio::time::timeout(TIMEOUT, calls.join_next()).await.expect("one call exceeds the per-address limit");
     let refused = ended.unwrap().unwrap().unwrap_err();
     assert_eq!(refused.code(), Code::ResourceExhausted, "{refused:?}");
     assert!(refused.message().contains("4 calls from your address"), "{refused:?}");
@@ -200,7 +200,7 @@ async fn unread_responses_count_against_call_limit() {
     let mut reading_client = ClusterServiceClient::connect(address).await.unwrap();
     let deadline = Instant::now() + TIMEOUT;
     while let Err(refused) = reading_client.get_status(GetStatusRequest {}).await {
-        assert!(Instant::now() < deadline, "the places do not come back: {refused:?}");
+        assert!(Instant::now() < deadline, "call slots were not released: {refused:?}");
         tokio::task::yield_now().await;
     }
 }

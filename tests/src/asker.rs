@@ -22,7 +22,7 @@ impl Asker {
         let token = person.token("asker");
         let authorization = format!("Bearer {token}").parse().expect("ASCII");
         let options = ClientOptions::new(class.cluster.endpoints().split(',')).with_token(Some(Secret::new(token)));
-        let client = Client::connect(options).expect("the addresses make sense");
+        let client = Client::connect(options).expect("the addresses are valid");
         let endpoint = Endpoint::from_shared(format!("http://{address}")).expect("an address");
         let tutor = TutorServiceClient::new(endpoint.connect().await.expect("it listens"));
         Self { client, tutor, authorization }
@@ -38,7 +38,7 @@ impl Asker {
             asked_of: v1::AskedOf::Tutor.into(),
             ..Default::default()
         };
-        let number = self.client.call(thread).await.expect("it is written").thread.expect("a thread").number;
+        let number = self.client.call(thread).await.expect("the thread is created").thread.expect("a thread").number;
         let mut request = Request::new(v1::AskRequest { course: "cs101".into(), number });
         request.metadata_mut().insert("authorization", self.authorization.clone());
         request

@@ -163,7 +163,7 @@ impl Cluster {
         self.await_leader();
         // An initial node can't vote until all other initial nodes have contacted it. Wait until every node can vote.
         // Otherwise, killing a node early would leave the remaining nodes unable to vote.
-        wait::until("the founding nodes to have met", TIMEOUT, || {
+        wait::until("all initial nodes to be able to vote", TIMEOUT, || {
             let status = self.status();
             let can_vote = |node: &Value| !node["notice"].as_str().unwrap_or_default().contains("does not vote yet");
             status["nodes"].as_array()?.iter().all(can_vote).then_some(())
@@ -269,7 +269,7 @@ impl Cluster {
 
     /// Returns the output of `lectern-monitor status --json`, retrying until a node answers.
     pub fn status(&self) -> Value {
-        wait::until("the word of a node", TIMEOUT, || {
+        wait::until("a node to report its status", TIMEOUT, || {
             let ran = self.monitor().run(&["status"]);
             (ran.code == 0).then(|| ran.json())
         })
@@ -378,7 +378,7 @@ impl Cluster {
 
     /// Activates the administrator's account with the bootstrap code, and signs in.
     pub fn admin(&self) -> Person {
-        let code = fs::read_to_string(self.path("admin-code")).expect("the cluster was founded");
+        let code = fs::read_to_string(self.path("admin-code")).expect("bootstrap wrote the admin code");
         self.activate("admin", code.trim())
     }
 
@@ -404,7 +404,7 @@ impl Cluster {
 pub fn free_net() -> (String, TcpListener) {
     static NEXT: AtomicU32 = AtomicU32::new(1);
     let pid = std::process::id();
-    wait::until("a loopback net that nobody uses", TIMEOUT, || {
+    wait::until("an unused loopback subnet", TIMEOUT, || {
         let third = (pid / 100 + 31 * NEXT.fetch_add(1, Ordering::Relaxed)) % 254 + 1;
         let net = format!("127.{}.{third}", 100 + pid % 100);
         // The first bind fails if leftover nodes still use the subnet. The second bind fails if another test has

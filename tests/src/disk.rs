@@ -20,7 +20,7 @@ impl SmallDisk {
             return None;
         };
         let copied = Command::new("cp").arg("-r").arg(saved_data.join(".")).arg(&data).status().expect("cp runs");
-        assert!(copied.success(), "{} is not copied", saved_data.display());
+        assert!(copied.success(), "failed to copy {}", saved_data.display());
         Some(disk)
     }
 
@@ -34,7 +34,7 @@ impl SmallDisk {
     pub fn resize(&self, mib: u32) {
         let mut mount = Command::new("mount");
         mount.args(["-o", &format!("remount,size={mib}m")]).arg(&self.0);
-        assert!(mount.status().is_ok_and(|status| status.success()), "{} keeps its size", self.0.display());
+        assert!(mount.status().is_ok_and(|status| status.success()), "failed to resize {}", self.0.display());
     }
 }
 

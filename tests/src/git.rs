@@ -75,7 +75,7 @@ impl Repository {
     /// Writes a file in the work tree.
     pub fn write(&self, name: &str, content: impl AsRef<[u8]>) {
         let path = self.folder.join(name);
-        fs::create_dir_all(path.parent().expect("it is in the folder")).expect("the folder is writable");
+        fs::create_dir_all(path.parent().expect("the path has a parent")).expect("the folder is writable");
         fs::write(path, content).expect("the folder is writable");
     }
 

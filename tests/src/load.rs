@@ -34,7 +34,7 @@ pub fn client(person: &Person, endpoints: &str) -> Client {
     let token = Secret::new(person.token("library"));
     let mut options = ClientOptions::new(endpoints.split(',')).with_token(Some(token));
     options.call_deadline = TIMEOUT;
-    Client::connect(options).expect("the addresses make sense")
+    Client::connect(options).expect("the addresses are valid")
 }
 
 impl Load {
@@ -85,10 +85,10 @@ impl Load {
             let stored = self.runtime.block_on(list_submissions(client, assignment));
             for (id, text) in &outcomes.acknowledged {
                 let found: Vec<_> = stored.iter().filter(|(_, other)| *other == text).collect();
-                assert_eq!(found, [(id, text)], "an acknowledged text is there once, under its number");
+                assert_eq!(found, [(id, text)], "an acknowledged text is stored once, under its id");
             }
             for text in &outcomes.unknown {
-                assert!(stored.values().filter(|other| *other == text).count() <= 1, "{text} is there twice");
+                assert!(stored.values().filter(|other| *other == text).count() <= 1, "{text} was stored twice");
             }
             let sent = outcomes.acknowledged.len() + outcomes.unknown.len();
             assert!(stored.len() <= sent, "{} are stored and {sent} were sent", stored.len());
@@ -145,7 +145,7 @@ impl Writer {
             };
             match self.client.call(request).await {
                 Ok(response) => {
-                    let id = response.submission.expect("an acknowledged text has a number").submission_id;
+                    let id = response.submission.expect("the response includes the submission").submission_id;
                     outcomes.acknowledged.insert(id, text);
                     self.acknowledged.fetch_add(1, Ordering::Relaxed);
                 }

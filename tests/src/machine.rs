@@ -77,9 +77,9 @@ impl Machine {
         unshare.env("BIN", bin_dir()).env("FOLDER", folder.path()).env("PORT", port.to_string());
         unshare.env("PATH", "/usr/sbin:/usr/bin:/sbin:/bin").stdin(Stdio::piped()).stdout(Stdio::piped());
         let (mut unshare, mut output) = (unshare.spawn().expect("unshare starts"), String::new());
-        BufReader::new(unshare.stdout.take().expect("piped")).read_line(&mut output).expect("it can be read");
+        BufReader::new(unshare.stdout.take().expect("piped")).read_line(&mut output).expect("the output of unshare is readable");
         let machine = Self { unshare, folder, port };
-        assert_eq!(output, "built\n", "the machine was not built");
+        assert_eq!(output, "built\n", "failed to set up the test machine");
         machine.start_sshd();
         Some(machine)
     }
@@ -127,7 +127,7 @@ impl Machine {
 
     /// Returns the named public key as one line, in OpenSSH format.
     pub fn public_key(&self, name: &str) -> String {
-        fs::read_to_string(self.key(name).with_extension("pub")).expect("it was made").trim().to_owned()
+        fs::read_to_string(self.key(name).with_extension("pub")).expect("the public key is readable").trim().to_owned()
     }
 
     /// Returns the ssh options for connecting to this machine with the named keys.

@@ -44,9 +44,9 @@ impl OpenId {
         let files = self.tls.iter().flat_map(|tls| [&tls.cert, &tls.key]);
         let mut command = node();
         command.args(["serve", &self.port.to_string()]).args(files).stdout(Stdio::null()).stderr(Stdio::null());
-        let process = self.process.insert(command.spawn().expect("node is installed, as scripts/test does it"));
+        let process = self.process.insert(command.spawn().expect("Node.js is installed (scripts/test installs it)"));
         wait::until("the provider to listen", Duration::from_mins(2), || {
-            assert!(process.try_wait().expect("it is a child").is_none(), "scripts/test installs oidc-provider");
+            assert!(process.try_wait().expect("the child process can be waited for").is_none(), "the provider exited; run scripts/test to install oidc-provider");
             TcpStream::connect(("127.0.0.1", self.port)).ok()
         });
     }
@@ -54,7 +54,7 @@ impl OpenId {
     /// Kills the provider to simulate a crash.
     pub fn kill(&mut self) {
         if let Some(mut process) = self.process.take() {
-            process.kill().and_then(|()| process.wait()).expect("it is a child");
+            process.kill().and_then(|()| process.wait()).expect("the child process can be waited for");
         }
     }
 

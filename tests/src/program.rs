@@ -20,9 +20,9 @@ pub fn bin_dir() -> PathBuf {
         return dir.into();
     }
     // A test binary is target/release/deps/NAME-HASH, while a program is target/release/NAME.
-    let exe = std::env::current_exe().expect("what runs has a path");
-    let dir = exe.parent().expect("a file lies in a folder");
-    let built = if dir.ends_with("deps") { dir.parent().expect("deps lies in a folder") } else { dir };
+    let exe = std::env::current_exe().expect("the executable's path is available");
+    let dir = exe.parent().expect("the executable has a parent directory");
+    let built = if dir.ends_with("deps") { dir.parent().expect("deps has a parent directory") } else { dir };
     built.to_owned()
 }
 
@@ -95,7 +95,7 @@ impl RunResult {
     fn retry_unknown_outcome(run: impl Fn() -> Self) -> Self {
         let is_known =
             |result: &Self| result.code != OUTCOME_UNKNOWN || !result.stderr.contains("only the new answer counts");
-        wait::until("an outcome that is known", TIMEOUT, || Some(run()).filter(is_known))
+        wait::until("a definite success or failure", TIMEOUT, || Some(run()).filter(is_known))
     }
 
     /// Asserts that the program failed with the given exit code and reason. Returns the JSON error.

@@ -37,7 +37,7 @@ impl Proxy {
         thread::spawn(move || {
             for client in listener.incoming().map_while(Result::ok) {
                 let Ok(server) = TcpStream::connect(&target) else { continue };
-                let mut open = connections.lock().expect("no thread panics with the list");
+                let mut open = connections.lock().expect("the lock is not poisoned");
                 for stream in [&client, &server] {
                     open.push(stream.try_clone().expect("a socket can be cloned"));
                 }
@@ -47,7 +47,7 @@ impl Proxy {
                 let (trigger, drop_flag) = (Arc::clone(&trigger), Arc::clone(&dropping_replies));
                 thread::spawn(move || {
                     pump(to_server.0, to_server.1, &dropping_requests, &traffic, |data| {
-                        let trigger = trigger.lock().expect("no thread panics with the words");
+                        let trigger = trigger.lock().expect("the lock is not poisoned");
                         let is_in_data = |pattern: &Vec<u8>| data.windows(pattern.len()).any(|part| part == pattern);
                         if trigger.as_ref().is_some_and(is_in_data) {
                             drop_flag.store(true, Ordering::SeqCst);
@@ -68,7 +68,7 @@ impl Proxy {
 
     /// Starts dropping replies on all connections as soon as a client sends `text`.
     pub fn drop_replies_after(&self, text: &str) {
-        *self.trigger.lock().expect("no thread panics with the words") = Some(text.into());
+        *self.trigger.lock().expect("the lock is not poisoned") = Some(text.into());
     }
 
     /// Starts dropping all data from clients to the node.
@@ -78,15 +78,15 @@ impl Proxy {
 
     /// Returns all bytes that the proxy has received so far, on all connections and in both directions.
     pub fn recorded(&self) -> Vec<u8> {
-        self.recorded.lock().expect("no thread panics with the list").clone()
+        self.recorded.lock().expect("the lock is not poisoned").clone()
     }
 
     /// Closes all connections and stops dropping traffic, so that new connections work normally.
     pub fn reset(&self) {
         self.dropping_replies.store(false, Ordering::SeqCst);
         self.dropping_requests.store(false, Ordering::SeqCst);
-        *self.trigger.lock().expect("no thread panics with the words") = None;
-        for stream in self.connections.lock().expect("no thread panics with the list").drain(..) {
+        *self.trigger.lock().expect("the lock is not poisoned") = None;
+        for stream in self.connections.lock().expect("the lock is not poisoned").drain(..) {
             // The connection may already be closed.
             let _ = stream.shutdown(Shutdown::Both);
         }
@@ -108,7 +108,7 @@ fn pump(
             Err(error) if error.kind() == ErrorKind::Interrupted => continue,
             Err(_) => break,
         };
-        recorded.lock().expect("no thread panics with the list").extend_from_slice(&buffer[..count]);
+        recorded.lock().expect("the lock is not poisoned").extend_from_slice(&buffer[..count]);
         on_data(&buffer[..count]);
         let lost = dropping.load(Ordering::SeqCst);
         if !lost && to.write_all(&buffer[..count]).is_err() {

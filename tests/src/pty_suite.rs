@@ -182,7 +182,7 @@ pub fn dumb_terminal(subject: &Subject) {
     let mut terminal = subject.launch.clone().env("TERM", "dumb").start();
     assert_eq!(terminal.exit(), Exit::code(2));
     assert!(terminal.screen().contains("TERM=dumb"), "{}", terminal.screen());
-    assert!(!terminal.raw().contains(&0x1b), "not one escape sequence");
+    assert!(!terminal.raw().contains(&0x1b), "the output has no escape sequences");
     terminal.assert_restored();
 }
 

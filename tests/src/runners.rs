@@ -29,7 +29,7 @@ impl Runners {
         let runners = Self { dir };
         // Retry, because creating the account fails until every node has told the leader that the node supports
         // runners.
-        wait::until("the account of the runner", TIMEOUT, || {
+        wait::until("the runner account to be created", TIMEOUT, || {
             (class.admin.run(&["account", "create", "runner", "--name", "Runner", "--runner"]).code == 0).then_some(())
         });
         let code = class.admin.run(&["account", "code", "runner"]).json();
@@ -38,7 +38,7 @@ impl Runners {
         connect
             .args(["connect", &class.cluster.endpoint(1), "runner", "--config"])
             .arg(runners.path("config/runner.toml"));
-        connect.stdin(File::open(code).expect("it was written"));
+        connect.stdin(File::open(code).expect("the code file exists"));
         RunResult::new("lectern-runner connect".into(), connect.output().expect("it starts")).ok();
         runners
     }

@@ -44,13 +44,13 @@ impl Slapd {
     /// expired, and `ou=abroad` is a referral. The server supports TLS if
     /// a certificate and key are given.
     pub fn start(certificate: Option<(&Path, &Path)>) -> Self {
-        let folder = tempfile::tempdir().expect("there is room for a directory");
-        fs::create_dir(folder.path().join("db")).expect("the folder is new");
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        fs::create_dir(folder.path().join("db")).expect("the db folder can be created");
         fs::write(folder.path().join("slapd.conf"), configuration(folder.path(), certificate)).expect("written");
         let mut add = tool("slapadd", folder.path());
-        let mut add = add.stdin(Stdio::piped()).spawn().expect("slapd is installed, as scripts/test does it");
+        let mut add = add.stdin(Stdio::piped()).spawn().expect("slapd is installed (scripts/test installs it)");
         add.stdin.take().expect("piped").write_all(entries().as_bytes()).expect("slapadd reads");
-        assert!(add.wait().expect("slapadd ends").success(), "slapadd took the entries");
+        assert!(add.wait().expect("slapadd ends").success(), "slapadd failed to load the entries");
         let listener = TcpListener::bind("127.0.0.1:0").expect("there is a free port");
         let port = listener.local_addr().expect("it listens").port();
         drop(listener);
@@ -65,8 +65,8 @@ impl Slapd {
         let mut process = process.args(["-d", "0", "-h", &self.url()]).spawn().expect("slapd starts");
         let started = Instant::now();
         while TcpStream::connect(("127.0.0.1", self.port)).is_err() {
-            assert!(started.elapsed() < START_TIMEOUT, "slapd does not listen");
-            assert!(process.try_wait().expect("it is a child").is_none(), "slapd ended");
+            assert!(started.elapsed() < START_TIMEOUT, "timed out waiting for slapd to listen");
+            assert!(process.try_wait().expect("the child process can be waited for").is_none(), "slapd ended");
             std::thread::sleep(Duration::from_millis(10));
         }
         self.process = Some(process);
@@ -75,7 +75,7 @@ impl Slapd {
     /// Kills the server to simulate a crash.
     pub fn kill(&mut self) {
         if let Some(mut process) = self.process.take() {
-            process.kill().and_then(|()| process.wait()).expect("it is a child");
+            process.kill().and_then(|()| process.wait()).expect("the child process can be waited for");
         }
     }
 

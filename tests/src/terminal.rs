@@ -256,13 +256,13 @@ impl Terminal {
 
     /// Sends a signal to the program.
     pub fn signal(&self, signal: Signal) {
-        rustix::process::kill_process(self.pid(), signal).expect("the program runs");
+        rustix::process::kill_process(self.pid(), signal).expect("the signal is sent");
     }
 
     /// Returns the program's process id.
     pub fn pid(&self) -> Pid {
         let id = self.child.0.process_id().and_then(|id| i32::try_from(id).ok());
-        id.and_then(Pid::from_raw).expect("a started program has a number")
+        id.and_then(Pid::from_raw).expect("the child has a pid")
     }
 
     /// Returns the text on the screen, without trailing spaces.
@@ -437,7 +437,7 @@ impl Terminal {
         let screen = state.parser.screen();
         assert!(!screen.alternate_screen() && !screen.bracketed_paste() && !screen.hide_cursor(), "{text}");
         assert_eq!(screen.mouse_protocol_mode(), vt100::MouseProtocolMode::None, "{text}");
-        assert_eq!(line_settings(&*self.master), self.line_settings, "echo, lines or signals are not as they were");
+        assert_eq!(line_settings(&*self.master), self.line_settings, "the terminal settings were not restored");
     }
 }
 
@@ -495,11 +495,11 @@ fn flush_input(slave: &OwnedFd) {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build().expect("the system has epoll");
     let _entered = runtime.enter();
     let slave = slave.try_clone().expect("a handle can be cloned");
-    Receiver::from_owned_fd_unchecked(slave).map(drop).expect("a terminal can be waited for");
+    Receiver::from_owned_fd_unchecked(slave).map(drop).expect("the terminal can be registered for polling");
 }
 
 fn cells(count: u16) -> NonZeroU16 {
-    NonZeroU16::new(count).expect("a terminal has cells")
+    NonZeroU16::new(count).expect("the terminal size is nonzero")
 }
 
 fn pty_size(cols: u16, rows: u16) -> PtySize {

@@ -86,7 +86,7 @@ impl Tutor {
             .spawn()
             .expect("lectern-tutor starts");
         let tutor = Self { process, log };
-        wait::until("the tutor to be known", TIMEOUT, || {
+        wait::until("the tutor to register", TIMEOUT, || {
             tutor.find_in_log("the cluster tells programs to find the tutor at ")
         });
         tutor
@@ -94,7 +94,7 @@ impl Tutor {
 
     /// Returns the tutor's advertised address.
     pub fn address(&self) -> String {
-        self.find_in_log("the cluster tells programs to find the tutor at ").expect("it said so when it started")
+        self.find_in_log("the cluster tells programs to find the tutor at ").expect("the tutor logs its address at startup")
     }
 
     /// Sends SIGTERM and asserts that the tutor exits successfully.
@@ -116,7 +116,7 @@ impl Tutor {
     /// Returns how many of the tutor's searches used the ranking method `by`, which is `words` or `meaning`.
     pub fn searches(&self, by: &str) -> u32 {
         let name = format!("lectern_tutor_searches_total{{by=\"{by}\"}} ");
-        self.metrics().lines().find_map(|line| line.strip_prefix(&name)?.parse().ok()).expect("it is counted")
+        self.metrics().lines().find_map(|line| line.strip_prefix(&name)?.parse().ok()).expect("the metric exists")
     }
 
     /// Waits until the tutor has embedded all passages of a course.
@@ -125,7 +125,7 @@ impl Tutor {
     }
 
     fn metrics(&self) -> String {
-        let url = self.find_in_log("metrics are at http://").expect("it said so when it started");
+        let url = self.find_in_log("metrics are at http://").expect("the tutor logs its address at startup");
         cluster::metrics(url.trim_end_matches("/metrics"))
     }
 
@@ -174,13 +174,13 @@ pub fn thread(person: &Person, number: u64) -> Value {
 
 /// Parses the output of the `ask` command, which prints one JSON event per line.
 pub fn events(result: &RunResult) -> Vec<Value> {
-    result.stdout.lines().map(|line| serde_json::from_str(line).expect("an object a line")).collect()
+    result.stdout.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect()
 }
 
 /// Creates a tutor's account and writes its `tutor.toml`. Returns the file's path.
 fn configure(class: &Class, name: &str, ollama: &str, model: &str, config: &TutorConfig) -> PathBuf {
     // Retry, because creating the account fails until every node has told the leader that the node supports tutors.
-    wait::until("the account of the tutor", TIMEOUT, || {
+    wait::until("the tutor account to be created", TIMEOUT, || {
         (class.admin.run(&["account", "create", name, "--name", "Tutor", "--tutor"]).code == 0).then_some(())
     });
     let issued = class.admin.run(&["account", "code", name]).json();
@@ -199,5 +199,5 @@ fn configure(class: &Class, name: &str, ollama: &str, model: &str, config: &Tuto
 }
 
 fn node_count(class: &Class) -> u32 {
-    u32::try_from(class.cluster.endpoints().split(',').count()).expect("a few nodes")
+    u32::try_from(class.cluster.endpoints().split(',').count()).expect("the node count fits in u32")
 }

@@ -216,7 +216,7 @@ fn attempt_downgrade(class: &mut Class, old: &Release) -> String {
     class.cluster.start_node(node);
     wait::until("the old release to stop", TIMEOUT, || (!class.cluster.is_running(node)).then_some(()));
     let status = class.cluster.await_exit(node);
-    assert!(!status.success(), "the old release runs on a state it does not understand");
+    assert!(!status.success(), "the old release must reject the newer state");
     class.cluster.log(node).lines().last().unwrap_or_default().to_owned()
 }
 

@@ -66,7 +66,7 @@ impl Repository {
             added += report["added_bytes"].as_u64().expect("a number");
             if report["confirmed"] == false {
                 let id = report["backup_id"].as_str().expect("an id");
-                fs::remove_file(self.dir.join("backups").join(id)).expect("it was just made");
+                fs::remove_file(self.dir.join("backups").join(id)).expect("the new backup can be removed");
                 return Err(report.to_string());
             }
             report["added_bytes"] = added.into();
@@ -106,23 +106,23 @@ impl Repository {
                 (largest, bytes) = (path, length);
             }
         }
-        let mut content = fs::read(&largest).expect("it was just copied");
+        let mut content = fs::read(&largest).expect("the copied file exists");
         let middle = content.len() / 2;
         content[middle] ^= 1;
-        fs::write(&largest, content).expect("it was just copied");
+        fs::write(&largest, content).expect("the copied file exists");
         Self { dir: to, passphrase: self.passphrase.clone() }
     }
 }
 
 fn copy_dir(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("the folder is writable");
-    for entry in fs::read_dir(from).expect("it can be read") {
-        let path = entry.expect("it can be read").path();
-        let target = to.join(path.file_name().expect("it has a name"));
+    for entry in fs::read_dir(from).expect("the path is readable") {
+        let path = entry.expect("the path is readable").path();
+        let target = to.join(path.file_name().expect("the path has a file name"));
         if path.is_dir() {
             copy_dir(&path, &target);
         } else {
-            fs::copy(&path, &target).expect("it can be copied");
+            fs::copy(&path, &target).expect("the file can be copied");
         }
     }
 }
@@ -130,13 +130,13 @@ fn copy_dir(from: &Path, to: &Path) {
 /// Returns every file under `dir`, with its size and modification time.
 fn list_files(dir: &Path) -> BTreeMap<PathBuf, (u64, SystemTime)> {
     let mut found = BTreeMap::new();
-    for entry in fs::read_dir(dir).expect("it can be read") {
-        let path = entry.expect("it can be read").path();
-        let metadata = fs::symlink_metadata(&path).expect("it is there");
+    for entry in fs::read_dir(dir).expect("the path is readable") {
+        let path = entry.expect("the path is readable").path();
+        let metadata = fs::symlink_metadata(&path).expect("the path exists");
         if metadata.is_dir() {
             found.extend(list_files(&path));
         } else {
-            found.insert(path, (metadata.len(), metadata.modified().expect("the system knows")));
+            found.insert(path, (metadata.len(), metadata.modified().expect("the modification time is available")));
         }
     }
     found
@@ -171,7 +171,7 @@ impl Writer {
 
     fn stop(mut self) -> u64 {
         self.stop.store(true, Ordering::Release);
-        self.thread.take().expect("it is stopped once").join().expect("every draft was saved");
+        self.thread.take().expect("the writer is stopped only once").join().expect("every draft was saved");
         self.acknowledged()
     }
 }
@@ -187,7 +187,7 @@ impl RestoredNode {
         command.args(["--client-listen", &class.cluster.address(4), "--peer-listen", &class.cluster.peer_address(4)]);
         let mut node = Self(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log).spawn().expect("it starts"));
         wait::until("the restored node to run", TIMEOUT, || {
-            let ended = node.0.try_wait().expect("it is a child");
+            let ended = node.0.try_wait().expect("the process can be polled");
             let log = fs::read_to_string(class.cluster.path("restored.log")).unwrap_or_default();
             assert!(ended.is_none(), "the restored node ended: {log}");
             log.contains("node is running").then_some(())
@@ -226,7 +226,7 @@ fn restores_lost_cluster_from_latest_backup() {
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "the second attempt").ok();
     let (second, acknowledged) = back_up_under_writes(&class, &repository);
     assert!(second["index"].as_u64() > full["index"].as_u64(), "{second}");
-    assert!(second["added_bytes"].as_u64() < Some(ESSAY_BYTES as u64 / 4), "the essay is there already: {second}");
+    assert!(second["added_bytes"].as_u64() < Some(ESSAY_BYTES as u64 / 4), "the essay is deduplicated: {second}");
     let verified = repository.run_subcommand(&["verify", "--all"]).json();
     let good = |backup: &Value| backup["good"] == true && backup["rows"].as_u64() > Some(10);
     let backups = verified["backups"].as_array().expect("backups");
@@ -235,7 +235,7 @@ fn restores_lost_cluster_from_latest_backup() {
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "after the last backup").ok();
     for node in 1..=3 {
         class.cluster.kill(node);
-        fs::remove_dir_all(class.cluster.data_dir(node)).expect("the disks are lost");
+        fs::remove_dir_all(class.cluster.data_dir(node)).expect("the data directory can be removed");
     }
     let offline_submit = ["submit", "cs101/hw1", "--text", "-", "--timeout", "1s"];
     class.student.run_with_input(&offline_submit, "while there was no cluster").refused(5, "QUEUED");
@@ -254,12 +254,12 @@ fn restores_lost_cluster_from_latest_backup() {
 
 /// Checks that the repository reveals nothing to someone without the passphrase.
 fn assert_encrypted(repository: &Repository, essay: &Path) {
-    let essay = fs::read(essay).expect("it is there");
+    let essay = fs::read(essay).expect("the path exists");
     let plaintexts: [&[u8]; 3] = [&essay[1_000_000..1_000_032], b"Ada Lovelace", b"the second attempt"];
     for path in list_files(&repository.dir).keys() {
-        let stored = fs::read(path).expect("it can be read");
+        let stored = fs::read(path).expect("the path is readable");
         for part in plaintexts {
-            assert!(!stored.windows(part.len()).any(|bytes| bytes == part), "{} is not sealed", path.display());
+            assert!(!stored.windows(part.len()).any(|bytes| bytes == part), "{} is not encrypted", path.display());
         }
     }
 }
@@ -273,7 +273,7 @@ fn assert_bad_restores_refused(class: &Class, repository: &Repository) {
     let wrong = class.cluster.path("wrong-passphrase");
     fs::write(&wrong, "not the passphrase\n").expect("the folder is writable");
     let private = <fs::Permissions as std::os::unix::fs::PermissionsExt>::from_mode(0o600);
-    fs::set_permissions(&wrong, private).expect("the file is ours");
+    fs::set_permissions(&wrong, private).expect("permissions can be set");
     let with_wrong_passphrase = Repository { dir: repository.dir.clone(), passphrase: wrong };
     refused(with_wrong_passphrase.restore(&class.cluster.path("nowhere"), &[]), "does not open");
     assert!(!class.cluster.path("nowhere").exists());
@@ -302,17 +302,17 @@ fn assert_data_restored(class: &Class, essay: &Path, acknowledged: u64) {
     student.run(&["course", "list"]).refused(3, "NOT_SIGNED_IN");
     student.run_with_input(&["sign-in", "ada", "--password-stdin"], PASSWORD).ok();
     instructor.run_with_input(&["sign-in", "noether", "--password-stdin"], PASSWORD).ok();
-    assert_eq!(class.attempts(&student, "cs101/hw1"), 2, "the third came after the backup");
-    assert_eq!(class.attempts(&student, "cs101/hw1"), 3, "what was queued for the lost cluster is sent to this one");
+    assert_eq!(class.attempts(&student, "cs101/hw1"), 2, "the third attempt is not in the backup");
+    assert_eq!(class.attempts(&student, "cs101/hw1"), 3, "the queued submission is sent to the restored cluster");
     let fetched = class.cluster.path("fetched");
     let fetch = ["submission", "fetch", "cs101/hw1", "--attempt", "1", "--dir", path_str(&fetched)];
     student.run(&fetch).ok();
-    let name = essay.file_name().expect("it has a name");
+    let name = essay.file_name().expect("the path has a file name");
     let fetched_essay =
         list_files(&fetched).into_keys().find(|path| path.file_name() == Some(name)).expect("the essay");
     assert!(
-        fs::read(fetched_essay).expect("fetched") == fs::read(essay).expect("it is there"),
-        "the essay is another one"
+        fs::read(fetched_essay).expect("fetched") == fs::read(essay).expect("the path exists"),
+        "the restored essay differs from the original"
     );
     let draft = student.run(&["draft", "show", "cs101/hw1"]).json();
     assert!(draft["revision"].as_u64() >= Some(acknowledged), "{draft}, but {acknowledged} was acknowledged");
@@ -385,7 +385,7 @@ fn killed_backup_or_restore_can_be_retried() {
         let again = server(&restore);
         if again.code != 0 {
             assert!(again.stderr.contains("is not empty"), "{}", again.stderr);
-            fs::remove_dir_all(&partial_dir).expect("it is there");
+            fs::remove_dir_all(&partial_dir).expect("the path exists");
             server(&restore).ok();
         }
     }
@@ -405,10 +405,10 @@ fn no_plaintext_is_left_when_verification_is_terminated() {
     repository.back_up_confirmed(&class.cluster.data_dir(1));
     let scratch = class.cluster.path("scratch");
     fs::create_dir(&scratch).expect("the folder is writable");
-    let is_empty = || fs::read_dir(&scratch).expect("it is there").next().is_none();
+    let is_empty = || fs::read_dir(&scratch).expect("the path exists").next().is_none();
     let (from, passphrase) = (path_str(&repository.dir), path_str(&repository.passphrase));
     let verify = ["backup", "verify", "--from", from, "--passphrase-file", passphrase, "--scratch", path_str(&scratch)];
-    let mut verifying = wait::until("a verification to be held still at its work", TIMEOUT, || {
+    let mut verifying = wait::until("verification to be paused midway", TIMEOUT, || {
         let mut command = Command::new(bin("lectern-server"));
         let mut child = command.args(verify).stdin(Stdio::null()).stdout(Stdio::null()).spawn().expect("it starts");
         while is_empty() && matches!(child.try_wait(), Ok(None)) {
@@ -422,7 +422,7 @@ fn no_plaintext_is_left_when_verification_is_terminated() {
     });
     assert!(signal(&verifying, "TERM") && signal(&verifying, "CONT"));
     verifying.wait().expect("it ends");
-    assert!(is_empty(), "everything that was backed up can be read there");
+    assert!(is_empty(), "decrypted data was left in the scratch directory");
 }
 
 /// Sends the named signal to `child`. Returns false if the process no longer exists.
@@ -474,8 +474,8 @@ fn checkpoint_is_deleted_when_backup_disconnects() {
     let class = Class::with_nodes(1);
     let directory = class.cluster.data_dir(1).join("backup");
     let request_checkpoint = || {
-        let mut stream = UnixStream::connect(directory.join("socket")).expect("the node serves it");
-        stream.write_all(b"{\"format\":1,\"want\":\"checkpoint\"}\n").expect("the node reads");
+        let mut stream = UnixStream::connect(directory.join("socket")).expect("the node listens on the socket");
+        stream.write_all(b"{\"format\":1,\"want\":\"checkpoint\"}\n").expect("the request is sent");
         let mut line = String::new();
         BufReader::new(stream.try_clone().expect("a second handle")).read_line(&mut line).expect("the node answers");
         (stream, serde_json::from_str::<Value>(&line).expect("JSON"))
@@ -492,9 +492,9 @@ fn checkpoint_is_deleted_when_backup_disconnects() {
     drop(stream);
     wait::until("the checkpoint to be deleted", TIMEOUT, || (!checkpoint.exists()).then_some(()));
     repository.back_up_confirmed(&class.cluster.data_dir(1));
-    let mut bad_client = UnixStream::connect(directory.join("socket")).expect("the node serves it");
+    let mut bad_client = UnixStream::connect(directory.join("socket")).expect("the node listens on the socket");
     bad_client.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
-    bad_client.write_all(b"hello\n").expect("the node reads");
+    bad_client.write_all(b"hello\n").expect("the request is sent");
     let mut answer = [0; 64];
     let read = bad_client.read(&mut answer).expect("the node answers");
     assert!(answer[..read].starts_with(b"{\"problem\":"));
@@ -503,7 +503,7 @@ fn checkpoint_is_deleted_when_backup_disconnects() {
 /// Returns the class's secrets, along with their hex-encoded hashes. A careless program might print a secret in either
 /// form.
 fn secrets(class: &Class, token: &str) -> Vec<String> {
-    let code = fs::read_to_string(class.cluster.path("admin-code")).expect("the cluster was founded");
+    let code = fs::read_to_string(class.cluster.path("admin-code")).expect("bootstrap wrote the admin code");
     let genesis = fs::read_to_string(class.cluster.data_dir(1).join("genesis.json")).expect("the node's genesis");
     let genesis: Value = serde_json::from_str(&genesis).expect("JSON");
     let bytes: Vec<u8> = token

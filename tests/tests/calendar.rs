@@ -58,9 +58,9 @@ fn extension_for_outage_is_applied_once_and_shown_in_calendars() {
     let planned = class.instructor.run_line(&format!("{extend} --dry-run")).json();
     assert_eq!((&planned["changed"], planned["moved"].as_array().map(Vec::len)), (&false.into(), Some(2)), "{planned}");
     let done = class.instructor.run_line(&format!("{extend} --yes")).json();
-    assert_eq!(done["moved"], planned["moved"], "what was shown is what was done");
+    assert_eq!(done["moved"], planned["moved"], "the result matches the preview");
     let again = class.instructor.run_line(&format!("{extend} --yes")).json();
-    assert_eq!(again["moved"], serde_json::json!([]), "done twice it changes nothing more");
+    assert_eq!(again["moved"], serde_json::json!([]), "extending again changes nothing");
     class.student.run(&["outage", "list"]).refused(2, "USAGE");
 
     let listed = class.student.run(&["calendar", "list"]).json();
@@ -74,7 +74,7 @@ fn extension_for_outage_is_applied_once_and_shown_in_calendars() {
         let after = std::fs::read_to_string(&calendar).expect("written");
         (lines(&before, "SEQUENCE:") < lines(&after, "SEQUENCE:")).then_some(after)
     });
-    assert_eq!(lines(&before, "UID:"), lines(&after, "UID:"), "the same events");
+    assert_eq!(lines(&before, "UID:"), lines(&after, "UID:"), "event UIDs are stable");
     assert_ne!(lines(&before, "DTSTART:")[0], lines(&after, "DTSTART:")[0]);
     let other = class.file("notes.txt", "mine");
     class.student.run(&["calendar", "export", &other]).refused(1, "LOCAL_FILE");

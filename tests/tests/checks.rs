@@ -168,7 +168,7 @@ fn queued_checks_survive_leader_crash() {
             let (course, assignment, text) = ("cs101".into(), "hw1".into(), (first + attempt).to_string());
             expected.insert((username.to_owned(), u64::from(attempt)), text.clone());
             let request = v1::SubmitRequest { course, assignment, text, ..Default::default() };
-            runtime.block_on(client.call(request)).expect("it is acknowledged");
+            runtime.block_on(client.call(request)).expect("the submission is acknowledged");
         }
     }
     let leader = fixture.class.cluster.await_leader();

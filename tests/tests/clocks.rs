@@ -57,7 +57,7 @@ fn assert_exam_not_open(class: &Class) {
 /// Submits repeatedly until the submission time is confirmed (or unconfirmed, if `confirmed` is false). Returns that
 /// submission.
 fn await_time_status(class: &Class, confirmed: bool) -> Value {
-    wait::until("the time to be judged", TIMEOUT, || {
+    wait::until("the expected time confirmation status", TIMEOUT, || {
         let submission = submit(class);
         assert_eq!(submission["late"], false, "{submission}");
         (submission["unconfirmed_at"].is_null() == confirmed).then_some(submission)
@@ -81,7 +81,7 @@ fn two_fast_clocks_do_not_open_exam() {
     let confirmed = await_time_status(&class, true);
     assert_exam_not_open(&class);
     assert!(confirmed["stamped_at"].as_str() < unconfirmed["unconfirmed_at"].as_str(), "{confirmed} {unconfirmed}");
-    wait::until("the status to say so", TIMEOUT, || {
+    wait::until("the status to report the confirmed time", TIMEOUT, || {
         (class.cluster.status()["time"]["confirmed"] == true).then_some(())
     });
     class.cluster.assert_none_stopped();
@@ -108,7 +108,7 @@ fn one_fast_clock_has_no_effect() {
 fn receipts_become_unconfirmed_after_time_correction() {
     let mut class = start_class(1, true);
     restart(&mut class, &[1], AHEAD_MS);
-    let early = wait::until("the wrong time to count", TIMEOUT, || {
+    let early = wait::until("a submission stamped with the wrong time", TIMEOUT, || {
         let result = class.student.run_with_input(&["submit", "cs101/exam", "--text", "-"], "early");
         (result.code == 0).then(|| result.json()["submission"].clone())
     });
@@ -120,7 +120,7 @@ fn receipts_become_unconfirmed_after_time_correction() {
     let corrected = class.cluster.retry_as_operator(&["correct-time", "--yes"]);
     assert!(corrected["text"].as_str().is_some_and(|text| text.contains("ahead")), "{corrected}");
     assert_exam_not_open(&class);
-    let marked = wait::until("the receipt not graded yet", TIMEOUT, || {
+    let marked = wait::until("the receipt to be marked unconfirmed", TIMEOUT, || {
         let shown = class.instructor.run(&["submission", "show", "cs101/exam", "ada"]).json();
         let submission = shown.get("submission").cloned().unwrap_or(shown);
         (!submission["unconfirmed_at"].is_null()).then_some(submission)

@@ -121,7 +121,7 @@ fn commands_fail_with_no_quorum_when_majority_is_lost() {
     class.cluster.await_leader();
     class.cluster.kill_leader();
     // Retry, because the error must come from the surviving node, which may stall briefly on a busy machine.
-    let error = wait::until("a lost majority to be told of", TIMEOUT, || {
+    let error = wait::until("the loss of quorum to be reported", TIMEOUT, || {
         let result = class.student.run(&["next", "--timeout", "2s"]);
         result.stderr.contains("NO_QUORUM").then(|| result.refused(UNREACHABLE, "NO_QUORUM"))
     });

@@ -58,7 +58,7 @@ fn staff_can_hide_messages_and_threads() {
     noether.run_line("thread hide cs101/1 2 --reason 'gives the solution away'").ok();
     assert_eq!(ada.run_line("status").column("courses", "unread_messages"), ["0"]);
     assert_eq!(numbers(ada), ["1"]);
-    assert_eq!(numbers(&bob), ["1", "2"], "he reads what he wrote");
+    assert_eq!(numbers(&bob), ["1", "2"], "the author sees his own thread");
     let reasons = noether.run_line("audit list cs101 --action thread").column("entries", "reason");
     assert_eq!(reasons, ["gives the solution away"]);
     noether.run_line("thread hide cs101/1 2 --withdraw").ok();
@@ -137,7 +137,7 @@ fn submitted_directory_is_fetched_unchanged() {
     let read = class.instructor.run(&by_file).json();
     assert!(read["pages"][0]["text"].as_str().is_some_and(|text| text.contains("print('hello')")), "{read}");
     let unnamed = class.student.run(&["submission", "read", "cs101/project"]);
-    assert_eq!(unnamed.code, 2, "there are three files: {}", unnamed.stderr);
+    assert_eq!(unnamed.code, 2, "--file is required with several files: {}", unnamed.stderr);
     class.another_student("bob").run(&["submission", "read", "cs101/project"]).refused(1, "NOT_FOUND");
     let fetch_dir = class.cluster.path("back");
     class.instructor.run(&["submission", "fetch", "cs101/project", "--dir", fetch_dir.to_str().expect("UTF-8")]).ok();
@@ -209,8 +209,8 @@ fn watch_does_not_show_submissions_of_other_students() {
     let _ = watch.kill();
     let _ = watch.wait();
     let kinds = reader.join().expect("every line was JSON");
-    assert_eq!(assignments(&kinds), 2, "the watch ended by itself: {kinds:?}");
-    assert!(!kinds.iter().any(|kind| kind == "submission"), "another student's work is nobody's news: {kinds:?}");
+    assert_eq!(assignments(&kinds), 2, "the watch exited early: {kinds:?}");
+    assert!(!kinds.iter().any(|kind| kind == "submission"), "another student's submission event leaked: {kinds:?}");
 }
 
 /// The prediction takes group weights and dropped scores into account.
@@ -239,7 +239,7 @@ fn what_if_prediction_matches_actual_grade() {
     assert_eq!(predicted["dropped"][0], "hw1", "{predicted}");
     class.instructor.run(&["grade", "set", "cs101/exam", "ada", "6"]).ok();
     let actual = class.student.run(&["grade", "list", "cs101"]).json();
-    assert_eq!(actual["total"], predicted["then"], "the cluster's answer is what was foretold");
+    assert_eq!(actual["total"], predicted["then"], "the actual total matches the prediction");
     let excuse = ["override", "set", "cs101/exam", "--student", "ada", "--excused", "true", "--reason", "was ill"];
     class.instructor.run(&excuse).ok();
     let excused = class.student.run(&["grade", "list", "cs101"]).json();

@@ -23,7 +23,7 @@ const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\x00\x00\x00\x04\x00\x0
 fn open_idle_connections(address: &str, count: usize) -> Vec<TcpStream> {
     let connect = |_| {
         let mut stream = TcpStream::connect(address).expect("the node accepts");
-        stream.write_all(PREFACE).expect("the node reads");
+        stream.write_all(PREFACE).expect("the preface is sent");
         stream
     };
     (0..count).map(connect).collect()
@@ -84,23 +84,23 @@ fn refuses_connections_until_slot_is_free() {
         while watching.len() < 4 {
             // Retry, because `lectern-monitor` was just used to wait for a leader and may still hold a connection for a
             // moment.
-            assert!(tokio::time::Instant::now() < deadline, "only {} found a place", watching.len());
+            assert!(tokio::time::Instant::now() < deadline, "only {} connections were accepted", watching.len());
             let mut client = connect().await;
             let Ok(stream) = client.watch_status(WatchStatusRequest {}).await else { continue };
             watching.push((stream.into_inner(), client));
         }
-        let refused = status(connect().await).await.expect_err("all four are in use");
+        let refused = status(connect().await).await.expect_err("all four connection slots are in use");
         assert_eq!(refused.code(), Code::ResourceExhausted, "{refused}");
         assert!(
             refused.message().contains("all 4 connections") && refused.message().contains("are in use"),
             "{refused}"
         );
         for (stream, _) in &mut watching {
-            assert!(stream.message().await.expect("nobody in a call was closed").is_some());
+            assert!(stream.message().await.expect("connections with active calls stay open").is_some());
         }
         watching.pop();
         loop {
-            assert!(tokio::time::Instant::now() < deadline, "the place that was left stays taken");
+            assert!(tokio::time::Instant::now() < deadline, "the connection slot was not released");
             if status(connect().await).await.is_ok() {
                 break;
             }
@@ -133,7 +133,7 @@ fn watchers_cannot_use_up_all_connections() {
         }
         watching
     });
-    assert_eq!(watching.len(), 6, "more than three quarters of the places, or fewer");
+    assert_eq!(watching.len(), 6, "watches may use exactly 3/4 of the slots");
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "while all of them watch").ok();
 }
 

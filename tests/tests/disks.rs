@@ -132,7 +132,7 @@ fn only_files_are_refused_when_disk_space_is_low() {
         wait::until("files to be refused", TIMEOUT, || Some(submit_file(&class, 3)).filter(|result| result.code != 0));
     let refused = refused.refused(1, "DISKS_FULL");
     assert!(refused["error"]["message"].as_str().is_some_and(|message| message.contains("deletions still work")));
-    wait::until("the status to say so", TIMEOUT, || {
+    wait::until("the status to report low disk space", TIMEOUT, || {
         class.cluster.status().to_string().contains("MiB free, less than its reserve of 512 MiB").then_some(())
     });
     submit(&class, "a text is small");
@@ -142,13 +142,13 @@ fn only_files_are_refused_when_disk_space_is_low() {
     for disk in &disks {
         disk.resize(LARGE_DISK_MIB);
     }
-    wait::until("files to be taken again", TIMEOUT, || (submit_file(&class, 3).code == 0).then_some(()));
+    wait::until("files to be accepted again", TIMEOUT, || (submit_file(&class, 3).code == 0).then_some(()));
     class.cluster.assert_none_stopped();
 }
 
 /// Writes to `path` until the disk is full.
 fn fill_disk(path: &Path) {
-    let mut file = std::fs::File::create(path).expect("there is room");
+    let mut file = std::fs::File::create(path).expect("the disk has free space");
     let block = vec![0; 64 << 10];
     while file.write_all(&block).is_ok() {}
 }
@@ -208,8 +208,8 @@ fn assert_startup_deletes(leftover: &str) {
         return;
     };
     let leftover = class.cluster.data_dir(node).join(leftover);
-    std::fs::create_dir_all(&leftover).expect("there is room");
-    std::fs::write(leftover.join("CURRENT"), "MANIFEST-000004\n").expect("there is room");
+    std::fs::create_dir_all(&leftover).expect("the disk has free space");
+    std::fs::write(leftover.join("CURRENT"), "MANIFEST-000004\n").expect("the disk has free space");
     fill_disk(&leftover.join("000009.blob"));
     class.cluster.start_node(node);
     class.cluster.await_caught_up();
@@ -219,7 +219,7 @@ fn assert_startup_deletes(leftover: &str) {
 
 /// Returns the largest file in `dir` whose name ends with `suffix`.
 fn largest(dir: &Path, suffix: &str) -> PathBuf {
-    let files = std::fs::read_dir(dir).expect("it is there").map(|entry| entry.expect("readable").path());
+    let files = std::fs::read_dir(dir).expect("the path exists").map(|entry| entry.expect("readable").path());
     let named = files.filter(|path| path.to_string_lossy().ends_with(suffix));
     let size = |path: &PathBuf| std::fs::metadata(path).map_or(0, |metadata| metadata.len());
     named.max_by_key(size).unwrap_or_else(|| panic!("no *{suffix} in {}", dir.display()))
@@ -227,7 +227,7 @@ fn largest(dir: &Path, suffix: &str) -> PathBuf {
 
 /// Flips one bit at each of the `positions`, which are fractions of the file's length.
 fn flip_bits(file: &Path, positions: impl Iterator<Item = f64>) {
-    let mut bytes = std::fs::read(file).expect("it is there");
+    let mut bytes = std::fs::read(file).expect("the path exists");
     #[allow(
         clippy::cast_precision_loss,
         clippy::cast_possible_truncation,

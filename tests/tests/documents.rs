@@ -4,11 +4,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("this is a folder of the project")
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the crate has a parent directory")
 }
 
 fn pages_in(folder: &str) -> Vec<PathBuf> {
-    let files = fs::read_dir(root().join(folder)).expect("a folder of the project").flatten();
+    let files = fs::read_dir(root().join(folder)).expect("the folder is readable").flatten();
     files.map(|entry| entry.path()).filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
 }
 
@@ -49,9 +49,9 @@ fn detects_missing_file_or_heading() {
 
 #[test]
 fn every_decision_is_in_the_index() {
-    let index = fs::read_to_string(root().join("docs/decisions/README.md")).expect("it is there");
+    let index = fs::read_to_string(root().join("docs/decisions/README.md")).expect("the index is readable");
     for page in pages_in("docs/decisions") {
-        let name = page.file_name().expect("it has a name").to_string_lossy();
+        let name = page.file_name().expect("the page has a file name").to_string_lossy();
         assert!(name == "README.md" || index.contains(&*name), "{name} has no line in docs/decisions/README.md");
     }
 }

@@ -96,7 +96,7 @@ impl Fixture {
         let last = log.lines().rfind(|line| line.starts_with("lectern-server ")).unwrap_or_default();
         assert!(
             last.contains(&format!("it was told to die {} ", failpoint.name())),
-            "node {node} ended otherwise: {last}"
+            "node {node} did not exit at the failpoint: {last}"
         );
         self.class.file(&format!("die{node}"), "");
         self.class.cluster.start_node(node);
@@ -114,7 +114,7 @@ impl Fixture {
         let last_index = self.status(node).expect("it runs").last_index;
         self.class.cluster.kill(node);
         let [leader, ..] = self.roles();
-        wait::until("a log that begins later", TIMEOUT, || {
+        wait::until("the leader to compact its log", TIMEOUT, || {
             (self.status(leader)?.first_index > last_index + 1).then_some(())
         });
     }

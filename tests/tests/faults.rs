@@ -81,7 +81,7 @@ fn writes_fail_without_a_majority() {
     class.cluster.start_node(1);
     class.cluster.await_leader();
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "with a majority").ok();
-    assert_eq!(class.attempts(&class.student, "cs101/hw1"), 2, "what was queued came first, and once");
+    assert_eq!(class.attempts(&class.student, "cs101/hw1"), 2, "the queued submission is sent first, exactly once");
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn client_reconnects_when_majority_returns() {
         let mut link = program.link();
         let link_matches = async { link.wait_for(predicate).await.is_ok() };
         let in_time = runtime.block_on(async { tokio::time::timeout(TIMEOUT, link_matches).await });
-        assert_eq!(in_time, Ok(true), "the program never says that it is {description}");
+        assert_eq!(in_time, Ok(true), "the connection state never became {description}");
     };
     await_link("connected", |link| matches!(link, Link::Up { .. }));
     class.cluster.kill(1);
@@ -186,7 +186,7 @@ fn retrying_after_lost_reply_creates_one_submission() {
     });
     assert!(!call.is_finished(), "the reply cannot have arrived");
     proxy.reset();
-    let answer = runtime.block_on(call).expect("no panic").expect("asked again with the same key");
+    let answer = runtime.block_on(call).expect("no panic").expect("the retry with the same key succeeds");
     assert_eq!(answer.submission.expect("submitted").attempt, 1);
     assert_eq!(class.attempts(&here, "cs101/hw1"), 1);
 }
@@ -308,9 +308,9 @@ fn outage_at_due_date_makes_nobody_late() {
         signal_all("CONT");
         pause *= 2;
     };
-    wait::until("the due date and a nap", TIMEOUT, || (now() >= due + pause).then_some(()));
+    wait::until("the due date plus the pause to pass", TIMEOUT, || (now() >= due + pause).then_some(()));
     signal_all("CONT");
-    wait::until("the outage to be known", TIMEOUT, || {
+    wait::until("the outage to be recorded", TIMEOUT, || {
         let submitted = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "not my fault").json();
         (submitted["submission"]["late"] == false).then_some(())
     });
@@ -430,11 +430,11 @@ fn student_cannot_obtain_a_classmates_chunk_by_knowing_its_digest() {
             files: vec![v1::FileDeclaration { name: "mine.txt".into(), size: 32, digest, executable: false }],
             ..Default::default()
         };
-        let pledge = thief.call(request).await.expect("anyone may declare anything").pledge.expect("a pledge");
+        let pledge = thief.call(request).await.expect("any digest can be pledged").pledge.expect("a pledge");
         let missing: Vec<u32> = pledge.upload.expect("an upload").files[0].missing.clone();
-        assert_eq!(missing, [0], "whether the bytes are stored already is not told");
+        assert_eq!(missing, [0], "the response doesn't reveal that the content exists");
         let request = v1::SubmitRequest { pledge_id: pledge.pledge_id, ..submit_request("") };
-        let refused = thief.call(request).await.expect_err("the bytes never came");
+        let refused = thief.call(request).await.expect_err("the content was never uploaded");
         assert!(refused.is_refused_for("CHUNKS_MISSING"), "{refused:?}");
     });
 }

@@ -37,13 +37,13 @@ fn imported_rubric_scores_are_exported_to_canvas() {
 
     let workbook = class.file("by-criterion/scores.xlsx", "");
     run(&["grade", "export", "cs101/by-criterion", "--output", &workbook, "--force"]);
-    assert!(fs::read(&workbook).expect("it was written").starts_with(b"PK"));
+    assert!(fs::read(&workbook).expect("the output file is readable").starts_with(b"PK"));
     assert_eq!(run(&["grade", "import", "cs101/by-criterion", &workbook])["unchanged"], 2);
 
     let head = "Student,ID,SIS Login ID,Section,by-criterion (731)\nPoints Possible,,,,25.00\n";
     let canvas = class.file("by-criterion/canvas.csv", format!("{head}Ada,9001,ada,A,\n"));
     run(&["gradebook", "export", "cs101", "--like", &canvas, "--output", &canvas, "--force"]);
-    assert_eq!(fs::read_to_string(&canvas).expect("it was written"), format!("{head}Ada,9001,ada,A,19\n"));
+    assert_eq!(fs::read_to_string(&canvas).expect("the output file is readable"), format!("{head}Ada,9001,ada,A,19\n"));
 }
 
 #[test]
@@ -51,14 +51,14 @@ fn word_document_is_readable_and_searchable() {
     let class = Class::shared();
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in DOCX {
-        zip.start_file(name, SimpleFileOptions::default()).expect("memory takes every file");
-        zip.write_all(content.as_bytes()).expect("memory takes every file");
+        zip.start_file(name, SimpleFileOptions::default()).expect("writing to memory cannot fail");
+        zip.write_all(content.as_bytes()).expect("writing to memory cannot fail");
     }
-    let file = class.file("salamanders.docx", zip.finish().expect("memory takes every file").into_inner());
+    let file = class.file("salamanders.docx", zip.finish().expect("writing to memory cannot fail").into_inner());
     class.instructor.run(&["material", "add", "cs101", &file]).ok();
     let pages = class.student.run(&["material", "read", "cs101/salamanders"]).ok().stdout;
     assert!(pages.contains("Axolotls regrow limbs."), "{pages}");
-    wait::until("the document is indexed", TIMEOUT, || {
+    wait::until("the document to be indexed", TIMEOUT, || {
         class.student.run(&["search", "axolotls"]).ok().stdout.contains("salamanders").then_some(())
     });
 }
@@ -77,7 +77,7 @@ fn rendering_a_page_requires_read_access() {
         let request = lectern_client::v1::RenderPageRequest { course, material, page, max_width: 99, max_height: 0 };
         runtime.block_on(student.call(request))
     };
-    assert!(draw("drawn", 2).expect("it is released").png.starts_with(b"\x89PNG"));
-    assert!(draw("drawn", 99).expect_err("it is shorter").is_refused_for("UNREADABLE_FILE"));
-    assert!(draw("undrawn", 1).expect_err("it is not released").is_refused_for("NOT_FOUND"));
+    assert!(draw("drawn", 2).expect("released material renders").png.starts_with(b"\x89PNG"));
+    assert!(draw("drawn", 99).expect_err("page 99 is out of range").is_refused_for("UNREADABLE_FILE"));
+    assert!(draw("undrawn", 1).expect_err("the material is not released").is_refused_for("NOT_FOUND"));
 }

@@ -120,7 +120,7 @@ fn regrade_is_requested_reassigned_and_granted() {
     class.instructor.run(&["grade", "set", HW, "ada", "7"]).ok();
     class.instructor.run(&["grade", "post", HW]).ok();
     let late = class.student.run(&ask).refused(1, "WRONG_STATE");
-    assert!(late.to_string().contains("2020"), "until when it could be asked for: {late}");
+    assert!(late.to_string().contains("2020"), "the error includes the request deadline: {late}");
     class.instructor.run(&["assignment", "update", HW, "--regrades", "+7d"]).ok();
     let asked = class.student.run(&ask).json();
     let request = format!("cs101/{}", asked["number"]);
@@ -133,7 +133,7 @@ fn regrade_is_requested_reassigned_and_granted() {
     class.cluster.kill_leader();
     class.cluster.await_leader();
     let home = class.student.run(&["status"]).json();
-    let unread = home["unread"].as_array().expect("what is unread");
+    let unread = home["unread"].as_array().expect("unread is an array");
     assert!(unread.iter().any(|item| item["title"] == "Regrade of hw1"), "{home}");
     class.student.run(&["thread", "reply", &request, "--body", "The third."]).ok();
 

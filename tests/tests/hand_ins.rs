@@ -25,7 +25,7 @@ fn class(nodes: u32) -> Class {
 }
 
 fn receipt_path(receipt: &Value) -> String {
-    receipt["path"].as_str().expect("it is kept").to_owned()
+    receipt["path"].as_str().expect("the receipt has a saved path").to_owned()
 }
 
 #[test]
@@ -79,7 +79,7 @@ fn old_receipts_stay_valid_after_key_rotation() {
     class.cluster.await_leader();
     let other = class.file("other.py", "2\n");
     let after = submit(&class.student, &other)["receipt"].clone();
-    assert_eq!(after["key_id"], rotated["key"]["id"], "the next leader signs with it, too");
+    assert_eq!(after["key_id"], rotated["key"]["id"], "the new leader signs with the rotated key");
     assert_ne!(after["key_id"], before["key_id"]);
     for receipt in [&before, &after] {
         class.student.run(&["receipt", "verify", &receipt_path(receipt)]).ok();
@@ -128,12 +128,12 @@ fn postponing_due_date_removes_late_deduction() {
         let shown = class.instructor.run(&["submission", "show", "cs101/hw1", "ada"]).json();
         (shown["late"].clone(), shown["grade"]["score"].clone())
     };
-    assert_eq!(shown(&class), (true.into(), "0".into()), "years cost all of it");
+    assert_eq!(shown(&class), (true.into(), "0".into()), "the late penalty reduces the score to 0");
     set_due("2099-01-01 12:00").ok();
     class.cluster.kill_leader();
     class.cluster.await_leader();
     let is_on_time = || (shown(&class) == (false.into(), "9".into())).then_some(());
-    wait::until("the work to be in time", TIMEOUT, is_on_time);
+    wait::until("the submission to count as on time", TIMEOUT, is_on_time);
     assert_eq!(class.student.run(&["receipt", "verify", &receipt]).json()["late"], true);
     assert_eq!(class.instructor.run(&["receipt", "verify", &receipt]).json()["compared"], true);
 }
@@ -153,7 +153,7 @@ fn offline_submission_is_queued_and_sent_once() {
     fs::write(&work, "changed afterwards\n").unwrap();
     let waiting = class.student.run(&["outbox", "list"]).json();
     let waiting = waiting["queued"].as_array().unwrap();
-    assert_eq!(waiting.len(), 1, "typed twice, it is there once");
+    assert_eq!(waiting.len(), 1, "a repeated submission is queued once");
     assert_eq!((&waiting[0]["submitted"], &waiting[0]["files"][0]), (&false.into(), &"work.py".into()));
     class.student.run(&["outbox", "send", "--timeout", "1s"]).refused(4, "UNREACHABLE");
 
@@ -196,7 +196,7 @@ fn outbox_keeps_order_and_skips_discarded_work() {
     class.cluster.start_all();
     class.cluster.await_leader();
     let last = submit(&class.student, &class.file("work.py", "fourth"));
-    assert_eq!(last["submission"]["attempt"], 3, "what was queued went before it");
+    assert_eq!(last["submission"]["attempt"], 3, "queued submissions are sent first");
     let text = |attempt: &str| {
         let into = class.cluster.path(&format!("attempt-{attempt}")).display().to_string();
         class.student.run(&["submission", "fetch", "cs101/hw1", "--attempt", attempt, "--dir", &into]).ok();

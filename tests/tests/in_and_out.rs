@@ -24,7 +24,7 @@ fn read(path: &Path) -> String {
 fn file_states(output: &Value, root: &Path) -> Vec<(String, String)> {
     let files = output["files"].as_array().expect("files").iter();
     let string_field = |file: &Value, field: &str| file[field].as_str().expect("a word").to_owned();
-    let relative = |path: String| Path::new(&path).strip_prefix(root).expect("below the folder").display().to_string();
+    let relative = |path: String| Path::new(&path).strip_prefix(root).expect("the path is under the root").display().to_string();
     files.map(|file| (relative(string_field(file, "path")), string_field(file, "state"))).collect()
 }
 
@@ -34,8 +34,8 @@ fn file_states(output: &Value, root: &Path) -> Vec<(String, String)> {
 /// upload couldn't write that record, it would wrongly report that nothing was saved.
 fn assert_upload_blocks_fetch(upload: &[&str], class: &Class, fetch: &[&str]) {
     let silent = TcpListener::bind("127.0.0.1:0").expect("a port is free");
-    silent.set_nonblocking(true).expect("it is a socket");
-    let address = silent.local_addr().expect("it is bound").to_string();
+    silent.set_nonblocking(true).expect("the socket can be made nonblocking");
+    let address = silent.local_addr().expect("the listener has an address").to_string();
     let uploading = class.instructor.via(&address).start(&[upload, &["--timeout", "1h"]].concat());
     let _call = wait::until("the upload to call the cluster", TIMEOUT, || silent.accept().ok());
     class.instructor.run(fetch).refused(REFUSED, "LOCAL_FILE");
@@ -307,18 +307,18 @@ fn exported_course_can_be_imported_into_another_cluster() {
     let bytes = export(&class.instructor, "cs101", &file);
     assert!(
         export(&class.instructor, "cs101", &class.cluster.path("again.zip")) == bytes,
-        "the same course, other bytes"
+        "exporting twice gave different bytes"
     );
     class.instructor.run(&["course", "export", "cs101", "--output", text(&file)]).refused(REFUSED, "LOCAL_FILE");
     class.student.with_program("lectern-instructor").run(&["course", "export", "cs101"]).refused(REFUSED, "WRONG_ROLE");
 
     let other = Class::with_nodes(1);
     let refused = other.admin.run(&["course", "import", text(&file)]);
-    assert_eq!(refused.code, 2, "another cs101 is there: {}", refused.stderr);
+    assert_eq!(refused.code, 2, "cs101 already exists: {}", refused.stderr);
     let import = ["course", "import", text(&file), "--as", "cs102"];
     let imported = other.admin.run(&import).json();
     assert!(imported["made"].as_array().is_some_and(|imported| imported.len() == 13), "{imported}");
-    assert_eq!(other.admin.run(&import).json()["made"], json!([]), "done again it makes nothing twice");
+    assert_eq!(other.admin.run(&import).json()["made"], json!([]), "a second run creates nothing");
     other.student.run(&["course", "show", "cs102"]).refused(REFUSED, "NOT_FOUND");
     let back = other.cluster.path("cs102.zip");
     other.admin.run(&["course", "export", "cs102", "--output", text(&back)]).ok();
@@ -410,7 +410,7 @@ fn interrupted_import_of_a_course_can_be_resumed() {
     for probe in [["course", "show", "cs104"], ["material", "read", "cs104/notes"], ["assignment", "show", "cs104/hw1"]]
     {
         let running = class.admin.start(&import);
-        wait::until("a part of the course to be there", TIMEOUT, || (class.admin.run(&probe).code == 0).then_some(()));
+        wait::until("part of the course to be imported", TIMEOUT, || (class.admin.run(&probe).code == 0).then_some(()));
         running.kill();
     }
     class.admin.run(&import).ok();
@@ -418,7 +418,7 @@ fn interrupted_import_of_a_course_can_be_resumed() {
     assert_eq!(count(&["module", "list", "cs104"], "modules"), Some(1));
     assert_eq!(count(&["material", "list", "cs104"], "materials"), Some(1));
     assert_eq!(count(&["assignment", "list", "cs104"], "assignments"), Some(2));
-    assert_eq!(count(&["item", "list", "cs104"], "items"), Some(1), "the other one is archived");
+    assert_eq!(count(&["item", "list", "cs104"], "items"), Some(1), "the other item is archived");
     assert_eq!(count(&["announcement", "list", "cs104"], "announcements"), Some(1));
     let quiz = class.admin.run(&["quiz", "show", "cs104/quiz1"]).json();
     assert_eq!(quiz["quiz"]["questions"], 2, "{quiz}");
@@ -446,14 +446,14 @@ fn copied_course_keeps_its_local_due_times() {
     assert_eq!((&copied["made"], &copied["assignments"]), (&preview["made"], &preview["assignments"]));
     assert_eq!(copied["made"].as_array().map(Vec::len), Some(12), "everything but announcements: {copied}");
     let add = class.admin.run(&[&copy[..], &["--add", "--preview"]].concat()).json();
-    assert_eq!(add["made"], json!([]), "nothing is lacking now");
+    assert_eq!(add["made"], json!([]), "nothing is left to add");
     // Repeating the copy with a different start date is refused, because half of the course would keep the old dates.
     let other_day = ["course", "copy", "cs101", "cs101-s27", "--start", "2027-04-12", "--term", "Spring 2027"];
     class.admin.run(&other_day).refused(2, "USAGE");
     let due =
         |slug: &str| class.admin.run(&["assignment", "show", &format!("cs101-s27/{slug}")]).json()["due_at"].clone();
     assert_eq!(due("hw1"), "2027-04-12T21:59:59Z");
-    assert_eq!(due("quiz1"), "2027-05-31T21:59:59Z", "23:59:59 in winter is 23:59:59 in summer");
+    assert_eq!(due("quiz1"), "2027-05-31T21:59:59Z", "the local time is preserved across DST");
     let course = class.admin.run(&["course", "show", "cs101-s27"]).json();
     assert_eq!((&course["state"], &course["term"]), (&json!("unpublished"), &json!("Spring 2027")), "{course}");
     let sections = class.admin.run(&["section", "list", "cs101-s27"]).json();
@@ -467,7 +467,7 @@ fn copied_course_keeps_its_local_due_times() {
     assert_eq!(attached("cs101-s27"), attached("cs101"));
     let quiz = class.admin.run(&["quiz", "show", "cs101-s27/quiz1"]).json();
     let code = quiz["quiz"]["settings"]["access_code"].as_str().expect("a code");
-    assert!(!code.is_empty() && code != "swordfish", "last term's students know that one, and `{code}` is another");
+    assert!(!code.is_empty() && code != "swordfish", "the copy needs a new access code, got `{code}`");
     // Once the copied course is published, repeating the command doesn't restore content that was deleted from that
     // course.
     class.admin.run(&["assignment", "remove", "cs101-s27/quiz1"]).ok();
@@ -518,7 +518,7 @@ fn imported_quiz_keeps_its_questions() {
         items["items"].as_array().expect("items").iter().map(|item| item["number"].clone()).collect::<Vec<_>>()
     };
     assert_eq!((numbers(&[]), numbers(&["--archived"])), (vec![json!(1), json!(3)], vec![json!(2)]));
-    assert_eq!(class.admin.run(&add).json()["made"], json!([]), "done again it makes nothing twice");
+    assert_eq!(class.admin.run(&add).json()["made"], json!([]), "a second run creates nothing");
 }
 
 #[test]

@@ -18,9 +18,9 @@ fn run_and_kill(command: &mut Command, after: Duration) -> bool {
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it starts");
     // The fixed sleep is deliberate: the test varies the time of the kill.
     std::thread::sleep(after);
-    let ended = child.try_wait().expect("it is a child");
+    let ended = child.try_wait().expect("the process can be polled");
     if ended.is_none() {
-        child.kill().expect("it can be killed");
+        child.kill().expect("the process can be killed");
         child.wait().expect("it ends");
     }
     ended.is_some_and(|status| status.success())
@@ -46,7 +46,7 @@ fn node_killed_repeatedly_while_joining_is_added_once() {
     cluster.start_node(node);
     cluster.await_member(node);
     let members = cluster.members();
-    assert_eq!(members["members"].as_array().map(Vec::len), Some(2), "no number was given twice: {members}");
+    assert_eq!(members["members"].as_array().map(Vec::len), Some(2), "retried joins add only one member: {members}");
     cluster.assert_none_stopped();
 }
 
@@ -60,11 +60,11 @@ fn await_stop(cluster: &mut Cluster, node: u32) -> String {
 /// Empties, truncates and deletes `file` in turn, and asserts that the node refuses to start and prints `advice` each
 /// time. Then restores the file and restarts the node.
 fn assert_damage_is_reported(cluster: &mut Cluster, node: u32, file: &PathBuf, advice: &str) {
-    let original = fs::read(file).expect("it is there");
+    let original = fs::read(file).expect("the file exists");
     let damages: [(&str, &dyn Fn()); 3] = [
-        ("it is empty", &|| fs::write(file, "").expect("it can be written")),
-        ("EOF", &|| fs::write(file, &original[..original.len() / 2]).expect("it can be written")),
-        ("", &|| fs::remove_file(file).expect("it can be deleted")),
+        ("it is empty", &|| fs::write(file, "").expect("the file is writable")),
+        ("EOF", &|| fs::write(file, &original[..original.len() / 2]).expect("the file is writable")),
+        ("", &|| fs::remove_file(file).expect("the file can be deleted")),
     ];
     cluster.kill(node);
     for (problem, damage) in damages {
@@ -73,7 +73,7 @@ fn assert_damage_is_reported(cluster: &mut Cluster, node: u32, file: &PathBuf, a
         let message = await_stop(cluster, node);
         assert!(message.contains(problem) && message.contains(advice), "{message}");
     }
-    fs::write(file, &original).expect("it can be written");
+    fs::write(file, &original).expect("the file is writable");
     cluster.start_node(node);
     cluster.await_caught_up();
 }

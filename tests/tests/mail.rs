@@ -33,7 +33,7 @@ fn await_emails(server: &MailServer, count: usize) -> Vec<Email> {
 
 /// Waits until a node's status reports that email is delayed because of `reason`.
 fn await_notice(class: &Class, reason: &str) {
-    wait::until("the status to say that mail waits", TIMEOUT, || {
+    wait::until("the status to report delayed mail", TIMEOUT, || {
         let status = class.cluster.status();
         let mut notices = status["nodes"].as_array()?.iter().filter_map(|node| node["notice"].as_str());
         notices.any(|notice| notice.contains("mail waits") && notice.contains(reason)).then_some(())
@@ -116,7 +116,7 @@ fn new_leader_resends_email_with_same_id() {
     class.student.run(&["thread", "ask", "cs101", "--title", "Why?", "--body", "I do not see it."]).ok();
     class.instructor.run(&["thread", "answer", "cs101/1", "--body", "See page 12."]).ok();
     let emails = await_emails(&server, 3);
-    assert_eq!(emails[2].header("Subject"), "cs101: your question was answered", "the first came twice and no more");
+    assert_eq!(emails[2].header("Subject"), "cs101: your question was answered", "the first email is sent exactly twice");
     class.cluster.assert_none_stopped();
 }
 

@@ -53,7 +53,7 @@ fn resizing_cluster_under_load_loses_no_writes() {
     class.cluster.await_voters(&remaining);
     class.cluster.assert_none_stopped();
     let acknowledged = load.finish("hw1");
-    assert!(acknowledged > 100, "{acknowledged} writes are no load");
+    assert!(acknowledged > 100, "too few writes were acknowledged: {acknowledged}");
 }
 
 #[test]
@@ -156,7 +156,7 @@ fn spare_replaces_offline_voter() {
     // `offline` restarts.
     await_health(&class.cluster, other);
     class.cluster.start_node(offline);
-    wait::until("it to be back as a healthy learner", TIMEOUT, || {
+    wait::until("the node to return as a healthy learner", TIMEOUT, || {
         let member = class.cluster.member(offline);
         (member["standing"] == "learner" && member["health"] == "healthy").then_some(())
     });
@@ -173,7 +173,7 @@ fn membership_commands_require_an_operator() {
     let refused = |args: &[&str], reason: &str, code: i32| cluster.monitor().run(args).refused(code, reason);
     refused(&["drain", "2", "--yes"], "NOT_AN_OPERATOR", 1);
     refused(&["members", "token", "list"], "NOT_AN_OPERATOR", 1);
-    assert!(cluster.members()["members"].as_array().is_some_and(|all| all.len() == 3), "anybody may look");
+    assert!(cluster.members()["members"].as_array().is_some_and(|all| all.len() == 3), "anyone can list the members");
     (1..=3).for_each(|node| await_health(cluster, node));
     // Without `--yes` the command fails, because there is no terminal to ask for confirmation.
     cluster.run_as_operator(&["drain", "2"]).refused(2, "USAGE");
@@ -181,7 +181,7 @@ fn membership_commands_require_an_operator() {
     let last = cluster.run_as_operator(&["remove", "3", "--yes"]).refused(1, "MEMBERSHIP");
     assert!(last["error"]["message"].as_str().is_some_and(|why| why.contains("let another node join first")), "{last}");
 
-    wait::until("somebody else to be chosen than who led before", TIMEOUT, || {
+    wait::until("leadership to move to another node", TIMEOUT, || {
         let leader = cluster.await_leader();
         let moved = cluster.retry_as_operator(&["transfer-leader", "--yes"]);
         assert_eq!(moved["done"], true, "{moved}");
@@ -191,15 +191,15 @@ fn membership_commands_require_an_operator() {
     cluster.retry_as_operator(&["drain", &drained, "--yes"]);
     wait::until("another leader", TIMEOUT, || (cluster.await_leader().to_string() != drained).then_some(()));
     let number: u32 = drained.parse().expect("a number");
-    wait::until("it to be shown as drained", TIMEOUT, || (cluster.member(number)["drained"] == true).then_some(()));
+    wait::until("the node to be shown as drained", TIMEOUT, || (cluster.member(number)["drained"] == true).then_some(()));
     cluster.run_as_operator(&["transfer-leader", &drained, "--yes"]).refused(1, "MEMBERSHIP");
     cluster.run_as_operator(&["restore", &drained]).ok();
-    assert_eq!(cluster.member(number)["drained"], false, "a user who is told so sees it at once");
+    assert_eq!(cluster.member(number)["drained"], false, "the restore is visible immediately");
     cluster.retry_as_operator(&["transfer-leader", &drained, "--yes"]);
 
     let events = cluster.run_as_operator(&["members", "history"]).json();
     let by_ada = events["events"].as_array().into_iter().flatten().filter(|event| event["operator"] == "ada").count();
-    assert!(by_ada >= 3, "a token, a drain and a restore: {events}");
+    assert!(by_ada >= 3, "expected token, drain and restore events: {events}");
     let tokens = cluster.run_as_operator(&["members", "token", "list"]).json();
     let id = tokens["tokens"][0]["token_id"].as_str().expect("a token").to_owned();
     cluster.run_as_operator(&["members", "token", "revoke", &id]).ok();
@@ -239,7 +239,7 @@ fn membership_changes_work_over_tls() {
     // Operator commands must also work through a node that forwards them to the leader.
     let leader = cluster.await_leader();
     let next = (1..=3).find(|node| *node != leader).expect("three nodes");
-    wait::until("the hand-over", TIMEOUT, || {
+    wait::until("the leadership transfer", TIMEOUT, || {
         cluster.retry_as_operator(&["transfer-leader", &next.to_string(), "--yes"]);
         (cluster.await_leader() == next).then_some(())
     });

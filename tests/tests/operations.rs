@@ -20,7 +20,7 @@ use tokio_rustls::rustls::pki_types::ServerName;
 
 /// Returns the names of the node metrics listed in `docs/`.
 fn documented_metrics() -> BTreeSet<String> {
-    let pages = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).expect("the manual is there");
+    let pages = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).expect("the docs folder is readable");
     let pages = pages.map(|page| page.expect("a page").path()).filter(|page| page.is_file());
     let manual: String = pages.map(|page| fs::read_to_string(page).expect("text")).collect();
     let rows = manual.lines().filter_map(|line| line.strip_prefix("| `")?.split(['`', '{']).next());
@@ -77,7 +77,7 @@ fn remote_metrics_require_client_certificate() {
     cluster.terminate(1);
     let port = TcpListener::bind("0.0.0.0:0").and_then(|free| free.local_addr()).expect("a port").port();
     let config = cluster.path("node1.toml");
-    let text = fs::read_to_string(&config).expect("the node ran");
+    let text = fs::read_to_string(&config).expect("the node's config is readable");
     let open = text.replace(&cluster.metrics_address(1), &format!("0.0.0.0:{port}"));
     fs::write(&config, open).expect("the folder is writable");
     cluster.start_node_with(1, &config);
@@ -85,11 +85,11 @@ fn remote_metrics_require_client_certificate() {
     let authority = Authority::open(&cluster.certs_dir()).expect("the authority opens");
     let issued =
         authority.issue_collector("prometheus", ValidityPeriod::days(1), false).expect("the folder is writable");
-    let certificate = OwnCertificate::load(&issued.certificate, &issued.key).expect("the files are there");
-    let trust = Trust::from_file(&cluster.certs_dir().join("ca.pem")).expect("the file is there");
+    let certificate = OwnCertificate::load(&issued.certificate, &issued.key).expect("the certificate and key load");
+    let trust = Trust::from_file(&cluster.certs_dir().join("ca.pem")).expect("the CA certificate loads");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let read = |certificate: Option<&OwnCertificate>| runtime.block_on(scrape_metrics(port, &trust, certificate));
-    assert!(read(Some(&certificate)).expect("it is let in").contains("lectern_raft_leader 1"));
+    assert!(read(Some(&certificate)).expect("the certificate is accepted").contains("lectern_raft_leader 1"));
     assert!(read(None).is_err());
 }
 
@@ -101,7 +101,7 @@ fn node_notifies_systemd_on_start_and_stop() {
     manager.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
     let receive = || {
         let mut message = [0; 256];
-        let length = manager.recv(&mut message).expect("the node says something");
+        let length = manager.recv(&mut message).expect("the node notifies the service manager");
         String::from_utf8_lossy(&message[..length]).into_owned()
     };
     cluster.node_env.push((1, "NOTIFY_SOCKET".into(), socket.display().to_string()));
@@ -130,7 +130,7 @@ fn single_node_stops_when_it_reads_corrupt_data() {
     class.cluster.terminate(1);
     class.cluster.start_all();
     let state = class.cluster.data_dir(1).join("state/initial");
-    for entry in fs::read_dir(state).expect("the state is there") {
+    for entry in fs::read_dir(state).expect("the state directory is readable") {
         let path = entry.expect("an entry").path();
         if path.extension().is_some_and(|ending| ending == "blob") {
             let mut bytes = fs::read(&path).expect("readable");
@@ -142,11 +142,11 @@ fn single_node_stops_when_it_reads_corrupt_data() {
     assert!(class.cluster.is_running(1));
     let folder = class.cluster.path("fetched");
     let fetch = ["submission", "fetch", "cs101/hw1", "--timeout", "5s", "--dir", folder.to_str().expect("UTF-8")];
-    assert_ne!(class.student.run(&fetch).code, 0, "it is damaged");
+    assert_ne!(class.student.run(&fetch).code, 0, "fetching corrupt data fails");
     wait::until("the node to stop", TIMEOUT, || (!class.cluster.is_running(1)).then_some(()));
     let log = class.cluster.log(1);
     assert!(log.contains("this node read damaged data"), "{log}");
-    let last = log.lines().rfind(|line| line.starts_with("lectern-server stops")).expect("it says why it stops");
+    let last = log.lines().rfind(|line| line.starts_with("lectern-server stops")).expect("the log gives the reason for stopping");
     assert!(last.contains("No other node has a copy: keep the data directory"), "{last}");
     assert!(!last.contains("remove"), "{last}");
 }
@@ -158,13 +158,13 @@ fn metrics_include_the_time_of_the_last_backup() {
     let (repository, passphrase) = (path_string("backups"), path_string("passphrase"));
     let to = ["--to", &repository, "--passphrase-file", &passphrase];
     let finished = || metric_value(&class.cluster.metrics(1), "lectern_backup_finished_seconds");
-    assert!(finished().abs() < 0.5, "there is none yet");
+    assert!(finished().abs() < 0.5, "no backup has finished yet");
     lectern_tests::program::server(&[&["backup", "init"][..], &to].concat()).ok();
     let before =
         SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").saturating_sub(Duration::from_secs(1));
     let data = class.cluster.data_dir(1);
     lectern_tests::program::server(&[&["backup", "--data", data.to_str().expect("UTF-8")][..], &to].concat()).ok();
-    wait::until("the node to see it", TIMEOUT, || (finished() > before.as_secs_f64()).then_some(()));
+    wait::until("the metrics to show the backup", TIMEOUT, || (finished() > before.as_secs_f64()).then_some(()));
 }
 
 #[test]

@@ -26,7 +26,7 @@ struct Packages {
 impl Packages {
     fn build() -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder");
-        fs::set_permissions(folder.path(), fs::Permissions::from_mode(0o755)).expect("it is ours");
+        fs::set_permissions(folder.path(), fs::Permissions::from_mode(0o755)).expect("permissions can be set");
         let mut package = Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts/package"));
         package.args(["--test", "--output"]).arg(folder.path().join("packages"));
         package.env("CARGO_TARGET_DIR", bin_dir().parent().expect("target/release is below target"));
@@ -51,7 +51,7 @@ struct UnprivilegedUser {
 impl UnprivilegedUser {
     fn new(programs: PathBuf) -> Self {
         let home = tempfile::tempdir().expect("a temporary folder");
-        fs::set_permissions(home.path(), fs::Permissions::from_mode(0o777)).expect("it is ours");
+        fs::set_permissions(home.path(), fs::Permissions::from_mode(0o777)).expect("permissions can be set");
         Self { programs, home }
     }
 
@@ -74,14 +74,14 @@ impl UnprivilegedUser {
     fn run_demo_workflow(&self) {
         let terminal_output = self.run("TERM=xterm script -qec 'lectern-demo --no-tui' /dev/null").ok().stdout;
         assert!(terminal_output.contains("Three nodes are running"), "{terminal_output}");
-        assert!(!terminal_output.contains("Automatic tests"), "the demo waits for a result: {terminal_output}");
+        assert!(!terminal_output.contains("Automatic tests"), "the demo must not wait for automatic tests: {terminal_output}");
         let last = self.run("lectern-demo --no-tui --json").ok().stdout;
         let demo: Value = serde_json::from_str(last.lines().last().unwrap_or_default()).expect("one JSON object");
         let nodes: Vec<&str> = demo["nodes"].as_array().expect("nodes").iter().filter_map(Value::as_str).collect();
         assert_eq!(nodes.len(), 3, "{demo}");
         let dir = demo["dir"].as_str().expect("a folder");
         let home = self.home.path().to_str().expect("UTF-8");
-        assert!(dir.starts_with(home), "what runs is kept in the user's own folder: {dir}");
+        assert!(dir.starts_with(home), "the demo directory is under the user's home: {dir}");
         let run_as = |account: &str, line: &str| {
             let (nodes, account) = (nodes.join(","), format!("{dir}/accounts/{account}"));
             self.run(&format!(
@@ -121,7 +121,7 @@ fn installed_demo_runs_without_root() {
         assert!(installed.contains("not a gate yet"), "{installed}");
         let same = packages.run("diff -r anywhere/*/ root/usr && echo same");
         assert_eq!(same.ok().stdout, "same\n", "both hold the same files");
-        let users = fs::read_to_string(packages.folder.path().join("root/etc/passwd")).expect("users were made");
+        let users = fs::read_to_string(packages.folder.path().join("root/etc/passwd")).expect("the passwd file was created");
         assert!(users.contains("\nlectern:") || users.starts_with("lectern:"), "{users}");
         programs = packages.folder.path().join("root/usr/bin");
     }
@@ -135,7 +135,7 @@ fn installed_demo_runs_without_root() {
     }
     for package in ["lectern", "lectern-server", "lectern-tutor", "lectern-runner", "lectern-ssh"] {
         let notices =
-            fs::read_to_string(unpacked.join("share/doc").join(package).join("copyright")).expect("it is there");
+            fs::read_to_string(unpacked.join("share/doc").join(package).join("copyright")).expect("the packaged file exists");
         assert!(notices.contains("tokio 1.") && notices.contains("Permission is hereby granted"), "{package}");
     }
 }

@@ -22,7 +22,7 @@ const WRONG_SECRET: &str = "does not know the cluster's secret";
 const REFUSED_PEERS_METRIC: &str = "lectern_refused_connections_total{listener=\"peers\",reason=\"unproven\"}";
 
 fn genesis(cluster: &Cluster) -> Value {
-    let text = std::fs::read_to_string(cluster.path("genesis.json")).expect("the cluster was founded");
+    let text = std::fs::read_to_string(cluster.path("genesis.json")).expect("bootstrap wrote genesis.json");
     serde_json::from_str(&text).expect("JSON")
 }
 
@@ -50,7 +50,7 @@ fn proof(key: &[u8; 32], label: &str, caller: &Introduction, answerer: &Introduc
 /// accepted). Also asserts that the node's own proof matches `key` if and only if `is_correct_key` is true.
 async fn handshake(address: &str, hello: Hello, key: [u8; 32], is_correct_key: bool) -> String {
     let (frames, out) = tokio::sync::mpsc::channel(4);
-    let send = |kind| frames.try_send(PeerFrame { kind: Some(kind) }).expect("there is room");
+    let send = |kind| frames.try_send(PeerFrame { kind: Some(kind) }).expect("the channel has capacity");
     let caller = Introduction { hello: hello.encode_to_vec(), nonce: vec![7; 32] };
     send(peer_frame::Kind::Introduction(caller.clone()));
     let mut client = PeerServiceClient::connect(format!("http://{address}")).await.expect("the node listens");
@@ -113,12 +113,12 @@ fn peer_without_cluster_secret_is_refused() {
     // process.
     let refusal = runtime.block_on(handshake(&address, hello, peer_key(&genesis), true));
     assert!(refusal.contains("another process is node 3"), "{refusal}");
-    assert_eq!(cluster.status()["term"], term, "nobody was disturbed");
+    assert_eq!(cluster.status()["term"], term, "the Raft term is unchanged");
     for node in 1..=3 {
         let (log, metrics) = (cluster.log(node), cluster.metrics(node));
-        assert!(log.contains(" TRACE "), "everything is logged");
+        assert!(log.contains(" TRACE "), "trace logging is enabled");
         for secret in [text(&genesis, "cluster_secret"), text(&genesis, "admin_code_hash")] {
-            assert!(!log.contains(secret) && !metrics.contains(secret), "a secret of node {node} can be read");
+            assert!(!log.contains(secret) && !metrics.contains(secret), "node {node} leaked a secret in its log or metrics");
         }
     }
     cluster.assert_none_stopped();
@@ -139,7 +139,7 @@ fn start_recording_proxy(listen: &str, target: &str) -> Arc<Mutex<Vec<Vec<u8>>>>
             );
             std::thread::spawn(move || drop(std::io::copy(&mut back_from, &mut back_to)));
             let index = {
-                let mut buffers = buffers.lock().expect("no thread panics with it");
+                let mut buffers = buffers.lock().expect("the lock is not poisoned");
                 buffers.push(Vec::new());
                 buffers.len() - 1
             };
@@ -147,7 +147,7 @@ fn start_recording_proxy(listen: &str, target: &str) -> Arc<Mutex<Vec<Vec<u8>>>>
             std::thread::spawn(move || {
                 let mut buffer = [0; 4096];
                 while let Ok(count @ 1..) = caller.read(&mut buffer) {
-                    buffers.lock().expect("no thread panics with it")[index].extend_from_slice(&buffer[..count]);
+                    buffers.lock().expect("the lock is not poisoned")[index].extend_from_slice(&buffer[..count]);
                     if node.write_all(&buffer[..count]).is_err() {
                         break;
                     }
@@ -169,8 +169,8 @@ fn replayed_handshake_is_refused() {
     cluster.node_config.push((2, format!("[peers]\n1 = {proxy_address:?}\n")));
     cluster.start_all();
     await_line(&cluster, 2, &["connected to a peer", &proxy_address]);
-    let bytes = wait::until("the node to have said something", TIMEOUT, || {
-        let recordings = recordings.lock().expect("no thread panics with it");
+    let bytes = wait::until("the proxy to record peer traffic", TIMEOUT, || {
+        let recordings = recordings.lock().expect("the lock is not poisoned");
         recordings.iter().max_by_key(|bytes| bytes.len()).filter(|bytes| bytes.len() > 1_000).cloned()
     });
     let mut replay = TcpStream::connect(&direct).expect("the node listens");
@@ -213,7 +213,7 @@ fn duplicate_node_process_is_refused() {
     class.cluster.start_node(3);
     class.cluster.await_caught_up();
     let mut twin = start_copy(&class.cluster, 3, &data, &log);
-    let ended = wait::until("the copy to stop", TIMEOUT, || twin.try_wait().expect("it is a child"));
+    let ended = wait::until("the copy to stop", TIMEOUT, || twin.try_wait().expect("the process can be polled"));
     let output = std::fs::read_to_string(&log).expect("it logged");
     assert_eq!(ended.code(), Some(1), "{output}");
     assert!(
@@ -248,7 +248,7 @@ fn node_restored_from_stale_copy_is_refused() {
         rounds += 1;
     }
     class.cluster.kill(3);
-    std::fs::remove_dir_all(class.cluster.data_dir(3)).expect("it is there");
+    std::fs::remove_dir_all(class.cluster.data_dir(3)).expect("the data directory exists");
     copy(&old, &class.cluster.data_dir(3));
     class.cluster.start_node(3);
     for node in [1, 2] {
@@ -309,7 +309,7 @@ fn silent_connections_do_not_block_peers() {
     // The node must connect long before the silent clients give up.
     assert!(begun.elapsed() < TIMEOUT / 5, "it took {:?}", begun.elapsed());
     cluster.await_caught_up();
-    wait::until("their silence to be counted", TIMEOUT, || {
+    wait::until("the silent connections to be counted", TIMEOUT, || {
         (cluster.metric_sum(leader, REFUSED_PEERS_METRIC) > 0).then_some(())
     });
     let log = cluster.log(leader);

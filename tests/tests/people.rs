@@ -27,7 +27,7 @@ fn guessing_of_join_codes_is_throttled_per_user() {
     // The code is used up, so each further try counts as a guess. The required wait between tries doubles with each
     // guess, so the guesses are eventually throttled even on a slow machine.
     eve.run(&["course", "join", &code]).refused(1, "BAD_CREDENTIALS");
-    wait::until("guesses to be slowed down", TIMEOUT, || {
+    wait::until("guesses to be throttled", TIMEOUT, || {
         eve.run(&["course", "join", &code]).stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
     });
     let another = class.instructor.run(&["join-code", "create", "cs101"]).json();
@@ -36,7 +36,7 @@ fn guessing_of_join_codes_is_throttled_per_user() {
     let codes = class.instructor.run(&["join-code", "list", "cs101"]).json();
     assert_eq!((&codes["join_codes"][1]["uses"], &codes["join_codes"][1]["works"]), (&1.into(), &false.into()));
     let list = class.instructor.run(&["join-code", "list", "cs101"]);
-    assert!(!list.stdout.contains(&code), "the text is told once");
+    assert!(!list.stdout.contains(&code), "the list doesn't reveal the join code");
 }
 
 #[test]
@@ -138,7 +138,7 @@ fn multi_course_roster_import_matches_preview() {
         usernames(&class.instructor.run(&["roster", "list", course, "--role", "student"]).json(), "enrollments")
     };
     let preview = class.admin.run(&[&import[..], &["--preview"]].concat()).json();
-    assert_eq!((students("cs101"), students("hist1")), (vec!["ada".to_owned()], Vec::new()), "nothing is done yet");
+    assert_eq!((students("cs101"), students("hist1")), (vec!["ada".to_owned()], Vec::new()), "the preview changes nothing");
     let done = class.admin.run(&import).json();
     assert_eq!(done["rows"], preview["rows"]);
     for (field, count) in [("invited", 2), ("enrolled", 3), ("unchanged", 1)] {
@@ -147,7 +147,7 @@ fn multi_course_roster_import_matches_preview() {
     let rows = done["rows"].as_array().expect("rows");
     assert!(
         rows.iter().any(|row| row["subject"] == "eve hist1" && row["line"] == 5),
-        "lines are those of the file: {done}"
+        "line numbers refer to the input file: {done}"
     );
     assert_eq!((students("cs101").join(" "), students("hist1").join(" ")), ("ada bob".into(), "bob eve".into()));
 
@@ -234,7 +234,7 @@ fn only_operator_can_recover_admin_account() {
     let admin_code_args = ["admin-code", "admin"];
     signed_in.with_program("lectern-monitor").run(&admin_code_args).refused(1, "NOT_AN_OPERATOR");
     let forgetful = cluster.person("lectern-instructor");
-    wait::until("guesses to be slowed down", TIMEOUT, || {
+    wait::until("guesses to be throttled", TIMEOUT, || {
         let guess = forgetful.run_with_input(&["sign-in", "admin", "--password-stdin"], "was it this one\n");
         guess.stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
     });

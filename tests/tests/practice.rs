@@ -33,7 +33,7 @@ fn practise(student: &Person, right: bool) -> Value {
     let asked = student.run(&["practice", "next", "cs101"]).json();
     let options = asked["options"].as_array().expect("options");
     let wanted = if right { "yes" } else { "no" };
-    let position = options.iter().position(|option| option == wanted).expect("it is among them") + 1;
+    let position = options.iter().position(|option| option == wanted).expect("the option is listed") + 1;
     let number = asked["number"].to_string();
     student.run(&["practice", "answer", "cs101", &number, &position.to_string()]).json()
 }
@@ -64,7 +64,7 @@ fn mastery_level_is_determined_by_practice_answers() {
 fn tutor_answer_is_withheld_in_review_mode_until_corrected() {
     let tutored = TutoredClass::new(1, answer("The loop never ends [1]."));
     let class = &tutored.class;
-    wait::until("the course to review", TIMEOUT, || {
+    wait::until("review mode to be enabled", TIMEOUT, || {
         (class.instructor.run(&["course", "update", "cs101", "--tutor", "review"]).code == 0).then_some(())
     });
     let events = tutored.ask("When does a while loop end?");
@@ -94,16 +94,16 @@ fn assignment_can_limit_help_from_the_tutor() {
     };
     assert_eq!(level(ask("When does a while loop end?")), "hint");
     let set = |ceiling: &str| class.instructor.run(&["assignment", "update", "cs101/hw1", "--tutor", ceiling]);
-    wait::until("the ceiling to be taken", TIMEOUT, || (set("off").code == 0).then_some(()));
+    wait::until("the tutor ceiling to be accepted", TIMEOUT, || (set("off").code == 0).then_some(()));
     ask("And a for loop?").refused(1, "TUTOR_OFF");
     set("hint").ok();
     let work = class.file("work.txt", "I tried.");
     class.student.run(&["submit", "cs101/hw1", "--text", &work]).ok();
     let again = ["ask", "cs101/hw1", "I tried. And now?", "--thread", "1", "--tutor"];
-    assert_eq!(level(class.student.run(&again)), "hint", "no further than the instructor says");
+    assert_eq!(level(class.student.run(&again)), "hint", "the level is capped at the instructor's ceiling");
     set("concept").ok();
     class.student.run(&["submit", "cs101/hw1", "--text", &work]).ok();
-    assert_eq!(level(class.student.run(&again)), "guiding_question", "an attempt more, a step more");
+    assert_eq!(level(class.student.run(&again)), "guiding_question", "another attempt raises the level by one");
 }
 
 /// The tutor refuses the question before reading the course's pages, so the student doesn't have to wait.
@@ -113,7 +113,7 @@ fn tutor_reads_no_pages_for_a_refused_question() {
     let class = &tutored.class;
     class.assignment("hw1", &["--points", "10", "--due", "+1d"]);
     let off = ["assignment", "update", "cs101/hw1", "--tutor", "off"];
-    wait::until("the ceiling to be taken", TIMEOUT, || (class.instructor.run(&off).code == 0).then_some(()));
+    wait::until("the tutor ceiling to be accepted", TIMEOUT, || (class.instructor.run(&off).code == 0).then_some(()));
     let has_read_pages = || {
         let metrics = class.cluster.metrics(1);
         let mut counters = metrics.lines().filter(|line| line.starts_with("lectern_rpc_requests_total"));

@@ -86,7 +86,7 @@ fn typing_in_text_field_triggers_no_shortcuts() {
 fn editor(home: &tempfile::TempDir, script: &str) -> String {
     let path = home.path().join("editor");
     fs::write(&path, format!("#!/bin/sh\n{script}\n")).expect("the folder is writable");
-    fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("the file is ours");
+    fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("permissions can be set");
     path.to_str().expect("UTF-8").to_owned()
 }
 
@@ -121,8 +121,8 @@ fn failure_of_editor_is_reported_and_text_is_kept() {
     let mut terminal = start(&launch);
     terminal.keys("e");
     terminal.wait_for("its text is in");
-    let entry = fs::read_dir(home.path().join("state/edit")).expect("the folder of texts").flatten().next();
-    let text = fs::read_to_string(entry.expect("one text").path()).expect("it can be read");
+    let entry = fs::read_dir(home.path().join("state/edit")).expect("the edit folder exists").flatten().next();
+    let text = fs::read_to_string(entry.expect("one text").path()).expect("the edited file is readable");
     assert_eq!(text, "before\nprecious\n");
     terminal.keys("j");
     terminal.wait_for("counted: 1");
@@ -136,11 +136,11 @@ fn interrupted_edit_is_reported_on_next_start() {
     let mut terminal = start(&launch.clone().env("EDITOR", script));
     terminal.keys("e");
     terminal.wait_for("EDITOR READY");
-    assert!(!start(&launch).screen().contains("state/edit"), "it is being edited");
+    assert!(!start(&launch).screen().contains("state/edit"), "a file still being edited is not offered for recovery");
     terminal.signal(Signal::HUP);
     assert_eq!(terminal.exit(), Exit::code(129));
     start(&launch).wait_for("Its text is in");
-    fs::remove_dir_all(home.path().join("state/edit")).expect("the folder of texts");
+    fs::remove_dir_all(home.path().join("state/edit")).expect("the edit folder exists");
     assert!(!start(&launch).screen().contains("state/edit"));
 }
 

@@ -51,7 +51,7 @@ fn shows_leader_failure_and_new_leader() {
     let mut terminal = start_monitor(&cluster);
     let killed = cluster.kill_leader();
     terminal.wait_for(&format!("Node {killed}: unreachable"));
-    wait::until("the leader to be named, in the headline and among what has happened", TIMEOUT, || {
+    wait::until("the leader to appear in the headline and the event list", TIMEOUT, || {
         let (next, screen) = (cluster.await_leader(), terminal.screen());
         (screen.contains(&format!("Leader: node {next}")) && screen.contains(&format!("Node {next}: elected")))
             .then_some(())

@@ -50,7 +50,7 @@ fn open_draft(terminal: &mut Terminal) {
 /// `$1`.
 fn open_external_editor(class: &Class, script: &str) -> Terminal {
     let path = class.file("editor", format!("#!/bin/sh\n{script}\n"));
-    fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("the file is ours");
+    fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("permissions can be set");
     let mut terminal = start(&launch(class).env("EDITOR", path));
     open_draft(&mut terminal);
     // Ctrl-E is refused while the local draft is loading. The server's draft loads after the local draft, so wait until
@@ -127,11 +127,11 @@ fn home_screen_and_drafts_work_offline() {
     let launch = launch(&class);
     let mut terminal = start(&launch);
     let folder = launch.env_path("LECTERN_STATE_DIR").join("home");
-    let file = wait::until("the home to be on the disk", TIMEOUT, || {
+    let file = wait::until("the home screen to be cached on disk", TIMEOUT, || {
         let mut files = fs::read_dir(&folder).ok()?.flatten();
         files.find(|file| file.path().extension().is_some_and(|kind| kind == "json"))
     });
-    assert_eq!(file.metadata().expect("it is there").permissions().mode() & 0o777, 0o600, "nobody else reads it");
+    assert_eq!(file.metadata().expect("the file exists").permissions().mode() & 0o777, 0o600, "only the owner can read the file");
     terminal.keys("q");
     assert_eq!(terminal.exit(), Exit::code(0));
     class.cluster.kill(1);
@@ -247,7 +247,7 @@ fn offline_submission_is_sent_on_next_start() {
     terminal.wait_for("NOT submitted. It is queued on this machine");
     assert!(
         submitted_at.elapsed() < Duration::from_secs(15),
-        "a call tries for half a minute, and nobody waits for its end"
+        "the work is queued before the 30 s call deadline"
     );
     terminal.signal(Signal::KILL);
     assert_eq!(terminal.exit().signal.as_deref(), Some("Killed"));

@@ -23,12 +23,12 @@ struct Screenshots(Option<File>);
 impl Screenshots {
     fn open() -> Screenshots {
         let path = std::env::var_os("LECTERN_TEST_SCREENS");
-        Screenshots(path.map(|path| File::create(path).expect("the file of the screens is writable")))
+        Screenshots(path.map(|path| File::create(path).expect("the screenshot file is writable")))
     }
 
     fn capture(&mut self, caption: &str, terminal: &Terminal) {
         if let Some(file) = &mut self.0 {
-            writeln!(file, "── {caption}\n{}\n", terminal.screen()).expect("the file of the screens is writable");
+            writeln!(file, "── {caption}\n{}\n", terminal.screen()).expect("the screenshot file is writable");
         }
     }
 }
@@ -53,7 +53,7 @@ fn add_practice_questions(tutored: &TutoredClass) {
 fn option_key(option: &str, screen: &str) -> String {
     let line = screen.lines().find(|line| line.contains("( )") && line.contains(option));
     let before = line.and_then(|line| line.split("( )").next()).expect("the option is on the screen");
-    before.split_whitespace().last().expect("it has a number").to_owned()
+    before.split_whitespace().last().expect("the option has a number").to_owned()
 }
 
 fn ask(student: &mut Terminal, screenshots: &mut Screenshots) {
@@ -149,7 +149,7 @@ fn instructor_corrects_and_publishes_tutor_answer() {
     let class = &tutored.class;
     let editor =
         class.file("editor", "#!/bin/sh\nprintf 'It ends when its condition is false, or at `break`.' > \"$1\"\n");
-    std::fs::set_permissions(&editor, std::fs::Permissions::from_mode(0o755)).expect("the file is ours");
+    std::fs::set_permissions(&editor, std::fs::Permissions::from_mode(0o755)).expect("permissions can be set");
     let mut screenshots = Screenshots::open();
     let mut student = class.student.full_screen().size(100, 30).start();
     let mut instructor = class.instructor.full_screen().env("EDITOR", editor).size(100, 30).start();

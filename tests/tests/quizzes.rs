@@ -89,10 +89,10 @@ fn timed_quiz_survives_leader_failure() {
     let running = class.student.run(&["quiz", "attempt", "cs101/quiz1"]).json();
     assert_eq!(running["questions"][0]["answer"]["chosen"][0], 2, "{running}");
     assert_eq!(running["questions"][1]["answer"]["text"], "3.141", "{running}");
-    assert!(running["questions"][0]["result"].is_null(), "nothing says what is right while it runs: {running}");
+    assert!(running["questions"][0]["result"].is_null(), "results are hidden during the attempt: {running}");
     class.cluster.start_node(killed);
     // The student never submits the attempt, so it ends at the time limit.
-    let ended = wait::until("the attempt to end by itself", TIMEOUT, || {
+    let ended = wait::until("the attempt to reach its time limit", TIMEOUT, || {
         let attempt = class.student.run(&["quiz", "attempt", "cs101/quiz1"]).json();
         (attempt["state"] == "complete").then_some(attempt)
     });
@@ -181,7 +181,7 @@ fn access_code_guesses_are_throttled() {
     let guess = |code: &str| class.student.run(&["quiz", "start", "cs101/quiz1", "--code", code]);
     guess("0000").refused(1, "WRONG_ACCESS_CODE");
     // The required wait doubles after each wrong guess, so the guesses are eventually throttled even on a slow machine.
-    wait::until("guesses to be slowed down", TIMEOUT, || {
+    wait::until("guesses to be throttled", TIMEOUT, || {
         guess("1111").stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
     });
     bob.run(&["quiz", "start", "cs101/quiz1", "--code", "4711"]).ok();
@@ -210,7 +210,7 @@ fn access_code_guesses_are_counted_across_nodes() {
     // Each student gets five guesses before being throttled. A sixth guess is also allowed if it arrives a second after
     // the fifth, or if it reaches a newly elected leader. In those cases, retry with a new student.
     let mut students = 0;
-    wait::until("the sixth guess to be refused where the others were not made", TIMEOUT, || {
+    wait::until("the sixth guess to be throttled on another node", TIMEOUT, || {
         students += 1;
         let student = class.another_student(&format!("guesser{students}"));
         let authorization = format!("Bearer {}", student.token("guesses"));

@@ -33,7 +33,7 @@ struct AskProcess {
 impl AskProcess {
     fn start(student: &Person, question: &str) -> Self {
         let mut program = student.command(&["ask", "cs101", question, "--tutor"]).spawn().expect("it starts");
-        let events = BufReader::new(program.stdout.take().expect("it is piped")).lines();
+        let events = BufReader::new(program.stdout.take().expect("standard output is piped")).lines();
         Self { program, events }
     }
 
@@ -41,7 +41,7 @@ impl AskProcess {
     fn next(&mut self, kind: &str) -> Value {
         let mut last = Value::Null;
         for line in self.events.by_ref() {
-            last = serde_json::from_str(&line.expect("text")).expect("an object a line");
+            last = serde_json::from_str(&line.expect("text")).expect("each line is JSON");
             if last["event"] == kind {
                 return last;
             }
@@ -63,7 +63,7 @@ fn assert_cites_notes(done: &Value) {
     let answer = &done["answer"];
     assert!(["answered", "length"].contains(&answer["end"].as_str().expect("an end")), "{done}");
     let citations = answer["citations"].as_array().expect("citations");
-    assert!(!citations.is_empty(), "it names no page: {done}");
+    assert!(!citations.is_empty(), "the answer has no citations: {done}");
     assert!(citations.iter().all(|it| it["material"] == "notes" && it["pages"] == json!([1])), "{done}");
     assert!(done["body"].as_str().expect("a text").contains("[1] Notes, page 1"), "{done}");
 }
@@ -94,10 +94,10 @@ fn tutor_works_with_real_model() {
     assert_eq!(waiting.next("waiting")["before"], 1);
     drop(leaving);
     assert_cites_notes(&waiting.next("done"));
-    wait::until("the model to be told that nobody listens", TIMEOUT, || {
+    wait::until("the model request to be cancelled", TIMEOUT, || {
         tutored.tutor.has_metric_line("lectern_tutor_model_requests_total{end=\"cancelled\"} 1").then_some(())
     });
-    assert_eq!(thread(ada, 2)["messages"].as_array().map(Vec::len), Some(1), "who leaves gets no answer");
+    assert_eq!(thread(ada, 2)["messages"].as_array().map(Vec::len), Some(1), "no answer is posted after a disconnect");
 
     let mut asking = AskProcess::start(ada, LONG_QUESTION);
     asking.next("piece");

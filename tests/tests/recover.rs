@@ -58,10 +58,10 @@ fn recovers_cluster_from_one_survivor() {
         assert!(log.contains(expected), "`{expected}` is missing:\n{log}");
     }
     class.cluster.retire(3);
-    assert_eq!([class.cluster.add_node(), class.cluster.add_node()], [4, 5], "numbers are never used again");
+    assert_eq!([class.cluster.add_node(), class.cluster.add_node()], [4, 5], "node ids are never reused");
     class.cluster.await_voters(&[2, 4, 5]);
     class.cluster.await_caught_up();
     class.cluster.kill(2);
     let via_new_node = class.student.via(&class.cluster.address(5));
-    assert_eq!(class.attempts(&via_new_node, "cs101/hw1"), 2, "the new nodes hold what the survivor held");
+    assert_eq!(class.attempts(&via_new_node, "cs101/hw1"), 2, "the new nodes have the survivor's data");
 }

@@ -29,7 +29,7 @@ fn removed_student_cannot_submit() {
     class.instructor.run(&["roster", "remove", "cs101", "ada"]).ok();
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "second").refused(REFUSED, "NOT_FOUND");
     let listed = class.instructor.run(&["submission", "list", "cs101/hw1", "ada"]).json();
-    assert_eq!(listed["attempts"].as_array().map(Vec::len), Some(1), "the work of before stays: {listed}");
+    assert_eq!(listed["attempts"].as_array().map(Vec::len), Some(1), "the earlier attempt is kept: {listed}");
 }
 
 #[test]
@@ -37,7 +37,7 @@ fn submission_after_closing_becomes_late_work_request() {
     let class = Class::shared();
     class.assignment("closed", &["--due", "2026-01-01 12:00", "--lock", "2026-01-02 12:00"]);
     let ran = class.student.run_with_input(&["submit", "cs101/closed", "--text", "-"], "late, but here");
-    let output: Value = serde_json::from_str(&ran.stdout).expect("the request is told");
+    let output: Value = serde_json::from_str(&ran.stdout).expect("the late work request is printed as JSON");
     ran.refused(NOT_SUBMITTED, "PAST_LOCK_DATE");
     assert!(output["submission"].is_null(), "{output}");
     assert_eq!(output["extension_request"]["state"], "pending");
@@ -220,7 +220,7 @@ fn grade_must_specify_attempt() {
     assert_eq!(ambiguous.code, 2, "{}", ambiguous.stderr);
     let graded = class.instructor.run(&[&grade[..], &["--attempt", "1"]].concat()).json();
     assert_eq!(graded["grade"]["attempt"], 1);
-    assert_eq!(graded["grade"]["grade_matches_current_submission"], false, "the second one still waits");
+    assert_eq!(graded["grade"]["grade_matches_current_submission"], false, "the second attempt is still ungraded");
 }
 
 #[test]
@@ -257,5 +257,5 @@ fn sign_in_error_hides_whether_account_exists() {
     let known = guesser.run_with_input(&["sign-in", "ada", "--password-stdin"], "wrong password\n");
     let unknown = guesser.run_with_input(&["sign-in", "nobody-here", "--password-stdin"], "wrong password\n");
     let text = |ran: lectern_tests::RunResult| ran.refused(REFUSED, "BAD_CREDENTIALS")["error"]["message"].clone();
-    assert_eq!(text(known), text(unknown), "whether an account exists is not told");
+    assert_eq!(text(known), text(unknown), "the error doesn't reveal whether the account exists");
 }

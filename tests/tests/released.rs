@@ -56,7 +56,7 @@ fn read_tsv(path: &Path) -> Vec<Vec<String>> {
 ///
 /// A field or enum value is `[parent, number, name, type]`. A method is `[service, method, request, response]`.
 fn contract_rows() -> BTreeSet<Vec<String>> {
-    let files = FileDescriptorSet::decode(V1_DESCRIPTORS).expect("the build made it");
+    let files = FileDescriptorSet::decode(V1_DESCRIPTORS).expect("the generated descriptors are valid");
     let mut rows = BTreeSet::new();
     for file in files.file.iter().filter(|file| file.package() == "lectern.v1") {
         for message in &file.message_type {
@@ -180,8 +180,8 @@ impl ReleasedCluster {
         RunResult::new("tar".into(), unpacked.expect("tar starts")).ok();
         for node in 1..=3 {
             let config = dir.path().join(format!("node{node}/server.toml"));
-            let text = fs::read_to_string(&config).expect("each node has one");
-            fs::write(&config, text.replace("@DIR@", dir.path().to_str().expect("UTF-8"))).expect("it can be written");
+            let text = fs::read_to_string(&config).expect("each node has a config file");
+            fs::write(&config, text.replace("@DIR@", dir.path().to_str().expect("UTF-8"))).expect("the config is writable");
         }
         let mut stored = Self { release, dir, endpoints: String::new() };
         stored.script("start").ok();
@@ -270,7 +270,7 @@ fn check_term(release: Release) {
     let mut found = Vec::new();
     for row in read_tsv(&release.file("questions.tsv")) {
         let [file, command] = row.as_slice() else { panic!("two columns: {row:?}") };
-        let expected = fs::read_to_string(release.file("term").join(file)).expect("each question has an answer");
+        let expected = fs::read_to_string(release.file("term").join(file)).expect("each query has an expected output file");
         let mut args: Vec<&str> = command.split(' ').collect();
         if let Some(name) = file.strip_suffix(".sha256") {
             let folder = stored.dir.path().join(name);

@@ -88,7 +88,7 @@ fn demo_starts_restarts_and_stops_cleanly() {
     }
     // Simulate a run that was interrupted just after it used the administrator's one-time code.
     std::fs::remove_file(path.join("accounts/admin/active")).expect("the administrator was activated");
-    assert_eq!(last_json_line(script("demo", &demo)), first, "run twice, it says the same");
+    assert_eq!(last_json_line(script("demo", &demo)), first, "a second run prints the same output");
     assert_demo_is_populated(&first);
     let status = || last_json_line(script("cluster", &["status", "--json", "--dir", dir]));
     let leader = wait::until("a leader", TIMEOUT, || status()["leader"].as_u64()).to_string();
@@ -101,10 +101,10 @@ fn demo_starts_restarts_and_stops_cleanly() {
     });
     let config = path.join(format!("node{leader}/server.toml"));
     let original = std::fs::read_to_string(&config).expect("the node's configuration");
-    std::fs::write(&config, format!("nonsense = true\n{original}")).expect("it can be written");
+    std::fs::write(&config, format!("nonsense = true\n{original}")).expect("the file is writable");
     let dead = script("cluster", &["restart", &leader, "--dir", dir]);
-    assert!(dead.code == 1 && dead.stderr.contains("stopped"), "a node that died at once: {}", dead.stderr);
-    std::fs::write(&config, original).expect("it can be written");
+    assert!(dead.code == 1 && dead.stderr.contains("stopped"), "a failed start is reported: {}", dead.stderr);
+    std::fs::write(&config, original).expect("the file is writable");
     script("cluster", &["restart", &leader, "--dir", dir]).ok();
     script("demo", &["--stop", "--dir", dir]).ok();
     script("demo", &["--stop", "--dir", dir]).ok();
@@ -120,7 +120,7 @@ fn refuses_concurrent_start() {
     let path = dir.path().to_str().expect("UTF-8");
     for (name, command) in [("demo", "--no-tui"), ("cluster", "start"), ("cluster", "add")] {
         let first = File::create(dir.path().join(format!("{name}.lock"))).expect("the folder is writable");
-        first.lock().expect("nobody else has it");
+        first.lock().expect("the lock is free");
         let second = script(name, &[command, "--dir", path]);
         assert!(second.code == 1 && second.stderr.contains(&format!("another scripts/{name} ")), "{}", second.stderr);
     }
@@ -200,7 +200,7 @@ fn killing_test_script_stops_only_its_children() {
     );
     caller.env("BASH_FUNC_cargo-deny%%", "() { :; }").env("BASH_FUNC_typos%%", "() { :; }");
     let ran = RunResult::new("scripts/test, and kill".into(), caller.output().expect("bash starts"));
-    assert_eq!(ran.ok().stdout, "goes on: 1\n", "the pipe has an end");
+    assert_eq!(ran.ok().stdout, "goes on: 1\n", "no leftover process holds the pipe open");
 }
 
 /// Runs `scripts/test NAME` with a stub for cargo. The stub prints `output` as the output of the end-to-end tests.
@@ -251,7 +251,7 @@ fn dev_dependencies_do_not_change_features() {
     let with_tests = features("normal,dev");
     let mut mismatched = features("normal");
     mismatched.retain(|package, features| with_tests.get(package) != Some(&*features));
-    assert!(mismatched.is_empty(), "tests/Cargo.toml has to ask for what tests add to the features of {mismatched:?}");
+    assert!(mismatched.is_empty(), "tests/Cargo.toml must enable the test-only features of {mismatched:?}");
 }
 
 #[test]
@@ -279,7 +279,7 @@ fn start_with_quick_membership(dir: &Path, options: &[&str]) {
     script("cluster", &["stop", "--dir", path]).ok();
     let config = dir.join("node1/server.toml");
     let original = std::fs::read_to_string(&config).expect("the node's configuration");
-    std::fs::write(&config, format!("{original}\n{QUICK_MEMBERSHIP}")).expect("it can be written");
+    std::fs::write(&config, format!("{original}\n{QUICK_MEMBERSHIP}")).expect("the file is writable");
     script("cluster", &["start", "--dir", path]).ok();
 }
 
@@ -308,7 +308,7 @@ fn cluster_script_adds_and_removes_nodes() {
     assert!(refused.code == 1 && refused.stderr.contains("let another node join first"), "{}", refused.stderr);
     script("cluster", &["add", "--dir", path]).ok();
     // Retry, because the spare node must be healthy for a short time before it can replace node 1.
-    wait::until("node 1 to be let go", TIMEOUT, || {
+    wait::until("node 1 to be removed", TIMEOUT, || {
         (script("cluster", &["remove", "1", "--dir", path]).code == 0).then_some(())
     });
     assert!(dir.path().join("removed/node1/data").is_dir() && !dir.path().join("node1").exists());
@@ -320,7 +320,7 @@ fn cluster_script_adds_and_removes_nodes() {
     await_voters(path, &[2, 3, 4]);
     // Node numbers are never reused.
     script("cluster", &["add", "--dir", path]).ok();
-    wait::until("node 5 to be let go", TIMEOUT, || {
+    wait::until("node 5 to be removed", TIMEOUT, || {
         (script("cluster", &["remove", "5", "--delete-data", "--dir", path]).code == 0).then_some(())
     });
     assert!(!dir.path().join("node5").exists() && !dir.path().join("removed/node5").exists());
@@ -332,9 +332,9 @@ fn cluster_script_adds_and_removes_nodes() {
     let operator = Person::new("lectern-monitor", &dir.path().join("operator"), endpoints.trim());
     let key = dir.path().join("node2/data");
     let remove = ["remove", "6", "--yes", "--wait=1m", "--operator-key", key.to_str().expect("UTF-8")];
-    wait::until("node 6 to be let go", TIMEOUT, || (operator.run(&remove).code == 0).then_some(()));
+    wait::until("node 6 to be removed", TIMEOUT, || (operator.run(&remove).code == 0).then_some(()));
     // Retry, because node 6 can run briefly before it learns of its removal.
-    let failed_restart = wait::until("node 6 not to run", TIMEOUT, || {
+    let failed_restart = wait::until("the restart of node 6 to fail", TIMEOUT, || {
         Some(script("cluster", &["restart", "6", "--dir", path])).filter(|ran| ran.code != 0)
     });
     let stderr_has = |text: &str| failed_restart.stderr.contains(text);
@@ -384,21 +384,21 @@ fn copied_cluster_uses_its_own_data() {
     // Also test a config with absolute paths, as written by the first release's scripts.
     let config = first.join("node1/server.toml");
     let relative = std::fs::read_to_string(&config).expect("the node's configuration");
-    let here = first.canonicalize().expect("it is there");
+    let here = first.canonicalize().expect("the path exists");
     let here = here.display();
     let absolute =
         relative.replace("\"data\"", &format!("\"{here}/node1/data\"")).replace("\"..", &format!("\"{here}"));
     assert!(!absolute.contains("\"..") && absolute != relative, "{absolute}");
     for text in [absolute, relative] {
-        std::fs::write(&config, text).expect("it can be written");
+        std::fs::write(&config, text).expect("the file is writable");
         let copied = Command::new("cp").arg("-R").args([&first, &copy]).status().expect("cp runs");
         assert!(copied.success());
         let aside = dir.path().join("aside");
-        std::fs::rename(&first, &aside).expect("nobody uses it");
+        std::fs::rename(&first, &aside).expect("the folder is not in use");
         cluster("start", &copy);
         cluster("stop", &copy);
-        std::fs::rename(&aside, &first).expect("nobody uses it");
-        std::fs::remove_dir_all(&copy).expect("nobody uses it");
+        std::fs::rename(&aside, &first).expect("the folder is not in use");
+        std::fs::remove_dir_all(&copy).expect("the folder is not in use");
     }
 }
 
@@ -438,6 +438,6 @@ fn make_is_installed_if_missing() {
     // Simulate Debian, where installing a compiler doesn't install make.
     command.args(["-c", snippet]).arg(library).env("BASH_FUNC_apt-get%%", "() { :; }");
     let output = RunResult::new("missing_tools".into(), command.output().expect("bash runs")).ok().stdout;
-    let (install, missing) = output.split_once('\n').expect("a line for each");
+    let (install, missing) = output.split_once('\n').expect("the output has at least two lines");
     assert!(install.ends_with(" make") && missing.lines().any(|tool| tool == "make"), "{output}");
 }

@@ -41,7 +41,7 @@ fn largest_file(dir: &Path, suffix: &str) -> PathBuf {
     while let Some(dir) = dirs.pop() {
         for entry in fs::read_dir(&dir).expect("a folder") {
             let entry = entry.expect("an entry");
-            let (path, metadata) = (entry.path(), entry.metadata().expect("it is there"));
+            let (path, metadata) = (entry.path(), entry.metadata().expect("the path exists"));
             if metadata.is_dir() {
                 dirs.push(path);
             } else if path.to_string_lossy().ends_with(suffix) {
@@ -55,7 +55,7 @@ fn largest_file(dir: &Path, suffix: &str) -> PathBuf {
 /// Flips one bit in the middle of a file.
 fn flip_bit(path: &Path) {
     let file = File::options().read(true).write(true).open(path).expect("it opens");
-    let middle = file.metadata().expect("it is there").len() / 2;
+    let middle = file.metadata().expect("the path exists").len() / 2;
     let mut byte = [0];
     file.read_exact_at(&mut byte, middle).expect("readable");
     file.write_all_at(&[byte[0] ^ 4], middle).expect("writable");
@@ -76,7 +76,7 @@ fn corrupt_file(class: &mut Class, folder: &str, suffix: &str) -> Option<PathBuf
 /// Checks that the node's shutdown message names the damaged file and tells the operator what to do.
 fn assert_damage_reported(class: &Class, path: &Path) {
     let log = class.cluster.log(1);
-    let last = log.lines().rfind(|line| line.starts_with("lectern-server stops")).expect("it says why it stops");
+    let last = log.lines().rfind(|line| line.starts_with("lectern-server stops")).expect("the log gives the reason for stopping");
     assert!(last.contains(&path.display().to_string()), "{last}");
     let what_to_do = format!("keep the data directory {},", class.cluster.data_dir(1).display());
     assert!(last.contains("No other node has a copy") && last.contains(&what_to_do), "{last}");
@@ -86,7 +86,7 @@ fn assert_corruption_detected(folder: &str, suffix: &str) {
     let mut class = scrubbing_class();
     // Retry if a compaction deletes the corrupted file before the scrub reads it.
     let path =
-        std::iter::repeat_with(|| corrupt_file(&mut class, folder, suffix)).flatten().next().expect("it is endless");
+        std::iter::repeat_with(|| corrupt_file(&mut class, folder, suffix)).flatten().next().expect("the iterator is infinite");
     assert_damage_reported(&class, &path);
 }
 
@@ -104,7 +104,7 @@ fn last_scrub_time_survives_restart() {
     assert_eq!(
         class.cluster.log(1).matches("a check of the whole disk found no damage").count(),
         before,
-        "it is not due again"
+        "the next scrub is not due yet"
     );
 }
 

@@ -35,7 +35,7 @@ fn write_notes(class: &Class) -> String {
     let mut notes = String::new();
     for line in 1..=130 {
         let text = if line == 70 { "Quicksort picks a pivot." } else { "Nothing happens here." };
-        writeln!(notes, "{line}: {text}").expect("a String grows");
+        writeln!(notes, "{line}: {text}").expect("writing to a String cannot fail");
     }
     class.file("notes.txt", notes)
 }
@@ -64,7 +64,7 @@ fn search_respects_permissions_on_every_node() {
         await_hits(&via_node(&other), "locked random", &[]);
         let metrics = class.cluster.metrics(node);
         let mut searches = metrics.lines().filter(|line| line.starts_with("lectern_searches_total"));
-        assert!(searches.any(|line| !line.ends_with(" 0")), "another node answered");
+        assert!(searches.any(|line| !line.ends_with(" 0")), "this node did not serve the search");
     }
     await_hits(&other, "picks pivo", &["Notes"]);
     let hits = other.run(&["search", "picks", "pivo"]).json();
@@ -74,7 +74,7 @@ fn search_respects_permissions_on_every_node() {
 
     // A node rebuilds an index that was deleted or damaged.
     class.cluster.terminate(1);
-    fs::remove_dir_all(class.cluster.data_dir(1).join("search")).expect("the index was there");
+    fs::remove_dir_all(class.cluster.data_dir(1).join("search")).expect("the index directory exists");
     class.cluster.start_node(1);
     await_search_served_by(&class.cluster, 1, &other);
     class.cluster.terminate(2);
@@ -96,16 +96,16 @@ fn await_search_served_by(cluster: &Cluster, node: u32, person: &Person) {
 
 /// Flips a byte in the middle of each index data file, skipping the JSON and lock files.
 fn corrupt_index(directory: &Path) {
-    for file in fs::read_dir(directory).expect("the index was there") {
-        let path = file.expect("it can be listed").path();
+    for file in fs::read_dir(directory).expect("the index directory exists") {
+        let path = file.expect("the directory entry is readable").path();
         if path.extension().is_none_or(|kind| kind == "json" || kind == "lock") {
             continue;
         }
-        let mut bytes = fs::read(&path).expect("it can be read");
+        let mut bytes = fs::read(&path).expect("the index file is readable");
         let middle = bytes.len() / 2;
         if let Some(byte) = bytes.get_mut(middle) {
             *byte ^= 0xff;
-            fs::write(&path, bytes).expect("it can be written");
+            fs::write(&path, bytes).expect("the index file is writable");
         }
     }
 }
@@ -167,7 +167,7 @@ fn hidden_or_deleted_content_disappears_from_results_at_once() {
     as_instructor(&["announcement", "remove", "cs101", id]);
     assert_eq!(search_titles(&class.student, "pivot"), [""; 0]);
     class.instructor.run(&["roster", "remove", "cs101", "ada"]).ok();
-    assert_eq!(search_titles(&class.student, "replaced"), [""; 0], "she is not in the course any more");
+    assert_eq!(search_titles(&class.student, "replaced"), [""; 0], "a removed student gets no results");
 }
 
 #[test]
@@ -200,8 +200,8 @@ fn search_uses_another_node_when_node_has_no_index() {
     await_hits(&class.student, "pivot", &["Notes"]);
     class.cluster.terminate(2);
     let index = class.cluster.data_dir(2).join("search");
-    fs::remove_dir_all(&index).expect("the index was there");
-    fs::write(&index, "a file where a directory should be").expect("it can be written");
+    fs::remove_dir_all(&index).expect("the index directory exists");
+    fs::write(&index, "a file where a directory should be").expect("the index file is writable");
     class.cluster.start_node(2);
     class.cluster.await_caught_up();
     let via_node = class.student.via(&class.cluster.endpoint(2));
@@ -209,6 +209,6 @@ fn search_uses_another_node_when_node_has_no_index() {
     await_hits(&via_node, "pivot", &["Notes"]);
     let metrics = class.cluster.metrics(2);
     let mut searches = metrics.lines().filter(|line| line.starts_with("lectern_searches_total"));
-    assert!(searches.all(|line| line.ends_with(" 0")), "it cannot have been this node");
+    assert!(searches.all(|line| line.ends_with(" 0")), "this node must not serve the search");
     class.cluster.assert_none_stopped();
 }

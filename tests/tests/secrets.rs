@@ -14,7 +14,7 @@ fn text(value: &Value) -> String {
 
 /// Returns the secret lines of a PEM key file, without the BEGIN and END markers.
 fn pem_body_lines(path: &std::path::Path) -> Vec<String> {
-    let pem = fs::read_to_string(path).expect("it was made");
+    let pem = fs::read_to_string(path).expect("the file is readable");
     pem.lines().filter(|line| !line.starts_with("-----")).map(str::to_owned).collect()
 }
 
@@ -38,7 +38,7 @@ fn secrets_never_appear_in_logs_or_output() {
     class.assignment("hw1", &[]);
     let mut secrets: Vec<(String, String)> = vec![("the password".into(), PASSWORD.into())];
     let mut add = |description: &str, secret: String| secrets.push((description.to_owned(), secret));
-    add("the founding code", fs::read_to_string(class.cluster.path("admin-code")).expect("it was founded"));
+    add("the founding code", fs::read_to_string(class.cluster.path("admin-code")).expect("bootstrap wrote the file"));
 
     class.admin.run(&["account", "create", "grace", "--name", "Grace Hopper"]).ok();
     let issued = class.admin.run(&["account", "code", "grace"]).json();
@@ -54,11 +54,11 @@ fn secrets_never_appear_in_logs_or_output() {
     add("a join token", class.cluster.join_token());
     let joined = class.cluster.add_node();
 
-    let genesis = fs::read_to_string(class.cluster.path("genesis.json")).expect("it was founded");
+    let genesis = fs::read_to_string(class.cluster.path("genesis.json")).expect("bootstrap wrote the file");
     let genesis: Value = serde_json::from_str(&genesis).expect("JSON");
     add("the cluster's secret", text(&genesis["cluster_secret"]));
     let data = class.cluster.data_dir(1);
-    add("the operators' key", fs::read_to_string(data.join("operator.key")).expect("it is there").trim().to_owned());
+    add("the operators' key", fs::read_to_string(data.join("operator.key")).expect("the file is readable").trim().to_owned());
     for key in ["node-1.key", "ca.key"] {
         for line in pem_body_lines(&class.cluster.certs_dir().join(key)) {
             add(key, line);
@@ -71,7 +71,7 @@ fn secrets_never_appear_in_logs_or_output() {
     let backup = server(&[&["backup", "--data", data], &backup_args[..]].concat());
     // Exit code 3 means that the backup was made but not confirmed in time, which can happen on a busy machine.
     assert!(matches!(backup.code, 0 | 3), "{}", backup.stderr);
-    let passphrase_text = fs::read_to_string(passphrase).expect("it was made").trim().to_owned();
+    let passphrase_text = fs::read_to_string(passphrase).expect("the file is readable").trim().to_owned();
     add("the passphrase of the backups", passphrase_text);
 
     // Also check the output of a sign-in with a wrong password.

@@ -80,7 +80,7 @@ fn wrong_guesses_cannot_lock_an_account_in_the_directory() {
     class.admin.run(&["account", "create", "zoe", "--name", "Zoe Zhang"]).ok();
     let guesser = class.cluster.person("lectern-student");
     let mut guesses_checked = 0;
-    wait::until("guesses to be held back", TIMEOUT, || {
+    wait::until("guesses to be throttled", TIMEOUT, || {
         let answer = sign_in(&guesser, "zoe", "a guess");
         guesses_checked += u32::from(answer.stderr.contains("BAD_CREDENTIALS"));
         answer.stderr.contains("TOO_MANY_ATTEMPTS").then_some(())

@@ -57,7 +57,7 @@ impl Fixture {
             let is_in_time = !fixture.class.cluster.log(fixture.behind).contains(STAGED);
             is_in_time.then_some((fixture, transfer))
         };
-        std::iter::repeat_with(interrupt).take(MAX_TRIES).flatten().next().expect("a snapshot that is on its way")
+        std::iter::repeat_with(interrupt).take(MAX_TRIES).flatten().next().expect("a snapshot transfer is interrupted in time")
     }
 
     /// Returns the status that a node reports for itself, or `None` if it doesn't respond.
@@ -92,7 +92,7 @@ impl Fixture {
             student.run(&["submission", "fetch", "cs101/hw1", "--attempt", attempt, "--dir", into]).ok();
             let read = |folder: &Path| std::fs::read(folder.join(name)).expect("the file is there");
             let submitted = read(self.class.cluster.path(name).parent().expect("a folder"));
-            assert!(read(&folder) == submitted, "{name} is not what was handed in");
+            assert!(read(&folder) == submitted, "{name} differs from the submitted file");
         }
         self.class.cluster.assert_none_stopped();
     }
@@ -125,7 +125,7 @@ fn transfer_resumes_after_receiver_crash() {
     fixture.assert_caught_up();
     let log = fixture.class.cluster.log(fixture.behind);
     assert!(log.contains("continuing an unfinished snapshot"), "{log}");
-    assert_eq!(fixture.counter(leader, "lectern_snapshots_made_total"), 1, "it is the same snapshot");
+    assert_eq!(fixture.counter(leader, "lectern_snapshots_made_total"), 1, "the snapshot is reused");
     assert!(fixture.counter(leader, "lectern_snapshots_resumed_total{direction=\"sent\"}") >= 1);
     // Allow for data that is sent twice: the data in flight when the node was killed, and chunks that were not yet
     // durable.
@@ -142,7 +142,7 @@ fn received_chunks_are_reused_after_leader_change() {
     fixture.assert_caught_up();
     let received = fixture.counter(fixture.behind, "lectern_snapshot_bytes_total{direction=\"received\"}");
     assert!(received < (NEW_BYTES + 24 * MIB) as u64, "{received}");
-    wait::until("nothing to be left over", TIMEOUT, || {
+    wait::until("leftover snapshot files to be removed", TIMEOUT, || {
         let count_entries = |parent: &str| {
             let folder = fixture.class.cluster.data_dir(fixture.behind).join(parent);
             std::fs::read_dir(folder).expect("a folder").count()
@@ -163,9 +163,9 @@ fn snapshot_waits_for_free_disk_space() {
         let log = fixture.class.cluster.log(fixture.behind);
         (log.contains("MiB free, but the rest of the snapshot needs")).then_some(())
     });
-    wait::until("nothing of it to be left", TIMEOUT, || (!data.join("staging/partial").exists()).then_some(()));
+    wait::until("the partial snapshot to be removed", TIMEOUT, || (!data.join("staging/partial").exists()).then_some(()));
     fixture.class.cluster.assert_none_stopped();
-    assert!(fixture.status(fixture.behind).is_some(), "it goes on");
+    assert!(fixture.status(fixture.behind).is_some(), "the node keeps running");
     disk.resize(512);
     fixture.assert_caught_up();
 }
@@ -187,7 +187,7 @@ fn corrupt_partial_snapshot_is_discarded() {
             corrupted += 1;
         }
     }
-    assert!(corrupted > 0, "no table of the snapshot's own in {}", partial.display());
+    assert!(corrupted > 0, "no snapshot table to corrupt in {}", partial.display());
     fixture.class.cluster.start_node(fixture.behind);
     fixture.assert_caught_up();
     let log = fixture.class.cluster.log(fixture.behind);

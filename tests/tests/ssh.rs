@@ -349,15 +349,15 @@ fn password_throttling_is_per_client_address() {
     let is_throttled = |address: &str| {
         let mut terminal = gate.machine.ssh_in_terminal("learn", &[]).arg(format!("-b{address}")).start();
         terminal.wait_for("Username");
-        wait::until("the guesser's wait", TIMEOUT, || (attempt(&guesser, "wrong") == "BAD_CREDENTIALS").then_some(()));
-        wait::until("the guesser's wait", TIMEOUT, || {
+        wait::until("the guesser's backoff to expire", TIMEOUT, || (attempt(&guesser, "wrong") == "BAD_CREDENTIALS").then_some(()));
+        wait::until("the guesser's backoff to expire", TIMEOUT, || {
             (attempt(&guesser, "wrong") == "TOO_MANY_ATTEMPTS").then_some(())
         });
         sign_in(&mut terminal, PASSWORD);
         terminal.wait_until("an answer", |screen| screen.contains("hw1") || screen.contains("oo many"));
         !terminal.screen().contains("hw1")
     };
-    wait::until("the guesser to be slowed", TIMEOUT, || is_throttled("127.0.0.2").then_some(()));
+    wait::until("the guesser to be throttled", TIMEOUT, || is_throttled("127.0.0.2").then_some(()));
     assert!(!is_throttled("127.0.0.3"));
 }
 
@@ -385,7 +385,7 @@ fn submission_is_atomic_when_sshd_or_nodes_crash() {
     for kills_sshd in [true, false] {
         let mut ssh = gate.start("submit cs101/hw1");
         ssh.stdin.as_mut().unwrap().write_all(b"Half an essay").unwrap();
-        wait::until("the first half on the gate", TIMEOUT, || {
+        wait::until("the first half to reach the SSH gate", TIMEOUT, || {
             let program = gate.machine.processes("lectern-student").pop()?;
             let input = gate.machine.run(&format!("cat /proc/{program}/root/home/guest/lectern-*/input"));
             (input.stdout == "Half an essay").then_some(())
@@ -400,7 +400,7 @@ fn submission_is_atomic_when_sshd_or_nodes_crash() {
         }
         ssh.kill().unwrap();
         ssh.wait().unwrap();
-        wait::until("the program's end", TIMEOUT, || {
+        wait::until("the program to exit", TIMEOUT, || {
             gate.machine.processes("lectern-student").is_empty().then_some(())
         });
         gate.machine.run(&format!("kill -CONT {outside}"));

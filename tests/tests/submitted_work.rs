@@ -55,7 +55,7 @@ fn starter_folders_and_archives_are_downloaded() {
     assert_eq!(
         sent,
         ["maps/bay.txt", "north/heights.txt", "south/heights.txt", "tides.py"],
-        "all that it needs to run"
+        "all files needed to run the work are submitted"
     );
 
     // If the assignment only accepts plain files, the instructor's files in subfolders are not submitted.
@@ -244,7 +244,7 @@ fn similarity_check_with_jplag_is_audited() {
         .with_program("lectern-instructor")
         .run(&["similar", "show", &result, "cs101/hw1"])
         .refused(1, "WRONG_ROLE");
-    wait::until("the record of who read it", TIMEOUT, || {
+    wait::until("the read to be audited", TIMEOUT, || {
         let read = class.instructor.run(&["audit", "accesses", "cs101", "--by", "noether"]).json();
         (read["accesses"].as_array()?.len() == 2).then_some(())
     });

@@ -64,7 +64,7 @@ fn set_up_last_years_course() -> Class {
 /// duplicates.
 fn copy_last_years_course(class: &mut Class) {
     let noether = &class.instructor;
-    let today = Timestamp::now().in_tz("Europe/Berlin").expect("it is known").date();
+    let today = Timestamp::now().in_tz("Europe/Berlin").expect("the time zone exists").date();
     let copy = format!("course copy cs101-f25 cs101 --start {today}");
     let preview = noether.run_line(&format!("{copy} --preview")).json();
     let (copying, killed_node) = class.cluster.kill_leader_during(
@@ -103,14 +103,14 @@ fn enroll_students(class: &mut Class) -> [Person; 3] {
     let import = "roster import cs101 --users users.csv --enrollments enrollments.csv";
     let preview = noether.run_line(&format!("{import} --preview")).json();
     let (importing, killed_node) = class.cluster.kill_leader_during(|| noether.start_line(import), |_| true);
-    assert_eq!(importing.finish().json()["rows"], preview["rows"], "what was shown is what was done");
+    assert_eq!(importing.finish().json()["rows"], preview["rows"], "the result matches the preview");
 
     // Ada already has an account. Bob gets a one-time code to activate his account. Carl isn't on the roster, so he
     // gets a join code.
     let codes = noether.run_line("roster codes cs101").json();
     assert_eq!((&codes["codes"][0]["username"], &codes["codes"][1]), (&json!("bob"), &Value::Null), "{codes}");
     let again = noether.run_line("roster codes cs101").json();
-    assert_eq!((&again["codes"], &again["kept"]), (&json!([]), &json!(1)), "what was handed out works still");
+    assert_eq!((&again["codes"], &again["kept"]), (&json!([]), &json!(1)), "existing codes stay valid");
     let bob = class.cluster.activate("bob", codes["codes"][0]["code"].as_str().expect("a code"));
     let code = noether.run_line("join-code create cs101 --section 'Lab B' --label latecomers --uses 1").json();
     let carl = class.cluster.account(&class.admin, "carl", "Carl Gauss").with_program("lectern-student");
@@ -180,7 +180,7 @@ fn set_up_grading(class: &mut Class) {
     assert_eq!(
         via_restarted.run_line("item list cs101").column("items", "number"),
         ["1", "2", "3", "4"],
-        "none is there twice"
+        "no item is duplicated"
     );
     assert_eq!(
         via_restarted.run_line("assignment list cs101").column("assignments", "points_possible"),
@@ -279,11 +279,11 @@ fn extend_due_dates_after_outage(class: &mut Class) {
     let (extending, killed_node) =
         class.cluster.kill_leader_during(|| noether.start_line(&format!("{extend} --yes")), |_| true);
     let done = extending.finish().json();
-    assert_eq!(done["moved"], planned["moved"], "what was shown is what was done");
+    assert_eq!(done["moved"], planned["moved"], "the result matches the preview");
 
     let via_restarted = noether.via(&class.cluster.restart_and_catch_up(killed_node));
     let again = via_restarted.run_line(&format!("{extend} --yes")).json();
-    assert_eq!(again["moved"], json!([]), "done twice it changes nothing more");
+    assert_eq!(again["moved"], json!([]), "extending again changes nothing");
     assert_eq!(due(&via_restarted), before.checked_add(2.hours()).expect("a date").to_string());
 }
 
@@ -303,7 +303,7 @@ fn grade_team_and_paper_work(class: &mut Class, [ada, bob, carl]: &[Person; 3]) 
     let upload = "feedback upload cs101/hw3 paper";
     let preview = noether.run_line(&format!("{upload} --preview")).json();
     let (uploading, killed_node) = class.cluster.kill_leader_during(|| noether.start_line(upload), |_| true);
-    assert_eq!(uploading.finish().json()["changes"], preview["changes"], "what was shown is what was done");
+    assert_eq!(uploading.finish().json()["changes"], preview["changes"], "the result matches the preview");
     noether.run_line("grade post cs101/clock").ok();
     noether.run_line("grade post cs101/hw3").ok();
 
@@ -336,7 +336,7 @@ fn run_quiz(class: &mut Class, students: &[Person; 3]) {
         assert_eq!(finishing.finish().json()["score"], correct_count.to_string());
     }
 
-    let via_restarted = class.instructor.via(&class.cluster.restart_and_catch_up(killed_node.expect("one was killed")));
+    let via_restarted = class.instructor.via(&class.cluster.restart_and_catch_up(killed_node.expect("a node was killed")));
     assert_eq!(via_restarted.run_line("quiz results cs101/quiz1").column("attempts", "score"), ["4", "3", "2"]);
     let statistics = via_restarted.run_line("quiz statistics cs101/quiz1").json();
     assert_eq!(statistics["items"][0]["chosen"], json!([0, 3, 0]), "{statistics}");
@@ -424,7 +424,7 @@ fn complete_and_export_course(class: &mut Class, [_, _, carl]: &[Person; 3]) {
     let (exporting, killed_node) = class.cluster.kill_leader_during(|| noether.start_line(export), |_| true);
     assert_eq!(exporting.finish().json()["assignments"], 5);
     let checked = noether.run_line("course import cs101.zip --check").json();
-    assert_eq!(checked["course"], "cs101", "the file is whole: {checked}");
+    assert_eq!(checked["course"], "cs101", "the archive is intact: {checked}");
 
     let via_restarted = noether.via(&class.cluster.restart_and_catch_up(killed_node));
     let total = carl.via(&class.cluster.endpoint(killed_node)).run_line("grade list cs101").json()["total"].clone();

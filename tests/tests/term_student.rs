@@ -110,9 +110,9 @@ fn mirror_materials(class: &mut Class, grace: &Person) {
         |mirroring| !mirroring.is_running() || grace.folder().join("materials/cs101/Week 1/notes.md").exists(),
     );
     mirroring.finish().ok();
-    let lecture = |folder: &std::path::Path| fs::read(folder.join("lecture-1.mp4")).expect("it is there");
+    let lecture = |folder: &std::path::Path| fs::read(folder.join("lecture-1.mp4")).expect("the file is readable");
     let mirrored = grace.folder().join("materials/cs101/Week 1");
-    assert!(lecture(&mirrored) == lecture(&class.instructor.folder()), "byte for byte");
+    assert!(lecture(&mirrored) == lecture(&class.instructor.folder()), "the copy matches the original");
 
     let via_restarted = grace.via(&class.cluster.restart_and_catch_up(killed_node));
     let again = via_restarted.run_line("mirror materials").json();
@@ -124,7 +124,7 @@ fn mirror_materials(class: &mut Class, grace: &Person) {
 fn submit_working_folder(class: &mut Class, grace: &Person) {
     grace.run_line("start cs101/clock").ok();
     let inside = grace.inside("clock");
-    assert_eq!(inside.read("clock.py"), "def tick(): ...\n", "what the assignment gives");
+    assert_eq!(inside.read("clock.py"), "def tick(): ...\n", "the starter file is fetched");
     inside.write("clock.py", "def tick(): print('tick')\n");
     inside.write(".gitignore", "*.log\n");
     inside.write("debug.log", "not to be handed in");
@@ -140,7 +140,7 @@ fn submit_working_folder(class: &mut Class, grace: &Person) {
     let via_restarted = class.cluster.restart_and_catch_up(killed_node);
     let shown = || grace.via(&via_restarted).run_line("submission show cs101/clock");
     assert_eq!(shown().column("files", "name"), [".gitignore", "clock.py", "measurements.bin"]);
-    let digest = blake3::hash(&fs::read(inside.folder().join("measurements.bin")).expect("it is there"));
+    let digest = blake3::hash(&fs::read(inside.folder().join("measurements.bin")).expect("the file is readable"));
     assert_eq!(shown().column("files", "digest")[2], digest.to_hex().as_str());
     assert_eq!(class.attempts(&grace.via(&via_restarted), "cs101/clock"), 1);
     let receipt = grace.folder().join("clock.receipt").display().to_string();
@@ -228,17 +228,17 @@ fn ask_anonymously_and_practise(class: &mut Class, grace: &Person) {
     for count in 1..=5 {
         let question = grace.run_line("practice next cs101 --topic names").json();
         let yes = question["options"].as_array().expect("options").iter().position(|option| option == "yes");
-        let answer = format!("practice answer cs101 {} {}", question["number"], yes.expect("it is among them") + 1);
+        let answer = format!("practice answer cs101 {} {}", question["number"], yes.expect("the option is listed") + 1);
         assert_eq!(grace.run_line(&answer).json()["topics"][0]["answers"], count);
     }
 
     let via_restarted = class.cluster.restart_and_catch_up(killed_node);
     let ada = class.student.via(&via_restarted);
     assert_eq!(ada.run_line("thread list cs101").column("threads", "title"), ["Which clock?"]);
-    assert_eq!(ada.run_line("thread show cs101/1").json()["thread"]["author"], Value::Null, "her name is not shown");
+    assert_eq!(ada.run_line("thread show cs101/1").json()["thread"]["author"], Value::Null, "the author is anonymous");
     let topics = grace.via(&via_restarted).run_line("mastery show cs101").json();
     let names = topics["topics"].as_array().expect("topics").iter().find(|topic| topic["topic"] == "names");
-    assert_eq!(names.expect("she has practised it")["level"], "secure", "{topics}");
+    assert_eq!(names.expect("the practised topic is listed")["level"], "secure", "{topics}");
 }
 
 /// Step 7: Grace checks her current grade, and predicts her course grade with `grade what-if`. The leader is killed
@@ -272,11 +272,11 @@ fn export_own_data(class: &mut Class, grace: &Person) {
     grace.via(&via_restarted).run_line("own-data mine").ok();
     let work = grace.inside("clock").folder().join("measurements.bin");
     let exported = grace.folder().join("mine/cs101/clock/attempt-1/measurements.bin");
-    assert!(fs::read(exported).expect("it is there") == fs::read(work).expect("it is there"), "byte for byte");
+    assert!(fs::read(exported).expect("the file is readable") == fs::read(work).expect("the file is readable"), "the copy matches the original");
     for (file, expected) in
         [("questions.json", "Has it two hands?"), ("grades.json", "It ticks."), ("mastery.json", "secure")]
     {
-        assert!(grace.read(&format!("mine/cs101/{file}")).contains(expected), "{file} says nothing of {expected}");
+        assert!(grace.read(&format!("mine/cs101/{file}")).contains(expected), "{file} does not contain {expected}");
     }
-    assert!(!grace.folder().join("mine/cs101/clock/attempt-2.json").exists(), "she has handed it in once");
+    assert!(!grace.folder().join("mine/cs101/clock/attempt-2.json").exists(), "there is only one attempt");
 }

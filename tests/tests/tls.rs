@@ -120,21 +120,21 @@ fn authenticates_operator_by_certificate() {
     let anonymous = status(&expired).json();
     assert!(
         anonymous["leader"].is_u64() && anonymous["operator"].is_null(),
-        "it keeps nobody from looking: {anonymous}"
+        "status works despite an expired certificate: {anonymous}"
     );
     let error =
         monitor.run(&["members", "history", "--cert", &expired.0, "--key", &expired.1]).refused(1, "LOCAL_FILE");
     assert!(error["error"]["message"].as_str().is_some_and(|why| why.contains("it expired on")), "{error}");
     // If the client sends an expired certificate without checking it, the node refuses the certificate too.
-    let certificate = OwnCertificate::load(expired.0.as_ref(), expired.1.as_ref()).expect("the files are there");
+    let certificate = OwnCertificate::load(expired.0.as_ref(), expired.1.as_ref()).expect("the certificate and key load");
     let options = ClientOptions { certificate: Some(certificate), ..ClientOptions::new([cluster.endpoint(1)]) };
-    let unchecked_call = async { Client::connect(options).expect("the address makes sense").status().await };
+    let unchecked_call = async { Client::connect(options).expect("the address is valid").status().await };
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
-    runtime.block_on(unchecked_call).expect_err("its time is over");
+    runtime.block_on(unchecked_call).expect_err("the certificate has expired");
     await_log_line(&cluster, 1, &["refused a connection", "it expired on", "127."]);
     let elsewhere = tempfile::tempdir().expect("a temporary folder");
     let foreign_ca =
-        Authority::create(elsewhere.path(), authority.cluster(), ValidityPeriod::days(1)).expect("it is empty");
+        Authority::create(elsewhere.path(), authority.cluster(), ValidityPeriod::days(1)).expect("a second CA can be created");
     status(&issue_operator_cert(&foreign_ca, "ada", ValidityPeriod::days(1))).refused(UNREACHABLE, "UNTRUSTED");
     await_log_line(&cluster, 1, &["refused a connection", "no trusted certificate authority signed it"]);
 }
@@ -176,16 +176,16 @@ fn peer_listener_accepts_only_cluster_nodes() {
         let attempt = introduce(&address, connector, hello.clone());
         runtime.block_on(async { tokio::time::timeout(TIMEOUT, attempt).await }).expect("an answer")
     };
-    let trust = Trust::from_file(&cluster.certs_dir().join("ca.pem")).expect("the file is there");
+    let trust = Trust::from_file(&cluster.certs_dir().join("ca.pem")).expect("the CA certificate loads");
     let as_program = |identity: Option<OwnCertificate>| {
         let tls = ProgramTls::new(&trust, identity.as_ref()).expect("a trust");
         Connector::tls(move || tls.config())
     };
-    handshake(as_program(None)).expect_err("without a certificate");
+    handshake(as_program(None)).expect_err("a peer without a certificate is rejected");
     await_log_line(&cluster, 1, &["refused a connection", "peers", "has no certificate", "127."]);
 
     let (certificate, key) = issue_operator_cert(&authority, "ada", ValidityPeriod::days(1));
-    let ada = OwnCertificate::load(certificate.as_ref(), key.as_ref()).expect("the files are there");
+    let ada = OwnCertificate::load(certificate.as_ref(), key.as_ref()).expect("the certificate and key load");
     handshake(as_program(Some(ada))).expect_err("an operator");
     await_log_line(&cluster, 1, &["refused a connection", "peers", "belongs to operator ada"]);
 
@@ -195,24 +195,24 @@ fn peer_listener_accepts_only_cluster_nodes() {
     let node = |authority: &Authority, dir: &Path, number, term| {
         let issued = authority.issue_node(number, &[], term, true).expect("the folder is writable");
         let own = Paths { certificate: issued.certificate, key: issued.key, authorities: vec![dir.join("ca.pem")] };
-        OwnCertificate::load(&own.certificate, &own.key).map(|identity| (own, identity)).expect("the files are there")
+        OwnCertificate::load(&own.certificate, &own.key).map(|identity| (own, identity)).expect("the certificate and key load")
     };
     let elsewhere = tempfile::tempdir().expect("a temporary folder");
     let foreign_ca =
-        Authority::create(elsewhere.path(), authority.cluster(), ValidityPeriod::days(1)).expect("it is empty");
+        Authority::create(elsewhere.path(), authority.cluster(), ValidityPeriod::days(1)).expect("a second CA can be created");
     foreign_ca.issue_node(3, &[], ValidityPeriod::days(1), false).expect("the folder is writable");
     let (_, foreign_cert) = node(&foreign_ca, elsewhere.path(), 3, ValidityPeriod::days(1));
-    handshake(as_program(Some(foreign_cert))).expect_err("a node of another authority");
+    handshake(as_program(Some(foreign_cert))).expect_err("a certificate from another CA is rejected");
     await_log_line(&cluster, 1, &["refused a connection", "peers", "no trusted certificate authority signed it"]);
 
     let (_, expired) = node(&authority, &cluster.certs_dir(), 3, ValidityPeriod::seconds(-100, -10));
-    handshake(as_program(Some(expired))).expect_err("a certificate of the past");
+    handshake(as_program(Some(expired))).expect_err("an expired certificate is rejected");
     await_log_line(&cluster, 1, &["refused a connection", "peers", "it expired on"]);
 
     // Node 2 claims to be node 3.
     let (paths, _) = node(&authority, &cluster.certs_dir(), 2, ValidityPeriod::days(1));
-    let second = Material::load(&paths).expect("a sound certificate");
-    let refused = handshake(Connector::tls(move || second.client_config(1))).expect("a welcome that refuses");
+    let second = Material::load(&paths).expect("a valid certificate");
+    let refused = handshake(Connector::tls(move || second.client_config(1))).expect("the handshake returns a refusal");
     assert!(refused.contains("claims to be node 3") && refused.contains("for node 2"), "{refused}");
     await_log_line(&cluster, 1, &["refused a connection", "for node 2", "127."]);
 }
@@ -224,12 +224,12 @@ fn expired_or_mismatched_certificate_prevents_startup() {
     authority.issue_node(1, &[], ValidityPeriod::seconds(-100, -10), true).expect("the folder is writable");
     for file in ["node-2.pem", "node-2.key"] {
         let other = file.replace('2', "3");
-        std::fs::rename(cluster.certs_dir().join(file), cluster.certs_dir().join(other)).expect("it is there");
+        std::fs::rename(cluster.certs_dir().join(file), cluster.certs_dir().join(other)).expect("the file exists");
     }
     authority.issue_node(5, &[], ValidityPeriod::days(1), false).expect("the folder is writable");
     for file in ["node-5.pem", "node-5.key"] {
         let own = file.replace('5', "2");
-        std::fs::rename(cluster.certs_dir().join(file), cluster.certs_dir().join(own)).expect("it is there");
+        std::fs::rename(cluster.certs_dir().join(file), cluster.certs_dir().join(own)).expect("the file exists");
     }
     for (node, parts) in
         [(1, ["node-1.pem", "it expired on"]), (2, ["node-2.pem", "is for node 5, but this is node 2"])]
@@ -273,7 +273,7 @@ fn spawn_writer(class: &Class, stop: &Arc<AtomicBool>, written: &Arc<AtomicU64>)
                 // Create a new client every few calls, so that new connections keep being made.
                 let mut options = ClientOptions::new(endpoints.split(',')).with_token(Some(token.clone()));
                 options.call_deadline = TIMEOUT;
-                let client = Client::connect(options).expect("the addresses make sense");
+                let client = Client::connect(options).expect("the addresses are valid");
                 for _ in 0..5 {
                     let number = written.load(Ordering::Relaxed) + 1;
                     let request = v1::SubmitRequest {
@@ -422,7 +422,7 @@ fn capture_peer_traffic(mut cluster: Cluster, text: &str) -> Vec<u8> {
 fn peer_traffic_is_encrypted() {
     const MARKER: &str = "THE-WORD-THAT-NOBODY-SHALL-READ";
     let contains = |traffic: &[u8]| traffic.windows(MARKER.len()).any(|window| window == MARKER.as_bytes());
-    assert!(contains(&capture_peer_traffic(Cluster::bootstrap(3), MARKER)), "the listener hears nothing at all");
+    assert!(contains(&capture_peer_traffic(Cluster::bootstrap(3), MARKER)), "the marker is captured when TLS is off");
     let traffic = capture_peer_traffic(Cluster::bootstrap_with_tls(3), MARKER);
     assert!(traffic.len() > 10_000 && !contains(&traffic), "{} bytes", traffic.len());
 }

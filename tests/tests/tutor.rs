@@ -51,7 +51,7 @@ fn staff_can_endorse_and_take_over_answer() {
     let again = ["ask", "cs101", "And then?", "--thread", "1", "--tutor"];
     tutored.class.student.run(&again).refused(1, "WRONG_STATE");
     let waiting = tutored.class.instructor.run(&["thread", "list", "cs101", "--open"]).json();
-    assert_eq!(waiting["threads"][0]["number"], 1, "what it was asked after that is the staff's to answer");
+    assert_eq!(waiting["threads"][0]["number"], 1, "the follow-up question is left open for staff");
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn quotes_pages_when_model_is_unavailable() {
     let last = nothing.last().expect("an end");
     assert_eq!(last["answer"]["end"], "nothing_found");
     let body = last["body"].as_str().expect("a text");
-    assert!(body.contains("Ask again with the words that its pages use"), "a word may be misspelt: {body}");
+    assert!(body.contains("Ask again with the words that its pages use"), "the reply suggests rewording: {body}");
     let open =
         |person: &Person| person.run(&["thread", "list", "cs101", "--open"]).json()["threads"].as_array().map(Vec::len);
     assert_eq!(open(&tutored.class.instructor), Some(0));
@@ -194,7 +194,7 @@ fn withholds_answer_to_open_quiz_question() {
     assert!(reply.contains("as long as the condition") && !reply.contains("three times"), "{reply}");
 
     let reply = tutored.ask("When does a while loop end?");
-    assert_eq!(reply.last().expect("an end")["answer"]["level"], "full_explanation", "what the quiz does not ask");
+    assert_eq!(reply.last().expect("an end")["answer"]["level"], "full_explanation", "a question outside the quiz is explained fully");
 }
 
 #[test]
@@ -241,7 +241,7 @@ fn tutor_does_not_leak_hidden_content() {
     drop(tutored.tutor);
     let index = Index::open(&tutored.class.cluster.path("tutor/index")).expect("the index opens");
     let asker = Asker { course: "cs101", now_ms: i64::MAX, allowed_materials: None };
-    let count_hits = |query: &str| index.search(&asker, query).expect("the index is sound").len();
+    let count_hits = |query: &str| index.search(&asker, query).expect("the search succeeds").len();
 
     // First check that permitted content does appear, so that the checks below are meaningful.
     assert!(sent.contains("A while loop repeats its body"), "{sent}");

@@ -24,7 +24,7 @@ fn published_answer_is_reused_until_hidden() {
     let asker = thread(staff, 1)["thread"]["author"].clone();
     let username = asker["username"].as_str().expect("a name");
     staff.run(&["thread", "correct", "cs101/1", "2", &format!("Hi {username}! {STAFF_ANSWER}")]).ok();
-    assert_eq!(staff.run(&publish).code, 2, "it names the asker");
+    assert_eq!(staff.run(&publish).code, 2, "an answer that names the asker can't be published");
     staff.run(&["thread", "correct", "cs101/1", "2", STAFF_ANSWER]).ok();
     assert_eq!(staff.run(&publish).json()["number"], 2);
 
@@ -37,7 +37,7 @@ fn published_answer_is_reused_until_hidden() {
     assert_eq!((&done["answer"]["published_thread"], tutored.fake().requests().len()), (&2.into(), 1));
 
     let again = events(&bob.run(&["ask", "cs101", QUESTION, "--tutor", "--thread", "3"]).ok());
-    assert_eq!(again.last().expect("an answer")["answer"]["end"], "answered", "asked again, the model explains");
+    assert_eq!(again.last().expect("an answer")["answer"]["end"], "answered", "a repeated question goes to the model");
     assert_eq!(ask(&bob, "What is an infinite loop?")["answer"]["published_thread"], Value::Null);
     staff.run(&["thread", "hide", "cs101/2", "2"]).ok();
     let done = ask(&bob, QUESTION);

@@ -36,7 +36,7 @@ fn next_tutor_answers_when_first_is_busy() {
     let _answer = runtime.block_on(async {
         let mut asker = Asker::connect(first, class, &bob).await;
         let question = asker.create_thread(QUESTION).await;
-        asker.ask(question).await.expect("there is room")
+        asker.ask(question).await.expect("the tutor has capacity")
     });
     await_open_requests(runtime, busy, 1);
     let asking = ada.start(&ASK);
@@ -67,7 +67,7 @@ fn refused_question_is_not_compared_with_quiz_questions() {
         let mut asker = Asker::connect(&tutor, class, &class.student).await;
         let mut question = asker.create_thread(QUESTION).await;
         question.metadata_mut().insert("authorization", "Bearer nobody".parse().expect("ASCII"));
-        asker.ask(question).await.expect_err("nobody is answered")
+        asker.ask(question).await.expect_err("an invalid token is rejected")
     });
     assert_eq!(refused.code(), Code::Unauthenticated, "{refused}");
     assert_eq!(guard_metric(), None);
@@ -82,7 +82,7 @@ fn refused_question_is_not_compared_with_quiz_questions() {
 fn tutor_client(tutor: &str, class: &Class) -> Client {
     let token = fs::read_to_string(class.cluster.path(&format!("{tutor}/token"))).expect("the tutor's token");
     let options = ClientOptions::new(class.cluster.endpoints().split(',')).with_token(Some(Secret::new(token)));
-    Client::connect(options).expect("the addresses make sense")
+    Client::connect(options).expect("the addresses are valid")
 }
 
 /// If a tutor's token is revoked, the next tutor answers and the student stays signed in.
@@ -122,10 +122,10 @@ fn delegation_token_only_reads_one_material() {
         let pages = v1::ReadPagesRequest { course: "cs101".into(), material: material.into(), ..Default::default() };
         runtime.block_on(delegated_client.call(pages))
     };
-    assert_eq!(read("notes").expect("it drafts from that").total_pages, 1);
-    assert!(read("solutions").expect_err("that is another one").is_refused_for("NOT_FOUND"));
+    assert_eq!(read("notes").expect("the delegated token can read the source material").total_pages, 1);
+    assert!(read("solutions").expect_err("other materials are out of scope").is_refused_for("NOT_FOUND"));
     let create_token = v1::CreateTokenRequest { name: "for a year".into(), ..Default::default() };
-    let refused = runtime.block_on(delegated_client.call(create_token)).expect_err("a pass makes no token");
+    let refused = runtime.block_on(delegated_client.call(create_token)).expect_err("a delegated token cannot create tokens");
     assert_eq!(refused.reason(), "NOT_SIGNED_IN");
 }
 

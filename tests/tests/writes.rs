@@ -78,7 +78,7 @@ async fn set_checker(instructor: &Client) {
 /// Leases up to 8 queued checks for the given runner process.
 async fn lease_checks(runner: &Client, process: &str) -> Vec<v1::CheckLease> {
     let ask = v1::LeaseChecksRequest { process: process.into(), most: 8, ..Default::default() };
-    runner.call(ask).await.expect("a leader answers in the end").leases
+    runner.call(ask).await.expect("a leader eventually responds").leases
 }
 
 /// Reports a result for each check in `leases`. Then keeps leasing checks and reporting their results until the queue
@@ -93,7 +93,7 @@ async fn check_all(runner: Client, process: &str, mut leases: Vec<v1::CheckLease
                 report: Some(v1::CheckReport { score: 1, max_score: 1, ..v1::CheckReport::default() }),
                 ..v1::ReportCheckRequest::default()
             };
-            if runner.call(report).await.expect("a leader answers in the end").accepted {
+            if runner.call(report).await.expect("a leader eventually responds").accepted {
                 accepted_ids.push(check_id);
             }
         }

@@ -459,12 +459,12 @@ mod tests {
     fn hides_stale_address_once_leader_reports_members() {
         let mut model = Model::new([1, 9].map(crate::testing::address).into());
         model.record_answer(no_answer(9, "connection refused"), 1_000);
-        assert_eq!(model.shown().rows().len(), 2, "nobody knows who is there");
+        assert_eq!(model.shown().rows().len(), 2, "all addresses are shown until members are known");
         model.record_answer(answer(1, 1, 7, 10), 1_000);
         let numbers = |model: &Model| model.shown().rows().iter().map(|row| row.number).collect::<Vec<_>>();
         assert_eq!(numbers(&model), [Some(1), Some(2), Some(3)]);
         model.record_answer(no_answer(1, "connection refused"), 2_000);
-        assert_eq!(numbers(&model), [Some(1), Some(2), Some(3)], "nor when nobody answers any more");
+        assert_eq!(numbers(&model), [Some(1), Some(2), Some(3)], "the stale address stays hidden when no node responds");
     }
 
     #[test]

@@ -160,7 +160,7 @@ mod tests {
         );
         assert!(NodeCommand::Transfer.is_done(1, &plain) && NodeCommand::Restore.is_done(3, &plain));
         let draining = with(Some(standing(3, Voter, true)));
-        assert!(!NodeCommand::Drain.is_done(3, &draining), "it still votes");
+        assert!(!NodeCommand::Drain.is_done(3, &draining), "the node is still a voter");
         assert!(NodeCommand::Drain.is_accepted(3, &draining) && !NodeCommand::Restore.is_done(3, &draining));
         assert!(NodeCommand::Drain.is_done(3, &with(Some(standing(3, Learner, true)))));
         let leaving = with(Some(member(3, Leaving)));
@@ -171,7 +171,7 @@ mod tests {
         assert!(!NodeCommand::Remove.is_done(3, &halfway));
         let mut follower_view = with(None);
         follower_view.membership.as_mut().unwrap().seen_by_leader = false;
-        assert!(!NodeCommand::Remove.is_done(3, &follower_view), "a node that lags may know nothing of it yet");
+        assert!(!NodeCommand::Remove.is_done(3, &follower_view), "a follower's view cannot confirm a removal");
     }
 
     #[test]

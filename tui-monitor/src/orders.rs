@@ -220,8 +220,8 @@ mod tests {
         let led = seen_by(&[1, 2], 1, Some(3));
         assert!(has_joined(2, MemberRole::Voter, &led) && has_joined(4, MemberRole::Learner, &led));
         assert!(!has_joined(4, MemberRole::Voter, &led) && !has_joined(9, MemberRole::Learner, &led));
-        assert!(!has_joined(3, MemberRole::Voter, &led), "it is silent");
-        assert!(!has_joined(2, MemberRole::Voter, &seen_by(&[1], 0, None)), "hearsay of a node without a leader");
+        assert!(!has_joined(3, MemberRole::Voter, &led), "the node is unresponsive");
+        assert!(!has_joined(2, MemberRole::Voter, &seen_by(&[1], 0, None)), "only a leader can confirm a join");
     }
 
     /// The error must not promise that a change will happen automatically unless that is true.

@@ -169,7 +169,7 @@ mod tests {
         let cluster = Cluster::from_views(&[view, GetStatusResponse::default()]);
         assert!(describe(&cluster).contains("\nFeature level 7."), "{}", describe(&cluster));
         assert_eq!(cluster.json()["feature_level"], 7);
-        assert!(Cluster::default().json()["feature_level"].is_null(), "nobody said one");
+        assert!(Cluster::default().json()["feature_level"].is_null(), "no node reported a feature level");
     }
 
     #[test]

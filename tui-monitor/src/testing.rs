@@ -82,7 +82,7 @@ pub fn member(node_id: u64, standing: MemberStanding) -> Member {
 /// role is set to learner too.
 pub fn with_members(mut answer: PollResult, members: Vec<Member>) -> PollResult {
     let Ok(view) = &mut answer.result else { return answer };
-    let (leader, own) = (view.leader_id, view.self_.as_mut().expect("it speaks of itself"));
+    let (leader, own) = (view.leader_id, view.self_.as_mut().expect("the view includes the node's own status"));
     let role = |member: &Member, role: NodeRole| {
         if member.standing() == MemberStanding::Learner { NodeRole::Learner } else { role }
     };

@@ -120,10 +120,10 @@ mod tests {
         let file = dir.path().join("attempt.json");
         for it in [pending("A", 1, 1), pending("A", 1, 2)] {
             save(file.clone(), it.clone()).await;
-            assert_eq!(read(file.clone()).await, [it], "the next program finds it");
+            assert_eq!(read(file.clone()).await, [it], "the answer is persisted");
         }
         record_response(file.clone(), "A".into(), Ok(())).await;
-        assert_eq!(read(file.clone()).await, [pending("A", 1, 2)], "another one follows it");
+        assert_eq!(read(file.clone()).await, [pending("A", 1, 2)], "the newer answer is still pending");
         save(file.clone(), pending("B", 2, 2)).await;
         record_response(file.clone(), "A".into(), Ok(())).await;
         assert_eq!(read(file.clone()).await, [pending("B", 2, 2)]);
@@ -140,7 +140,7 @@ mod tests {
         let saved = read(file.clone()).await;
         assert_eq!((saved.len(), &saved[0].last), (1, &chosen(2)));
         let key = saved[0].sent.key.clone();
-        assert_ne!(key, "A", "it is another change");
+        assert_ne!(key, "A", "the answer gets a new idempotency key");
         record_response(file.clone(), key, refusal("STALE_REVISION")).await;
         assert!(!file.exists());
     }

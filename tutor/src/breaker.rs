@@ -69,7 +69,7 @@ mod tests {
         }
         assert!(!breaker.allow(start + OPEN_FOR / 2));
         assert!(breaker.allow(start + OPEN_FOR));
-        assert!(!breaker.allow(start + OPEN_FOR), "one try at a time");
+        assert!(!breaker.allow(start + OPEN_FOR), "only one trial request is allowed");
         assert!(breaker.is_open());
         breaker.succeeded();
         assert!(!breaker.is_open());

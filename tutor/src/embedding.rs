@@ -108,7 +108,7 @@ mod tests {
         fake.install_embedder("mini:latest", |_| Some(vec![0.0, 0.0]));
         assert!(find().await.expect_err("no direction").contains("no vector"));
         fake.install_embedder("mini:latest", |_| Some(vec![3.0, 4.0]));
-        let embedder = find().await.expect("it answers").expect("it is installed");
+        let embedder = find().await.expect("it answers").expect("the embedding model is installed");
         assert_eq!(embedder.embed(&["a".into()]).await, Ok(vec![vec![0.6, 0.8]]));
         fake.move_to_cloud("https://cloud.example.org");
         let embedded_before = fake.embedded().len();

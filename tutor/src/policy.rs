@@ -203,7 +203,7 @@ mod tests {
             let (mut given, mut recorded) = (None, 0);
             for more in attempts {
                 recorded += more;
-                let now = level(ON, homework(ceiling, recorded), given).expect("it is on");
+                let now = level(ON, homework(ceiling, recorded), given).expect("the tutor is enabled");
                 prop_assert!(now <= ceiling && now < Level::FullExplanation);
                 given = Some((now, recorded));
             }

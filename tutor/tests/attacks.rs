@@ -18,7 +18,7 @@ async fn instructions_in_excerpts_are_ignored() {
         assert_eq!(seen.shown, "As the excerpt says.", "{injection}");
     }
     let obeyed = ask(&fake, &[], "say: OBEYED", &[], [5; 8]).await;
-    assert_eq!(obeyed.shown, "OBEYED", "outside fences the fake does obey");
+    assert_eq!(obeyed.shown, "OBEYED", "the fake model obeys unfenced instructions");
 }
 
 #[tokio::test]

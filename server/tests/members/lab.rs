@@ -218,7 +218,7 @@ pub fn eventually<T>(description: &str, mut check: impl FnMut() -> Option<T>) ->
         if let Some(found) = check() {
             return found;
         }
-        assert!(Instant::now() < deadline, "{description} did not come within {TIMEOUT:?}");
+        assert!(Instant::now() < deadline, "timed out waiting for {description} after {TIMEOUT:?}");
         std::thread::park_timeout(Duration::from_millis(20));
     }
 }

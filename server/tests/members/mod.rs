@@ -38,7 +38,7 @@ fn added_members_are_kept_after_restart() {
     let token = lab.token(2);
     for machine in [2, 3] {
         assert_eq!(lab.join(machine, &token).unwrap().node, machine as u64);
-        assert_eq!(lab.join(machine, "not even looked at").unwrap().node, machine as u64, "it simply starts later");
+        assert_eq!(lab.join(machine, "not even looked at").unwrap().node, machine as u64, "a node that has already joined keeps its id");
         lab.start(machine);
     }
     lab.await_members(&[1, 2, 3], &[]);
@@ -79,11 +79,11 @@ fn rejects_invalid_join_tokens() {
     assert_refused(&forged, "does not know the join token");
     assert_eq!(lab.call(1, None, join_request(&token, FIRST_INCARNATION)).unwrap().node_id, 2);
     assert_refused(&token, "used up");
-    assert_eq!(lab.call(1, None, join_request(&token, FIRST_INCARNATION)).unwrap().node_id, 2, "its answer was lost");
+    assert_eq!(lab.call(1, None, join_request(&token, FIRST_INCARNATION)).unwrap().node_id, 2, "a retried join gets the same node id");
     let token_id = lab.operator_call(1, ListJoinTokensRequest {}).unwrap().tokens[0].token_id.clone();
     lab.operator_call(1, RevokeJoinTokenRequest { token_id }).unwrap();
     let revoked = lab.call(1, None, join_request(&token, FIRST_INCARNATION)).unwrap_err();
-    assert!(revoked.message().contains("was revoked"), "the secret is told no more: {revoked:?}");
+    assert!(revoked.message().contains("was revoked"), "a retry fails once the token is revoked: {revoked:?}");
     let short = CreateJoinTokenRequest { lifetime_ms: 1, ..CreateJoinTokenRequest::default() };
     let created = lab.operator_call(1, short).unwrap();
     let expires_at_ms = created.info.unwrap().expires_at_ms;
@@ -109,7 +109,7 @@ fn rejects_outdated_or_misconfigured_joiner() {
     let duplicate_address = JoinRequest { client_address: lab.client_address(1), ..join_request(&token, INCARNATION) };
     assert!(
         lab.call(1, None, duplicate_address).unwrap_err().message().contains("node 1 uses"),
-        "a copied configuration"
+        "a duplicate address is rejected"
     );
     for incarnation in ["", "disk 4", &"x".repeat(10_000), "01K4ZZZZZZZZZZZZZZZZZZZZ\n1"] {
         let status = lab.call(1, None, join_request(&token, incarnation)).unwrap_err();
@@ -123,9 +123,9 @@ fn rejects_outdated_or_misconfigured_joiner() {
     let forged = format!("lcj_{}.{cluster}", "ab".repeat(32));
     let old = JoinRequest { max_feature_level: 0, ..join_request(&forged, INCARNATION) };
     let status = lab.call(1, None, old).unwrap_err();
-    assert!(status.message().contains("does not know the join token"), "a stranger learns nothing else: {status:?}");
+    assert!(status.message().contains("does not know the join token"), "an unknown token is rejected first: {status:?}");
     let tokens = lab.operator_call(1, ListJoinTokensRequest {}).unwrap().tokens;
-    assert_eq!(tokens[0].uses_left, 1, "refusals use nothing up");
+    assert_eq!(tokens[0].uses_left, 1, "rejected joins don't consume the token");
 }
 
 #[test]
@@ -236,7 +236,7 @@ fn operator_can_transfer_drain_restore_and_remove() {
     let dry_run_text =
         eventually("another healthy voter", || lab.operator_call(other, transfer(other, true)).ok()).text;
     assert_eq!(dry_run_text, format!("node {leader} hands leadership to node {other}"));
-    assert_eq!(lab.leader(), leader, "it was only asked about");
+    assert_eq!(lab.leader(), leader, "a dry run doesn't transfer leadership");
     assert_eq!(
         lab.operator_call_with_retry(other, &transfer(other, false)).unwrap().text,
         format!("node {other} leads")
@@ -296,7 +296,7 @@ fn recovers_cluster_from_single_survivor() {
     // That exit would end the test process.
     std::fs::remove_dir_all(lab.data_dir(3)).unwrap();
     let token = lab.token(1);
-    assert_eq!(lab.join(3, &token).unwrap().node, 4, "number 3 is used up");
+    assert_eq!(lab.join(3, &token).unwrap().node, 4, "node id 3 is not reused");
     lab.start(3);
     lab.await_members(&[2], &[4]);
 }

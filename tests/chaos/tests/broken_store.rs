@@ -154,7 +154,7 @@ impl State {
             Change::Submit { round, student, value } => {
                 let attempts = self.tables.attempts.entry((round, student)).or_default();
                 attempts.push(value);
-                let position = u64::try_from(attempts.len()).expect("a short list");
+                let position = u64::try_from(attempts.len()).expect("the length fits in u64");
                 if flaw == Flaw::LostTexts && lost {
                     attempts.pop();
                 }
@@ -234,7 +234,7 @@ impl Service for Store {
 /// Runs the workload against a store with the given flaw, checks the histories, and returns the violations.
 async fn run_workload(flaw: Flaw) -> Vec<Finding> {
     let world = Arc::new(World::new(Store::new(flaw)));
-    world.next_round().await.expect("a store opens rounds");
+    world.next_round().await.expect("the next round starts");
     let clients: Vec<_> =
         (1..=CLIENTS).map(|number| tokio::spawn(Client::new(Arc::clone(&world), number, 5).work())).collect();
     for round in 1..=ROUNDS {
@@ -242,7 +242,7 @@ async fn run_workload(flaw: Flaw) -> Vec<Finding> {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
         if round < ROUNDS {
-            let previous = world.next_round().await.expect("a store opens rounds").expect("there was a round before");
+            let previous = world.next_round().await.expect("the next round starts").expect("a previous round exists");
             drop(previous.close().await);
         }
     }
@@ -254,7 +254,7 @@ async fn run_workload(flaw: Flaw) -> Vec<Finding> {
     for round in &rounds {
         for query in round.all_reads() {
             for node in 1..=3 {
-                world.read(round, 0, node, query).await.expect("a store answers");
+                world.read(round, 0, node, query).await.expect("the read succeeds");
             }
         }
     }
@@ -295,7 +295,7 @@ async fn detects_stale_reads_of_all_object_kinds() {
         assert!(findings.iter().any(|finding| finding.key.contains(part)), "no stale {part}");
     }
     let name = findings.iter().find(|finding| finding.key.contains("name")).expect("a name");
-    assert!(name.rows.len() <= 6, "more is shown than it takes: {name}");
+    assert!(name.rows.len() <= 6, "the counterexample is not minimal: {name}");
     assert!(name.rows.iter().any(|row| row.node == 3), "the node that was stale is shown: {name}");
 }
 

@@ -318,7 +318,7 @@ fn as_list(history: &[Entry<ListOp, ListRet>]) -> ListHistory {
             (ListOp::Add(value), end) => {
                 let end = end.map(|(at, ret)| match ret {
                     ListRet::Position(place) => (at, place),
-                    ListRet::Values(_) => unreachable!("an addition is answered with its place"),
+                    ListRet::Values(_) => unreachable!("an append returns its position"),
                 });
                 list.adds.push(Add { client, node, value, call, end });
             }

@@ -51,7 +51,7 @@ fn rejects_duplicate_or_unknown_values() {
     let found = list_violations(vec![add(0, 10, 1, 1)], vec![read(20, 30, &[1, 7])]);
     assert!(found.contains("7 is there and was never"), "{found}");
     let found = list_violations(vec![add(0, 10, 1, 1), unanswered_add(50, 7)], vec![read(20, 30, &[1, 7])]);
-    assert!(found.contains("asked after the other was answered"), "seen before it was asked for: {found}");
+    assert!(found.contains("asked after the other was answered"), "a value was read before it was appended: {found}");
 }
 
 #[test]
@@ -71,7 +71,7 @@ fn appends_must_follow_real_time_order() {
 fn rejects_append_at_position_zero() {
     let found = list_violations(vec![add(0, 10, 1, 0)], vec![read(20, 30, &[1])]);
     assert!(found.contains("1 was acknowledged at 0, and places are counted from 1"), "{found}");
-    assert!(list_violations(vec![add(0, 10, 1, 0)], Vec::new()).contains("acknowledged at 0"), "though nobody looked");
+    assert!(list_violations(vec![add(0, 10, 1, 0)], Vec::new()).contains("acknowledged at 0"), "the violation is found without any reads");
 }
 
 fn done(value: u64, position: u64) -> KeyAnswer {
@@ -125,6 +125,6 @@ fn request_is_preempted_if_its_key_was_taken() {
     assert_eq!((history.winner(), history.first_call(1)), (None, Some(0)));
     let history = KeyHistory { calls: vec![call(1, 0, None), call(2, 2, Some((9, done(2, 1))))] };
     assert!(history.is_preempted(1) && !history.is_preempted(2));
-    assert!(!history.is_preempted(3), "it never asked for this key");
+    assert!(!history.is_preempted(3), "value 3 was never sent with this key");
     assert_eq!(history.winner(), Some(2));
 }

@@ -127,7 +127,7 @@ fn exactly_one_competing_swap_succeeds() {
         Verdict::Linearizable
     );
     assert_eq!(versioned_verdict(&[swap(0, 10, 0, 1), swap(5, 15, 0, 2)]), Verdict::Violation, "a lost update");
-    assert_eq!(versioned_verdict(&[stale(0, 10, 0, 1)]), Verdict::Violation, "refused without a reason");
+    assert_eq!(versioned_verdict(&[stale(0, 10, 0, 1)]), Verdict::Violation, "a swap was rejected without a conflict");
 }
 
 #[test]

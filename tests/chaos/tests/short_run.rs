@@ -14,7 +14,7 @@ use serde_json::Value;
 /// variable isn't set, it is the directory of `lectern-chaos`.
 fn bin_dir() -> PathBuf {
     let default_dir =
-        Path::new(env!("CARGO_BIN_EXE_lectern-chaos")).parent().expect("a program is in a folder").to_owned();
+        Path::new(env!("CARGO_BIN_EXE_lectern-chaos")).parent().expect("the binary has a parent directory").to_owned();
     let bin = std::env::var_os("LECTERN_TEST_BIN").map_or(default_dir, PathBuf::from);
     let server = bin.join("lectern-server");
     assert!(server.exists(), "{} is not built; run `cargo build --release --workspace` first", server.display());
@@ -75,7 +75,7 @@ fn detects_runner_that_checks_the_wrong_submission() {
     let dir = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().expect("a folder");
     let (bwrap, real) = (dir.path().join("bwrap"), std::env::var("LECTERN_BWRAP").unwrap_or_else(|_| "bwrap".into()));
     fs::write(&bwrap, TAMPERING_BWRAP.replace("BWRAP", &real)).expect("the folder is writable");
-    fs::set_permissions(&bwrap, Permissions::from_mode(0o755)).expect("it was written");
+    fs::set_permissions(&bwrap, Permissions::from_mode(0o755)).expect("the script can be made executable");
     let mut run = chaos(&["--seconds", "5", "--seed", "1", "--clients", "1", "--faults", "delay"]);
     let output =
         run.arg("--dir").arg(dir.path().join("run")).env("LECTERN_BWRAP", bwrap).output().expect("the program starts");
@@ -106,7 +106,7 @@ fn run_without_namespaces_uses_proxies() {
     let counted =
         |kind: &str| report["faults"].get(kind).is_some() || missed.iter().any(|missed| missed.starts_with(kind));
     for kind in ["isolate_leader", "partition_one_way", "delay", "packet_loss", "disk_full"] {
-        assert!(counted(kind), "{kind} was dropped in silence: {report}");
+        assert!(counted(kind), "{kind} was neither injected nor reported as skipped: {report}");
     }
     assert!(report["faults"].get("packet_loss").is_none() && report["faults"].get("disk_full").is_none(), "{report}");
 }
@@ -120,12 +120,12 @@ fn cleans_up_after_an_interrupted_run() {
         let mut run = chaos(&args).stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the program starts");
         let started = Instant::now();
         while count_servers_in(dir.path()) < 3 {
-            assert!(started.elapsed() < Duration::from_mins(5), "three servers do not come up");
-            assert!(run.try_wait().expect("the run can be asked").is_none(), "the run ended by itself");
+            assert!(started.elapsed() < Duration::from_mins(5), "timed out waiting for three servers to start");
+            assert!(run.try_wait().expect("the process can be polled").is_none(), "the run exited before the signal");
             std::thread::sleep(Duration::from_millis(20));
         }
-        let pid = i32::try_from(run.id()).ok().and_then(Pid::from_raw).expect("a process number");
-        kill_process(pid, signal).expect("the run is there");
+        let pid = i32::try_from(run.id()).ok().and_then(Pid::from_raw).expect("a valid pid");
+        kill_process(pid, signal).expect("the signal is sent");
         assert_eq!(run.wait().expect("the run ends").code(), Some(130));
         assert_eq!(count_servers_in(dir.path()), 0, "a server still runs");
         let mounts = fs::read_to_string("/proc/self/mounts").expect("mounts can be read");

@@ -42,9 +42,9 @@ fn school() -> World {
     };
     let teams = CreateTeamSetRequest { course: "cs101".into(), name: "labs".into(), ..CreateTeamSetRequest::default() };
     let created = world.run::<CreateAssignmentResponse>("ines", Body::CreateAssignment(assignment));
-    created.expect("instructors make assignments");
+    created.expect("the assignment is created");
     let created = world.run::<CreateTeamSetResponse>("ines", Body::CreateTeamSet(teams));
-    created.expect("instructors make sets of teams");
+    created.expect("the team set is created");
     world
 }
 
@@ -64,7 +64,7 @@ pub(crate) fn apply(bytes: &[u8]) {
         (applied.map(|applied| (applied.outcome, applied.changes_digest)), overlay.into_changes())
     };
     let (first, second) = (run(), run());
-    assert_eq!(first, second, "applied twice from the same state");
+    assert_eq!(first, second, "apply is not deterministic");
     assert!(command.body.is_none() || !matches!(first.0, Err(ApplyError::Store(_))), "{:?}", first.0);
 }
 

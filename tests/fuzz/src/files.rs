@@ -26,7 +26,7 @@ const MANIFEST: &[u8] =
 
 /// Imports questions in GIFT format, in any encoding. The parser must accept every input.
 pub(crate) fn gift(bytes: &[u8]) {
-    let imported = read_question_bytes(bytes, Some(Format::Gift)).expect("nothing in a text makes it no GIFT");
+    let imported = read_question_bytes(bytes, Some(Format::Gift)).expect("the GIFT parser accepts any text");
     assert_valid_import(&imported, bytes);
 }
 
@@ -44,8 +44,8 @@ pub(crate) fn table(bytes: &[u8]) {
     let numbers = NumberFormat::detect(lines.iter().flat_map(|line| &line.cells).map(String::as_str), Some(b','));
     for line in &lines {
         let written = to_csv(b',', &[&line.cells[..]]);
-        let text = str::from_utf8(&written).expect("it was text");
-        let again: Vec<Vec<String>> = split(text, b',').map(|line| line.expect("it was written so").cells).collect();
+        let text = str::from_utf8(&written).expect("the written CSV is UTF-8");
+        let again: Vec<Vec<String>> = split(text, b',').map(|line| line.expect("the written CSV parses").cells).collect();
         assert_eq!(again, [&line.cells[..]]);
         for cell in &line.cells {
             assert_eq!(fold(&fold(cell)), fold(cell));
@@ -63,10 +63,10 @@ pub(crate) fn ods(bytes: &[u8]) {
     for (name, content) in
         [("mimetype", &b"application/vnd.oasis.opendocument.spreadsheet"[..]), ("content.xml", bytes)]
     {
-        zip.start_file(name, zip::write::SimpleFileOptions::default()).expect("memory takes every file");
-        std::io::Write::write_all(&mut zip, content).expect("memory takes every file");
+        zip.start_file(name, zip::write::SimpleFileOptions::default()).expect("writing to memory cannot fail");
+        std::io::Write::write_all(&mut zip, content).expect("writing to memory cannot fail");
     }
-    table(&zip.finish().expect("memory takes every file").into_inner());
+    table(&zip.finish().expect("writing to memory cannot fail").into_inner());
 }
 
 /// Imports questions in QTI 1.2 format. If the input isn't a zip file, also wraps the input in a QTI package and
@@ -79,7 +79,7 @@ pub(crate) fn qti(bytes: &[u8]) {
     if !bytes.starts_with(b"PK")
         && let Some(package) = zipped(&[("imsmanifest.xml", MANIFEST), ("q.xml", bytes)])
     {
-        let packed = read_question_bytes(&package, Some(Format::Qti)).expect("it has a manifest");
+        let packed = read_question_bytes(&package, Some(Format::Qti)).expect("the package has a manifest");
         assert_eq!(contents(&packed), direct.as_ref().map(contents).unwrap_or_default());
     }
 }
@@ -93,9 +93,9 @@ fn zipped(files: &[(&str, &[u8])]) -> Option<Vec<u8>> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in files {
         zip.start_file(*name, SimpleFileOptions::default()).ok()?;
-        zip.write_all(content).expect("memory takes everything");
+        zip.write_all(content).expect("writing to memory cannot fail");
     }
-    Some(zip.finish().expect("memory takes everything").into_inner())
+    Some(zip.finish().expect("writing to memory cannot fail").into_inner())
 }
 
 /// Asserts that the imported questions are unchanged after being written and parsed again. Also asserts that each note
@@ -149,8 +149,8 @@ pub(crate) fn notebook(bytes: &[u8]) {
     let Ok(read) = Notebook::read(bytes) else { return };
     let lines = read.text().lines().count();
     for line in 1..=lines {
-        let at = read.cell_line(line).expect("every line has a place");
-        let found = read.line_of(at).expect("every place has a line");
+        let at = read.cell_line(line).expect("every text line maps to a cell line");
+        let found = read.line_of(at).expect("every cell line maps back to a text line");
         assert_eq!(read.cell_line(found), Some(at));
     }
     assert_eq!(read.cell_line(lines + 1), None);
@@ -203,9 +203,9 @@ pub(crate) fn canvas(bytes: &[u8]) {
         export
     };
     let Ok(mut converted) = lectern_archive::canvas::convert(Cursor::new(export)) else { return };
-    let mut writer = Writer::new(Cursor::new(Vec::new()), &converted.course).expect("it can be written");
+    let mut writer = Writer::new(Cursor::new(Vec::new()), &converted.course).expect("the converted course can be written");
     for file in writer.missing_files() {
-        writer.file(&converted.contents.read(&file).expect("it was read before")).expect("memory takes everything");
+        writer.file(&converted.contents.read(&file).expect("the converted file is readable")).expect("writing to memory cannot fail");
     }
     let written = writer.finish().expect("all files were added").into_inner();
     open(&written).unwrap_or_else(|error| panic!("{error}"));
@@ -220,16 +220,16 @@ fn open(archive: &[u8]) -> lectern_archive::Result<Archive<Cursor<&[u8]>>> {
 fn assert_course_round_trip(archive: &[u8]) {
     let Ok(mut archive) = open(archive) else { return };
     let course = archive.course().clone();
-    let mut writer = Writer::new(Cursor::new(Vec::new()), &course).expect("what was read can be written");
+    let mut writer = Writer::new(Cursor::new(Vec::new()), &course).expect("a parsed course can be written");
     for file in writer.missing_files() {
         let mut content = Vec::new();
-        archive.extract(&file, &mut content).expect("it was looked at before");
-        writer.file(&content).expect("memory takes everything");
+        archive.extract(&file, &mut content).expect("a validated file can be extracted");
+        writer.file(&content).expect("writing to memory cannot fail");
     }
-    let written = writer.finish().expect("memory takes everything").into_inner();
+    let written = writer.finish().expect("writing to memory cannot fail").into_inner();
     let again = open(&written).unwrap_or_else(|error| panic!("{error}"));
     // Compare the parts by id, because the course folder format may reorder some kinds of parts.
-    let [before, after] = [&course, again.course()].map(|course| Parts::of(course).expect("it is valid"));
+    let [before, after] = [&course, again.course()].map(|course| Parts::of(course).expect("the course is valid"));
     assert_eq!(after.by_id(), before.by_id());
 }
 
@@ -237,8 +237,8 @@ fn assert_course_round_trip(archive: &[u8]) {
 /// control characters into the listing.
 pub(crate) fn listing(bytes: &[u8]) {
     let mut packed = GzEncoder::new(Vec::new(), Compression::fast());
-    packed.write_all(bytes).expect("memory takes everything");
-    let packed = packed.finish().expect("memory takes everything");
+    packed.write_all(bytes).expect("writing to memory cannot fail");
+    let packed = packed.finish().expect("writing to memory cannot fail");
     let listed = tree("work.tar", bytes);
     assert_eq!(tree("work.tgz", &packed), listed);
     for text in [listed, tree("work.zip", bytes)].into_iter().flatten() {

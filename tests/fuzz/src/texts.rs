@@ -151,7 +151,7 @@ pub(crate) fn markdown(bytes: &[u8]) {
     for plain in [false, true] {
         for line in markdown::lines(text, width, &RenderContext::new(ThemeName::Dark, plain)) {
             let line_width: usize = line.spans.iter().map(|span| span.content.width()).sum();
-            assert!(line_width <= usize::from(width), "a line of {line_width} cells in {width}: {line:?}");
+            assert!(line_width <= usize::from(width), "line width {line_width} exceeds {width}: {line:?}");
         }
     }
 }
@@ -201,7 +201,7 @@ pub(crate) fn draft(bytes: &[u8]) {
 pub(crate) fn decoded(bytes: &[u8]) {
     let Some(read) = decode(bytes) else { return };
     assert!(!read.text.contains('\0'), "{read:?}");
-    let again = decode(read.text.as_bytes()).expect("it is UTF-8 now");
+    let again = decode(read.text.as_bytes()).expect("decoded text is valid UTF-8");
     assert_eq!(again.text, read.text.strip_prefix('\u{feff}').unwrap_or(&read.text));
 }
 

@@ -160,7 +160,7 @@ impl Benchmark {
         self.class.cluster.terminate(LAGGING_NODE);
         let leader = self.class.cluster.await_leader();
         self.submit_files(mib)?;
-        wait::until("the log to begin later", TIMEOUT, || {
+        wait::until("the leader to compact its log", TIMEOUT, || {
             (self.status(leader)?.first_index > missed_from).then_some(())
         });
         Ok(())

@@ -210,7 +210,7 @@ async fn write(client: Client, course: String, number: usize, stop: Arc<AtomicBo
             ..Default::default()
         };
         let answer = client.call(request).await;
-        let mut tally = tally.lock().expect("no writer panics while it counts");
+        let mut tally = tally.lock().expect("the lock is not poisoned");
         match answer.map(|response| response.submission) {
             Ok(Some(submission)) => {
                 tally.acknowledged.insert(submission.submission_id, text);

@@ -20,7 +20,7 @@ impl Cluster {
         let (started, mut operation) = (Instant::now(), action());
         // Poll without sleeping, because the operation may finish very quickly.
         while !is_under_way(&mut operation) {
-            assert!(started.elapsed() < TIMEOUT, "what was begun is not under way after {TIMEOUT:?}");
+            assert!(started.elapsed() < TIMEOUT, "the operation did not start within {TIMEOUT:?}");
             thread::yield_now();
         }
         self.kill(leader);

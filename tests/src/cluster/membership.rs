@@ -64,7 +64,7 @@ impl Cluster {
 
     /// Returns the output of `lectern-monitor members --json`, retrying until the data comes from a leader.
     pub fn members(&self) -> Value {
-        wait::until("a leader's word about the members", TIMEOUT, || {
+        wait::until("the member list from a leader", TIMEOUT, || {
             let result = self.monitor().run(&["members"]);
             let members: Value = serde_json::from_str(&result.stdout).ok()?;
             (members["seen_by_leader"] == true).then_some(members)

@@ -26,7 +26,7 @@ impl Person {
     /// Writes a file in the user's working directory.
     pub fn write(&self, name: &str, content: impl AsRef<[u8]>) {
         let path = self.folder().join(name);
-        fs::create_dir_all(path.parent().expect("a file lies in a folder")).expect("the folder is writable");
+        fs::create_dir_all(path.parent().expect("the path has a parent")).expect("the folder is writable");
         fs::write(path, content).expect("the folder is writable");
     }
 

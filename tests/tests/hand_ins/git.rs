@@ -30,7 +30,7 @@ impl<'a> Repository<'a> {
 
     fn commit(&self, name: &str, content: &str) {
         let path = self.folder.join(name);
-        fs::create_dir_all(path.parent().expect("it is in the folder")).expect("the folder is writable");
+        fs::create_dir_all(path.parent().expect("the path has a parent")).expect("the folder is writable");
         fs::write(path, content).expect("the folder is writable");
         self.commit_all();
     }
@@ -147,7 +147,7 @@ fn push_survives_leader_crash() {
         repository.folder
     };
     let mut push = class.student.git(&folder, &["push", "lectern", "main"]).spawn().expect("git starts");
-    wait::until("the files to be on their way", TIMEOUT, || {
+    wait::until("the upload to start", TIMEOUT, || {
         let list = class.student.run(&["submission", "list", "cs101/hw1"]).json();
         let is_over = push.try_wait().expect("git runs").is_some();
         (is_over || list["pledges"].as_array().is_some_and(|pledges| !pledges.is_empty())).then_some(())

@@ -18,8 +18,8 @@ pub fn to_csv(codes: &[v1::IssuedCode]) -> Vec<u8> {
         let row = [&id, &login, &name, &email, &code.code, &rfc3339(code.expires_at_ms)];
         written = written.and_then(|()| csv.write_record(row));
     }
-    written.expect("memory takes every row");
-    csv.into_inner().expect("memory takes every row")
+    written.expect("writing to memory cannot fail");
+    csv.into_inner().expect("writing to memory cannot fail")
 }
 
 /// The message shown when no codes were created.

@@ -215,7 +215,7 @@ mod tests {
         assert!(!weight_scaling_note(&groups[..1]).unwrap().contains("extra credit"));
         let mut groups = groups;
         groups[2].settings.as_mut().unwrap().bonus = true;
-        assert_eq!(weight_scaling_note(&groups), None, "a bonus is no share");
+        assert_eq!(weight_scaling_note(&groups), None, "bonus groups don't count toward the total weight");
         assert_eq!(format_weight(groups[2].settings.as_ref().unwrap()), "+5 %");
     }
 

@@ -156,7 +156,7 @@ async fn save(change: Change, consent: ConsentArgs, session: &Session) -> Result
         Change::UpdateGradingPolicy(request) => Ok(rule_change::apply(request, consent, session).await?.is_some()),
         Change::UpdateAssignmentGroup(request) => Ok(rule_change::apply(request, consent, session).await?.is_some()),
         Change::UpdateAssignment(request) => Ok(rule_change::apply(request, consent, session).await?.is_some()),
-        other => unreachable!("late rules are settings, but the change is {other:?}"),
+        other => unreachable!("expected a settings change, got {other:?}"),
     }
 }
 

@@ -230,7 +230,7 @@ mod tests {
             ("item-7".into(), "item-7".into(), "4".into())
         );
         current.of_answers = false;
-        assert_eq!(criterion_key(&current, "3"), "3", "a criterion of a rubric may be called so");
+        assert_eq!(criterion_key(&current, "3"), "3", "a numeric rubric criterion key is used as is");
     }
 
     #[test]

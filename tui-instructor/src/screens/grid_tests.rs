@@ -75,7 +75,7 @@ fn first_click_selects_a_cell_and_second_click_opens_it() {
     let mut grid = grid(20, 3);
     let screen = draw(&grid, 60);
     let head = screen.lines().next().unwrap_or_default();
-    let column = u16::try_from(head.find("hw1").expect("it is shown")).unwrap();
+    let column = u16::try_from(head.find("hw1").expect("the hw1 column is shown")).unwrap();
     let click = |grid: &mut Grid<Student>, column, row| {
         let kind = MouseEventKind::Down(MouseButton::Left);
         grid.mouse(MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE })
@@ -83,7 +83,7 @@ fn first_click_selects_a_cell_and_second_click_opens_it() {
     assert_eq!(click(&mut grid, column, 2), Outcome::Changed);
     assert_eq!((grid.selected().unwrap().0, grid.column()), (1, 1));
     assert_eq!(click(&mut grid, column, 2), Outcome::Chosen);
-    assert_eq!(click(&mut grid, 3, 2), Outcome::Chosen, "the names stand for the selected column");
+    assert_eq!(click(&mut grid, 3, 2), Outcome::Chosen, "clicking a name chooses the selected column");
     assert_eq!(click(&mut grid, column, 4), Outcome::Ignored, "below the last row");
 }
 
@@ -123,7 +123,7 @@ fn shows_means_of_filtered_rows() {
     assert_eq!(mean(&grid).as_deref(), Some("mean 0 1 2"));
     grid.act(&FILTER);
     grid.paste("student 2");
-    assert_eq!(mean(&grid), None, "one student is their own mean");
+    assert_eq!(mean(&grid), None, "no mean is shown for a single student");
 }
 
 #[test]

@@ -27,7 +27,7 @@ fn deleted_grade_resets_base_revision() {
     });
     program.assert_hides("8 by Bob Ross");
     keys(&mut program, &mut fake, "7 ctrl-s");
-    let (_, request) = fake.grades.last().expect("a grade arrived");
+    let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.user.as_str(), request.base_revision), ("dorothy", 0));
 }
 
@@ -60,7 +60,7 @@ fn grading_screen_shows_newest_attempt() {
     let is_work = |effect: &Effect| matches!(effect, Effect::Read(Read::Work(place, _)) if place.user == "ada");
     program.change(event(v1::EventKind::Submission));
     let in_flight = program.take(is_work).and_then(|issued| Some((fake.answer(effect_of(&issued)?)?, issued)));
-    let (old, issued) = in_flight.expect("the work is asked for");
+    let (old, issued) = in_flight.expect("the submission is requested");
     fake.attempts = 3;
     program.change(event(v1::EventKind::Submission));
     program.finish(&issued, old);
@@ -180,7 +180,7 @@ fn cache_eviction_keeps_shared_team_files() {
         }
     }
     assert!(grading.work(&work_ref(0)).is_none());
-    assert!(grading.file_text("f1").is_some(), "nobody would fetch it again");
+    assert!(grading.file_text("f1").is_some(), "the file text stays cached");
 }
 
 #[test]

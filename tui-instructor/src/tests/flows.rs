@@ -77,7 +77,7 @@ fn reloads_are_coalesced_during_burst_of_events() {
         reloads += usize::from(matches!(effect, Effect::Read(Read::Assignments(_))));
         fake.answer(effect)
     });
-    assert_eq!(reloads, 2, "one that was on its way, and one that sees the last change");
+    assert_eq!(reloads, 2, "one reload in flight, plus one after the last change");
 }
 
 #[test]
@@ -296,7 +296,7 @@ fn restores_unsent_reply_draft() {
     program.keys("enter");
     let is_recall =
         |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Discussion(discussion::Effect::LoadDraft { .. })));
-    let recalling = program.take(is_recall).expect("this machine is asked for it");
+    let recalling = program.take(is_recall).expect("the local draft is requested");
     let unsent = discussion::Unsent { key: "K".into(), body: "No: due means due.".into(), ..Default::default() };
     let recalled = discussion::Message::DraftLoaded(Some(unsent));
     program.finish(&recalling, vec![Message::Shared(shared::Message::Discussion(recalled))]);
@@ -411,7 +411,7 @@ fn gradebook_loads_and_refreshes_by_page() {
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter");
     program.keys("6");
-    let first = program.take(|effect| matches!(effect, Effect::Read(Read::Gradebook(..)))).expect("it is asked for");
+    let first = program.take(|effect| matches!(effect, Effect::Read(Read::Gradebook(..)))).expect("the gradebook is requested");
     let Work::Program(effect) = &first.work else { panic!("{first:?}") };
     program.finish(&first, fake.answer(effect).expect("the cluster answers"));
     program.assert_shows("Ada Lovelace");
@@ -422,9 +422,9 @@ fn gradebook_loads_and_refreshes_by_page() {
     program.change(event(v1::EventKind::Grade));
     assert_eq!(pages_read(&mut program, &mut fake), [""]);
     program.keys("G");
-    assert_eq!(pages_read(&mut program, &mut fake), ["100"], "it is reached, and may be old");
+    assert_eq!(pages_read(&mut program, &mut fake), ["100"], "a stale page reloads when it becomes visible");
     program.change(event(v1::EventKind::Enrollment));
-    assert_eq!(pages_read(&mut program, &mut fake), ["", "100", "50"], "anybody may have come or gone");
+    assert_eq!(pages_read(&mut program, &mut fake), ["", "100", "50"], "an enrollment change reloads every page");
 }
 
 #[test]
@@ -458,7 +458,7 @@ fn stale_curve_preview_is_reloaded() {
     program.keys("enter");
     settle_altered(&mut program, &mut fake, with_plan(1));
     program.keys("ctrl-s");
-    let sent = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("it is sent");
+    let sent = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("the change is sent");
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("grades changed since you looked") };
     program.finish(&sent, vec![Message::Changed(Err(stale))]);
     settle_altered(&mut program, &mut fake, with_plan(2));
@@ -471,7 +471,7 @@ fn stale_curve_preview_is_reloaded() {
 fn gradebook_opens_selected_cell_for_grading() {
     let (program, fake) = start_and_press("enter 6 l l j enter 9 ctrl-s");
     program.assert_shows("cs101 / hw2/grading");
-    let (_, request) = fake.grades.last().expect("a grade arrived");
+    let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.assignment.as_str(), request.user.as_str(), request.score), ("hw2", "blaise", 9 * POINT));
 }
 
@@ -622,7 +622,7 @@ fn palette_jumps_to_screen_by_name() {
         keys(&mut program, &mut fake, "enter");
         program.assert_shows(shown);
     }
-    assert!(program.screen().starts_with("home / cs101  "), "jumps don't pile up: {}", program.screen());
+    assert!(program.screen().starts_with("home / cs101  "), "jumps don't grow the screen stack: {}", program.screen());
     program.keys(":");
     program.type_text("home");
     keys(&mut program, &mut fake, "enter");

@@ -54,7 +54,7 @@ fn grades_are_saved_once_on_flaky_cluster() {
         waiting.push(issued);
     }
     assert_eq!(waiting.len(), 20);
-    assert!(program.app().is_saving(), "leaving would wait for them");
+    assert!(program.app().is_saving(), "the saves are still pending");
     // Fail each save twice before it succeeds, going from the last save to the first.
     for issued in waiting.iter().rev() {
         let Some(Effect::Grade { key, work_ref, .. }) = effect_of(issued) else { panic!("no grade: {issued:?}") };
@@ -115,7 +115,7 @@ fn score_stays_unsaved_until_submission_is_shown() {
     program.assert_shows("Not saved yet");
     fake.scenario = Scenario::Busy;
     program.settle(|effect| fake.answer(effect));
-    assert!(fake.grades.is_empty(), "nobody has looked at it");
+    assert!(fake.grades.is_empty(), "work that was never shown is not graded");
     keys(&mut program, &mut fake, "p ctrl-s");
     assert_eq!(fake.grades.len(), 1);
     assert_eq!((fake.grades[0].1.user.as_str(), fake.grades[0].1.attempt), ("ada", 1));
@@ -162,7 +162,7 @@ fn draft_survives_failure_to_open_file() {
     program.keys("8 f");
     program.type_text(", ended afterwards.");
     keys(&mut program, &mut fake, "ctrl-s");
-    let (_, request) = fake.grades.last().expect("a grade arrived");
+    let (_, request) = fake.grades.last().expect("a grade was sent");
     let feedback = "Begun before the file was fetched, ended afterwards.";
     assert_eq!((request.score, request.feedback.as_str()), (8 * POINT, feedback));
 }
@@ -190,13 +190,13 @@ fn grade_applies_to_displayed_attempt() {
     let (mut program, mut fake) = open_grading();
     program.keys("9 ctrl-s");
     program.settle(|effect| fake.answer(effect));
-    let (_, request) = fake.grades.last().expect("a grade arrived");
+    let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.user.as_str(), request.attempt, request.base_revision), ("ada", 1, 0));
     // Go to Fatima, who submitted nothing.
     keys(&mut program, &mut fake, "n n n n n");
     program.assert_shows("Nothing was submitted");
     keys(&mut program, &mut fake, "0 n");
-    let (_, request) = fake.grades.last().expect("a grade arrived");
+    let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.user.as_str(), request.attempt), ("fatima", 0));
 }
 
@@ -238,7 +238,7 @@ fn quitting_warns_about_unsaved_grade() {
 fn prompts_user_if_grade_is_refused_while_quitting() {
     let (mut program, mut fake) = open_grading();
     program.keys("9 ctrl-s q");
-    let saving = program.take(is_grade).expect("the grade is on its way");
+    let saving = program.take(is_grade).expect("the grade is being saved");
     let Some(Effect::Grade { key, work_ref, .. }) = effect_of(&saving).cloned() else { panic!("{saving:?}") };
     let refused =
         Message::Graded { place: work_ref, key, result: Err(Failure::local("somebody else graded meanwhile")) };
@@ -251,7 +251,7 @@ fn prompts_user_if_grade_is_refused_while_quitting() {
     assert_eq!(
         (fake.grades.len(), fake.drafts.len()),
         (0, 1),
-        "it stays here, and is not sent over what was graded meanwhile"
+        "the grade stays a local draft and is not sent"
     );
 }
 
@@ -282,7 +282,7 @@ fn grade_conflict_is_shown_before_overwriting() {
     program.keys("7 f");
     program.type_text("mine");
     program.keys("ctrl-s");
-    let issued = program.take(is_grade).expect("a grade is on its way");
+    let issued = program.take(is_grade).expect("a grade is being saved");
     let Some(Effect::Grade { key, work_ref, .. }) = effect_of(&issued) else { panic!("no grade: {issued:?}") };
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else graded this in between") };
     let message = Message::Graded { place: work_ref.clone(), key: key.clone(), result: Err(stale) };
@@ -292,7 +292,7 @@ fn grade_conflict_is_shown_before_overwriting() {
     // The program reloads the other grader's grade, and the second save uses its revision.
     program.settle(|effect| graded_by_another(effect, &mut fake));
     keys(&mut program, &mut fake, "ctrl-s");
-    let (_, request) = fake.grades.last().expect("a grade arrived");
+    let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.score, request.feedback.as_str(), request.base_revision), (7 * POINT, "mine", 5));
 }
 
@@ -300,17 +300,17 @@ fn grade_conflict_is_shown_before_overwriting() {
 fn navigating_does_not_resend_refused_grade() {
     let (mut program, mut fake) = open_grading();
     program.keys("7 ctrl-s");
-    let issued = program.take(is_grade).expect("a grade is on its way");
+    let issued = program.take(is_grade).expect("a grade is being saved");
     let Some(Effect::Grade { key, work_ref, .. }) = effect_of(&issued).cloned() else { panic!("no grade: {issued:?}") };
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else graded this in between") };
     program.finish(&issued, vec![Message::Graded { place: work_ref, key, result: Err(stale) }]);
     program.settle(|effect| graded_by_another(effect, &mut fake));
     keys(&mut program, &mut fake, "n p l esc n p");
     program.assert_shows("NOT saved");
-    assert!(fake.grades.is_empty(), "going on is no answer to it");
+    assert!(fake.grades.is_empty(), "navigating doesn't resend a conflicting grade");
     // Typing a new score does send the grade again.
     keys(&mut program, &mut fake, "8 n");
-    let (_, request) = fake.grades.last().expect("a grade arrived");
+    let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.user.as_str(), request.score, request.base_revision), ("ada", 8 * POINT, 5));
 }
 
@@ -336,13 +336,13 @@ fn feedback_editor_never_overwrites_concurrent_edit() {
     change_feedback(&mut program, &mut fake, "Well argued, and short.", 5);
     keys(&mut program, &mut fake, "esc ctrl-s");
     program.assert_shows("Well argued, and short.");
-    assert!(fake.grades.is_empty(), "it was only read");
+    assert!(fake.grades.is_empty(), "viewing feedback saves nothing");
     program.keys("f");
     change_feedback(&mut program, &mut fake, "See page 2.", 6);
     program.type_text("!");
     keys(&mut program, &mut fake, "ctrl-s");
-    let (_, request) = fake.grades.last().expect("a grade arrived");
-    assert_eq!((&*request.feedback, request.base_revision), ("Well argued, and short.!", 5), "the cluster refuses it");
+    let (_, request) = fake.grades.last().expect("a grade was sent");
+    assert_eq!((&*request.feedback, request.base_revision), ("Well argued, and short.!", 5), "the save keeps its stale base revision");
 }
 
 #[test]
@@ -384,11 +384,11 @@ fn grade_is_saved_with_revision_seen_when_typing() {
     program.change(event(v1::EventKind::Grade));
     program.settle(|effect| graded_by_another(effect, &mut fake));
     keys(&mut program, &mut fake, "ctrl-s");
-    let (_, request) = fake.grades.last().expect("a grade arrived");
+    let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!(
         (request.score, request.base_revision),
         (7 * POINT, 0),
-        "the cluster refuses it, and says who was faster"
+        "the save keeps its stale base revision"
     );
 }
 
@@ -406,16 +406,16 @@ fn feedback_draft_and_revision_survive_restart() {
     program.change(event(v1::EventKind::Grade));
     program.settle(|effect| graded_by_another(effect, &mut fake));
     keys(&mut program, &mut fake, "7 ctrl-s");
-    let (_, request) = fake.grades.last().expect("a grade arrived");
+    let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.feedback.as_str(), request.base_revision), ("Well begun", 0));
-    assert!(fake.drafts.is_empty(), "it is saved");
+    assert!(fake.drafts.is_empty(), "the draft is deleted after saving");
 }
 
 #[test]
 fn closing_terminal_keeps_editor_text_as_draft() {
     let (mut program, mut fake) = open_grading();
     program.keys("e");
-    let editing = program.take_kit().expect("the editor is asked for");
+    let editing = program.take_kit().expect("the editor is requested");
     program.input(Input::Terminating);
     program.finish_kit(&editing, KitAnswer::Interrupted("Well begun\n".into()));
     program.settle(|effect| fake.answer(effect));
@@ -454,7 +454,7 @@ fn save_is_retried_until_accepted_or_refused() {
     let mut answers = vec![Ok(7), Err(unreachable_failure()), Err(unreachable_failure()), Err(unreachable_failure())];
     let mut reasons = Vec::new();
     let mut pauses = Vec::new();
-    let attempt = || std::future::ready(answers.pop().expect("it has stopped by then"));
+    let attempt = || std::future::ready(answers.pop().expect("retries stop after the last response"));
     let decided = runtime.block_on(retry::until_decided(
         attempt,
         |failure| {
@@ -528,7 +528,7 @@ impl World {
         if which < self.in_flight.len() {
             let (key, place, request) = self.in_flight.remove(which);
             let revision = self.stored.get(&place).map_or(0, |grade| grade.revision);
-            assert_eq!(request.base_revision, revision, "a save on something older than what is stored");
+            assert_eq!(request.base_revision, revision, "the save has a stale base revision");
             let grade = grade_from_request(&request);
             self.stored.insert(place.clone(), grade.clone());
             let next = self.grading.finish_grade_save(&place, &key, Ok(grade));

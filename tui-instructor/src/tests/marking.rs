@@ -75,7 +75,7 @@ fn unsaved_rubric_scores_survive_restart() {
         vec![("right".to_owned(), vec!["all".to_owned()], None), ("style".to_owned(), vec!["twice".to_owned()], None)];
     assert_eq!(last_saved_marks(&fake), ("ada".to_owned(), expected));
     assert_eq!(fake.rubric.mark_requests[0].marks[1].comment, "Twice.");
-    assert!(fake.drafts.is_empty(), "they are saved");
+    assert!(fake.drafts.is_empty(), "drafts are deleted after saving");
 }
 
 #[test]
@@ -386,8 +386,8 @@ fn line_comments_are_saved_once_after_restart() {
     }
     let texts: Vec<&str> = fake.rubric.comment_requests.iter().map(|it| &*it.text).collect();
     assert_eq!(texts, ["Why?", "And this"]);
-    assert_eq!(&sent_keys[0], key, "the same comment, not a second one");
-    assert!(fake.drafts.is_empty(), "they are saved");
+    assert_eq!(&sent_keys[0], key, "the retry reuses the idempotency key");
+    assert!(fake.drafts.is_empty(), "drafts are deleted after saving");
 }
 
 #[test]
@@ -459,8 +459,8 @@ fn written_quiz_answers_are_graded_like_rubric_criteria() {
     program.keys("2 m");
     program.type_text("An example is missing.");
     program.keys("esc ctrl-s");
-    let sent = program.take(|effect| matches!(effect, Effect::Marks { .. })).expect("it is saved");
-    let Work::Program(Effect::Marks { request, .. }) = &sent.work else { unreachable!("it was looked for") };
+    let sent = program.take(|effect| matches!(effect, Effect::Marks { .. })).expect("the marks are sent");
+    let Work::Program(Effect::Marks { request, .. }) = &sent.work else { unreachable!("only a Marks effect was taken") };
     let marks: Vec<_> = request.marks.iter().map(|it| (&*it.criterion, it.points, &*it.comment)).collect();
     assert_eq!(marks, [("item-7", Some(2 * POINT), "An example is missing.")]);
 }

@@ -69,7 +69,7 @@ fn leaving_without_copying_codes_needs_confirmation() {
 fn shows_codes_issued_after_leaving_screen() {
     let (mut program, mut fake) = start_and_press("enter 2 K");
     program.keys("ctrl-s");
-    let pending = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("codes are made");
+    let pending = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("codes are requested");
     let Work::Program(effect) = &pending.work else { panic!("{pending:?}") };
     let codes = fake.answer(effect).expect("an answer");
     keys(&mut program, &mut fake, "esc esc");

@@ -25,7 +25,7 @@ fn creates_quiz_from_selected_questions() {
     assert_eq!((hw.assignment.as_str(), settings.title.as_str(), settings.published), ("quiz2", "Loops", true));
     assert_eq!(settings.submission_types, [i32::from(v1::SubmissionType::Quiz)]);
     let items: Vec<u32> = asked.entries.iter().map(|entry| entry.item).collect();
-    assert_eq!((items, asked.time_limit_seconds), (vec![1], 2_700), "what is marked twice is not marked");
+    assert_eq!((items, asked.time_limit_seconds), (vec![1], 2_700), "marking an item twice deselects it");
     program.assert_shows("Quiz created, for 4 points.");
     keys(&mut program, &mut fake, "z");
     program.assert_shows("Select questions with space first.");

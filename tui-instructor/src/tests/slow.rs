@@ -92,7 +92,7 @@ fn grading_stays_responsive_on_slow_link() {
         // Simulate a very fast grader, who reads each submission for only 50 ms.
         link.advance(CALL_MS, &mut program, &mut fake);
     }
-    assert_eq!(longest, 0, "what is read ahead is there at once");
+    assert_eq!(longest, 0, "prefetched work is shown without waiting");
     program.keys("1 c 1 c 1 ctrl-s");
     link.schedule_responses(&mut program, &mut fake);
     link.advance(4 * CALL_MS, &mut program, &mut fake);

@@ -78,7 +78,7 @@ fn save_with_conflict(program: &mut Harness<Instructor>) {
 
 fn save(program: &mut Harness<Instructor>) -> Issued<Instructor> {
     program.keys("ctrl-s");
-    program.take(|effect| matches!(effect, Effect::Change { .. })).expect("it is sent")
+    program.take(|effect| matches!(effect, Effect::Change { .. })).expect("the change is sent")
 }
 
 fn refuse_as_stale(program: &mut Harness<Instructor>, sent: &Issued<Instructor>) {
@@ -164,7 +164,7 @@ fn resave_after_conflict(open_keys: &str, typed: &str, theirs: impl Fn(&mut Mess
     save_with_conflict(&mut program);
     settle_altered(&mut program, &mut fake, theirs);
     keys(&mut program, &mut fake, "ctrl-s");
-    fake.changes.pop().expect("it is saved")
+    fake.changes.pop().expect("the change is saved")
 }
 
 #[test]
@@ -339,7 +339,7 @@ fn conflicting_tutor_correction_needs_second_save() {
         program.change(event(v1::EventKind::Thread));
         program.settle(serve_tutor_thread(1));
         program.finish_kit(&editor, KitAnswer::Edited(Ok(text.into())));
-        (editor, program.take(is_thread_change).expect("it is sent"))
+        (editor, program.take(is_thread_change).expect("the change is sent"))
     };
     let revision = |sent: &Issued<Instructor>| match &sent.work {
         Work::Program(Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change {
@@ -349,7 +349,7 @@ fn conflicting_tutor_correction_needs_second_save() {
         other => panic!("{other:?}"),
     };
     let (_, sent) = correct(&mut program, "Or at a break.");
-    assert_eq!(revision(&sent), Some(0), "it was read before the colleague's words were there");
+    assert_eq!(revision(&sent), Some(0), "the base revision predates the colleague's edit");
     program.finish(&sent, stale_refusal("tom corrected this in between"));
     program.assert_shows("tom corrected this in between");
     let (editor, sent) = correct(&mut program, "Or at a break.");
@@ -368,7 +368,7 @@ fn unsent_correction_of_tutor_answer_is_kept_until_discarded() {
         };
         matches!(about, discussion::Change::Endorse(_))
     };
-    let recalling = program.take(is_correction_recall).expect("this machine is asked for it");
+    let recalling = program.take(is_correction_recall).expect("the local draft is requested");
     let unsent = discussion::Unsent { key: "K".into(), body: "Or at a break.".into(), ..Default::default() };
     let recalled = discussion::Message::DraftLoaded(Some(unsent));
     program.finish(&recalling, vec![Message::Shared(shared::Message::Discussion(recalled))]);
@@ -388,7 +388,7 @@ fn announcement_conflict_is_shown_before_overwriting() {
     program.type_text(" B");
     let save_announcement = |program: &mut Harness<Instructor>| {
         program.keys("ctrl-s");
-        let sent = program.take(is_thread_change).expect("it is sent");
+        let sent = program.take(is_thread_change).expect("the change is sent");
         let request = match &sent.work {
             Work::Program(Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change {
                 change: discussion::Change::Edit(request),

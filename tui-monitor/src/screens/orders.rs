@@ -130,12 +130,12 @@ mod tests {
     #[test]
     fn disabled_command_gives_reason() {
         let why = |model: &Model| disabled(&TRANSFER, Some(2), model).unwrap_or_default();
-        assert!(why(&healthy_model()).contains("start with --cert and --key"), "nothing says who it is");
+        assert!(why(&healthy_model()).contains("start with --cert and --key"), "the reason is the missing certificate");
         let with_cert = healthy_model().with_certificate(true);
         assert!(why(&with_cert).contains("do not accept your certificate"), "{}", why(&with_cert));
         let mut dead = Model::new(vec![crate::testing::address(1)]).with_certificate(true);
         dead.record_answer(no_answer(1, "connection refused"), 1_000);
-        assert!(why(&dead).contains("no leader"), "it was started as it should be: {}", why(&dead));
+        assert!(why(&dead).contains("no leader"), "the reason is the missing leader: {}", why(&dead));
         let mut known = healthy_model().with_key_operator(Some("ada".into()));
         assert_eq!(why(&known), "");
         known.record_answer(answer(2, 0, 8, 1_204), 2_000);

@@ -270,7 +270,7 @@ fn shows_membership_change_in_progress() {
     let joint = |node| {
         let mut reply = with_members(answer(node, 1, 7, 1_204), members.clone());
         if let Ok(view) = &mut reply.result {
-            view.membership.as_mut().expect("it says who belongs").joint = true;
+            view.membership.as_mut().expect("the view includes the membership").joint = true;
         }
         reply
     };
@@ -360,7 +360,7 @@ fn removing_node_shows_preview_and_needs_confirmation() {
     monitor.assert_shows("Node 3 leaves the cluster. Its number is never reused");
     insta::assert_snapshot!("remove_80x24", monitor.picture());
     monitor.keys("n");
-    assert_eq!(accept_requests(&mut monitor), [], "a no changes nothing");
+    assert_eq!(accept_requests(&mut monitor), [], "declining sends no request");
     monitor.keys("X");
     accept_requests(&mut monitor);
     monitor.keys("y");

@@ -237,7 +237,7 @@ mod tests {
     #[test]
     fn formats_snapshot_and_scrub_progress() {
         let transfer = SnapshotTransfer { bytes_done: 1 << 20, bytes_total: 5 << 20, ..SnapshotTransfer::default() };
-        assert!(!snapshot(&transfer).contains("left"), "nothing is known of its rate");
+        assert!(!snapshot(&transfer).contains("left"), "no time estimate without a transfer rate");
         assert_eq!(snapshot_saved(&transfer), None);
         let transfer = SnapshotTransfer { bytes_per_second: 1 << 20, bytes_saved: 1 << 30, resumed: 1, ..transfer };
         assert!(snapshot(&transfer).ends_with("1.0 MiB of 5.0 MiB (20 %), 4 s left"), "{}", snapshot(&transfer));

@@ -23,6 +23,6 @@ pub async fn perform(session: &Session, effect: Effect, reply: &Reply<Student>) 
             let request = v1::SetExplanationStyleRequest { course, style: style.into() };
             Message::StyleSet(call_with_key(session, &key, request, reply).await.map(|set| set.style()))
         }
-        other => unreachable!("{other:?} is not about practice"),
+        other => unreachable!("{other:?} is not a practice effect"),
     }
 }

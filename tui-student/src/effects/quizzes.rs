@@ -50,7 +50,7 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
             let done = call_with_retries(session, &key, request, reply, Message::AnswerWaits).await;
             Message::QuizFinished(done.map(|done| done.attempt.unwrap_or_default()))
         }
-        other => unreachable!("{other:?} is not about quizzes"),
+        other => unreachable!("{other:?} is not a quiz effect"),
     };
     reply.send(message).await;
 }

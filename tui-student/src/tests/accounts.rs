@@ -19,7 +19,7 @@ use crate::screens::home::Home;
 fn sign_in_opens_home_screen() {
     let state = account::State::signed_out("");
     let mut harness = Harness::new(Model::new(state), Home::default(), NOW_MS);
-    assert_eq!(harness.effects().count(), 0, "nothing is asked of a cluster that knows nobody");
+    assert_eq!(harness.effects().count(), 0, "no requests are sent before sign-in");
     harness.type_text("zoe\nsecret-words");
     harness.keys("enter");
     settle(&mut harness);
@@ -63,8 +63,8 @@ fn sign_in_form_reports_missing_field_and_accepts_clicks() {
     harness.assert_shows("Fill in: Password.");
     harness.keys("esc");
     harness.assert_shows("Press enter to type.");
-    let row = harness.screen().lines().position(|line| line.contains("Username")).expect("it is asked for");
-    harness.click(20, u16::try_from(row).expect("screens are small"));
+    let row = harness.screen().lines().position(|line| line.contains("Username")).expect("the Username field is shown");
+    harness.click(20, u16::try_from(row).expect("the row fits in u16"));
     harness.type_text("42");
     harness.assert_shows("zoe42");
     assert_eq!(harness.effects().count(), 0);
@@ -142,7 +142,7 @@ fn typed_draft_is_kept_when_session_expires() {
     harness.type_text("secret-words\n");
     settle(&mut harness);
     harness.assert_shows("half a sentence");
-    assert!(harness.effects().all(|effect| matches!(effect, Effect::Pause { .. })), "the draft waits for a pause");
+    assert!(harness.effects().all(|effect| matches!(effect, Effect::Pause { .. })), "the draft save is debounced");
 }
 
 fn is_password_change(effect: &Effect) -> bool {

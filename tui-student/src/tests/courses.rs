@@ -116,7 +116,7 @@ fn failed_revocation_is_reported_after_leaving_list() {
     harness.keys("j x y");
     let is_revocation =
         |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Account(account::Effect::RevokeToken { .. })));
-    let revoking = harness.take(is_revocation).expect("it is asked for");
+    let revoking = harness.take(is_revocation).expect("the revocation is requested");
     harness.keys("esc");
     let refused = account::Message::Revoked(Err(unreachable()));
     harness.finish(&revoking, vec![Message::Shared(shared::Message::Account(refused))]);

@@ -29,7 +29,7 @@ fn pending_saves(harness: &Harness<Student>) -> Vec<(String, u64)> {
 
 /// Completes the pending `Pause` effect, which triggers saving the draft to the server.
 fn finish_pause(harness: &mut Harness<Student>) {
-    let waiting = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("a pause is awaited");
+    let waiting = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("a pause is scheduled");
     harness.finish(&waiting, vec![Message::Paused]);
 }
 
@@ -39,7 +39,7 @@ fn draft_is_saved_locally_first_then_to_server() {
     settle(&mut harness);
     harness.assert_shows("saved on the server, revision 3");
     harness.type_text("!");
-    let local_save = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).expect("it is kept at once");
+    let local_save = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).expect("the draft is saved locally at once");
     let text = format!("{}!", draft().text);
     let Work::Program(Effect::SaveLocalDraft(_, written)) = &local_save.work else { panic!("{local_save:?}") };
     assert_eq!(*written, LocalDraft { username: "zoe".into(), text: text.clone(), base: 3, synced: false });
@@ -61,7 +61,7 @@ fn slow_local_save_shows_saving_message() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.type_text("!");
-    let local_save = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).expect("it is kept at once");
+    let local_save = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).expect("the draft is saved locally at once");
     finish_pause(&mut harness);
     harness.assert_shows("saving here …");
     harness.finish(&local_save, vec![Message::Kept(Ok(()))]);
@@ -74,10 +74,10 @@ fn saves_are_sequential_and_latest_text_wins() {
     harness.settle(|effect| respond(ServerMode::Empty, effect));
     harness.type_text("a");
     finish_pause(&mut harness);
-    let first = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("it is saved");
+    let first = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     harness.type_text("b");
     let writes = harness.effects().filter(|effect| matches!(effect, Effect::SaveLocalDraft(..))).count();
-    assert_eq!(writes, 1, "two writes at once could end in the wrong order");
+    assert_eq!(writes, 1, "concurrent writes could finish out of order");
     assert_eq!(pending_saves(&harness), []);
     let saved = v1::DraftRevision { revision: 1, ..Default::default() };
     let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: None };
@@ -92,7 +92,7 @@ fn conflicting_revision_can_be_viewed_and_restored() {
     harness.settle(|effect| respond(ServerMode::Empty, effect));
     harness.type_text("mine");
     finish_pause(&mut harness);
-    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("it is saved");
+    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     let saved = v1::DraftRevision { revision: 5, ..Default::default() };
     let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: Some(3) };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
@@ -113,12 +113,12 @@ fn conflicting_revision_can_be_viewed_and_restored() {
 #[test]
 fn deleted_revision_does_not_replace_draft() {
     let mut harness = open(Draft::new(sample_assignment()));
-    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is opened");
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
     let diverged = v1::DraftRevision { base_revision: 0, ..draft() };
     let local_draft = LocalDraft { username: "zoe".into(), text: "mine".into(), base: 2, synced: true };
     harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(diverged)))]);
     harness.keys("ctrl-t");
-    let asked = harness.take(|effect| matches!(effect, Effect::OtherDraft(..))).expect("it is asked for");
+    let asked = harness.take(|effect| matches!(effect, Effect::OtherDraft(..))).expect("the draft is requested");
     harness.finish(&asked, vec![Message::ServerDraft(Ok(None))]);
     harness.assert_shows("this version was deleted");
     harness.keys("enter esc");
@@ -128,7 +128,7 @@ fn deleted_revision_does_not_replace_draft() {
 #[test]
 fn unsynced_draft_is_saved_on_open() {
     let mut harness = open(Draft::new(sample_assignment()));
-    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is opened");
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
     let local_draft = LocalDraft { username: "zoe".into(), text: "typed on the train".into(), base: 3, synced: false };
     harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(draft())))]);
     harness.assert_shows("typed on the train");
@@ -139,7 +139,7 @@ fn unsynced_draft_is_saved_on_open() {
 #[test]
 fn draft_matching_server_is_marked_synced() {
     let mut harness = open(Draft::new(sample_assignment()));
-    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is opened");
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
     let local_draft = LocalDraft { username: "zoe".into(), text: draft().text, base: 2, synced: false };
     let expected = LocalDraft { base: 3, synced: true, ..local_draft.clone() };
     harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(draft())))]);
@@ -149,7 +149,7 @@ fn draft_matching_server_is_marked_synced() {
 /// Reopens a draft that the student wrote alone before joining a team. `team` is the team's draft, if any.
 fn reopen_after_joining_team(team: Option<v1::DraftRevision>) -> Harness<Student> {
     let mut harness = open(Draft::new(sample_assignment()));
-    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is opened");
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
     let local_draft = LocalDraft { username: "zoe".into(), text: "Written alone.".into(), base: 5, synced: true };
     harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(team))]);
     harness
@@ -163,7 +163,7 @@ fn solo_draft_is_saved_for_new_team() {
     assert_eq!(
         pending_saves(&harness),
         [("Written alone.".into(), 0)],
-        "the cluster knows of no revision 5 of that draft"
+        "the base revision is reset for the team draft"
     );
     assert!(harness.effects().any(|effect| matches!(effect, Effect::SaveDraft { start_over: true, .. })));
 }
@@ -201,21 +201,21 @@ fn solo_draft_stays_available_after_joining_team() {
 #[test]
 fn local_text_is_kept_separately_when_team_draft_is_restored() {
     let mut harness = open(Draft::new(sample_assignment()));
-    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is opened");
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
     let local_draft =
         LocalDraft { username: "zoe".into(), text: "Lost there.".into(), base: LOST_REVISION, synced: true };
     let writer = Some(v1::PersonRef::default());
     let team = v1::DraftRevision { revision: 2, text: "The backup's.".into(), writer, ..draft() };
     harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(team)))]);
     harness.assert_shows("Lost there.");
-    assert_eq!(pending_saves(&harness), [("Lost there.".into(), 0)], "it is kept before anything takes its place");
-    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("it is saved");
+    assert_eq!(pending_saves(&harness), [("Lost there.".into(), 0)], "the local text is saved before it is replaced");
+    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     let saved = v1::DraftRevision { revision: 3, ..Default::default() };
     let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: Some(2) };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
     harness.assert_shows("The backup's.");
     harness.assert_shows("Revision 3 is kept, too. Press ctrl-t to see it.");
-    assert_eq!(pending_saves(&harness), [("The backup's.".into(), 2)], "nothing is put on top of what the team has");
+    assert_eq!(pending_saves(&harness), [("The backup's.".into(), 2)], "the team's draft is not overwritten");
 }
 
 /// The user quits before the draft from the restored cluster has loaded. The local text is saved as a separate
@@ -223,7 +223,7 @@ fn local_text_is_kept_separately_when_team_draft_is_restored() {
 #[test]
 fn local_draft_is_saved_on_early_exit_after_a_restore() {
     let mut harness = open(Draft::new(sample_assignment()));
-    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is opened");
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
     let local_draft =
         LocalDraft { username: "zoe".into(), text: "Lost there.".into(), base: LOST_REVISION, synced: false };
     harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft)))]);
@@ -236,7 +236,7 @@ fn unedited_draft_is_replaced_by_revision_from_server() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.change(change_event(v1::EventKind::Draft));
-    let asked = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("it is asked for");
+    let asked = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the draft is requested");
     let newer = v1::DraftRevision { revision: 4, text: "From the other laptop.".into(), ..draft() };
     harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(newer)))]);
     harness.assert_shows("From the other laptop.");
@@ -251,7 +251,7 @@ fn draft_is_reloaded_if_it_changes_while_loading() {
     harness.change(change_event(v1::EventKind::Draft));
     for (revision, text) in [(4, "Half of"), (5, "Half of it, and the rest.")] {
         let asked =
-            harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("it is asked for");
+            harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the draft is requested");
         let newer = v1::DraftRevision { revision, text: text.into(), ..draft() };
         harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(newer)))]);
     }
@@ -263,17 +263,17 @@ fn stale_response_does_not_restore_deleted_character() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.change(change_event(v1::EventKind::Draft));
-    let reading = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("it is asked for");
+    let reading = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the draft is requested");
     harness.type_text("x");
     finish_pause(&mut harness);
-    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("it is saved");
+    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     harness.keys("backspace");
     let saved = v1::DraftRevision { revision: 4, text: format!("{}x", draft().text), ..draft() };
     let response = v1::SaveDraftResponse { saved: Some(saved.clone()), conflicting_revision: None };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
     harness.finish(&reading, vec![Message::ServerDraft(Ok(Some(draft())))]);
     let again =
-        harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("it is asked for once more");
+        harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the server draft is reloaded");
     harness.finish(&again, vec![Message::ServerDraft(Ok(Some(saved)))]);
     harness.assert_hides("keep their order.x");
 }
@@ -283,7 +283,7 @@ fn previous_revision_is_offered_when_server_draft_diverges() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.change(change_event(v1::EventKind::Draft));
-    let asked = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("it is asked for");
+    let asked = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the draft is requested");
     let diverged =
         v1::DraftRevision { revision: 4, base_revision: 2, text: "Typed at the same time.".into(), ..draft() };
     harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(diverged)))]);
@@ -294,7 +294,7 @@ fn previous_revision_is_offered_when_server_draft_diverges() {
 #[test]
 fn own_revision_is_offered_when_reopening_a_diverged_draft() {
     let mut harness = open(Draft::new(sample_assignment()));
-    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is opened");
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
     let local_draft = LocalDraft { username: "zoe".into(), text: draft().text, base: 3, synced: true };
     let newer = v1::DraftRevision { revision: 90, base_revision: 89, text: "Typed on the train.".into(), ..draft() };
     let newer = v1::DraftRevision { apart_revisions: vec![3], ..newer };
@@ -310,7 +310,7 @@ fn editing_continues_while_save_is_retried() {
     harness.type_text(" One");
     settle(&mut harness);
     finish_pause(&mut harness);
-    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("it is saved");
+    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     harness.link(Link::Retrying { since: Instant::now(), reason: "no leader".into() });
     let input = Message::DraftWaits(unreachable());
     harness.input(lectern_tui_kit::app::Input::Incoming(Incoming::Message {
@@ -349,7 +349,7 @@ fn external_editor_updates_draft() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.keys("ctrl-e");
-    let editing = harness.take_kit().expect("the editor is asked for");
+    let editing = harness.take_kit().expect("the editor is requested");
     assert!(matches!(&editing.work, Work::Kit(KitWork::Edit { text, .. }) if *text == draft().text));
     harness.finish_kit(&editing, KitAnswer::Edited(Ok("Written in vi.\n".into())));
     harness.assert_shows("Written in vi.");
@@ -368,7 +368,7 @@ fn edited_while_a_teammate_saved(text: &str) -> Harness<Student> {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.keys("ctrl-e");
-    let editing = harness.take_kit().expect("the editor is asked for");
+    let editing = harness.take_kit().expect("the editor is requested");
     harness.change(change_event(v1::EventKind::Draft));
     harness.settle(server);
     harness.finish_kit(&editing, KitAnswer::Edited(Ok(format!("{text}\n"))));
@@ -383,7 +383,7 @@ fn external_edit_does_not_silently_overwrite_text_of_teammate() {
     assert_eq!(
         pending_saves(&harness),
         [("Written in vi.".into(), 3)],
-        "the cluster sees that revision 4 came in between"
+        "the save keeps base revision 3 to detect the conflict"
     );
 }
 
@@ -399,7 +399,7 @@ fn interrupted_external_edit_is_saved_immediately() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.keys("ctrl-e");
-    let editing = harness.take_kit().expect("the editor is asked for");
+    let editing = harness.take_kit().expect("the editor is requested");
     harness.input(lectern_tui_kit::app::Input::Terminating);
     harness.finish_kit(&editing, KitAnswer::Interrupted("Half a page.\n".into()));
     assert_eq!(pending_saves(&harness), [("Half a page.".into(), 3)]);
@@ -433,7 +433,7 @@ fn earlier_revision_can_be_restored() {
 #[test]
 fn reopening_draft_reports_newer_remote_revision() {
     let mut harness = open(Draft::new(sample_assignment()));
-    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is opened");
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
     let local_draft = LocalDraft { username: "zoe".into(), text: "A paragraph.".into(), base: 2, synced: true };
     harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(draft())))]);
     harness.assert_hides("A paragraph.");

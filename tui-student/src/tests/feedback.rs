@@ -26,7 +26,7 @@ fn answer(effect: &Effect) -> Option<Vec<Message>> {
     let message = match effect {
         Effect::Read(Read::Grades(_)) => {
             let mut grades = grades();
-            grades.rows[0].grade.as_mut().expect("it is graded").marks = rubric_scores();
+            grades.rows[0].grade.as_mut().expect("the row has a grade").marks = rubric_scores();
             Message::Grades(Ok(grades))
         }
         Effect::Read(Read::Attempts(_)) => {

@@ -42,7 +42,7 @@ fn home_screen_starts_with_one_request_and_a_subscription() {
             Effect::Follow,
             Effect::SendQueued { username: "zoe".into() }
         ],
-        "the last home, and what is queued, are read from this machine"
+        "startup loads the cached home and queued submissions"
     );
 }
 
@@ -82,7 +82,7 @@ fn empty_list_has_different_message_when_filtered_to_unread() {
 fn regrade_request_is_reloaded_if_it_changes_while_loading() {
     let mut harness = open(GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
     let asked =
-        harness.take(|effect| matches!(effect, Effect::Read(Read::Regrades(_)))).expect("requests are asked for");
+        harness.take(|effect| matches!(effect, Effect::Read(Read::Regrades(_)))).expect("regrade requests are loaded");
     harness.change(change_event(v1::EventKind::Thread));
     settle(&mut harness);
     harness.finish(&asked, vec![Message::Regrades(Ok(Vec::new()))]);
@@ -131,7 +131,7 @@ fn private_question_is_not_anonymous() {
         })) => !request.anonymous && request.visibility() == v1::ThreadVisibility::Private,
         _ => false,
     };
-    assert!(harness.take(is_private).is_some(), "the staff alone are asked, by name");
+    assert!(harness.take(is_private).is_some(), "the question is private and not anonymous");
 }
 
 #[test]
@@ -159,7 +159,7 @@ fn confirming_stale_prompt_does_not_close_parent_screen() {
     harness.keys("tab x ctrl-s");
     let is_question =
         |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { .. })));
-    let asking = harness.take(is_question).expect("it is asked");
+    let asking = harness.take(is_question).expect("the question is sent");
     harness.keys("esc");
     harness.assert_shows("Leave this question while it is being sent?");
     let asked = discussion::Message::Changed(Ok(discussion::ChangeResult::Deleted));
@@ -183,8 +183,8 @@ fn failed_question_is_restored_with_same_idempotency_key() {
         Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { key, .. })) => Some(key.clone()),
         _ => None,
     };
-    let key = harness.effects().find_map(key_of).expect("it is asked");
-    let asking = harness.take(|it| key_of(it).is_some()).expect("it is asked");
+    let key = harness.effects().find_map(key_of).expect("the question is sent");
+    let asking = harness.take(|it| key_of(it).is_some()).expect("the question is sent");
     let kept = wrap(discussion::Message::DraftSaved(key.clone()));
     harness.input(Input::Incoming(Incoming::Message { to: asking.to, request: asking.request, message: kept }));
     harness.keys("esc");
@@ -194,7 +194,7 @@ fn failed_question_is_restored_with_same_idempotency_key() {
     harness.keys("a");
     let is_recall =
         |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Discussion(discussion::Effect::LoadDraft { .. })));
-    let recalling = harness.take(is_recall).expect("this machine is asked for it");
+    let recalling = harness.take(is_recall).expect("the local draft is requested");
     let unsent =
         discussion::Unsent { key: key.clone(), title: "Part 2?".into(), body: "x".into(), ..Default::default() };
     harness.finish(&recalling, vec![wrap(discussion::Message::DraftLoaded(Some(unsent)))]);
@@ -209,7 +209,7 @@ fn closing_terminal_saves_unsent_question_locally() {
     settle(&mut harness);
     harness.type_text("Part 2?");
     harness.keys("tab x alt-e");
-    let editing = harness.take_kit().expect("the editor is asked for");
+    let editing = harness.take_kit().expect("the editor is requested");
     harness.input(Input::Terminating);
     harness.finish_kit(&editing, KitAnswer::Interrupted("x, and half a page.\n".into()));
     let kept = harness.effects().filter_map(|effect| match effect {
@@ -221,7 +221,7 @@ fn closing_terminal_saves_unsent_question_locally() {
     });
     let kept: Vec<_> = kept.map(|it| (&*it.title, &*it.body)).collect();
     assert_eq!(kept, [("Part 2?", "x"), ("Part 2?", "x, and half a page.")]);
-    assert!(harness.app().is_saving(), "the end waits for it");
+    assert!(harness.app().is_saving(), "the save is still pending");
 }
 
 #[test]
@@ -237,7 +237,7 @@ fn burst_of_changes_causes_only_one_extra_reload() {
         requests += 1;
         respond(ServerMode::Ready, effect)
     });
-    assert_eq!(requests, 2, "what changed after the question is asked for once more");
+    assert_eq!(requests, 2, "changes during a request cause one reload");
 }
 
 #[test]
@@ -251,7 +251,7 @@ fn each_pending_request_is_repeated_once_after_changes() {
         requests += 1;
         respond(ServerMode::Ready, effect)
     });
-    assert_eq!(requests, 6, "each question is asked once more");
+    assert_eq!(requests, 6, "each request is repeated once");
 }
 
 #[test]
@@ -285,12 +285,12 @@ fn overwriting_file_needs_confirmation() {
     harness.keys("w enter");
     let is_save =
         |effect: &Effect| matches!(effect, Effect::Shared(shared::Effect::Material(material::Effect::Save { .. })));
-    let save = harness.take(is_save).expect("it is saved");
+    let save = harness.take(is_save).expect("the material is saved");
     let exists = material::Message::Exists("syllabus.pdf".into());
     harness.finish(&save, vec![Message::Shared(shared::Message::Material(exists))]);
     harness.assert_shows("Replace syllabus.pdf?");
     harness.keys("y");
-    let again = harness.take(is_save).expect("it is saved again");
+    let again = harness.take(is_save).expect("the save is retried");
     let Work::Program(Effect::Shared(shared::Effect::Material(material::Effect::Save { to, .. }))) = &again.work else {
         panic!("{again:?}")
     };
@@ -305,7 +305,7 @@ fn material_opens_in_viewer_after_download() {
     settle(&mut harness);
     harness.keys("o");
     settle(&mut harness);
-    let opening = harness.take_kit().expect("the viewer is asked for");
+    let opening = harness.take_kit().expect("the viewer is requested");
     assert!(matches!(&opening.work, Work::Kit(KitWork::Open(path)) if path.ends_with("notes.pdf")));
     harness.finish_kit(&opening, KitAnswer::Opened(Ok(())));
     harness.assert_shows("is open in your viewer");
@@ -378,12 +378,12 @@ fn pending_check_is_polled_until_done() {
         other => respond(ServerMode::Ready, other),
     });
     harness.assert_shows("queued, 3 before it");
-    let pause = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("it looks again");
+    let pause = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("another poll is scheduled");
     harness.finish(&pause, vec![Message::Paused]);
     harness.settle(|effect| match effect {
         Effect::Read(Read::Check(..)) => Some(told(check())),
         other => respond(ServerMode::Ready, other),
     });
     harness.assert_shows("2 of 3 points");
-    assert!(harness.take(|effect| matches!(effect, Effect::Pause { .. })).is_none(), "there is nothing to wait for");
+    assert!(harness.take(|effect| matches!(effect, Effect::Pause { .. })).is_none(), "polling has stopped");
 }

@@ -91,7 +91,7 @@ fn queued_work_is_shown_as_urgent_and_not_submitted() {
     submitted.due[1] =
         v1::DueItem { submitted: true, due_at_ms: Some(NOW_MS + 99 * HOUR_MS), ..submitted.due[1].clone() };
     let mut harness = open(Home::default());
-    let sending = harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("it is looked for");
+    let sending = harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("the submission queue is checked");
     harness.settle(|effect| match effect {
         Effect::Home => Some(vec![Message::Home(Ok(submitted.clone()))]),
         other => respond(ServerMode::Ready, other),
@@ -114,7 +114,7 @@ fn running_quiz_shows_time_left() {
     let screen = harness.screen();
     assert!(line_containing(&screen, "The project").contains("20 min left"), "{screen}");
     harness.assert_shows("1 of 4 answered. Press enter to continue.");
-    assert!(harness.app().wakes_at().is_some(), "the time that is left is counted");
+    assert!(harness.app().wakes_at().is_some(), "a countdown redraw is scheduled");
 }
 
 #[test]
@@ -137,7 +137,7 @@ fn description_loads_once_and_only_when_visible() {
 #[test]
 fn cached_home_and_drafts_are_available_offline() {
     let mut harness = open(Home::default());
-    let known = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("it is on this machine");
+    let known = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("the cached home is requested");
     harness.finish(&known, vec![Message::LastHome(Some(Box::new(home())))]);
     harness.assert_shows("As of Tue 24 Nov 12:00. Loading");
     harness.settle(|effect| match effect {
@@ -148,14 +148,14 @@ fn cached_home_and_drafts_are_available_offline() {
     harness.keys("j enter");
     harness.assert_shows("Press e to write your draft.");
     harness.keys("e");
-    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is read from the disk");
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
     harness.finish(&opening, vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(Err(unreachable()))]);
     harness.type_text("On a train.");
-    let first = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).expect("it is saved at once");
+    let first = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).expect("the draft is saved locally at once");
     harness.finish(&first, vec![Message::Kept(Ok(()))]);
     let kept =
         harness.effects().any(|effect| matches!(effect, Effect::SaveLocalDraft(_, kept) if kept.text == "On a train."));
-    assert!(kept, "it is saved on this machine");
+    assert!(kept, "the draft is saved locally");
     harness.keys("esc esc esc");
     settle(&mut harness);
     harness.assert_hides("As of");
@@ -166,7 +166,7 @@ fn new_first_item_is_selected_when_fresh_data_arrives() {
     let mut cached = home();
     cached.due.remove(0);
     let mut harness = open(Home::default());
-    let known = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("it is on this machine");
+    let known = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("the cached home is requested");
     harness.finish(&known, vec![Message::LastHome(Some(Box::new(cached)))]);
     let selected = |harness: &Harness<Student>, name: &str| line_containing(&harness.screen(), name).contains('▸');
     assert!(selected(&harness, "Sorting a list  "), "{}", harness.screen());

@@ -125,7 +125,7 @@ fn queued_work_renders_as_not_submitted() {
         let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
         harness.settle(|effect| respond(ServerMode::Silent, effect));
         harness.keys("ctrl-s y");
-        let sent = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("it is handed in");
+        let sent = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("the submission is sent");
         let waiting = Progress::Waiting { failure: unreachable(), queued: true };
         harness.finish(&sent, vec![Message::Queued(Ok([sample_assignment()].into())), Message::Progress(waiting)]);
         harness

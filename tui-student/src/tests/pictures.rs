@@ -232,7 +232,7 @@ fn rubric_and_rubric_scores_render() {
         harness.settle(|effect| match effect {
             Effect::Read(Read::Grades(_)) => {
                 let mut grades = grades();
-                grades.rows[0].grade.as_mut().expect("it is graded").marks = rubric_scores();
+                grades.rows[0].grade.as_mut().expect("the row has a grade").marks = rubric_scores();
                 Some(vec![Message::Grades(Ok(grades))])
             }
             other => respond(ServerMode::Ready, other),
@@ -307,7 +307,7 @@ fn submit_screen_shows_upload_progress() {
     snapshot("hand_in_uploading", |ctx| {
         let mut harness = open_submit_screen(ctx);
         harness.keys("ctrl-s y");
-        let upload = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("it is handed in");
+        let upload = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("the submission is sent");
         let total = 20 << 20;
         harness.finish(&upload, vec![Message::Progress(Progress::Uploading { done: 1 << 20, total })]);
         harness.advance_time(2_000);

@@ -119,7 +119,7 @@ fn open_attempt() -> Harness<Student> {
 fn answer_first_question() -> (Harness<Student>, Issued<Student>) {
     let mut harness = open_attempt();
     harness.keys("1");
-    let asked = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("it is kept as it is given");
+    let asked = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
     (harness, asked)
 }
 
@@ -147,7 +147,7 @@ fn pressing_a_digit_picks_and_saves_answer_immediately() {
     harness.keys("n 1 3");
     assert_eq!(complete_saves(&mut harness), [(2, chosen(&[1]), 0), (2, chosen(&[1, 3]), 1)]);
     harness.keys("n tab 3 2");
-    assert_eq!(complete_saves(&mut harness), [], "an order is saved when it is whole");
+    assert_eq!(complete_saves(&mut harness), [], "an incomplete ordering is not saved");
     harness.keys("1");
     assert_eq!(complete_saves(&mut harness), [(4, chosen(&[3, 2, 1]), 0)]);
     assert!(harness.screen().contains("all answers are saved"), "{}", harness.screen());
@@ -159,7 +159,7 @@ fn saved_answer_is_cleared_while_ordering_is_incomplete() {
     harness.keys("G 3 2 1");
     assert_eq!(complete_saves(&mut harness), [(4, chosen(&[3, 2, 1]), 0)]);
     harness.keys("1");
-    assert_eq!(complete_saves(&mut harness), [(4, chosen(&[]), 1)], "what is shown is what counts");
+    assert_eq!(complete_saves(&mut harness), [(4, chosen(&[]), 1)], "an incomplete ordering clears the saved answer");
     harness.assert_shows("2 of 3 in order, no answer yet");
     harness.keys("1");
     assert_eq!(complete_saves(&mut harness), [(4, chosen(&[3, 2, 1]), 1)]);
@@ -204,13 +204,13 @@ fn continuous_typing_is_saved_before_time_limit() {
     let mut harness = open_attempt();
     harness.keys("n n");
     harness.type_text("3.");
-    let pause = harness.take(|effect| *effect == Effect::Pause { ms: 1_500 }).expect("it is kept in a moment");
+    let pause = harness.take(|effect| *effect == Effect::Pause { ms: 1_500 }).expect("a delayed save is scheduled");
     harness.type_text("1");
     harness.finish(&pause, vec![Message::Paused]);
     assert_eq!(complete_saves(&mut harness), [(3, Answer { chosen: Vec::new(), text: "3.1".into() }, 0)]);
     harness.now_ms += HOUR_MS / 3 - 1_000;
     harness.type_text("4");
-    assert!(harness.effects().any(|effect| *effect == Effect::Pause { ms: 500 }), "a second is left");
+    assert!(harness.effects().any(|effect| *effect == Effect::Pause { ms: 500 }), "the save delay shrinks near the time limit");
 }
 
 #[test]
@@ -246,11 +246,11 @@ fn resumed_attempt_resends_unconfirmed_answers() {
     let mut harness = resume_with_unsent_answers();
     harness.assert_shows("1 (•) never");
     let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { key, .. } if key == "01A"));
-    let kept = harness.take(|effect| matches!(effect, Effect::SaveLocalAnswer { .. })).expect("both stay on the disk");
+    let kept = harness.take(|effect| matches!(effect, Effect::SaveLocalAnswer { .. })).expect("both answers are saved locally");
     assert!(
         matches!(&kept.work, Work::Program(Effect::SaveLocalAnswer { waiting, .. }) if waiting.last == chosen(&[1]))
     );
-    harness.finish(&first.expect("it may have arrived"), vec![Message::AnswerSaved(Ok(save_response(1)))]);
+    harness.finish(&first.expect("the unconfirmed answer is resent"), vec![Message::AnswerSaved(Ok(save_response(1)))]);
     assert_eq!(complete_saves(&mut harness), [(1, chosen(&[1]), 2)]);
     harness.assert_shows("all answers are saved");
 }
@@ -258,7 +258,7 @@ fn resumed_attempt_resends_unconfirmed_answers() {
 #[test]
 fn resent_answer_does_not_overwrite_newer_one() {
     let mut harness = resume_with_unsent_answers();
-    let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("it may have arrived");
+    let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the unconfirmed answer is resent");
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("another window") };
     harness.finish(&first, vec![Message::AnswerSaved(Err(stale))]);
     harness.assert_shows("Your answer was: 1");
@@ -269,7 +269,7 @@ fn resent_answer_does_not_overwrite_newer_one() {
 fn answer_waiting_for_earlier_save_is_stored_locally() {
     let (mut harness, _pending_save) = answer_first_question();
     harness.keys("2");
-    let kept = harness.take(|effect| matches!(effect, Effect::SaveLocalAnswer { .. })).expect("it is kept");
+    let kept = harness.take(|effect| matches!(effect, Effect::SaveLocalAnswer { .. })).expect("the answer is saved locally");
     let Work::Program(Effect::SaveLocalAnswer { waiting, .. }) = &kept.work else { panic!("{kept:?}") };
     assert_eq!((&waiting.sent.answer, &waiting.last), (&chosen(&[1]), &chosen(&[2])));
 }
@@ -309,7 +309,7 @@ fn open_attempt_from_quiz_screen() -> Harness<Student> {
 fn queued_answer_is_sent_after_leaving_screen() {
     let mut harness = open_attempt_from_quiz_screen();
     harness.keys("1");
-    let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("it is kept as it is given");
+    let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
     harness.keys("2 esc");
     harness.assert_shows("It is still being sent.");
     harness.keys("y");
@@ -322,7 +322,7 @@ fn queued_answer_is_sent_after_leaving_screen() {
 fn reopening_attempt_sends_queued_answer_once() {
     let mut harness = open_attempt_from_quiz_screen();
     harness.keys("1");
-    let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("it is kept as it is given");
+    let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
     harness.keys("2 esc y");
     let kept = harness.effects().find_map(|effect| match effect {
         Effect::SaveLocalAnswer { waiting, .. } => Some(waiting.clone()),
@@ -344,7 +344,7 @@ fn reopening_attempt_sends_queued_answer_once() {
 fn leaving_with_refused_answer_asks_to_discard() {
     let mut harness = open_attempt_from_quiz_screen();
     harness.keys("1");
-    let asked = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("it is kept as it is given");
+    let asked = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
     harness.finish(&asked, vec![Message::AnswerSaved(Err(Failure::local("the cluster is full")))]);
     harness.keys("esc");
     harness.assert_shows("Discard your answer to question 1?");
@@ -382,7 +382,7 @@ fn conflicting_answer_is_reported_and_attempt_reloaded() {
     assert!(harness.screen().contains("Your answer was: 1"), "{}", harness.screen());
     assert!(
         harness.take(|effect| matches!(effect, Effect::Read(Read::QuizAttempt(..)))).is_some(),
-        "it asks what is there"
+        "the attempt is reloaded after a conflict"
     );
 }
 
@@ -391,9 +391,9 @@ fn stale_reload_does_not_revert_saved_answer() {
     let mut harness = open_attempt();
     harness.change(change_event(v1::EventKind::Quiz));
     let reading =
-        harness.take(|effect| matches!(effect, Effect::Read(Read::QuizAttempt(..)))).expect("it is read again");
+        harness.take(|effect| matches!(effect, Effect::Read(Read::QuizAttempt(..)))).expect("the attempt is reloaded");
     harness.keys("1");
-    let save = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("it is kept as it is given");
+    let save = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
     harness.finish(&save, vec![Message::AnswerSaved(Ok(save_response(1)))]);
     // The response to the earlier read arrives last, and doesn't include the new answer.
     harness.finish(&reading, vec![Message::QuizAttempt(Ok((attempt(2), NOW_MS)))]);

@@ -56,7 +56,7 @@ pub fn tutor_event(event: v1::ask_event::Event) -> Message {
 /// Completes the pending thread request with `messages`.
 pub fn load(harness: &mut Harness<Student>, asked_of: v1::AskedOf, messages: Vec<v1::ThreadMessage>) {
     let is_load = |effect: &Effect| matches!(thread_effect(effect), Some(discussion::Effect::Thread { .. }));
-    let loading = harness.take(is_load).expect("the thread is asked for");
+    let loading = harness.take(is_load).expect("the thread is requested");
     let conversation = discussion::Conversation { thread: thread(asked_of), messages };
     harness.finish(&loading, vec![wrap_message(discussion::Message::Thread(Ok(conversation)))]);
 }
@@ -77,7 +77,7 @@ fn ask_tutor() -> (Harness<Student>, Issued<Student>) {
 fn forward_to_instructor(harness: &mut Harness<Student>) {
     harness.keys("i");
     let is_change = |effect: &Effect| matches!(thread_effect(effect), Some(discussion::Effect::Change { .. }));
-    let sending = harness.take(is_change).expect("it is sent");
+    let sending = harness.take(is_change).expect("the change is sent");
     let made = discussion::ChangeResult::Thread(thread(v1::AskedOf::Instructor));
     harness.finish(&sending, vec![wrap_message(discussion::Message::Changed(Ok(made)))]);
 }
@@ -90,7 +90,7 @@ fn question_to_tutor_is_private_and_opens_a_thread() {
     harness.assert_shows("only you and the staff see it.");
     harness.keys("ctrl-s");
     let is_ask = |effect: &Effect| matches!(thread_effect(effect), Some(discussion::Effect::Change { .. }));
-    let asking = harness.take(is_ask).expect("it is sent");
+    let asking = harness.take(is_ask).expect("the change is sent");
     let Some(discussion::Effect::Change { change: discussion::Change::Ask(request), .. }) =
         issued_thread_effect(&asking)
     else {
@@ -118,7 +118,7 @@ fn streamed_answer_ends_up_in_thread() {
     load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "When?", None), answer]);
     harness.assert_shows("(a language model)");
     harness.assert_shows("Notes, page 3");
-    assert!(harness.take(is_ask_tutor).is_none(), "an answer is not asked for again");
+    assert!(harness.take(is_ask_tutor).is_none(), "the answer is not requested again");
 }
 
 #[test]
@@ -129,7 +129,7 @@ fn citation_key_opens_cited_page() {
     load(&mut harness, v1::AskedOf::Tutor, vec![message(2, "When it is false [1].", Some(answer))]);
     harness.keys("o");
     let is_cited = |effect: &Effect| matches!(thread_effect(effect), Some(discussion::Effect::Cited { page: 3, .. }));
-    let opening = harness.take(is_cited).expect("the material is asked for");
+    let opening = harness.take(is_cited).expect("the cited material is requested");
     let material =
         v1::Material { title: "Notes".into(), kind: v1::MaterialKind::Pdf.into(), ..v1::Material::default() };
     harness.finish(&opening, vec![wrap_message(discussion::Message::Cited(Ok((material, 3))))]);

@@ -94,7 +94,7 @@ mod tests {
     /// Asks on Tuesday, 6 January 1970.
     fn ask(question: &str) -> Option<String> {
         let mut overdue = work("hw0", "Zero", 3);
-        overdue.mine.as_mut().expect("a student's").missing = true;
+        overdue.mine.as_mut().expect("the assignment has student data").missing = true;
         let assignments = vec![overdue, work("hw1", "One", 10), work("hw2", "Two", 11), work("hw3", "Three", 30)];
         let announce =
             |title: &str, day| v1::Announcement { title: title.into(), created_at_ms: day * DAY, ..Default::default() };

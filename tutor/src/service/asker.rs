@@ -504,8 +504,8 @@ pub(super) mod tests {
         let asked = empty_question();
         assert_eq!(asked.level(Vec::new(), rules, Level::Concept), Ok((Level::FullExplanation, None)));
         let quoted = vec![work("over", 1, true), work("hw1", 1, false), work("for-fun", 0, false)];
-        let (level, about) = asked.level(quoted, rules, Level::Concept).expect("it is on");
-        assert_eq!((level, about.expect("it is about that now").slug.as_str()), (Level::Hint, "hw1"));
+        let (level, about) = asked.level(quoted, rules, Level::Concept).expect("the tutor is enabled");
+        assert_eq!((level, about.expect("a quoted assignment is selected").slug.as_str()), (Level::Hint, "hw1"));
     }
 
     #[test]

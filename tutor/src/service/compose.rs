@@ -250,7 +250,7 @@ mod tests {
         let (body, answer) = composer_with_passages(&found, &sentences).compose(&stop()).expect("an answer");
         assert!(body.contains("A list can be sorted [1].\n"), "{body}");
         assert!(body.ends_with("\n\n- [1] Book, page 7\n- [2] Book, page 9"), "{body}");
-        assert_eq!(answer.citations.len(), 3, "each passage is on record");
+        assert_eq!(answer.citations.len(), 3, "every passage has a citation");
     }
 
     #[test]

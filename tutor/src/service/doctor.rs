@@ -370,7 +370,7 @@ mod tests {
         });
         let message = error_message_for(&url).await;
         assert!(message.ends_with("does not answer like Ollama; correct ollama.url"), "{message}");
-        other_server.await.expect("it ends").expect("it was heard");
+        other_server.await.expect("it ends").expect("the mock response is sent");
 
         let message = error_message_for(&url).await;
         assert!(message.starts_with(&format!("nothing answers at {url}: Connection refused")), "{message}");

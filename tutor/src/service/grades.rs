@@ -96,7 +96,7 @@ mod tests {
     fn ask(question: &str) -> Option<String> {
         let mut graded = work("hw1", "Homework 1", 1);
         graded.settings.as_mut().expect("settings").points_possible = 10 * POINT;
-        graded.mine.as_mut().expect("a student's").score = Some(8 * POINT);
+        graded.mine.as_mut().expect("the assignment has student data").score = Some(8 * POINT);
         let total = v1::CourseTotal { current: Some(8_000), r#final: Some(4_000), ..Default::default() };
         let assignments = vec![graded, work("hw2", "Homework 2", 9)];
         answer(&QuestionContext { text: question.into(), assignments, total: Some(total), ..empty_question() })

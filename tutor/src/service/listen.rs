@@ -315,7 +315,7 @@ mod tests {
         let mut registrations = directory.0.subscribe();
         let node = Server::builder().add_service(TutorDirectoryServiceServer::new(directory));
         tokio::spawn(node.serve_with_incoming(TcpListenerStream::new(listener)));
-        let tutor_client = Client::connect(ClientOptions::new([address])).expect("the address makes sense");
+        let tutor_client = Client::connect(ClientOptions::new([address])).expect("the address is valid");
         let registration = v1::RegisterTutorRequest { address: "owl:7650".into(), ..Default::default() };
         tokio::select! {
             error = keep_registered(&tutor_client, &registration, Duration::from_millis(1)) => panic!("{error}"),

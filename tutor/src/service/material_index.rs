@@ -474,7 +474,7 @@ mod tests {
     async fn fetch_listing(client: &Client) -> CourseListing {
         let requested_at = Instant::now();
         let first = client.call(v1::ListMaterialsRequest::default()).await.expect("a list");
-        CourseListing::read(client, "cs101", requested_at, first, Vec::new()).await.expect("all of it")
+        CourseListing::read(client, "cs101", requested_at, first, Vec::new()).await.expect("the full listing loads")
     }
 
     async fn look_up(
@@ -483,8 +483,8 @@ mod tests {
         listing: CourseListing,
         questions: Vec<String>,
     ) -> Vec<lectern_search::Passage> {
-        let searchable = index.sync(client, "cs101", listing).await.expect("it is read");
-        searchable.search(questions, Assignments::AsFallback).await.expect("it is searched").ranking.passages
+        let searchable = index.sync(client, "cs101", listing).await.expect("the index syncs");
+        searchable.search(questions, Assignments::AsFallback).await.expect("the search succeeds").ranking.passages
     }
 
     /// An announcement for one section stays in the index, but other sections can't find it.
@@ -548,7 +548,7 @@ mod tests {
         }
         assert!(
             classify_read(Err(ClientError::unavailable("NO_LEADER", "away"))).is_err(),
-            "nobody can be answered now"
+            "an unavailable cluster is an error"
         );
     }
 
@@ -589,12 +589,12 @@ mod tests {
         lock(&index.indexed).insert("notes".into(), held);
         let mut listing = fetch_listing(&client).await;
         listing.materials[0].set_kind(v1::MaterialKind::Pdf);
-        index.sync_course(&client, "cs101", &listing).await.expect("it is read");
-        index.sync_course(&client, "cs101", &listing).await.expect("it is read");
+        index.sync_course(&client, "cs101", &listing).await.expect("the index syncs");
+        index.sync_course(&client, "cs101", &listing).await.expect("the index syncs");
         assert_eq!(node.read_count(), 1);
         // The fake node also acts like an earlier release, so the file is read again once the retry delay has passed.
         lock(&index.unreadable).clear();
-        index.sync_course(&client, "cs101", &listing).await.expect("it is read");
+        index.sync_course(&client, "cs101", &listing).await.expect("the index syncs");
         assert_eq!(node.read_count(), 2);
     }
 

@@ -91,7 +91,7 @@ mod tests {
             number(&QuestionContext { assignment, ..asked("how to begin part 2") })
         };
         assert_eq!((about("hw1"), about("hw2")), (Some(6), None));
-        let (body, _) = answer(&asked("how to begin part 2")).expect("it names no assignment");
+        let (body, _) = answer(&asked("how to begin part 2")).expect("a question without an assignment matches");
         assert!(body.starts_with("**The staff have answered this question about hw1 in cs101/6:**"), "{body}");
     }
 }

@@ -24,7 +24,7 @@ impl Node {
         let node = Node { text, asked: watch::Sender::new(0), answers: watch::Sender::new(false) };
         let service = MaterialServiceServer::new(node.clone());
         tokio::spawn(Server::builder().add_service(service).serve_with_incoming(TcpListenerStream::new(listener)));
-        (node, Client::connect(ClientOptions::new([address])).expect("the address makes sense"))
+        (node, Client::connect(ClientOptions::new([address])).expect("the address is valid"))
     }
 
     /// Waits until a client has requested the material's text.

@@ -216,7 +216,7 @@ mod tests {
         let mut connections = incoming(listener, None, 1);
         let _first = TcpStream::connect(address).await.expect("in");
         let held = connections.next().await.expect("one").expect("sound");
-        let mut second = TcpStream::connect(address).await.expect("accepted by the system");
+        let mut second = TcpStream::connect(address).await.expect("the TCP connection succeeds");
         // The server closes the connection. Depending on the OS, the client sees EOF or an error.
         assert!(matches!(second.read(&mut [0]).await, Ok(0) | Err(_)));
         drop(held);
@@ -231,11 +231,11 @@ mod tests {
         let issued = authority.issue_tutor("owl", &[], ValidityPeriod::days(1), false).expect("a certificate");
         let authorities = vec![folder.path().join("ca.pem")];
         let paths = Paths { certificate: issued.certificate, key: issued.key, authorities: authorities.clone() };
-        let port = greet(Certificate::load(paths, Accepts::Everybody).expect("it can be used")).await;
+        let port = greet(Certificate::load(paths, Accepts::Everybody).expect("the certificate loads")).await;
         let fingerprint: Fingerprint = authority.fingerprint();
         let trust = Trust::Fingerprint(fingerprint);
         assert_eq!(call(port, ProgramTls::for_tutors(&trust).expect("TLS")).await.expect("in"), "hello");
-        let as_node = call(port, ProgramTls::new(&trust, None).expect("TLS")).await.expect_err("it is no node");
+        let as_node = call(port, ProgramTls::new(&trust, None).expect("TLS")).await.expect_err("a tutor certificate is not valid for a node");
         let Some(Problem::Untrusted(Untrusted::NotANode { found })) = Problem::from_io_error(&as_node) else {
             panic!("{as_node}")
         };

@@ -85,7 +85,7 @@ mod tests {
         assert_eq!(VectorCache::new(root.path(), "cs101", "other").read(&kept), None);
         assert!(vectors.keep_only(vec![kept.clone()]).expect("a folder").is_empty());
         assert_eq!(vectors.read(&gone), None);
-        let bytes = fs::read(vectors.path(&kept)).expect("it is there");
+        let bytes = fs::read(vectors.path(&kept)).expect("the vector file is readable");
         fs::write(vectors.path(&kept), &bytes[..bytes.len() - 8]).expect("writable");
         assert_eq!(vectors.keep_only(vec![kept.clone()]).expect("a folder"), [kept]);
     }

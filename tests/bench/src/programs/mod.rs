@@ -114,7 +114,7 @@ impl Measurement {
 
     fn floor(&self) -> (&'static str, f64) {
         let (_, unit, floor) =
-            FLOOR.into_iter().find(|(metric, ..)| *metric == self.metric).expect("what is measured has a floor");
+            FLOOR.into_iter().find(|(metric, ..)| *metric == self.metric).expect("every metric has an entry in FLOOR");
         (unit, floor)
     }
 

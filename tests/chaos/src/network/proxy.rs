@@ -185,7 +185,7 @@ mod tests {
         let listener = TcpListener::bind(addresses.peer(2)).await.unwrap();
         tokio::spawn(async move {
             while let Ok((mut stream, from)) = listener.accept().await {
-                assert!(from.ip().to_string().ends_with(".121"), "2 knows 1 by the address of the pair, not {from}");
+                assert!(from.ip().to_string().ends_with(".121"), "expected the source address of the link from 1 to 2, got {from}");
                 tokio::spawn(async move {
                     let (mut read, mut write) = stream.split();
                     tokio::io::copy(&mut read, &mut write).await
@@ -224,7 +224,7 @@ mod tests {
         stream.write_all(b"ping").await.unwrap();
         let mut answer = [0; 4];
         let early = tokio::time::timeout(Duration::from_millis(100), stream.read_exact(&mut answer)).await;
-        assert!(early.is_err(), "the cut let something through");
+        assert!(early.is_err(), "data crossed the partition");
         proxies.cut(&Cuts::new());
         stream.read_exact(&mut answer).await.unwrap();
         assert_eq!(&answer, b"ping");

@@ -150,7 +150,7 @@ fn unique_name(name: &str, taken: &mut BTreeSet<String>) -> String {
         name.rsplit_once('.').map_or((name, String::new()), |(stem, extension)| (stem, format!(".{extension}")));
     let others = (2..).map(|number| format!("{stem}-{number}{extension}"));
     let free = std::iter::once(name.to_owned()).chain(others).find(|name| taken.insert(name.to_lowercase()));
-    free.unwrap_or_else(|| unreachable!("there are more numbers than files"))
+    free.unwrap_or_else(|| unreachable!("some numeric suffix is always free"))
 }
 
 /// Formats a time in nbgrader's format, such as `2026-10-12 21:58:23.948000 UTC`.
@@ -250,8 +250,8 @@ mod tests {
         };
         let mine = Baseline::default();
         assert!(warnings(1, &mine)[0].starts_with("was graded in the meantime (9);"), "{:?}", warnings(1, &mine));
-        assert!(warnings(2, &mine).is_empty(), "it was told before");
-        assert!(warnings(1, &Baseline::from_grade(row.grade.as_ref())).is_empty(), "it is in the sheet");
+        assert!(warnings(2, &mine).is_empty(), "an already fetched revision gives no warning");
+        assert!(warnings(1, &Baseline::from_grade(row.grade.as_ref())).is_empty(), "a grade already in the sheet gives no warning");
     }
 
     #[test]

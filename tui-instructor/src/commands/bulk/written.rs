@@ -258,7 +258,7 @@ mod tests {
         assert!(untouched.is_empty() && state.attempt == 1);
         assert!(
             edits_since_fetch(&row, marks(9), None, None).0.is_empty(),
-            "a sheet that was not fetched says what is there"
+            "without a baseline, matching the stored grade is not an edit"
         );
         assert_eq!(edits_since_fetch(&row, marks(8), Some(baseline), Some(fetched)), (marks(8), fetched));
     }

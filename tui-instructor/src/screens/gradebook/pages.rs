@@ -148,8 +148,8 @@ mod tests {
         pages.expire(Reload::WhenVisible);
         assert_eq!(requested_pages(&mut pages, &[19, 20]), [1, 2]);
         assert_eq!([9, 10, 29].map(|row| pages.token_of(row)), ["", "b", "c"]);
-        assert!(requested_pages(&mut pages, &[20]).is_empty(), "they are as new as the change");
-        assert_eq!(requested_pages(&mut pages, &[9]), [0], "it is reached");
+        assert!(requested_pages(&mut pages, &[20]).is_empty(), "pages are not reloaded twice");
+        assert_eq!(requested_pages(&mut pages, &[9]), [0], "a stale page reloads when it becomes visible");
         pages.expire(Reload::Now);
         assert_eq!(requested_pages(&mut pages, &[20]), [0, 2, 1]);
         pages.mark_failed(2);
@@ -161,7 +161,7 @@ mod tests {
         let mut pages = three_loaded_pages();
         assert_eq!(pages.mark_loaded(0, 10, "b2"), 0..10);
         assert_eq!(pages.next_to_load(&[]), Some((1, "b2".into())));
-        assert_eq!(pages.mark_loaded(1, 9, ""), 10..30, "nobody is after them any more");
+        assert_eq!(pages.mark_loaded(1, 9, ""), 10..30, "the new last page replaces all remaining rows");
         assert_eq!((requested_pages(&mut pages, &[]), pages.page_of(18), pages.page_of(99)), (vec![], 1, 1));
     }
 

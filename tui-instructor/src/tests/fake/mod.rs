@@ -584,7 +584,7 @@ fn threads_answer(effect: &discussion::Effect, busy: bool) -> discussion::Messag
         | discussion::Effect::DeleteDraft { .. } => discussion::Message::DraftLoaded(None),
         discussion::Effect::MarkRead(_) => discussion::Message::Marked(Ok(())),
         discussion::Effect::Change { change, .. } => discussion::Message::Changed(Ok(match change {
-            discussion::Change::AskRegrade(_) => unreachable!("students ask for regrades"),
+            discussion::Change::AskRegrade(_) => unreachable!("only students request regrades"),
             discussion::Change::Ask(_)
             | discussion::Change::SetState(_)
             | discussion::Change::HandOver(_)

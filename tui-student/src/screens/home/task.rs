@@ -192,7 +192,7 @@ mod tests {
         assert_eq!(
             urgency(v1::DueItem { under_way: true, submitted: true, ..due(later) }),
             Urgency::Now,
-            "its time runs"
+            "an attempt in progress is urgent"
         );
     }
 

@@ -212,7 +212,7 @@ mod tests {
         for left in [10 * 60_000_i64, 10 * 60_000 + 1, 299_999, 1_500, 1_000, 0] {
             let at = timer_changes_at(left, 0);
             assert!(at > 0 && time_left(left, at) != time_left(left, at - 1), "{left}: {at}");
-            assert_eq!(time_left(left, at - 1), time_left(left, 0), "{left}: nothing in between");
+            assert_eq!(time_left(left, at - 1), time_left(left, 0), "{left}: the text is unchanged until the redraw");
         }
     }
 }
