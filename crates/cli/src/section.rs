@@ -148,7 +148,7 @@ impl SectionArg {
 
 /// Fails if the server is older than version 0.3. It would ignore the sections, and show the content to everyone.
 pub async fn require_audiences(session: &Session) -> Result<()> {
-    if session.client().status().await?.feature_level >= AUDIENCE_LEVEL {
+    if session.status().await?.feature_level >= AUDIENCE_LEVEL {
         return Ok(());
     }
     let message = "choosing sections needs a server of version 0.3 or later";

@@ -22,6 +22,8 @@ pub struct Session {
     profiles: Profiles,
     identity: Identity,
     as_json: bool,
+    /// The value of `--timeout`.
+    timeout: Option<Duration>,
     run_state: Mutex<RunState>,
 }
 
@@ -68,6 +70,8 @@ impl EndpointTracker {
 const LOCALHOST_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long `connect` waits for the receipt keys. After a timeout, the keys can still be fetched later.
 const RECEIPT_KEYS_TIMEOUT: Duration = Duration::from_secs(3);
+/// The pause between two requests for the status.
+const STATUS_RETRY_PAUSE: Duration = Duration::from_millis(250);
 
 impl Session {
     /// Opens a session from the command-line options, the environment and the saved profile. The session doesn't
@@ -97,11 +101,16 @@ impl Session {
             options.endpoints.push(format!("127.0.0.1:{}", lectern_client::DEFAULT_PORT));
             options.first_contact_deadline = options.first_contact_deadline.min(LOCALHOST_TIMEOUT);
         }
-        Ok(Self::new(Client::connect(options)?, profiles, identity, global.json))
+        Ok(Self { timeout: global.timeout, ..Self::new(Client::connect(options)?, profiles, identity, global.json) })
     }
 
     fn new(client: Client, profiles: Profiles, identity: Identity, as_json: bool) -> Self {
-        Self { client, profiles, identity, as_json, run_state: Mutex::default() }
+        Self { client, profiles, identity, as_json, timeout: None, run_state: Mutex::default() }
+    }
+
+    /// Fetches the cluster status. With `--timeout`, keeps trying for that long.
+    pub async fn status(&self) -> Result<v1::GetStatusResponse> {
+        status_with_retries(&self.client, self.timeout).await
     }
 
     /// Calls the server. If the response to a write is lost, running the same command again resumes that write instead
@@ -247,7 +256,7 @@ impl Session {
         };
         self.profiles.save_token(profile, token)?;
         // Fetch the cluster id. Without the id, locally saved work would be tied to the token instead of the account.
-        let status = self.client.status().await.unwrap_or_default();
+        let status = self.status().await.unwrap_or_default();
         self.profiles.record_sign_in(profile, &self.trust_settings(), &status, &self.client.addresses())
     }
 
@@ -279,8 +288,13 @@ impl Session {
         let mut options = ClientOptions::new([address.endpoint()]);
         options.trust = known.trust.clone();
         options.certificate.clone_from(&self.identity.certificate);
+        if let Some(timeout) = self.timeout {
+            // There is no other node to try, so one slow attempt may use all the time.
+            options.connect_timeout = options.connect_timeout.max(timeout);
+            options.attempt_timeout = options.attempt_timeout.max(timeout);
+        }
         let client = Client::connect(options)?;
-        let status = client.status().await?;
+        let status = status_with_retries(&client, self.timeout).await?;
         let saved = self.profiles.connect(&self.identity.profile, address, &known, &status, &client.addresses())?;
         let fetch_keys = receipt::pin_keys(&client, &self.profiles, &self.identity.profile);
         let answer = tokio::time::timeout(RECEIPT_KEYS_TIMEOUT, fetch_keys).await;
@@ -381,6 +395,23 @@ fn set_timeouts(options: &mut ClientOptions, timeout: Duration) {
     options.transfer_timeout = timeout;
 }
 
+/// Asks for the status until a node answers or `timeout` ends. Without a timeout, asks each node once.
+async fn status_with_retries(client: &Client, timeout: Option<Duration>) -> Result<v1::GetStatusResponse> {
+    let Some(timeout) = timeout else { return client.status().await };
+    let mut last_error = Error::unreachable(format!("{}: no answer in time", client.addresses().join(", ")));
+    let attempts = async {
+        loop {
+            match client.status().await {
+                Err(error) if error.reason() == lectern_client::UNREACHABLE => last_error = error,
+                result => return result,
+            }
+            tokio::time::sleep(STATUS_RETRY_PAUSE).await;
+        }
+    };
+    let result = tokio::time::timeout(timeout, attempts).await;
+    result.unwrap_or(Err(last_error))
+}
+
 /// If the user has no saved address, rewrites an "unreachable" error to tell them to run `connect`. This error occurs
 /// because the programs try localhost when no address is saved.
 fn explain_missing_address(error: Error) -> Error {
@@ -406,6 +437,23 @@ mod tests {
         set_timeouts(&mut options, timeout);
         let ClientOptions { call_deadline, first_contact_deadline, transfer_timeout, .. } = options;
         assert_eq!([call_deadline, first_contact_deadline, transfer_timeout], [timeout; 3]);
+    }
+
+    #[tokio::test]
+    async fn status_is_retried_until_timeout() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let client = Client::connect(ClientOptions::new([listener.local_addr().unwrap().to_string()])).unwrap();
+        let drop_connections = async {
+            for _ in 0..3 {
+                drop(listener.accept().await.unwrap());
+            }
+        };
+        tokio::select! {
+            result = status_with_retries(&client, Some(Duration::from_mins(2))) => panic!("gave up: {result:?}"),
+            () = drop_connections => {}
+        }
+        let error = status_with_retries(&client, Some(Duration::from_millis(1))).await.unwrap_err();
+        assert_eq!(error.reason(), lectern_client::UNREACHABLE);
     }
 
     /// The missing address must not be blamed for unrelated failures, such as an unavailable tutor.

@@ -135,7 +135,7 @@ impl ClientError {
     }
 
     /// Creates an error for a request that no node responded to.
-    pub(crate) fn unreachable(message: impl Into<String>) -> Self {
+    pub fn unreachable(message: impl Into<String>) -> Self {
         Self::unavailable(UNREACHABLE, message)
     }
 

@@ -130,7 +130,7 @@ pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Re
 /// unreachable, and a newer one that waits for an upgrade refuses.
 async fn is_too_old(error: &Error, session: &Session) -> bool {
     (error.is_transient() || error.reason() == "WRONG_STATE")
-        && session.client().status().await.is_ok_and(|status| status.feature_level < GRADING_RULES_LEVEL)
+        && session.status().await.is_ok_and(|status| status.feature_level < GRADING_RULES_LEVEL)
 }
 
 #[cfg(test)]

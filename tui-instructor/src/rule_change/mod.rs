@@ -128,5 +128,5 @@ pub fn old_server(feature: &str) -> Error {
 
 /// Fails if the server is older than version 0.3. Such a server would silently ignore the fields that `feature` sets.
 pub async fn require_new_server(feature: &str, session: &Session) -> Result<()> {
-    if session.client().status().await?.feature_level < GRADING_RULES_LEVEL { Err(old_server(feature)) } else { Ok(()) }
+    if session.status().await?.feature_level < GRADING_RULES_LEVEL { Err(old_server(feature)) } else { Ok(()) }
 }

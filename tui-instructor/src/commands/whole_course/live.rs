@@ -70,7 +70,7 @@ impl Live {
         let modules = live.read_materials(session).await?;
         let items = live.read_questions(session).await?;
         let announcements = live.read_announcements(session).await?;
-        if with_base && session.client().status().await?.feature_level >= BASE_LEVEL {
+        if with_base && session.status().await?.feature_level >= BASE_LEVEL {
             let request =
                 |page_token| v1::ListCourseBaseRequest { course: slug.into(), page_size: PAGE_SIZE, page_token };
             live.base = Some(Base::new(pages::all(session, request).await?));
