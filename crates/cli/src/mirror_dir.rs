@@ -189,7 +189,7 @@ impl MirrorDir {
     ) -> Result<Vec<(String, SyncOutcome)>> {
         let mut names = LocalNames::default();
         for file in &mut wanted {
-            file.path = names.make_unique(std::mem::take(&mut file.path));
+            file.path = names.make_unique(&file.path);
         }
         let paths: BTreeSet<&str> = wanted.iter().map(|wanted| &*wanted.path).collect();
         let obsolete: Vec<String> = self.written.keys().filter(|path| !paths.contains(&***path)).cloned().collect();

@@ -4,7 +4,7 @@
 //! has to be changed, a hash of the original name is added as a suffix, so different names never collide. A name that
 //! already seems to end in such a suffix also gets a suffix added.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use lectern_platform::System;
 use lectern_platform::names::{self, is_reserved_char};
@@ -80,30 +80,56 @@ pub fn local_path(system: System, name: &str) -> String {
 /// Chooses the paths of the files that are saved into one folder, so that no file replaces another.
 pub struct LocalNames {
     system: System,
-    /// The first path that was chosen for each comparison key.
-    taken: HashMap<String, String>,
+    /// The requested path of each file, by the comparison key of its chosen path.
+    files: HashMap<String, String>,
+    /// The comparison keys of the folders that hold these files.
+    folders: HashSet<String>,
 }
 
 impl Default for LocalNames {
     fn default() -> Self {
-        Self { system: System::CURRENT, taken: HashMap::new() }
+        Self { system: System::CURRENT, files: HashMap::new(), folders: HashSet::new() }
     }
 }
 
 impl LocalNames {
     /// Returns a safe, `/`-separated path for an untrusted name. The same name always gets the same path.
     pub fn choose(&mut self, name: &str) -> String {
-        self.make_unique(local_path(self.system, name))
+        self.make_unique(&local_path(self.system, name))
     }
 
-    /// Adds a suffix to a safe path if it differs from an earlier one only in case or Unicode form.
-    pub fn make_unique(&mut self, path: String) -> String {
-        let first = self.taken.entry(names::comparison_key(self.system, &path)).or_insert_with(|| path.clone());
-        if *first == path {
-            return path;
+    /// Adds a suffix to each part of a safe path that collides with an earlier file or folder on this system. Folders
+    /// that differ only in case or Unicode form are merged.
+    pub fn make_unique(&mut self, path: &str) -> String {
+        let mut chosen = String::new();
+        let mut parts = path.split('/').peekable();
+        while let Some(part) = parts.next() {
+            let is_file = parts.peek().is_none();
+            let mut name = part.to_owned();
+            while !self.claim(&format!("{chosen}{name}"), is_file.then_some(path)) {
+                name = with_hash_of(part, &format!("{chosen}{name}"));
+            }
+            chosen.push_str(&name);
+            if !is_file {
+                chosen.push('/');
+            }
         }
-        let (folder, name) = path.split_at(path.rfind('/').map_or(0, |at| at + 1));
-        format!("{folder}{}", with_hash_of(name, &path))
+        chosen
+    }
+
+    /// Reserves `path` for a requested file, or for a folder if `file` is `None`. Returns false if it is taken.
+    fn claim(&mut self, path: &str, file: Option<&str>) -> bool {
+        let key = names::comparison_key(self.system, path);
+        match file {
+            Some(file) => {
+                !self.folders.contains(&key) && self.files.entry(key).or_insert_with(|| file.into()).as_str() == file
+            }
+            None if self.files.contains_key(&key) => false,
+            None => {
+                self.folders.insert(key);
+                true
+            }
+        }
     }
 }
 
@@ -211,6 +237,24 @@ mod tests {
             assert_eq!(keys.len(), given.len(), "{chosen:?}");
             assert_eq!(given.map(|name| local.choose(name)), chosen);
             assert_eq!(chosen == given, system == System::Linux);
+        }
+    }
+
+    #[test]
+    fn file_and_folder_get_different_names() {
+        for system in [System::MacOs, System::Windows] {
+            let choose = |given: [&str; 3]| {
+                let mut local = LocalNames { system, ..LocalNames::default() };
+                given.map(|name| local.choose(name))
+            };
+            let (file, folder) = (with_hash_suffix("Docs"), with_hash_suffix("docs"));
+            assert_eq!(choose(["docs/x", "Docs", "docs/y"]), ["docs/x", file.as_str(), "docs/y"]);
+            assert_eq!(
+                choose(["Docs", "docs/x", "docs/y"]),
+                ["Docs".to_owned(), format!("{folder}/x"), format!("{folder}/y")]
+            );
+            // The name with the suffix may be taken too.
+            assert_ne!(choose([file.as_str(), "docs/x", "Docs"])[2], file);
         }
     }
 

@@ -7,7 +7,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use lectern_cli::args::{AssignmentRef, ForceArg};
-use lectern_cli::{Error, Result, Session, starter, transfer};
+use lectern_cli::transfer::Download;
+use lectern_cli::{Error, Result, Session, starter};
 use lectern_proto::v1::{self, SubmissionType};
 
 use crate::repository::{EMAIL, Repository, inherited_git, open, run};
@@ -57,14 +58,12 @@ pub fn settings(version: &v1::StarterVersion) -> v1::AssignmentSettings {
 
 /// Moves the files that two versions have in common, so that they aren't downloaded again.
 fn move_unchanged_files(old: &v1::StarterVersion, from: &Path, new: &v1::StarterVersion, to: &Path) -> Result<()> {
-    for file in &new.files {
+    let saved = Download::in_dir(from, &old.files);
+    for Download { file, path } in Download::in_dir(to, &new.files) {
         let is_same =
             |it: &v1::FileRef| (&it.name, &it.digest, it.executable) == (&file.name, &file.digest, file.executable);
-        let name = transfer::local_name(&file.name);
-        if old.files.iter().any(is_same) {
-            let path = to.join(&name);
-            let moved =
-                fs::create_dir_all(path.parent().unwrap_or(to)).and_then(|()| fs::rename(from.join(name), &path));
+        if let Some(source) = saved.iter().find(|it| is_same(&it.file)) {
+            let moved = fs::create_dir_all(path.parent().unwrap_or(to)).and_then(|()| fs::rename(&source.path, &path));
             moved.map_err(|error| Error::io(path, error))?;
         }
     }

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::preparation::{self, Entry};
+use lectern_cli::safe_filename::LocalNames;
 use lectern_cli::{Error, Result, Session, json, text, transfer, zip_file};
 use lectern_proto::v1;
 use serde_json::{Value, json};
@@ -50,10 +51,11 @@ pub async fn review(target: &AssignmentRef, save: Option<&Path>, session: &Sessi
     let checker = current(target, session).await?;
     let settings = checker.settings.clone().unwrap_or_default();
     let mut entries = Vec::new();
+    let mut names = LocalNames::default();
     for file in checker.files.iter().chain(&checker.samples) {
         let bytes = transfer::download_bytes(file, session).await?;
         if let Some(folder) = save {
-            let path = folder.join(transfer::local_name(&file.name));
+            let path = folder.join(names.choose(&file.name));
             let written = std::fs::create_dir_all(path.parent().unwrap_or(folder))
                 .and_then(|()| std::fs::File::create_new(&path))
                 .and_then(|mut saved| std::io::Write::write_all(&mut saved, &bytes));

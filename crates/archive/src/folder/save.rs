@@ -40,11 +40,21 @@ fn check_names(system: System, files: &Files) -> Result<()> {
             return Err(Problem::new(path.as_str(), format!("{reason}; rename it in the course")));
         }
         if let Some(other) = seen.insert(names::comparison_key(system, path), path) {
-            let message = format!("this system can't tell it from {other}; rename one of them in the course");
-            return Err(Problem::new(path.as_str(), message));
+            return Err(collision(path, other));
+        }
+    }
+    for path in seen.values() {
+        for folder in path.match_indices('/').map(|(at, _)| &path[..at]) {
+            if let Some(file) = seen.get(&names::comparison_key(system, folder)) {
+                return Err(collision(file, folder));
+            }
         }
     }
     Ok(())
+}
+
+fn collision(path: &str, other: &str) -> Problem {
+    Problem::new(path, format!("this system can't tell it from {other}; rename one of them in the course"))
 }
 
 fn replace(path: &Path, bytes: &[u8], executable: bool) -> io::Result<()> {
@@ -82,6 +92,7 @@ mod tests {
         assert_eq!(accepted(&["a/c:outside.txt"]), [true, true, false]);
         assert_eq!(accepted(&["assignments/aux/task.md"]), [true, true, false]);
         assert_eq!(accepted(&["tests/Run.sh", "tests/run.sh"]), [true, false, false]);
+        assert_eq!(accepted(&["tests/Docs", "tests/docs/x"]), [true, false, false]);
         assert_eq!(accepted(&[".git./config"]), [false; 3]);
     }
 }
