@@ -360,7 +360,7 @@ impl<P: SharedScreens> WriteScreen<P> {
                     (true, ..) => ".",
                 };
                 // Only students can ask the tutor, so the hint for that key appears here instead of in the key bar.
-                let tutor = if *role == Role::Student { " alt-t asks the tutor." } else { "" };
+                let tutor = if *role == Role::Student { " f8 asks the tutor." } else { "" };
                 format!("{about}{seen}{name}{tutor}")
             }
         }
