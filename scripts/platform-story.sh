@@ -5,7 +5,7 @@
 
 PASSWORD='correct horse battery'
 # Linux allows these names. Windows refuses them, or reads them as another path.
-AWKWARD_NAMES=('why?.txt' 'sub/c:outside.txt' '.git./config' 'aux.txt' 'dot.')
+AWKWARD_NAMES=('why?.txt' 'sub/c:outside.txt' '.git./config' 'aux.txt' 'dot.' 'Docs' 'docs/x')
 
 cluster() { QUIET=1 LECTERN_SKIP_BUILD=1 "$ROOT/scripts/cluster" "$@" --dir "$WORK/cluster"; }
 
@@ -16,6 +16,7 @@ admin() { as admin "$BIN/lectern-instructor" "$@"; }
 # The programs under test. The student's settings are in the system's default folders. Emulators are slow, so timeouts are long.
 at_home() { env -u XDG_CONFIG_HOME -u XDG_STATE_HOME -u LECTERN_CONFIG_DIR -u LECTERN_STATE_DIR HOME="$PWD/home" "$@"; }
 student() { at_home "$PWD/bin/lectern-student" --timeout "${TIMEOUT:-2m}" "$@"; }
+student_git() { at_home PATH="$PWD/bin:$PATH" git -c user.name=Ada -c user.email=ada@example.org "$@"; }
 instructor() { as "$COURSE-grace" "$PWD/bin/lectern-instructor" --timeout 2m "$@"; }
 
 # expect STATUS PATTERN COMMAND…: runs a command, and checks its exit status and its output. Prints the matching line.
@@ -71,21 +72,26 @@ wrap_programs() {
   for program in lectern-student lectern-instructor git-remote-lectern; do
     file=$folder/$program
     [ "$COURSE" != windows ] || file=$file.exe
-    printf '#!/usr/bin/env bash\nexec %s"$@"\n' "$(printf '%q ' "$@" "$file")" >"bin/$program"
+    printf '#!/usr/bin/env bash\nPATH=%q exec %s"$@"\n' "$PWD/shim:$PATH" "$(printf '%q ' "$@" "$file")" >"bin/$program"
     chmod +x "bin/$program"
   done
 }
 
-# `connect` waits only four seconds, whatever the timeout. An emulator on a busy machine can need longer.
-retry() {
-  for _ in 1 2 3 4 5 6 7 8 9; do "$@" && return; done
-  "$@"
+# install_git_shim EMULATOR…: puts a `git` into shim/, through which the emulated programs use this machine's git.
+install_git_shim() {
+  SHIM_GIT=$(command -v git)
+  export SHIM_GIT SHIM_EMULATOR=$* SHIM_SCRIPT=$ROOT/scripts/git-shim/git.sh WINEPATH=Z:$PWD/shim
+  if [ "$COURSE" = windows ]; then
+    x86_64-w64-mingw32-gcc -Wall -Werror -o shim/git.exe "$ROOT/scripts/git-shim/git.c" -lws2_32 -lshlwapi
+  else
+    ln -s "$SHIM_SCRIPT" shim/git
+  fi
 }
 
 story_sign_in() {
-  expect 0 '^Connected' retry instructor connect "$ADDRESS"
+  expect 0 '^Connected' instructor connect "$ADDRESS"
   expect 0 'Signed in' instructor sign-in "$COURSE-grace" --password-stdin <<<"$PASSWORD"
-  expect 0 '^Connected' retry student connect "$ADDRESS"
+  expect 0 '^Connected' student connect "$ADDRESS"
   expect 1 'password is wrong' student sign-in "$COURSE-ada" --password-stdin <<<'wrong password'
   expect 0 'Signed in' student sign-in "$COURSE-ada" --password-stdin <<<"$PASSWORD"$'\r'
 }
@@ -149,14 +155,15 @@ story_grade() {
   check 'the student sees the feedback' grep -q 'Schön' "$WORK/output"
 }
 
-# A Windows program can't use Linux's git. Under qemu, git can't start the helper as its hook, which a push needs.
 story_git() {
-  if [ "$COURSE" = windows ]; then
-    expect 0 '^connect$' at_home bin/git-remote-lectern origin "$HOMEWORK" <<<$'capabilities\n'
-  else
-    PATH=$PWD/bin:$PATH expect 0 . at_home git clone "lectern::$HOMEWORK" clone
-    check 'the clone has the latest attempt' diff -r -x '.*' hw1 clone
-  fi
+  expect 0 . student_git clone "lectern::$HOMEWORK" clone
+  check 'the clone has the latest attempt' diff -r -x '.*' hw1 clone
+  cp -r clone other-clone
+  echo 'print("pushed")' >clone/main.py
+  student_git -C clone commit --quiet --all --message 'Change the output'
+  expect 0 'Submitted .* attempt 3' student_git -C clone push
+  expect 0 'main\.py' student_git -C other-clone pull --ff-only
+  check 'the pull brought the pushed commit' test "$(git -C other-clone rev-parse HEAD)" = "$(git -C clone rev-parse HEAD)"
 }
 
 # run_story NAME FOLDER [EMULATOR…]: tests the programs in FOLDER, in a new course called NAME.
@@ -165,9 +172,10 @@ run_story() {
   unset LECTERN_ENDPOINTS
   start_node
   create_course
-  mkdir -p "$WORK/$COURSE"/{bin,home}
+  mkdir -p "$WORK/$COURSE"/{bin,home,shim}
   cd "$WORK/$COURSE" || return
   wrap_programs "${@:2}"
+  install_git_shim "${@:3}"
   story_sign_in
   story_start
   story_submit
