@@ -1,9 +1,8 @@
 //! Mutation tests. Each known bug is switched on in turn, and a golden script or the simulator must catch it.
 //!
-//! Prints a table that shows, for each bug, which scripts caught it and how many seeds the simulator needed to catch
-//! it. With `UPDATE_DOCS=1`, also writes the table to the `README.md` beside this file.
-// This test target doesn't use `required-features`, because cargo would then reject any name pattern that matches the
-// target.
+//! Each bug runs only against the test that must catch it. With `UPDATE_DOCS=1`, each bug runs against all scripts and
+//! the simulator, and the resulting table is written to the `README.md` beside this file.
+
 #[path = "golden/cluster.rs"]
 mod cluster;
 #[path = "../lab/mod.rs"]
@@ -32,6 +31,7 @@ const SEEDS: u64 = 40;
 /// The maximum length of a violation's description in the table, in characters.
 const MAX_DESCRIPTION_CHARS: usize = 110;
 
+const SCRIPTS_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/scripts");
 const README_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/README.md");
 /// The markers before and after the generated table in the README.
 const TABLE_MARKERS: (&str, &str) = ("<!-- mutations: begin -->\n", "<!-- mutations: end -->");
@@ -81,6 +81,7 @@ struct MutationResult {
 fn every_mutation_is_caught() {
     let scripts = scripts();
     assert_eq!(failing_scripts(&scripts), Vec::<String>::new(), "without a mistake every script plays as written");
+    let update_docs = env::var_os("UPDATE_DOCS").is_some();
     let remaining = Mutex::new(Mutation::ALL.iter().copied());
     let results = Mutex::new(Vec::new());
     panic::set_hook(Box::new(|_| {}));
@@ -88,7 +89,11 @@ fn every_mutation_is_caught() {
         for _ in 0..cores() {
             scope.spawn(|| {
                 while let Some(mutation) = { remaining.lock().expect("no thread panics").next() } {
-                    let result = run_mutation(mutation, &scripts);
+                    let result = match expected_script(mutation.code()) {
+                        _ if update_docs => run_mutation(mutation, &scripts, SEEDS),
+                        Some(script) => run_mutation(mutation, &[Path::new(SCRIPTS_PATH).join(script)], 0),
+                        None => run_mutation(mutation, &[], SEEDS),
+                    };
                     results.lock().expect("no thread panics").push(result);
                 }
             });
@@ -99,7 +104,7 @@ fn every_mutation_is_caught() {
     results.sort_by_key(|result| result.mutation.code());
     let table = render_table(&results);
     eprintln!("{table}");
-    if env::var_os("UPDATE_DOCS").is_some() {
+    if update_docs {
         write_docs(&table);
     }
     let missed: Vec<&str> =
@@ -116,21 +121,18 @@ impl MutationResult {
     }
 }
 
-/// Enables `mutation` on this thread, runs the scripts and the simulator, and returns which of them caught it.
-fn run_mutation(mutation: Mutation, scripts: &[PathBuf]) -> MutationResult {
+/// Enables `mutation` on this thread, runs `scripts` and up to `seeds` simulations, and returns which of them caught it.
+fn run_mutation(mutation: Mutation, scripts: &[PathBuf], seeds: u64) -> MutationResult {
     choose(Some(mutation));
     let failed = failing_scripts(scripts);
-    eprintln!("{}: {} scripts notice it", mutation.code(), failed.len());
     let options = Options::default();
-    let violated = (0..SEEDS).find_map(|seed| Some((seed + 1, run_seed(seed, &options).err()?.message)));
+    let violated = (0..seeds).find_map(|seed| Some((seed + 1, run_seed(seed, &options).err()?.message)));
     choose(None);
-    eprintln!("{}: the simulator {}", mutation.code(), violated.as_ref().map_or("does not", |_| "does, too"));
     MutationResult { mutation, scripts: failed, simulator: violated }
 }
 
 fn scripts() -> Vec<PathBuf> {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/scripts");
-    let mut paths: Vec<_> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let mut paths: Vec<_> = fs::read_dir(SCRIPTS_PATH).unwrap().map(|entry| entry.unwrap().path()).collect();
     paths.sort();
     paths
 }
