@@ -36,9 +36,9 @@ const MAX_KEY_BYTES: usize = 3 * lectern_lms::keys::ID_BYTES + 1;
 const SHARDS: usize = 16;
 /// The number of change-tracking slots. It is large, so that unchanged records rarely share a slot with changing ones.
 const SLOTS: usize = 1 << 17;
-/// Tables whose rows are read in groups. A group is all rows for one assignment and one person.
-const GROUPED_TABLES: [Table; 2] = [Table::Submissions, Table::Pledges];
-/// The length of a group's key prefix: an assignment id followed by a person's id.
+/// Tables whose rows are read in groups. A group is one person's rows for one assignment or course.
+const GROUPED_TABLES: [Table; 3] = [Table::Submissions, Table::Pledges, Table::ExtensionRequestsByUser];
+/// The length of a group's key prefix: an assignment or course id, followed by a person's id.
 const GROUP_BYTES: usize = 2 * lectern_lms::keys::ID_BYTES;
 
 /// Caches single records and groups of rows. Any entry may be evicted at any time.
@@ -123,7 +123,7 @@ impl RecordCache {
 
     /// Caches rows that were read from a snapshot taken at `applied`. Does nothing unless `range` covers a whole group.
     pub(super) fn insert_rows(&self, range: &Range<'_>, rows: &Rows, applied: u64) {
-        if let Some(id) = self.range_id(range) {
+        if let Some(id) = self.range_id(range).filter(|_| rows_bytes(rows) <= MAX_VALUE_BYTES) {
             self.insert_if_current(&id, Content::Rows(rows.clone()), applied);
         }
     }
@@ -206,7 +206,7 @@ impl RecordCache {
 
     /// Returns the cache id for the first or last `limit` rows of a group. All ids of a group share a slot, so changing
     /// any row invalidates all of the group's cache entries.
-    fn group<'a>(&self, table: Table, group: &'a [u8], order: Order, limit: u8) -> EntryId<'a> {
+    fn group<'a>(&self, table: Table, group: &'a [u8], order: Order, limit: usize) -> EntryId<'a> {
         let id = self.record_id(table, group);
         EntryId { hash: self.hasher.hash_one((id.slot, order == Order::Descending, limit)), ..id }
     }
@@ -218,12 +218,11 @@ impl RecordCache {
     }
 
     /// Returns the cache id for `range`, or `None` unless the range covers exactly one group.
-    fn range_id<'a>(&self, range_id: &Range<'a>) -> Option<EntryId<'a>> {
-        let is_group = GROUPED_TABLES.contains(&range_id.table)
-            && range_id.from.len() == GROUP_BYTES
-            && range_id.to == lectern_lms::prefix_end(range_id.from).as_deref();
-        let limit = u8::try_from(range_id.limit).ok().filter(|_| is_group)?;
-        Some(self.group(range_id.table, range_id.from, range_id.order, limit))
+    fn range_id<'a>(&self, range: &Range<'a>) -> Option<EntryId<'a>> {
+        let is_group = GROUPED_TABLES.contains(&range.table)
+            && range.from.len() == GROUP_BYTES
+            && range.to == lectern_lms::prefix_end(range.from).as_deref();
+        is_group.then(|| self.group(range.table, range.from, range.order, range.limit))
     }
 }
 
@@ -276,9 +275,13 @@ impl Content {
         match self {
             Self::Absent => 0,
             Self::Value(value) => value.len(),
-            Self::Rows(rows) => rows.iter().map(|(key, value)| key.len() + value.len()).sum(),
+            Self::Rows(rows) => rows_bytes(rows),
         }
     }
+}
+
+fn rows_bytes(rows: &Rows) -> usize {
+    rows.iter().map(|(key, value)| key.len() + value.len()).sum()
 }
 
 impl Entry {

@@ -139,6 +139,24 @@ fn cached_last_row_is_correct_after_puts_and_deletes() {
     assert_eq!(checked_last_row(6), Some(b"2 again".to_vec()));
 }
 
+/// Most of a student's queries scan their late-work requests, and most students have none.
+#[test]
+fn empty_group_is_cached_until_row_is_added() {
+    let temp = tempfile::tempdir().unwrap();
+    let state = open(temp.path());
+    let (table, order, limit) = (Table::ExtensionRequestsByUser, Order::Ascending, 10_000);
+    let mine = group(1, 1);
+    let to = lectern_lms::prefix_end(&mine);
+    let count = || state.read().prefix(table, &mine, None, order, limit).unwrap().len();
+    assert_eq!(count(), 0);
+    let range = Range { table, from: &mine, to: to.as_deref(), order, limit };
+    assert_eq!(state.record_cache.rows(&range, 0), Some(Rows::new()));
+    write(&state, 1, vec![put(table, &attempt(&mine, 1), b"hw1")]);
+    assert_eq!(count(), 1);
+    write(&state, 2, vec![delete(table, &attempt(&mine, 1))]);
+    assert_eq!(count(), 0);
+}
+
 #[test]
 fn non_group_ranges_bypass_cache() {
     let temp = tempfile::tempdir().unwrap();
