@@ -23,6 +23,8 @@ const ENTRY_POINTS: [&str; 6] = [
     ".github/classroom/autograding.json",
     ".github/workflows/classroom.yml",
 ];
+/// The index of Autolab's makefile in [`ENTRY_POINTS`].
+const AUTOLAB: usize = 1;
 /// The index in [`ENTRY_POINTS`] of the first file that lists test commands. The entries before this index are
 /// programs.
 const FIRST_COMMAND_LIST: usize = 2;
@@ -39,9 +41,11 @@ const ISOLATE_COMMAND: &[u8] = b"lectern-check student";
 /// Signs that tests read the submission's git history, from a shell or through a list of arguments.
 const HISTORY_COMMANDS: [&[u8]; 6] = [b"git log", b"git rev-list", b"git shortlog", b"git show", b"\"git\"", b"'git'"];
 
-/// Signs that Gradescope tests read `submission_metadata.json`: directly, through a library, or in code that they fetch.
-const METADATA_SIGNS: [&[u8]; 5] =
-    [b"submission_metadata", b"SubmissionMetadata", b"rate_limit", b"git clone", b"git pull"];
+/// Signs that Gradescope tests read `submission_metadata.json`, or download a library that might.
+const METADATA_SIGNS: [&[u8]; 8] =
+    [b"submission_meta", b"SubmissionMetadata", b"rate_limit", b" install", b"npm ", b"npx ", b"mvn", b"gradle"];
+/// The endings of files that install or contain code which can't be searched for those signs.
+const LIBRARY_ENDINGS: [&str; 9] = [SETUP, "Cargo.toml", ".jar", ".whl", ".egg", ".pyz", ".zip", "gz", ".xz"];
 /// Signs that tests report values for Gradescope's leaderboard or Autolab's scoreboard.
 const LEADERBOARD_SIGNS: [&[u8]; 4] = [b"\"leaderboard\"", b"'leaderboard'", b"@leaderboard", b"\"scoreboard"];
 
@@ -62,7 +66,7 @@ pub struct Bundle {
     reads_history: bool,
     /// A digest of the files that the preparation depends on. While it stays the same, an approval is kept.
     pub setup_digest: Vec<u8>,
-    /// True if the tests seem to read facts about the submission, such as its time.
+    /// True if the tests or their libraries might read facts about the submission, such as its time.
     pub reads_metadata: bool,
     /// True if the tests seem to report values for a leaderboard.
     has_leaderboard: bool,
@@ -136,6 +140,7 @@ impl Bundle {
             if entry.is_dir() || is_os_metadata(&name) {
                 continue;
             }
+            reads_metadata |= entry.size() > MAX_SCRIPT_BYTES || LIBRARY_ENDINGS.iter().any(|end| name.ends_with(end));
             if entry.size() <= MAX_SCRIPT_BYTES {
                 let mut content = Vec::new();
                 entry
@@ -153,7 +158,9 @@ impl Bundle {
         }
         let names = strip_top_folder(names);
         let has = |name: &str| names.iter().any(|entry_name| entry_name == name);
-        let Some(entry_point) = ENTRY_POINTS.iter().position(|name| has(name)) else {
+        // Autolab accepts a makefile of any name, so some labs call theirs `Makefile`.
+        let autolab = (has("autograde.tar") && has("Makefile")).then_some(AUTOLAB);
+        let Some(entry_point) = ENTRY_POINTS.iter().position(|name| has(name)).or(autolab) else {
             return Err(unusable(format!("it has none of the files {}", ENTRY_POINTS[..4].join(", "))));
         };
         let has_other_files =
@@ -264,6 +271,14 @@ mod tests {
     }
 
     #[test]
+    fn libraries_get_metadata() {
+        for file in [("setup.sh", ""), ("lib/grader.jar", ""), ("run.sh", "pip install otter-grader")] {
+            let reads = |entry_point| Bundle::open(folder(&[(entry_point, ""), file]).path()).unwrap().reads_metadata;
+            assert!(reads("run_autograder") && !reads("autograding.json"), "{file:?}");
+        }
+    }
+
+    #[test]
     fn detects_protected_bundles() {
         let isolated = folder(&[("hw1/run_autograder", "lectern-check student python3 a.py < in > /tmp/out")]);
         assert!(Bundle::open(isolated.path()).unwrap().is_protected);
@@ -271,6 +286,12 @@ mod tests {
         assert!(Bundle::open(list.path()).unwrap().is_protected);
         let with_files = folder(&[("autograding.json", "{}"), ("test_a.py", "")]);
         assert!(!Bundle::open(with_files.path()).unwrap().is_protected);
+    }
+
+    #[test]
+    fn plain_makefile_needs_autolab_archive() {
+        assert!(Bundle::open(folder(&[("Makefile", ""), ("autograde.tar", "")]).path()).is_ok());
+        assert!(Bundle::open(folder(&[("Makefile", "")]).path()).is_err());
     }
 
     #[test]

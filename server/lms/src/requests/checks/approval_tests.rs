@@ -94,6 +94,12 @@ fn image_is_approved_then_pinned() {
 }
 
 #[test]
+fn image_gets_metadata() {
+    let checked = CheckFixture::new(CheckerSettings { image: "grader:1".into(), ..graded() });
+    assert!(checked.checker("ines").checker.unwrap().settings.unwrap().reads_metadata);
+}
+
+#[test]
 fn trusted_course_needs_no_approval() {
     let mut checked = CheckFixture::without_checker();
     let trust = |checked: &mut CheckFixture, who: &str, trusted| {

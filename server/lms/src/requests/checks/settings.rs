@@ -139,6 +139,8 @@ fn save_settings(
     }
     let has_same_files = tests == file_digests(&*tx.store, &former_files)?;
     let mut settings = validate_settings(&*tx.store, assignment, wanted)?;
+    // A library in the image might read the metadata.
+    settings.reads_metadata |= !settings.image.is_empty();
     settings.reads_metadata &= tx.context.feature_level >= CHECK_CONTRACTS;
     settings.has_setup |= has_setup(&*tx.store, &file_ids)?;
     let has_same_image = settings.image == checker::settings(&last).image;
