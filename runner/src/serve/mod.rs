@@ -237,10 +237,16 @@ async fn check(
 ) -> (String, Option<String>) {
     let began = Instant::now();
     let running = metrics::RunningGuard::begin();
+    // The check gets its own task, so that a panic is reported too.
+    let mut task = tokio::spawn({
+        let (worker, lease) = (Arc::clone(&worker), lease.clone());
+        async move { worker.check(&lease).await }
+    });
     let verdict = tokio::select! {
-        verdict = worker.check(&lease) => verdict,
+        verdict = &mut task => verdict.unwrap_or_else(|_| Verdict::RunnerFailed("a check ended in a panic".into())),
         _ = abort.wait_for(|abort| *abort) => Verdict::GivenBack("the runner was stopped".into()),
     };
+    task.abort();
     drop(running);
     if !lease.trial {
         metrics::record_check(&verdict, began.elapsed());

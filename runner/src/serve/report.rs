@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use lectern_cli::Error;
 use lectern_client::{Client, new_key, now_ms, v1};
 use lectern_runner::{MAX_TEST_OUTPUT, Report, Status, Test, Visibility, truncate_middle};
 use serde_json::Value;
@@ -10,26 +11,46 @@ use super::worker::Verdict;
 
 /// The delay between attempts to send a report.
 const RETRY_DELAY: Duration = Duration::from_secs(2);
+/// The longest delay after repeated refusals.
+const MAX_RETRY_DELAY: Duration = Duration::from_mins(1);
 /// The maximum length of a failure message, in bytes.
 const MAX_REASON_BYTES: usize = 4_000;
 
-/// Reports a verdict to the cluster, retrying until the cluster responds or the lease expires.
+/// Reports a verdict to the cluster, retrying until the cluster records an outcome or the lease expires.
+///
+/// The cluster keeps a lease while its runner is alive, so giving up earlier would leave the work running for hours.
 pub async fn send(client: &Client, lease: &v1::CheckLease, verdict: &Verdict) {
-    let (mut request, mut key) = (request(lease, verdict), new_key());
+    let call = |key: String, request: v1::ReportCheckRequest| async move { client.call_with_key(&key, request).await };
+    send_with(call, request(lease, verdict), lease.ends_at_ms, RETRY_DELAY).await;
+}
+
+async fn send_with<F: Future<Output = Result<v1::ReportCheckResponse, Error>>>(
+    mut call: impl FnMut(String, v1::ReportCheckRequest) -> F,
+    mut request: v1::ReportCheckRequest,
+    ends_at_ms: i64,
+    mut delay: Duration,
+) {
+    let mut key = new_key();
     loop {
-        match client.call_with_key(&key, request.clone()).await {
+        let error = match call(key.clone(), request.clone()).await {
             Ok(response) if response.accepted => return,
             Ok(_) => return tracing::info!("the result came too late, or another runner was faster"),
-            Err(error) if error.is_transient() && now_ms() < lease.ends_at_ms => tokio::time::sleep(RETRY_DELAY).await,
-            Err(error) if request.report.is_some() && !error.is_transient() => {
-                // The server refused the result. Report the refusal as a failure of the check, so the staff can see why
-                // there is no result.
-                request.report = None;
+            Err(error) => error,
+        };
+        if !error.is_transient() {
+            tracing::warn!("the server refused a report: {error}");
+            key = new_key();
+            if request.report.take().is_some() || request.trial.take().is_some() {
+                // Report the refusal as a failure, which ends the lease.
                 request.failure = format!("the server refused the result: {error}");
-                key = new_key();
+                continue;
             }
-            Err(error) => return tracing::warn!("a result was not reported: {error}"),
+            delay = (delay * 2).min(MAX_RETRY_DELAY);
         }
+        if now_ms() >= ends_at_ms {
+            return tracing::warn!("a result was not reported: {error}");
+        }
+        tokio::time::sleep(delay).await;
     }
 }
 
@@ -137,5 +158,18 @@ mod tests {
     fn failure_sends_truncated_reason_without_report() {
         let sent = request(&v1::CheckLease::default(), &Verdict::TestsFailed("x".repeat(1 << 20)));
         assert!(sent.report.is_none() && sent.failure.len() < MAX_REASON_BYTES + 100);
+    }
+
+    #[tokio::test]
+    async fn refused_trial_is_given_back() {
+        let mut sent = Vec::new();
+        let call = |_, request: v1::ReportCheckRequest| {
+            sent.push((request.trial.is_some(), request.failure.contains("no room")));
+            let accepted = v1::ReportCheckResponse { accepted: true };
+            std::future::ready(if sent.len() < 3 { Err(Error::usage("no room")) } else { Ok(accepted) })
+        };
+        let trial = request(&v1::CheckLease::default(), &Verdict::Tried(Box::default()));
+        send_with(call, trial, i64::MAX, Duration::ZERO).await;
+        assert_eq!(sent, [(true, false), (false, true), (false, true)]);
     }
 }
