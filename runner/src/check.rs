@@ -120,7 +120,7 @@ impl Runner {
             return Ok(Outcome::Failed { reason, output: String::new() });
         }
         tools.add_stand_ins(&mut stage)?;
-        let outcome = tools.verify(&stage, bundle.contract.check(&stage)?, work.total)?;
+        let outcome = tools.verify(&stage, bundle.contract.check(&stage)?, work)?;
         Ok(match outcome {
             Outcome::Checked(mut report) => {
                 if history == Some(Unpacked::Missing) {

@@ -101,3 +101,10 @@ fn reports_missing_python_module() {
     let script = format!("grep -q Hello submission/hello.sh && python3 -m check50 2>/dev/null\n{ZERO}");
     assert_fails(&Fixture::new().autograder(&script).submission("hello.sh", "echo Hello"), "no `check50`");
 }
+
+/// Empty files never reach this download.
+#[test]
+fn reports_download_after_working_code() {
+    let fixture = classroom("grep -q Hello hello.sh && ./pip install six", "sh hello.sh");
+    assert_fails(&fixture.bundle("pip", "#!/bin/sh\necho No matching distribution found; exit 1"), "download failed");
+}

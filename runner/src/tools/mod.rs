@@ -10,14 +10,14 @@
 //!    interpreter.
 //! 3. A [`trial`] run on empty files detects failed downloads. It also detects missing tools that other programs try to
 //!    start.
-//!
-//! There is one exception. If the tests run a package manager, its complaint about the network counts in any run: the
-//! student may need a package that preparation didn't see. A student who fakes that gets no grade.
+//! 4. A student may need a package that preparation didn't see. So if the tests run a package manager, a network error
+//!    in the student's run counts, unless a [`replay`] without the student's code disproves it.
 //!
 //! A result with full points is always kept, since any missing tool did no harm.
 
 mod findings;
 mod needs;
+mod replay;
 mod shell;
 mod trial;
 
@@ -47,6 +47,8 @@ const STARTED: &str = ".lectern-missing-";
 const MISSING: &str = "The runner has no";
 /// How the reason for a failed download starts.
 const DOWNLOAD_FAILED: &str = "A download failed";
+/// Explains why a result counts despite a network error.
+const OWN_NETWORK_ERROR: &str = "A network error appears only when the submitted code runs. Programs have no network.";
 
 /// A script that prints each argument that isn't installed. An argument is a program name or `INTERPRETER MODULE`. `$0`
 /// holds extra folders for `PATH`.
@@ -138,8 +140,8 @@ impl<'a> Tools<'a> {
 
     /// Turns the outcome into a checker failure if a needed tool was missing or a download failed. An outcome with full
     /// points is kept as it is.
-    pub(crate) fn verify(&self, stage: &Workspace, outcome: Outcome, total: i64) -> Result<Outcome> {
-        if is_full(&outcome, total) {
+    pub(crate) fn verify(&self, stage: &Workspace, mut outcome: Outcome, work: &Work) -> Result<Outcome> {
+        if is_full(&outcome, work.total) {
             return Ok(outcome);
         }
         let temporary = stage.temporary()?;
@@ -153,7 +155,13 @@ impl<'a> Tools<'a> {
         let problem = match self.missing.iter().find(was_needed) {
             Some(name) => Some(Problem::Missing(name.rsplit(' ').next().unwrap_or(name).into())),
             None => match missed_download(&outcome).filter(|_| !self.bundle.needs.downloads.is_empty()) {
-                Some(line) => Some(Problem::Download(line)),
+                Some(line) if !self.downloads_succeed(work.folder, stage.limits())? => Some(Problem::Download(line)),
+                Some(_) => {
+                    if let Outcome::Checked(report) = &mut outcome {
+                        report.output = format!("{OWN_NETWORK_ERROR}\n{}", report.output).trim_end().into();
+                    }
+                    self.trial(stage.limits())?
+                }
                 None => self.trial(stage.limits())?,
             },
         };

@@ -67,7 +67,7 @@ const KNOWN_TOOLS: &[&str] = &[
     "yarn",
 ];
 /// Python packages that tests use. Any other missing module may be one that students have to write.
-pub const PYTHON_PACKAGES: [&str; 19] = [
+pub const PYTHON_PACKAGES: [&str; 20] = [
     "black",
     "check50",
     "coverage",
@@ -87,6 +87,7 @@ pub const PYTHON_PACKAGES: [&str; 19] = [
     "ruff",
     "scipy",
     "sklearn",
+    "timeout_decorator",
 ];
 
 /// Matches a Python call that starts a program or looks for one. Captures the function's name and its first string

@@ -104,9 +104,14 @@ fn lines(outcome: &Outcome) -> impl Iterator<Item = &str> {
     texts.into_iter().flat_map(|text| text.lines())
 }
 
+/// Returns true if the text says that a program couldn't reach the network.
+pub fn has_network_error(text: &str) -> bool {
+    NETWORK_ERRORS.iter().any(|error| text.contains(error))
+}
+
 /// Returns the first line that reports a failed download, unless the run got full points anyway.
 pub fn missed_download(outcome: &Outcome) -> Option<String> {
-    let line = lines(outcome).find(|line| NETWORK_ERRORS.iter().any(|error| line.contains(error)));
+    let line = lines(outcome).find(|line| has_network_error(line));
     line.filter(|_| !super::is_full(outcome, 0))
         .map(|line| truncate_middle(line.trim(), MAX_QUOTE_BYTES).replace('\n', " "))
 }
@@ -137,7 +142,7 @@ pub fn problem(
             words.find(|word| is_not_found && word.starts_with('/') && missing.contains(*word)).map(str::to_owned);
         // Ignore failed lookups of the sandbox's own host name. Some programs try that lookup and continue when it
         // fails.
-        let is_offline = NETWORK_ERRORS.iter().any(|error| line.contains(error)) && !line.contains("sandbox");
+        let is_offline = has_network_error(line) && !line.contains("sandbox");
         program.or(module).or(path).map(Problem::Missing).or_else(|| is_offline.then(|| download(line)))
     })
 }
