@@ -65,14 +65,23 @@ fn keeps_packages_but_not_solution() {
 
     let mut approved = fixture.command(&[with[0], with[1], "--allow-setup"]);
     assert_eq!(RunOutput::parse(&approved.env("PIP_INDEX_URL", serve_index()).output().unwrap()).score(), "5");
+    let fixture = fixture.submission("main.sh", "echo 'ERROR: No matching distribution found for another'");
+    assert_eq!(fixture.check(&with).score(), "0", "the program only printed the error");
     assert_no_grade(fixture.submission("requirements.txt", "another").check(&with));
 }
 
 #[test]
 fn correction_runs_no_setup() {
     let fixture = Fixture::new()
-        .bundle("setup.sh", "cp /autograder/source/copied.txt /opt/copy")
+        .bundle(
+            "setup.sh",
+            "cd source; cp copied.txt /opt/copy; ln linked ../link; echo >>appended; chmod 600 private; mv old new",
+        )
         .bundle("copied.txt", "1")
+        .bundle("linked", "1")
+        .bundle("appended", "1")
+        .bundle("private", "1")
+        .bundle("old/moved", "1")
         .bundle("score.sh", "echo 2")
         .autograder(r#"echo "{\"score\": $(cat /opt/copy)$(sh source/score.sh)}" > results/results.json"#)
         .submission("empty", "");
@@ -83,19 +92,16 @@ fn correction_runs_no_setup() {
 
     fs::write(fixture.path("bundle/score.sh"), "echo 3").unwrap();
     let corrected = read();
-    match runner.correct(&environment, &approved, &corrected).unwrap() {
-        Correction::Ready(ready) => {
-            let outcome = runner.check(&corrected, &ready, &Work::of(&fixture.path("submission")), &Limits::default());
-            assert!(matches!(&outcome, Ok(Outcome::Checked(report)) if report.score == 130_000), "{outcome:?}");
-        }
-        Correction::NeedsApproval(_) => {
-            let flags = rustix::fs::statvfs(fixture.path("state")).unwrap().f_flag;
-            assert!(flags.contains(rustix::fs::StatVfsMountFlags::NOATIME), "setup.sh didn't read score.sh");
-        }
-    }
+    let correction = runner.correct(&environment, &approved, &corrected).unwrap();
+    let Correction::Ready(ready) = correction else { panic!("{correction:?}") };
+    let outcome = runner.check(&corrected, &ready, &Work::of(&fixture.path("submission")), &Limits::default());
+    assert!(matches!(&outcome, Ok(Outcome::Checked(report)) if report.score == 130_000), "{outcome:?}");
 
-    // The environment has a copy of this file, which would be out of date.
-    fs::write(fixture.path("bundle/copied.txt"), "4").unwrap();
-    let stale = runner.correct(&environment, &approved, &read()).unwrap();
-    assert!(matches!(&stale, Correction::NeedsApproval(file) if file.ends_with("copied.txt")), "{stale:?}");
+    for name in ["copied.txt", "linked", "appended", "private", "old/moved", "added.py"] {
+        let path = fixture.path("bundle").join(name);
+        fs::write(&path, "4").unwrap();
+        let stale = runner.correct(&environment, &approved, &read()).unwrap();
+        assert!(matches!(&stale, Correction::NeedsApproval(file) if file.ends_with(name)), "{name}: {stale:?}");
+        fs::write(&path, "1").unwrap();
+    }
 }

@@ -1,59 +1,91 @@
 //! Puts corrected tests into the environment of the approved ones, without network access.
 //!
-//! That is only right if `setup.sh` didn't use the corrected files: it may have copied or compiled them. The files'
-//! access times show which ones it read. Where the file system records none, all files count as read.
+//! That is only right if `setup.sh` didn't use the corrected files: it may have copied, compiled or linked them. inotify
+//! shows which ones it left alone. All other files count as used. So do added and deleted files, because the script
+//! may have listed their folder.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File, FileTimes};
+use std::fs::{self, File};
 use std::io;
+use std::mem::MaybeUninit;
+use std::os::fd::OwnedFd;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::SystemTime;
 
 use lectern_cli::{Error, Result};
+use rustix::fs::inotify::{self, CreateFlags, ReadFlags, WatchFlags};
+use rustix::io::Errno;
 
 use super::Environment;
+use crate::hints::HINTS_FILE;
 use crate::state::remove;
 use crate::{Bundle, Runner};
 
-/// The file in an environment that lists the bundle's files that `setup.sh` didn't read.
-const UNREAD_FILE: &str = "unread.json";
+/// The file in an environment that lists the bundle's files that `setup.sh` didn't use.
+const UNUSED_FILE: &str = "unused.json";
 
 /// The result of reusing an approved environment for corrected tests.
 #[derive(Debug)]
 pub enum Correction {
     /// The environment with the corrected tests.
     Ready(Box<Environment>),
-    /// The preparation depends on this changed file, so it must run again.
+    /// The preparation may depend on this changed file, so it must run again.
     NeedsApproval(PathBuf),
 }
 
-/// Finds the files of a bundle that `setup.sh` doesn't read.
-pub(super) struct ReadWatch(Vec<PathBuf>);
+/// Finds the files of a bundle that `setup.sh` doesn't open, change, move or hard-link.
+pub(super) struct UseWatch {
+    inotify: Option<OwnedFd>,
+    /// The path and inode of each watched file, by its watch descriptor. Paths are relative to `/autograder`.
+    files: BTreeMap<i32, (PathBuf, u64)>,
+}
 
-impl ReadWatch {
-    /// Resets the access times of the environment's copy of the bundle.
+impl UseWatch {
+    /// Watches the environment's copy of the bundle.
     pub(super) fn start(environment: &Environment, bundle: &Bundle) -> Result<Self> {
-        let source = environment.autograder.join("source");
-        let names: Vec<PathBuf> = digests(bundle.folder())?.into_keys().collect();
-        let never = FileTimes::new().set_accessed(SystemTime::UNIX_EPOCH);
-        for path in names.iter().map(|name| source.join(name)).filter(|path| !path.is_symlink()) {
-            File::open(&path).and_then(|file| file.set_times(never)).map_err(|error| Error::io(&path, error))?;
-        }
-        Ok(Self(names))
+        let inotify = inotify::init(CreateFlags::CLOEXEC | CreateFlags::NONBLOCK).ok();
+        let watch = |name: PathBuf| {
+            let path = environment.autograder.join(&name);
+            let inode = inode(&path)?;
+            let flags = WatchFlags::ALL_EVENTS | WatchFlags::ONESHOT;
+            Some((inotify::add_watch(inotify.as_ref()?, &path, flags).ok()?, (name, inode)))
+        };
+        let names = digests(bundle.folder())?.into_keys().map(|name| Path::new("source").join(name));
+        let files = names.chain([PathBuf::from("run_autograder")]).filter_map(watch).collect();
+        Ok(Self { inotify, files })
     }
 
-    /// Stores the names of the files that are still in place and unread.
-    pub(super) fn save(self, environment: &Environment) -> Result<()> {
-        let source = environment.autograder.join("source");
-        let is_unread = |name: &Path| fs::symlink_metadata(source.join(name)).is_ok_and(|file| file.atime() == 0);
-        let has_access_times = !is_unread(Path::new("setup.sh"));
-        let unread: Vec<&str> =
-            self.0.iter().filter(|name| has_access_times && is_unread(name)).filter_map(|name| name.to_str()).collect();
-        let path = environment.folder.join(UNREAD_FILE);
-        fs::write(&path, serde_json::json!(unread).to_string()).map_err(|error| Error::io(&path, error))
+    /// Stores the paths of the files that are still in place and unused.
+    pub(super) fn save(mut self, environment: &Environment) -> Result<()> {
+        // `setup.sh` itself was certainly opened. If that wasn't reported, the file system reports nothing.
+        if !self.remove_used() || self.files.values().any(|(name, _)| name == Path::new("source/setup.sh")) {
+            self.files.clear();
+        }
+        self.files.retain(|_, (name, before)| inode(&environment.autograder.join(name)) == Some(*before));
+        let unused: Vec<&str> = self.files.values().filter_map(|(name, _)| name.to_str()).collect();
+        let path = environment.folder.join(UNUSED_FILE);
+        fs::write(&path, serde_json::json!(unused).to_string()).map_err(|error| Error::io(&path, error))
     }
+
+    /// Removes each file that has an event. Returns false if events were lost.
+    fn remove_used(&mut self) -> bool {
+        let Some(inotify) = &self.inotify else { return false };
+        let mut buffer = [MaybeUninit::uninit(); 4_096];
+        let mut events = inotify::Reader::new(inotify, &mut buffer);
+        loop {
+            match events.next() {
+                Ok(event) if event.events().contains(ReadFlags::QUEUE_OVERFLOW) => return false,
+                Ok(event) => drop(self.files.remove(&event.wd())),
+                Err(error) => return error == Errno::AGAIN,
+            }
+        }
+    }
+}
+
+/// Returns the inode number of a regular file.
+fn inode(path: &Path) -> Option<u64> {
+    fs::symlink_metadata(path).ok().filter(fs::Metadata::is_file).map(|file| file.ino())
 }
 
 impl Runner {
@@ -62,23 +94,15 @@ impl Runner {
         let (old, new) = (digests(approved.folder())?, digests(corrected.folder())?);
         let changed: BTreeSet<&PathBuf> =
             old.keys().chain(new.keys()).filter(|name| old.get(*name) != new.get(*name)).collect();
-        let unread = fs::read(environment.folder.join(UNREAD_FILE)).unwrap_or_default();
-        let unread: BTreeSet<PathBuf> = serde_json::from_slice(&unread).unwrap_or_default();
-        let was_read = |name: &Path| approved.setup.is_some() && old.contains_key(name) && !unread.contains(name);
-        // A script that read one file of a folder may have read all, and would now read the new one.
-        let is_beside_read = |name: &Path| {
-            let is_sibling =
-                |other: &&PathBuf| other.parent() == name.parent() && other.extension() == name.extension();
-            !old.contains_key(name) && old.keys().filter(is_sibling).any(|other| was_read(other))
+        let unused = fs::read(environment.folder.join(UNUSED_FILE)).unwrap_or_default();
+        let unused: BTreeSet<PathBuf> = serde_json::from_slice(&unused).unwrap_or_default();
+        let is_replaceable = |name: &Path| {
+            // `run_autograder` has a second copy, outside of `source`.
+            let is_copy_unused = name != Path::new("run_autograder") || unused.contains(name);
+            new.contains_key(name) && unused.contains(&Path::new("source").join(name)) && is_copy_unused
         };
-        // A script that read a whole folder would also read a new subfolder, or a new kind of file.
-        let is_in_read_folder = |name: &Path| {
-            let folder = name.ancestors().find(|folder| old.keys().any(|other| other.starts_with(folder)));
-            folder.is_some_and(|it| old.keys().filter(|other| other.starts_with(it)).all(|other| was_read(other)))
-        };
-        let is_used = |name: &Path| {
-            name == Path::new("setup.sh") || was_read(name) || is_beside_read(name) || is_in_read_folder(name)
-        };
+        let has_setup = approved.setup.is_some() || corrected.setup.is_some();
+        let is_used = |name: &Path| has_setup && name != Path::new(HINTS_FILE) && !is_replaceable(name);
         if let Some(name) = changed.iter().find(|name| is_used(name)) {
             return Ok(Correction::NeedsApproval((*name).clone()));
         }

@@ -127,7 +127,7 @@ impl Environment {
         let mut command = shell(SETUP_COMMAND);
         command.push("setup".into());
         command.extend(packages.iter().map(|package| package.as_str().into()));
-        let watch = correction::ReadWatch::start(self, bundle)?;
+        let watch = correction::UseWatch::start(self, bundle)?;
         let ended = Program {
             sandbox: &sandbox,
             command,

@@ -81,7 +81,7 @@ pub fn prepare(
             Correction::NeedsApproval(file) => {
                 let file = file.display();
                 return Err(Verdict::NeedsApproval(format!(
-                    "setup.sh uses `{file}`, which changed after its approval"
+                    "setup.sh may use `{file}`, which changed after its approval"
                 )));
             }
         }
@@ -134,5 +134,21 @@ impl PreparedBundle {
             pinned_image: system.pinned().unwrap_or_default().into(),
             ..v1::Trial::default()
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn recognises_legacy_checkers() {
+        use v1::TotalSource::{Reports, Solution, Unspecified};
+        for (source, total, expected) in
+            [(Unspecified, 0, true), (Reports, 5, true), (Reports, 0, false), (Solution, 5, false)]
+        {
+            let checker = v1::Checker { total_source: source.into(), total, ..v1::Checker::default() };
+            assert_eq!(is_legacy(&checker), expected, "{source:?} {total}");
+        }
     }
 }
