@@ -28,13 +28,19 @@ const ARCHIVE: &str = "autograde.tar";
 /// The folder in which Autolab's driver runs `make`.
 pub const DIRECTORY: &str = "/home/autograde/autolab";
 /// The methods of a lab's Ruby file that change its input or its scores. Only Autolab can run them.
-const HOOKS: [&str; 4] = ["autogradeInputFiles", "parseAutoresult", "modifySubmissionScores", "raw_score"];
-/// Packs the submitted files into the archive `$0`, unless the student submitted it, and then runs `make`.
-const PACK_AND_MAKE: &str = r#"[ -e "$0" ] || {
-    find . -mindepth 1 -maxdepth 1 ! -name Makefile ! -name autograde.tar -printf '%P\0' |
-        tar -caf "/tmp/$0" --null -T - && mv "/tmp/$0" .
-}
-exec make"#;
+const HOOKS: [&str; 5] =
+    ["autogradeInputFiles", "autogradeDone", "parseAutoresult", "modifySubmissionScores", "raw_score"];
+/// Packs the files in `/autograder/handin`, if there are any, into the archive `$0`. Then runs `make`, which would prefer
+/// a submitted `makefile` without `-f`.
+const PACK_AND_MAKE: &str = r#"[ ! -d /autograder/handin ] || (
+    archive=$PWD/$0
+    cd /autograder/handin || exit
+    case $0 in
+    *.zip) find . -mindepth 1 -maxdepth 1 -exec python3 -I -m zipfile -c "$archive" {} + ;;
+    *) find . -mindepth 1 -maxdepth 1 -printf '%P\0' | tar -caf "$archive" --null -T - ;;
+    esac
+) || exit
+exec make -f Makefile"#;
 
 /// Matches a key without quotes, which Autolab accepts in the line with the scores.
 static BARE_KEY: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"([a-zA-Z0-9]+):").expect("valid"));
@@ -65,7 +71,11 @@ impl Lab {
             let Some(name) = entry.name.to_str() else { continue };
             match name.rsplit_once('.') {
                 Some((_, "yml" | "yaml")) if lab.is_none() => {
-                    lab = read_text(folder, name)?.as_deref().and_then(Self::parse);
+                    let text = read_text(folder, name)?.unwrap_or_default();
+                    if !is_legacy && text.contains("handin_filename:") {
+                        parse_yaml(&text).map_err(|error| Error::local_file(format!("{name}: {error}")))?;
+                    }
+                    lab = Self::parse(&text).filter(|_| !is_legacy || text.contains("problems"));
                 }
                 Some((_, "rb")) if !is_legacy => {
                     let code = read_text(folder, name)?.unwrap_or_default();
@@ -94,22 +104,24 @@ impl Lab {
         self.problems.is_empty().then(|| note.to_owned()).into_iter().collect()
     }
 
-    /// Returns the expected file name if it is that of a tar archive.
+    /// Returns the expected file name if it is that of an archive.
     fn archive(&self) -> Option<&str> {
         self.file.as_deref().filter(|name| is_archive(name) && !name.contains('/'))
     }
 
-    /// Parses the lab's YAML file. Returns `None` if the file has no `problems` list and is therefore unrelated.
+    /// Parses the lab's YAML file. Returns `None` if the file has neither problems nor a file name.
     fn parse(text: &str) -> Option<Self> {
         let lab: Value = parse_yaml(text).ok()?;
-        let problems = lab.get("problems")?.as_array()?.iter();
-        let problems = problems.filter_map(|problem| {
+        let (file, problems) = (lab["general"]["handin_filename"].as_str(), lab["problems"].as_array());
+        if file.is_none() && problems.is_none() {
+            return None;
+        }
+        let problems = problems.into_iter().flatten().filter_map(|problem| {
             Some((
                 problem.get("name")?.as_str()?.to_owned(),
                 problem.get("max_score").and_then(parse_points).unwrap_or_default(),
             ))
         });
-        let file = lab.get("general").and_then(|general| general.get("handin_filename")?.as_str());
         let is_withheld = lab["autograder"]["release_score"] == false;
         Some(Self {
             file: file.map(str::to_owned),
@@ -121,7 +133,7 @@ impl Lab {
     }
 
     /// Copies the tests into the submission folder. If the submission is a single file, gives that file the name that
-    /// the tests expect.
+    /// the tests expect. If they expect an archive instead, moves the files aside for [`PACK_AND_MAKE`].
     pub fn prepare(&self, workspace: &Workspace) -> Result<()> {
         let submission = workspace.autograder().join("submission");
         let io_error = |error| Error::io(&submission, error);
@@ -133,13 +145,21 @@ impl Lab {
         {
             fs::rename(submission.join(&only.name), submission.join(name)).map_err(io_error)?;
         }
+        if self.archive().is_some_and(|name| fs::symlink_metadata(submission.join(name)).is_err()) {
+            let handin = workspace.autograder().join("handin");
+            fs::rename(&submission, &handin).map_err(io_error)?;
+            workspace.state().create_folder(&submission)?;
+            if self.is_legacy {
+                workspace.state().copy(&handin, &submission, true, &[])?;
+            }
+        }
         for (from, to) in [(MAKEFILE, "Makefile"), (ARCHIVE, ARCHIVE)] {
+            // The student may have submitted something with this name, so remove it first.
+            remove(&submission.join(to)).map_err(io_error)?;
             let content = match Folder::open(workspace.bundle.folder()).and_then(|bundle| bundle.open_file(from)) {
                 Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
                 opened => opened.map_err(|error| Error::io(from, error))?,
             };
-            // The student may have submitted a symlink or folder with this name, so remove it first.
-            remove(&submission.join(to)).map_err(io_error)?;
             workspace.state().write_from(&submission.join(to), content, false)?;
         }
         Ok(())
@@ -147,7 +167,7 @@ impl Lab {
 
     /// Runs `make` and parses the scores from its output.
     pub fn check(&self, workspace: &Workspace) -> Result<Outcome> {
-        let mut command = shell(if self.archive().is_some() { PACK_AND_MAKE } else { "exec make" });
+        let mut command = shell(PACK_AND_MAKE);
         command.extend(self.archive().map(Into::into));
         let ended = workspace.run(Step {
             command,
@@ -167,6 +187,7 @@ impl Lab {
                         let output = report.limit_reached.as_ref().map(ToString::to_string).unwrap_or_default();
                         let tests = self.problems.iter();
                         let tests = tests.map(|(name, points)| Test::new(&**name, *points, Status::Failed, &*output));
+                        let tests = tests.map(|test| Test { visibility: self.visibility, ..test });
                         Outcome::Checked(Report {
                             log,
                             limit_reached: report.limit_reached,
@@ -187,6 +208,9 @@ impl Lab {
             .map_err(|_| "the last line of its output has no scores")?;
         let scores =
             result.get("scores").and_then(Value::as_object).ok_or("the last line of its output has no `scores`")?;
+        if scores.is_empty() && !self.is_legacy {
+            return Err("its `scores` are empty".into());
+        }
         // If two problems have the same name, use the first.
         let problems: HashMap<&str, i64> =
             self.problems.iter().rev().map(|(name, points)| (&**name, *points)).collect();
@@ -212,7 +236,7 @@ impl Lab {
 }
 
 fn is_archive(name: &str) -> bool {
-    [".tar", ".tgz", ".tar.gz"].iter().any(|extension| name.ends_with(extension))
+    [".tar", ".tgz", ".tar.gz", ".zip"].iter().any(|extension| name.ends_with(extension))
 }
 
 /// Splits a text before its last non-empty line.
@@ -274,5 +298,15 @@ mod tests {
             r#"{"_presentation": "semantic", "stages": ["Run"], "Run": {"a": {"passed": false, "hint": "Try 0."}}}"#;
         let report = Lab::default().parse_scores(&format!("built\n{stages}\n{{scores: {{Sum: 2}}}}\n")).unwrap();
         assert_eq!((report.score, &*report.output), (20_000, "built\n\nRun\n  a: failed. Try 0."));
+    }
+
+    #[test]
+    fn file_name_needs_no_problems() {
+        assert_eq!(Lab::parse("general: {handin_filename: a.c}").unwrap().file.unwrap(), "a.c");
+    }
+
+    #[test]
+    fn empty_scores_are_no_result() {
+        assert!(Lab::default().parse_scores("{scores: {}}").is_err());
     }
 }
