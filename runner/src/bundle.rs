@@ -40,6 +40,8 @@ pub struct Bundle {
     pub(crate) needs: Needs,
     /// The instructor's hints for failed tests.
     pub(crate) hints: Hints,
+    /// See [`Bundle::read_legacy`].
+    pub(crate) is_legacy: bool,
 }
 
 impl Bundle {
@@ -99,6 +101,7 @@ impl Bundle {
             setup: setup.map(|bytes| String::from_utf8_lossy(&bytes).replace('\r', "")),
             digest: digest.finalize().to_hex().to_string(),
             needs: Needs::of(&contract, &folder).map_err(|error| Error::io(path, error))?,
+            is_legacy,
             contract,
             folder,
             scratch,

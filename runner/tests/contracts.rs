@@ -4,6 +4,7 @@ use std::fs;
 use std::process::Command;
 
 use crate::common::{Fixture, RunOutput};
+use lectern_runner::{Bundle, Limits, Machine, Outcome, Runner, System, Work};
 use serde_json::json;
 
 /// An autograder script that reports one test with full points.
@@ -245,4 +246,89 @@ fn autolab_lab_and_handin_can_be_tar_files() {
     fs::rename(tar, bundle).unwrap();
     let run = fixture.check(&[]);
     assert_eq!((run.score(), &run.run_info["output"]), ("3", &json!("feedback")));
+}
+
+#[test]
+fn submitted_makefile_does_not_replace_driver() {
+    let makefile = |score| format!("all:\n\t@echo '{{scores: {{Sum: {score}}}}}'\n");
+    let fixture = Fixture::new().bundle("autograde-Makefile", &makefile(1)).submission("makefile", &makefile(9));
+    assert_eq!(fixture.check(&[]).score(), "1");
+}
+
+#[test]
+fn autolab_archive_keeps_submitted_makefile() {
+    for (name, unpack) in [("a.tgz", "tar -xf a.tgz -C src"), ("a.zip", "python3 -m zipfile -e a.zip src")] {
+        let fixture = Fixture::new()
+            .bundle("autograde-Makefile", &format!("all:\n\tmkdir src && {unpack} && make -sC src\n"))
+            .bundle("lab.yml", &format!("general:\n  handin_filename: {name}"))
+            .submission("Makefile", "all:\n\tcat src/score\n")
+            .submission("src/score", "{scores: {Sum: 3}}");
+        assert_eq!(fixture.check(&[]).score(), "3", "{name}");
+    }
+}
+
+#[test]
+fn condition_sees_earlier_steps() {
+    let steps = json!([
+        {"id": "java", "uses": "actions/setup-java@v4"},
+        {"id": "old", "run": "echo ::set-output name=found::yes; false", "continue-on-error": "${{ true }}"},
+        {"run": "touch built", "if": "steps.java.outcome == 'success' && steps.old.outputs.found == 'yes'"},
+    ]);
+    assert_eq!(Fixture::new().bundle("classroom.yml", &workflow(&steps, "test -e built")).check(&[]).score(), "4");
+}
+
+/// Returns a bundle with the Python grader, whose `*_test.py` files have a passed, a failed and a skipped test.
+///
+/// Few systems have pytest. A stand-in joins the test files into its report, and ends with `exit_code`.
+fn python_grader(exit_code: u8) -> Fixture {
+    let with = json!({"max-score": 6, "setup-command": "export PATH=$PWD/bin:$PATH; false"});
+    let step = json!({"name": "all", "uses": "classroom-resources/autograding-python-grader@v1", "with": with});
+    let pytest = format!("#!/bin/sh\nreport=${{4#--junitxml=}}; shift 4; cat \"$@\" >$report; exit {exit_code}");
+    Fixture::new()
+        .bundle("classroom.yml", &json!({"jobs": {"a": {"steps": [step]}}}).to_string())
+        .bundle("bin/python3", &pytest)
+        .bundle("a_test.py", "<testcase name='a'/><testcase name='b'><failure/></testcase>")
+        .bundle("more tests/c_test.py", "<testcase name='c'><skipped message='no garbage collection'/></testcase>")
+        .submission("test_own.py", "<testcase name='d'/>")
+}
+
+#[test]
+fn python_grader_shares_points() {
+    assert_eq!(python_grader(1).check(&[]).score(), "4");
+    assert_eq!(python_grader(2).check(&[]).score(), "0", "pytest was interrupted");
+}
+
+/// Returns the score of a checker that was set with release 0.2.
+fn legacy_score(fixture: &Fixture) -> String {
+    let runner = Runner::new(Machine::find().unwrap(), &fixture.path("state"), System::Host).unwrap();
+    let bundle = Bundle::read_legacy(&fixture.path("bundle"), runner.state()).unwrap();
+    let environment = runner.environment(&bundle, &System::Host).unwrap();
+    match runner.check(&bundle, &environment, &Work::of(&fixture.path("submission")), &Limits::default()).unwrap() {
+        Outcome::Checked(report) => lectern_grading::points::format(report.score),
+        Outcome::Failed { reason, .. } => reason,
+    }
+}
+
+#[test]
+fn legacy_checker_keeps_its_scoring() {
+    let with = |name, text: &str| Fixture::new().bundle(name, text);
+    let lab = with("autograde-Makefile", "all:\n\t@echo '{\"scores\": {\"Sum\": 3}}'\n");
+    for (fixture, legacy, current) in [
+        (python_grader(1), "2", Some("4")),
+        (with("autograding.json", r#"{"tests": [{"name": "no points", "run": "true"}]}"#), "0", Some("1")),
+        (with("classroom.yml", &workflow(&json!([{"uses": "some/action@v1"}]), "true")), "4", None),
+        (lab.bundle("lab.rb", "def raw_score"), "3", None),
+    ] {
+        let run = fixture.check(&[]);
+        assert_eq!((&*legacy_score(&fixture), run.outcome["score"].as_str()), (legacy, current));
+    }
+}
+
+#[test]
+fn all_junit_reports_count() {
+    let fixture = Fixture::new().autograder(
+        r#"cd results; echo '<testcase name="a"/>' | tee a.xml b.xml; echo '<testcase time="0"/>' >c.xml; echo ok >d.tap"#,
+    );
+    let run = fixture.check(&[]);
+    assert_eq!((run.score(), &run.outcome["max_score"], &*legacy_score(&fixture)), ("2", &json!("3"), "1"));
 }

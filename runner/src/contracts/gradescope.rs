@@ -81,7 +81,7 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
     let (files, mut limit_reached) = (workspace.files()?, ended.limit_reached);
     let parsed = match files.read("results/results.json", MAX_RESULT_BYTES) {
         Ok(Some(bytes)) => parse(&bytes),
-        Ok(None) => reports::find(&files),
+        Ok(None) => reports::find(&files, workspace.bundle.is_legacy),
         Err(error) => {
             // Checkers copy the student's output into the result, so treat an oversized result as the submission's
             // fault.
@@ -105,7 +105,7 @@ pub fn check(workspace: &Workspace) -> Result<Outcome> {
 }
 
 /// Parses `results.json`, in either Gradescope's or check50's format.
-fn parse(bytes: &[u8]) -> Parsed<Report> {
+pub fn parse(bytes: &[u8]) -> Parsed<Report> {
     let too_large = |why: String| format!("results.json is too large: {why}");
     size::check_json(bytes).map_err(too_large)?;
     // Students' output ends up in the file, and may not be UTF-8.

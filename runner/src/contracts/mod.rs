@@ -15,6 +15,10 @@ use lectern_cli::{Error, Result};
 use crate::check::{Work, Workspace};
 use crate::safe_folder::Folder;
 use crate::{Outcome, StateDir};
+pub use classroom::workflow_refusals;
+
+pub use gradescope::parse as parse_results;
+pub use reports::{junit as parse_junit, tap as parse_tap};
 
 /// The maximum size of a bundle's test definition file, in bytes.
 const MAX_TEXT_BYTES: u64 = 1 << 20;

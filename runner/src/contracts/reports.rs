@@ -15,26 +15,38 @@ use crate::safe_folder::Folder;
 use crate::{Report, Status, Test};
 
 const POINT: i64 = lectern_grading::points::POINT;
-/// The maximum size of a report, in bytes.
+/// The maximum size of all reports together, in bytes.
 const MAX_REPORT_BYTES: u64 = 16 << 20;
 
-/// Parses the first `.xml` or `.tap` report in the `results` folder.
-pub fn find(files: &Folder) -> Result<Report, String> {
+/// Parses the `.xml` and `.tap` reports in the `results` folder. Maven and Gradle write one for each class.
+///
+/// Only the format of the first report with tests counts, since a tool may write the same tests in both. A legacy
+/// checker uses only that report.
+pub fn find(files: &Folder, is_legacy: bool) -> Result<Report, String> {
     let results = files.open_folder("results".as_ref()).map_err(|error| format!("no folder for results: {error}"))?;
+    let (mut tests, mut format, mut remaining_bytes) = (Vec::new(), String::new(), MAX_REPORT_BYTES);
     for entry in results.entries().map_err(|error| error.to_string())? {
         let name = entry.name.to_string_lossy().into_owned();
-        let parse: fn(&str) -> Result<Vec<Test>, String> = match name.rsplit_once('.') {
-            Some((_, "xml")) => junit,
-            Some((_, "tap")) => tap,
-            _ => continue,
-        };
+        let Some((_, extension @ ("xml" | "tap"))) = name.rsplit_once('.') else { continue };
+        if !tests.is_empty() && (is_legacy || extension != format) {
+            continue;
+        }
+        extension.clone_into(&mut format);
         let bytes =
-            results.read(&entry.name, MAX_REPORT_BYTES).map_err(|error| format!("{name} can't be used: {error}"))?;
-        let tests =
-            parse(&String::from_utf8_lossy(&bytes.unwrap_or_default())).map_err(|error| format!("{name}: {error}"))?;
-        return if tests.is_empty() { Err(format!("{name} has no tests")) } else { Ok(Report::from_tests(tests)) };
+            results.read(&entry.name, remaining_bytes).map_err(|error| format!("{name} can't be used: {error}"))?;
+        let bytes = bytes.unwrap_or_default();
+        remaining_bytes = remaining_bytes.saturating_sub(bytes.len() as u64);
+        let parse = if extension == "xml" { junit } else { tap };
+        tests.extend(parse(&String::from_utf8_lossy(&bytes)).map_err(|error| format!("{name}: {error}"))?);
+        check_tests(tests.len())?;
     }
-    Err("run_autograder wrote neither results.json nor a report that ends with .xml or .tap".into())
+    if format.is_empty() {
+        Err("run_autograder wrote neither results.json nor a report that ends with .xml or .tap".into())
+    } else if tests.is_empty() {
+        Err(format!("the .{format} report has no tests"))
+    } else {
+        Ok(Report::from_tests(tests))
+    }
 }
 
 /// Parses the output of `check50 -o json`. Returns `None` if the JSON is in another format.
@@ -84,8 +96,12 @@ pub fn junit_with(xml: &str, skipped: Status) -> Result<Vec<Test>, String> {
             Event::Eof => return Ok(tests),
             Event::Start(tag) | Event::Empty(tag) => {
                 match tag.local_name().as_ref() {
+                    // pytest leaves an interrupted test without a name or a failure.
+                    "testcase" if attribute(&tag, "name").is_empty() => {
+                        tests.push(Test::new("Interrupted test", POINT, Status::Failed, ""));
+                    }
                     "testcase" => tests.push(Test::new(attribute(&tag, "name"), POINT, Status::Passed, "")),
-                    "skipped" if skipped == Status::Passed && !attribute(&tag, "message").contains("collection") => {}
+                    "skipped" if skipped == Status::Passed && attribute(&tag, "message") != "collection skipped" => {}
                     "failure" | "error" | "skipped" => {
                         if let Some(test) = tests.last_mut() {
                             (test.score, test.status) = (0, Status::Failed);

@@ -3,7 +3,7 @@
 //!
 //! See <https://docs.github.com/en/actions/reference/workflows-and-actions/expressions>.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use fancy_regex::Regex;
@@ -40,6 +40,8 @@ pub struct Context {
     pub variables: BTreeMap<String, String>,
     /// The `steps` and `matrix` contexts, by their whole path in lower case.
     pub properties: BTreeMap<String, String>,
+    /// The ids of the steps that use an action, in lower case.
+    pub action_ids: BTreeSet<String>,
     /// True if a step has failed.
     pub has_failed: bool,
 }
@@ -63,28 +65,39 @@ impl Context {
     pub fn allows(&self, condition: &str) -> Parsed<bool> {
         let condition = condition.trim();
         let condition = condition.strip_prefix("${{").and_then(|it| it.strip_suffix("}}")).unwrap_or(condition);
-        let has_status = STATUS_FUNCTIONS.iter().any(|name| condition.contains(&format!("{name}(")));
+        let has_status = tokens(condition).iter().any(|token| STATUS_FUNCTIONS.contains(token));
         let is_met = condition.is_empty() || is_truthy(&self.evaluate(condition)?);
         Ok(is_met && (has_status || !self.has_failed))
     }
 
     fn evaluate(&self, expression: &str) -> Parsed<Value> {
-        let tokens: Vec<&str> = TOKEN.find_iter(expression).flatten().map(|token| token.as_str()).collect();
+        let tokens = tokens(expression);
         let mut parser = Parser { context: self, tokens: &tokens };
         let value = if tokens.len() > MAX_TOKENS { None } else { parser.or() };
         value.filter(|_| parser.tokens.is_empty()).ok_or_else(|| format!("`{}` needs GitHub", expression.trim()))
+    }
+
+    /// Returns true for an output that only GitHub can compute. An empty `cache-hit` is right, since nothing is cached.
+    fn is_action_output(&self, path: &str) -> bool {
+        let output = path.strip_prefix("steps.").and_then(|rest| rest.split_once(".outputs."));
+        output.is_some_and(|(id, name)| self.action_ids.contains(id) && name != "cache-hit")
     }
 
     fn property(&self, path: &str) -> Option<Value> {
         let lower = path.to_ascii_lowercase();
         let found = match path.split_once('.')? {
             ("env", name) => self.variables.get(name),
+            ("steps", _) if self.is_action_output(&lower) => return None,
             ("steps", _) => self.properties.get(&lower),
             ("matrix", _) => Some(self.properties.get(&lower)?),
             _ => return CONSTANTS.iter().find(|constant| constant.0 == lower).map(|constant| constant.2.into()),
         };
         Some(found.map_or(Value::Null, |text| text.as_str().into()))
     }
+}
+
+fn tokens(expression: &str) -> Vec<&str> {
+    TOKEN.find_iter(expression).flatten().map(|token| token.as_str()).collect()
 }
 
 /// A recursive descent parser that evaluates as it reads. Its methods return `None` for unsupported input.
@@ -193,7 +206,40 @@ fn is_truthy(value: &Value) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
     use super::*;
+
+    /// Generates conditions without status functions, together with their truth values.
+    fn conditions() -> impl Strategy<Value = (String, bool)> {
+        let text = r"([a'!&|() é]|always\(\)){0,4}"
+            .prop_map(|text| (format!("'{}'", text.replace('\'', "''")), !text.is_empty()));
+        let number = (-2..3_i32).prop_map(|number| (number.to_string(), number != 0));
+        prop_oneof![text, number, Just(("env.UNSET".to_owned(), false))].prop_recursive(3, 27, 3, |inner| {
+            (inner.clone(), inner.clone(), inner, 0..4).prop_map(|(a, b, c, form)| match form {
+                0 => (format!("!{}", a.0), !a.1),
+                1 => (format!("({} || {} && {})", a.0, b.0, c.0), a.1 || (b.1 && c.1)),
+                2 => (format!("({}&&{}||{})", a.0, b.0, c.0), (a.1 && b.1) || c.1),
+                _ => (format!("({} && !{} != !{})", a.0, b.0, c.0), a.1 && b.1 != c.1),
+            })
+        })
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+
+        #[test]
+        fn conditions_follow_boolean_logic((condition, expected) in conditions()) {
+            prop_assert_eq!(Context::default().allows(&condition), Ok(expected));
+            prop_assert_eq!(Context { has_failed: true, ..Context::default() }.allows(&condition), Ok(false));
+        }
+
+        #[test]
+        fn random_tokens_never_panic(text in r"(\$\{\{|\}\}|['()!, .é1-]|==|&&|contains|env|steps){0,12}") {
+            let _ = (Context::default().allows(&text), Context::default().expand(&text));
+        }
+    }
 
     #[test]
     fn evaluates_conditions() {

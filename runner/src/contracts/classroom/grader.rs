@@ -158,9 +158,8 @@ impl Grader {
     }
 
     fn regex(&self) -> Parsed<Regex> {
-        // In JavaScript, `\<` and `\>` are no word boundaries, and `[^]` matches any character.
-        let pattern = self.expected.replace("\\<", "<").replace("\\>", ">").replace("[^]", "[\\s\\S]");
-        Regex::new(&pattern).map_err(|error| format!("The expression `{}` can't be used: {error}", self.expected))
+        Regex::new(&from_javascript(&self.expected))
+            .map_err(|error| format!("The expression `{}` can't be used: {error}", self.expected))
     }
 
     /// Returns the result of this test if it failed with `output`.
@@ -215,8 +214,10 @@ impl Grader {
         let tests = report
             .and_then(|report| reports::junit_with(&String::from_utf8_lossy(&report.unwrap_or_default()), skipped));
         let output = format!("{}{}", ended.output.text(), describe_failure(ended).unwrap_or_default());
+        // The report of an interrupted run omits the remaining tests, so the first ones would share all points.
+        let is_interrupted = ended.code > 1 && !job.workspace.bundle.is_legacy;
         Ok(match tests {
-            Ok(tests) if tests.is_empty() => self.failed(output),
+            Ok(tests) if tests.is_empty() || is_interrupted => self.failed(output),
             Ok(tests) => {
                 let shares = shares(self.points, tests.len());
                 tests
@@ -246,6 +247,31 @@ impl Grader {
         };
         (!is_match).then(|| format!("Expected:\n{expected}\nActual:\n{actual}"))
     }
+}
+
+/// Rewrites the parts of a JavaScript regex that would mean something else in Rust.
+fn from_javascript(pattern: &str) -> String {
+    let (mut rewritten, mut chars, mut in_class) = (String::new(), pattern.chars(), false);
+    while let Some(next) = chars.next() {
+        match next {
+            '\\' => match chars.next() {
+                // Rust has word boundaries with these names.
+                Some(bracket @ ('<' | '>')) => rewritten.push(bracket),
+                escaped => rewritten.extend(std::iter::once(next).chain(escaped)),
+            },
+            // Rust has nested classes and set operators. A class such as `[:digit:]` can only be meant as one.
+            '[' | '&' | '~' if in_class && !chars.as_str().starts_with(':') => rewritten.extend(['\\', next]),
+            '[' if chars.as_str().starts_with("^]") => {
+                chars.nth(1);
+                rewritten.push_str(r"[\s\S]");
+            }
+            _ => {
+                in_class = next == '[' || (in_class && next != ']');
+                rewritten.push(next);
+            }
+        }
+    }
+    rewritten
 }
 
 /// Splits `points` into `count` even shares that add up exactly.
@@ -305,5 +331,14 @@ mod tests {
         let shares = shares(1_000_000, 7);
         assert_eq!(shares.iter().sum::<i64>(), 1_000_000);
         assert!(shares.iter().all(|share| (142_857..=142_858).contains(share)));
+    }
+
+    #[test]
+    fn regex_follows_javascript() {
+        for (regex, output) in
+            [(r"\<a\>", "<a>"), (r"a\\>", r"a\>"), ("a[^]b", "a\nb"), ("^[[(]1[)]]$", "[1)]"), ("[a&&b]", "&")]
+        {
+            assert_eq!(comparing("regex", regex).unwrap().mismatch(output), None, "{regex}");
+        }
     }
 }

@@ -178,6 +178,11 @@ impl Tests {
     }
 }
 
+/// Returns the reasons why a GitHub Classroom workflow can't run. This reads no files, so it suits fuzzing.
+pub fn workflow_refusals(text: &str) -> Vec<String> {
+    Workflow::parse(text, &|| Ok(Vec::new())).map_or_else(|error| vec![error], |workflow| workflow.refusals)
+}
+
 /// Returns the text of a workflow that runs `autograding.json`, but isn't called `classroom.yml`.
 fn find_renamed_workflow(folder: &Folder) -> Result<Option<String>> {
     let entries = folder.open_folder(WORKFLOW_FOLDER.as_ref()).and_then(|workflows| workflows.entries());

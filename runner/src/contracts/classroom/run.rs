@@ -77,7 +77,7 @@ impl<'a, 'w> JobRun<'a, 'w> {
 
     /// Runs a job. If a step fails, the tests that are skipped as a result fail with that step's output.
     pub fn run_job(&mut self, job: &Job) -> Result<()> {
-        let mut context = Context { properties: job.matrix.clone(), ..Context::default() };
+        let mut context = Context { properties: job.properties.clone(), ..Context::default() };
         context.variables = with_variables(&context, &job.variables).variables;
         let mut why_skipped = "The workflow skipped this test.".to_owned();
         self.path.clear();
@@ -144,7 +144,7 @@ impl<'a, 'w> JobRun<'a, 'w> {
         for line in added_path.lines().filter(|line| !line.is_empty()) {
             self.path.insert_str(0, &format!("{line}:"));
         }
-        for (name, value) in parse_assignments(&outputs) {
+        for (name, value) in printed_outputs(&ended.output.text()).chain(parse_assignments(&outputs)) {
             job.properties.insert(format!("steps.{}.outputs.{}", step.id, name.to_ascii_lowercase()), value);
         }
         Ok(describe_failure(&ended).map(|failure| {
@@ -193,6 +193,13 @@ fn with_variables(context: &Context, variables: &[(String, String)]) -> Context 
         }
     }
     context
+}
+
+/// Returns the outputs that a step set with the older `::set-output` command.
+fn printed_outputs(text: &str) -> impl Iterator<Item = (String, String)> {
+    let outputs = text.lines().filter_map(|line| line.strip_prefix("::set-output name=")?.split_once("::"));
+    let unescape = |value: &str| value.replace('\0', "").replace("%0A", "\n").replace("%0D", "\r").replace("%25", "%");
+    outputs.map(move |(name, value)| (name.to_owned(), unescape(value)))
 }
 
 /// Parses lines of `NAME=value`, and values of several lines that start with `NAME<<DELIMITER`.

@@ -41,8 +41,8 @@ pub struct Workflow {
 pub struct Job {
     /// The `env` of the workflow and the job, with unexpanded values.
     pub variables: Vec<(String, String)>,
-    /// The `matrix` context.
-    pub matrix: BTreeMap<String, String>,
+    /// The `matrix` context, and the outcomes of the skipped actions.
+    pub properties: BTreeMap<String, String>,
     pub steps: Vec<JobStep>,
 }
 
@@ -95,11 +95,22 @@ impl Workflow {
                 continue;
             };
             let mut parsed = workflow.job_settings(&file, name, job);
-            let context = Context { properties: parsed.matrix.clone(), ..Context::default() };
+            let action_ids = steps.iter().filter(|step| !step["uses"].is_null()).map(step_id).collect();
+            let context = Context { properties: parsed.properties.clone(), action_ids, ..Context::default() };
             let reported = reported_ids(steps);
+            for step in steps.iter().filter(|step| !is_test(step) && reported.contains(&step_id(step))) {
+                workflow
+                    .refusals
+                    .push(format!("the step `{}` reports its own score; use one of GitHub's graders", step_name(step)));
+            }
             for step in &steps[..=last_test] {
-                let Some(mut action) = workflow.action(step, [job, &file], &context, list)? else { continue };
-                let (name, id) = (step_name(step), string_field(step, "id")?.to_ascii_lowercase());
+                let (name, id) = (step_name(step), step_id(step));
+                let Some(mut action) = workflow.action(step, [job, &file], &context, list)? else {
+                    for key in ["outcome", "conclusion"] {
+                        parsed.properties.insert(format!("steps.{id}.{key}"), "success".into());
+                    }
+                    continue;
+                };
                 if let Action::Grader(grader) = &mut action {
                     grader.is_reported = reported.is_empty() || reported.contains(&id);
                     if !grader.is_reported {
@@ -107,7 +118,11 @@ impl Workflow {
                     }
                 }
                 let (condition, variables) = (string_field(step, "if")?, variables(step));
-                let continues_on_error = string_field(step, "continue-on-error")? == "true";
+                let continues_on_error =
+                    context.expand(&string_field(step, "continue-on-error")?)?.eq_ignore_ascii_case("true");
+                if condition.contains("github.") && is_never_met(&condition, &context) {
+                    workflow.notes.push(format!("`{name}` is skipped, because `{condition}` is false here."));
+                }
                 let step = JobStep { name, id, condition, variables, continues_on_error, action };
                 if let Err(reason) = step.validate(&context) {
                     workflow.refusals.push(format!("the step `{}` can't run: {reason}", step.name));
@@ -120,7 +135,7 @@ impl Workflow {
             workflow.jobs.push(parsed);
         }
         if workflow.jobs.len() > 1 {
-            workflow.notes.push("The jobs run one after another, in the same folder.".into());
+            workflow.notes.push("All jobs with graders run, in the same folder. Their points add up.".into());
         }
         Ok(workflow)
     }
@@ -143,6 +158,11 @@ impl Workflow {
         if machine.contains("windows") || machine.contains("macos") {
             refuse(&format!("needs {machine}, but runners use Linux"));
         }
+        let condition = string_field(job, "if").unwrap_or_default();
+        // A condition on `github` usually selects students' pushes, whose names Lectern can't know.
+        if !condition.contains("github.") && is_never_met(&condition, &context) {
+            refuse("is turned off by its `if`; delete the job or the condition");
+        }
         if !job["services"].is_null() {
             refuse("needs `services`; start them in the test's command instead");
         }
@@ -157,7 +177,7 @@ impl Workflow {
             }
             is_known
         });
-        Job { variables: all, matrix, steps: Vec::new() }
+        Job { variables: all, properties: matrix, steps: Vec::new() }
     }
 
     /// Returns a step's work, or `None` if the step is skipped or refused. `parents` are the job and the workflow.
@@ -186,15 +206,24 @@ impl Workflow {
             return Ok(Some(Action::List(list()?)));
         }
         if is_test(step) {
+            let note = format!("{action} is scored like GitHub's own grader. Any changes to its code are ignored.");
+            let is_original = action.starts_with("classroom-resources/") || action.starts_with("education/");
+            if !is_original && !self.notes.contains(&note) {
+                self.notes.push(note);
+            }
             return Ok(Some(Action::Grader(Grader::of_action(&action, &name, with)?)));
         }
         if action == "actions/checkout" {
             if let Some(input) = ["repository", "path"].into_iter().find(|input| !with[*input].is_null()) {
                 self.refusals.push(format!("the step `{name}` sets `{input}`; put those files into the bundle"));
+            } else if let Some(branch) =
+                with["ref"].as_str().filter(|it| !it.contains("${{") && !matches!(*it, "main" | "master"))
+            {
+                self.refusals.push(format!("the step `{name}` checks out `{branch}`; put those files into the bundle"));
             } else if string_field(with, "fetch-depth")? == "0" {
                 self.notes.push("The workflow fetches the git history. If the tests read it, use --history.".into());
             }
-        } else if action.contains("/setup") || action.contains("toolchain") {
+        } else if !action.starts_with("./") && (action.contains("/setup") || action.contains("toolchain")) {
             let inputs = with.as_object().into_iter().flatten();
             let versions = inputs.filter(|(key, _)| key.ends_with("version") || *key == "toolchain");
             let versions: Vec<String> = versions
@@ -224,8 +253,8 @@ impl JobStep {
 
     /// Fails if the step depends on something that only GitHub has.
     fn validate(&self, context: &Context) -> Parsed<()> {
-        let is_constant = !self.condition.contains("steps.") && !self.condition.contains("env.");
-        if !context.allows(&self.condition)? && is_constant && !self.graders().is_empty() {
+        context.allows(&self.condition)?;
+        if is_never_met(&self.condition, context) && !self.graders().is_empty() {
             return Err(format!("`{}` is false for a push to main", self.condition));
         }
         match &self.action {
@@ -241,9 +270,16 @@ impl JobStep {
     }
 }
 
+/// Returns true if a condition is false in every run without a failed step.
+fn is_never_met(condition: &str, context: &Context) -> bool {
+    !condition.contains("steps.") && !condition.contains("env.") && context.allows(condition) == Ok(false)
+}
+
 /// Fails if a script leaves a program running for later commands. Each command has its own sandbox, which ends with it.
 pub fn require_foreground(script: &str) -> Parsed<()> {
-    let is_background = |line: &&str| line.trim_end().ends_with(" &") || line.contains(" & sleep");
+    let is_background = |line: &&str| {
+        line.trim_end().strip_suffix('&').is_some_and(|rest| !rest.ends_with('&')) || line.contains(" & sleep")
+    };
     match script.lines().find(is_background) {
         Some(line) if !script.contains("kill") && !script.contains("wait") => {
             Err(format!("`{}` would end before the next command; move it into the test's command", line.trim()))
@@ -261,6 +297,10 @@ fn is_test(step: &Value) -> bool {
     let action = action_name(step);
     action == "education/autograding"
         || ["io", "command", "python"].iter().any(|kind| action.contains(&format!("/autograding-{kind}-grader")))
+}
+
+fn step_id(step: &Value) -> String {
+    string_field(step, "id").unwrap_or_default().to_ascii_lowercase()
 }
 
 fn step_name(step: &Value) -> String {
@@ -314,6 +354,10 @@ mod tests {
         for (step, expected) in [
             ("{uses: docker/login-action@v3}", "docker/login-action"),
             ("{run: 'deploy ${{ secrets.KEY }}'}", "secrets.KEY"),
+            ("{run: './server&'}", "./server&"),
+            ("{uses: ./.github/actions/setup}", "actions/setup"),
+            ("{uses: actions/checkout@v4, with: {ref: tests}}", "`tests`"),
+            ("{id: py, uses: actions/setup-python@v5}, {run: '${{ steps.py.outputs.python-path }}'}", "python-path"),
             ("{run: dir, shell: pwsh}", "pwsh"),
             ("{run: 'npm start &'}", "npm start &"),
             ("{uses: actions/checkout@v4, with: {repository: a/b}}", "repository"),
@@ -349,5 +393,25 @@ mod tests {
         let workflow = parse(&format!("{{uses: a/autograding-io-grader@v1, with: {with}}}"));
         let grader = &workflow.jobs[0].steps[0].graders()[0];
         assert_eq!((&*grader.input, &*grader.expected), ("y", "No"));
+    }
+
+    #[test]
+    fn refuses_score_from_script() {
+        let reporter = "{uses: a/autograding-grading-reporter@v1, with: {runners: own}, \
+                        env: {OWN_RESULTS: '${{steps.own.outputs.result}}'}}";
+        let workflow = parse(&format!("{TEST}, {{id: own, run: ./style}}, {reporter}"));
+        assert!(workflow.refusals[0].contains("`./style` reports its own score"), "{workflow:?}");
+    }
+
+    #[test]
+    fn refuses_disabled_job() {
+        let workflow = Workflow::parse(&format!("jobs: {{a: {{if: false, steps: [{TEST}]}}}}"), &|| Ok(Vec::new()));
+        assert!(workflow.unwrap().refusals[0].contains("turned off"));
+    }
+
+    #[test]
+    fn notes_skipped_step_and_fork() {
+        let notes = parse(&format!("{{run: make, if: github.ref_name == 'master'}}, {TEST}")).notes;
+        assert!(notes[0].contains("`make` is skipped") && notes[1].contains("GitHub's own grader"), "{notes:?}");
     }
 }
