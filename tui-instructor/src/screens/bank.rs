@@ -152,7 +152,17 @@ impl BankScreen {
 
     fn toggle_practice(&mut self, item: &v1::Item, cx: &mut Cx<'_>) {
         let (course, items, withdraw) = (self.course.clone(), vec![item.number], item.practice);
-        self.change.send(Change::ReleaseItems(v1::ReleaseItemsRequest { course, items, withdraw }), cx);
+        let change = Change::ReleaseItems(v1::ReleaseItemsRequest { course, items, withdraw });
+        if withdraw {
+            return self.change.send(change, cx);
+        }
+        let prompt = item.content.as_ref().map(|content| first_line(&content.prompt)).unwrap_or_default();
+        let question = Confirm {
+            question: format!("Release question {} ({prompt}) for practice?", item.number),
+            consequence: "Students who practise it will see its answer.".into(),
+            yes: "release".into(),
+        };
+        self.change.ask(question, change, cx);
     }
 
     fn confirm_approve(&mut self, item: &v1::Item, cx: &mut Cx<'_>) {

@@ -97,3 +97,13 @@ fn question_can_be_regraded_to_accept_another_answer() {
     keys(&mut program, &mut fake, "tab r");
     program.assert_shows("Press tab and select a question");
 }
+
+/// On the grading screen, `p` only moves. Here it would give away an answer.
+#[test]
+fn releasing_question_needs_confirming() {
+    let (mut program, mut fake) = start_and_press("enter b p");
+    program.assert_shows("Release question 1");
+    assert!(fake.changes.is_empty());
+    keys(&mut program, &mut fake, "y");
+    assert!(matches!(&fake.changes[..], [Change::ReleaseItems(request)] if !request.withdraw));
+}
