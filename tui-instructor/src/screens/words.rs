@@ -101,6 +101,15 @@ pub fn with_selected(heading: &str, selected: usize) -> String {
     if selected == 0 { heading.to_owned() } else { format!("{heading}: {selected} selected") }
 }
 
+/// Returns an error message if the server would refuse the score even as extra credit.
+pub fn score_too_high(score: i64, possible: i64) -> Option<String> {
+    let limit = possible.saturating_mul(2);
+    (possible > 0 && score > limit).then(|| {
+        let [score, possible, limit] = [score, possible, limit].map(text::points);
+        format!("{score} is too high. The maximum is {possible}, or {limit} with extra credit.")
+    })
+}
+
 /// Returns the question to ask before saving a score above the maximum. Work without points is all extra credit.
 pub fn extra_credit_question(score: i64, possible: i64) -> Option<Confirm> {
     (possible > 0 && score > possible).then(|| Confirm {

@@ -100,7 +100,9 @@ fn reload_that_moves_selection_suspends_typing() {
 
 #[test]
 fn typed_score_above_maximum_needs_confirming() {
-    let (mut program, mut fake) = start_and_press("enter 6 e 1 5 enter");
+    let (mut program, mut fake) = start_and_press("enter 6 e 1 5 0 enter");
+    program.assert_shows("150 is too high.");
+    keys(&mut program, &mut fake, "backspace enter");
     program.assert_shows("15 is above the maximum of 10.");
     assert!(fake.changes.is_empty());
     keys(&mut program, &mut fake, "y");

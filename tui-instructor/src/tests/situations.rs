@@ -132,12 +132,14 @@ fn one_key_gives_full_points() {
 #[test]
 fn score_above_maximum_needs_confirming() {
     let (mut program, mut fake) = start_and_press("enter enter enter 9 9 n");
-    program.assert_shows("99 is above the maximum of 10.");
-    keys(&mut program, &mut fake, "n 2 5 n");
+    program.assert_shows("99 is too high. The maximum is 10, or 20 with extra credit.");
+    keys(&mut program, &mut fake, "1 9 n");
+    program.assert_shows("19 is above the maximum of 10.");
+    keys(&mut program, &mut fake, "n 2 0 n");
     assert!(fake.grades.is_empty());
     keys(&mut program, &mut fake, "y");
     program.assert_shows("Blaise Pascal · 2 of 20");
-    assert_eq!(fake.grades.last().map(|(_, request)| request.score), Some(25 * POINT));
+    assert_eq!(fake.grades.last().map(|(_, request)| request.score), Some(20 * POINT));
 }
 
 #[test]

@@ -214,6 +214,9 @@ impl GradebookSection {
                     reason: EXCUSE_REASON.into(),
                 },
                 Ok(score) => {
+                    if let Some(message) = words::score_too_high(score, target.points_possible) {
+                        return cx.toast(Tone::Bad, message);
+                    }
                     let question = words::extra_credit_question(score, target.points_possible);
                     if let Some(question) = question.filter(|_| !is_confirmed) {
                         self.typing.question = Some((cx.confirm(question), step));

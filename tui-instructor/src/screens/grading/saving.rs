@@ -43,7 +43,8 @@ impl GradingScreen {
         }
     }
 
-    /// Asks before `action` saves a typed score above the maximum. Returns true if the action has to wait.
+    /// Asks before `action` saves a typed score above the maximum, and refuses a score that is too high for extra
+    /// credit. Returns true if the action must not run now.
     pub(super) fn ask_about_extra_credit(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         let saves = [NEXT, NEXT_FROM_TEXT, NEXT_UNGRADED, PREVIOUS, PREVIOUS_FROM_TEXT, SAVE, STUDENTS]
             .contains(action)
@@ -56,7 +57,10 @@ impl GradingScreen {
         let Some(question) = question.filter(|_| saves && !is_refused) else { return false };
         // If the grader declines, the next digit starts a new score.
         self.marking.end_number();
-        self.extra_credit_question = Some((cx.confirm(question), *action));
+        match typed.and_then(|score| words::score_too_high(score, self.points_possible)) {
+            Some(message) => cx.toast(Tone::Bad, message),
+            None => self.extra_credit_question = Some((cx.confirm(question), *action)),
+        }
         true
     }
 
