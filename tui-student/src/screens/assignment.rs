@@ -258,7 +258,7 @@ impl AssignmentScreen {
         if let Some(found) = self.check.value() {
             lines.push(Line::from(check::status(found, ctx)));
             if area.height > header::MAX_COMPACT_HEIGHT {
-                lines.extend(check::tests(found, area.width, ctx).into_iter().take(MAX_TEST_LINES));
+                lines.extend(check::tests(found, area.width, MAX_TEST_LINES, ctx));
             }
         }
         if !assignment.team_set.is_empty() {

@@ -22,9 +22,26 @@ pub fn status(check: &v1::Check, ctx: &RenderContext) -> Span<'static> {
 }
 
 /// Lists the test names side by side, each marked as passed or failed. Lines are wrapped to `width`.
-pub fn tests(check: &v1::Check, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-    let tests = check.report.iter().flat_map(|report| &report.tests);
-    ctx.facts(tests.map(|test| Line::from(with_result_mark(&text::clean(&test.name), test.passed, ctx))), width)
+///
+/// If they need more than `max_lines`, failed tests come first, and the list ends with the number left out.
+pub fn tests(check: &v1::Check, width: u16, max_lines: usize, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let mut tests: Vec<&v1::TestResult> = check.report.iter().flat_map(|report| &report.tests).collect();
+    let total = tests.len();
+    let lay_out = |shown: &[&v1::TestResult]| {
+        let names = shown.iter().map(|test| Line::from(with_result_mark(&text::clean(&test.name), test.passed, ctx)));
+        let rest = (shown.len() < total).then(|| Line::styled(format!("{} more", total - shown.len()), ctx.theme.dim));
+        ctx.facts(names.chain(rest), width)
+    };
+    let all = lay_out(&tests);
+    if all.len() <= max_lines {
+        return all;
+    }
+    tests.sort_by_key(|test| test.passed);
+    (1..=total)
+        .map(|count| lay_out(&tests[..count]))
+        .take_while(|lines| lines.len() <= max_lines)
+        .last()
+        .unwrap_or_default()
 }
 
 /// Formats the full result, wrapped to `width`. Set `is_staff` for users who may see all tests.
@@ -73,7 +90,8 @@ mod tests {
         let check = v1::Check { state: CheckState::Checked.into(), report: Some(report), ..Default::default() };
         let ctx = RenderContext::new(ThemeName::Dark, false);
         let to_strings = |lines: Vec<Line<'_>>| lines.iter().map(ToString::to_string).collect::<Vec<_>>();
-        assert_eq!(to_strings(super::tests(&check, 40, &ctx)), ["✓ hours · ✗ zero minutes"]);
+        assert_eq!(to_strings(super::tests(&check, 40, 1, &ctx)), ["✓ hours · ✗ zero minutes"]);
+        assert_eq!(to_strings(super::tests(&check, 23, 1, &ctx)), ["✗ zero minutes · 1 more"]);
         assert_eq!(
             to_strings(lines(&check, false, 40, &ctx)),
             ["tests: 1 of 2 tests", "✓ hours", "✗ zero minutes", "  Expected:", "  0 min", "  Actual:"]

@@ -92,9 +92,8 @@ impl GradingScreen {
             header.extend(text::wrapped(&note, content_area.width, canvas.ctx.theme.info));
         }
         if let Some(found) = &work.check {
-            let tests = check::tests(found, content_area.width, canvas.ctx);
             header.push(Line::from(check::status(found, canvas.ctx)));
-            header.extend(tests.into_iter().take(TEST_ROWS));
+            header.extend(check::tests(found, content_area.width, TEST_ROWS, canvas.ctx));
         }
         let parts = parts::list(work);
         if !parts.is_empty() {
