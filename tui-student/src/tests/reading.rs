@@ -75,3 +75,36 @@ fn page_picture_follows_the_page() {
     harness.keys("h esc");
     harness.assert_shows("Merge sort divides");
 }
+
+#[test]
+fn long_text_shows_scroll_marker() {
+    read(&[&"A paragraph.\n\n".repeat(50)]).assert_shows("▼");
+}
+
+#[test]
+fn preview_catches_up_with_selection() {
+    let mut harness = open(material::MaterialsScreen::new("cs101", &crate::actions::MATERIALS_SCOPE));
+    harness.size = (120, 30);
+    let mut requested = Vec::new();
+    let mut answer = |effect: &Effect, answers_pages: bool| {
+        let message = match effect {
+            Effect::Shared(shared::Effect::Material(material::Effect::List { .. })) => {
+                material::Message::Listed(Ok(library()))
+            }
+            Effect::Shared(shared::Effect::Material(material::Effect::Pages { material: slug, .. }))
+                if answers_pages =>
+            {
+                requested.push(slug.clone());
+                let page = v1::Page { number: 1, text: format!("Answer {}", requested.len()), scanned: false };
+                material::Message::Pages(Ok(material::Pages { pages: vec![page], total: 1 }))
+            }
+            _ => return None,
+        };
+        Some(vec![Message::Shared(shared::Message::Material(message))])
+    };
+    harness.settle(|effect| answer(effect, false));
+    harness.keys("j k j");
+    harness.settle(|effect| answer(effect, true));
+    harness.assert_shows("Answer 2");
+    assert!(matches!(&requested[..], [first, second] if first != second), "{requested:?}");
+}

@@ -6,6 +6,7 @@ use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
+use super::preview::MaterialPreview;
 use super::{Effect, Library, Message, ReaderScreen, Saver};
 use crate::action::{Action, OPEN, REFRESH, Scope};
 use crate::program::{Change, KitAnswer, concerns};
@@ -16,7 +17,10 @@ use crate::shared::{self, SharedScreens};
 use crate::text;
 use crate::widgets::list::List;
 use crate::widgets::table::{Column, Table, Width};
-use crate::widgets::{Outcome, Part};
+use crate::widgets::{Outcome, Part, preview};
+
+/// The width that the list needs beside the preview.
+const LIST_WIDTH: u16 = 72;
 
 /// A material with the name of its module.
 #[derive(Clone, Debug)]
@@ -30,6 +34,7 @@ pub struct MaterialsScreen<P> {
     course: String,
     scope: &'static Scope,
     list: List<Row, Library>,
+    preview: MaterialPreview,
     saver: Saver,
     program: PhantomData<fn() -> P>,
 }
@@ -41,14 +46,22 @@ impl<P: SharedScreens> MaterialsScreen<P> {
             course: course.into(),
             scope,
             list: List::with_rows(table(), "the materials", rows),
+            preview: MaterialPreview::default(),
             saver: Saver::default(),
             program: PhantomData,
         }
     }
 
     fn load(&mut self, cx: &mut Cx<'_, P>) {
+        self.preview.forget_failure();
         let effect = Effect::List { course: self.course.clone() };
         self.list.ask(cx, P::effect(shared::Effect::Material(effect)));
+    }
+
+    fn load_preview(&mut self, cx: &mut Cx<'_, P>) {
+        if let Some(row) = self.list.selected() {
+            self.preview.load(&self.course, &row.material, cx);
+        }
     }
 
     fn open(&self, cx: &mut Cx<'_, P>) {
@@ -107,7 +120,11 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
         match *action {
             OPEN => self.open(cx),
             REFRESH => self.load(cx),
-            _ => return self.saver.act_on_file(action, file.as_ref(), cx) || self.list.act(action),
+            _ => {
+                let handled = self.saver.act_on_file(action, file.as_ref(), cx) || self.list.act(action);
+                self.load_preview(cx);
+                return handled;
+            }
         }
         true
     }
@@ -124,15 +141,22 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
         if !self.saver.on_outcome(outcome, cx) && outcome == Outcome::Chosen {
             self.try_act(&OPEN, cx);
         }
+        self.load_preview(cx);
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
         let Some(shared::Message::Material(message)) = P::into_shared(message) else { return };
-        let Message::Listed(library) = message else { return self.saver.received(request, message, cx) };
-        self.list.finish(request, library);
-        if self.list.is_stale() {
-            self.load(cx);
+        match message {
+            Message::Listed(library) => {
+                self.list.finish(request, library);
+                if self.list.is_stale() {
+                    self.load(cx);
+                }
+            }
+            Message::Pages(answer) => self.preview.received(request, answer),
+            message => self.saver.received(request, message, cx),
         }
+        self.load_preview(cx);
     }
 
     fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
@@ -150,7 +174,12 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
     }
 
     fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let area = self.saver.view(area, canvas);
+        let mut area = self.saver.view(area, canvas);
+        if let (Some(row), (left, Some(right))) = (self.list.selected(), preview::beside(area, LIST_WIDTH, canvas.ctx))
+        {
+            self.preview.view(&row.material, right, canvas);
+            area = left;
+        }
         let area = canvas.pane(area, "Materials", true);
         self.list.view(area, canvas);
     }

@@ -4,6 +4,7 @@
 mod links;
 mod list;
 mod pictures;
+mod preview;
 mod reader;
 mod saver;
 mod target;

@@ -56,6 +56,8 @@ pub const TEXT: Group = Group {
 
 /// The number of Markdown pages to request at once. This is the maximum that a response can hold.
 const MAX_PAGES_PER_REQUEST: u32 = 100;
+/// The usual line length of text files. The border is left out if it would make such lines wrap.
+const TEXT_FILE_WIDTH: u16 = 80;
 
 /// The material's text and the widget that displays it.
 enum Text {
@@ -257,6 +259,8 @@ impl<P: SharedScreens> ReaderScreen<P> {
             };
             return picture.view(&title, other_way, area, canvas);
         }
+        let needs_full_width = self.material.kind() == v1::MaterialKind::Text && area.width < TEXT_FILE_WIDTH + 2;
+        let area = if needs_full_width { area } else { canvas.pane(area, "", true) };
         match &self.text {
             Text::Paged(reader) => reader.view(area, canvas, true),
             Text::Markdown { view, .. } if !view.is_empty() => view.view(area, canvas, true),

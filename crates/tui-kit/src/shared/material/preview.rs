@@ -1,0 +1,72 @@
+//! The first page of the selected material, shown beside the list of materials.
+
+use lectern_proto::v1;
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::{Effect, Pages, list};
+use crate::remote::{Failure, RequestId};
+use crate::render_context::{Canvas, RenderContext};
+use crate::screen::Cx;
+use crate::shared::{self, SharedScreens};
+use crate::widgets::markdown;
+use crate::widgets::preview::{Preview, content_width};
+use crate::widgets::reading::flow;
+use crate::{placeholders, text};
+
+/// Loads and draws the preview. Previewing a material doesn't mark it as read.
+#[derive(Default)]
+pub(super) struct MaterialPreview {
+    pending: Option<(RequestId, v1::Material)>,
+    loaded: Option<(v1::Material, Result<String, Failure>)>,
+}
+
+impl MaterialPreview {
+    /// Requests the first page unless it is loaded. Only one request runs at a time, so fast scrolling skips rows.
+    pub(super) fn load<P: SharedScreens>(&mut self, course: &str, material: &v1::Material, cx: &mut Cx<'_, P>) {
+        if self.pending.is_none() && has_text(material) && self.first_page(material).is_none() {
+            let effect = Effect::Pages { course: course.into(), material: material.slug.clone(), first: 1, count: 1 };
+            self.pending = Some((cx.request_shared(shared::Effect::Material(effect)), material.clone()));
+        }
+    }
+
+    pub(super) fn received(&mut self, request: RequestId, answer: Result<Pages, Failure>) {
+        if let Some((_, material)) = self.pending.take_if(|(pending, _)| *pending == request) {
+            let page = answer.map(|it| it.pages.first().map(|page| text::clean_body(&page.text)).unwrap_or_default());
+            self.loaded = Some((material, page));
+        }
+    }
+
+    /// Lets the next `load` repeat a request that failed.
+    pub(super) fn forget_failure(&mut self) {
+        self.loaded.take_if(|(_, page)| page.is_err());
+    }
+
+    pub(super) fn view(&self, material: &v1::Material, area: Rect, canvas: &mut Canvas<'_>) {
+        let lines = self.lines(material, content_width(area), canvas.ctx);
+        Preview { title: material.title.clone(), lines }.view(area, canvas);
+    }
+
+    fn first_page(&self, material: &v1::Material) -> Option<&Result<String, Failure>> {
+        self.loaded.as_ref().filter(|(loaded, _)| loaded == material).map(|(_, page)| page)
+    }
+
+    fn lines(&self, material: &v1::Material, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let content = match self.first_page(material) {
+            Some(Ok(page)) if !page.trim().is_empty() => match material.kind() {
+                v1::MaterialKind::Markdown => return markdown::lines(page, width, ctx),
+                v1::MaterialKind::Pdf => flow::paragraphs(page),
+                _ => page.clone(),
+            },
+            Some(Err(failure)) => format!("No preview: {}", text::clean(&placeholders::failure_message(failure))),
+            None if has_text(material) => format!("Loading {}", ctx.glyphs.ellipsis),
+            _ => "No text to preview.".into(),
+        };
+        text::wrapped(&content, width, ctx.theme.text).collect()
+    }
+}
+
+fn has_text(material: &v1::Material) -> bool {
+    use v1::MaterialKind::{Markdown, Pdf, Text};
+    matches!(material.kind(), Markdown | Pdf | Text) || list::is_word_document(material)
+}
