@@ -174,7 +174,7 @@ fn show(quiz: &AssignmentRef, set: &v1::SetQuizResponse, session: &Session) -> R
         "quiz": quiz.to_string(), "revision": set.revision, "points_possible": format::points(set.points_possible),
     });
     session
-        .show(value, || format!("{quiz} has {} points (revision {}).", text::points(set.points_possible), set.revision))
+        .show(value, || format!("{quiz} has {} (revision {}).", text::with_points(set.points_possible), set.revision))
 }
 
 async fn edit(

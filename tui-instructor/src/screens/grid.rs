@@ -589,6 +589,10 @@ impl Shape {
             Some([whole, decimals, rest]) => {
                 format!("{whole}{}", text::pad(&format!("{decimals}{rest}"), self.parts[1] + self.parts[2], ""))
             }
+            // The mark of an empty cell lines up with the last digit before the decimal point.
+            None if text::width(cell) == 1 => {
+                text::pad(cell, (1 + self.parts[1] + self.parts[2]).min(self.width()), "")
+            }
             None => cell.to_owned(),
         };
         text::pad_left(&aligned, self.width(), ctx.glyphs.ellipsis)

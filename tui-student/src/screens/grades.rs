@@ -274,10 +274,18 @@ fn table() -> Table<v1::MyGrade> {
         let label = format!("{} / {}", ctx.glyphs.dash, text::points(row.points_possible));
         Line::styled(label, ctx.theme.dim)
     };
+    let bar = |row: &v1::MyGrade, ctx: &RenderContext| {
+        let Some(grade) = row.grade.as_ref().filter(|_| row.points_possible > 0 && !ctx.plain) else {
+            return Line::default();
+        };
+        let style = words::score_style(grade.score, row.points_possible, None, ctx);
+        Line::from(ctx.meter(grade.score, row.points_possible, 10, style).to_vec())
+    };
     let columns = vec![
-        Column::new("title", Width::Fill(1), |row: &v1::MyGrade, _| Line::raw(row.title.clone())),
+        Column::new("title", Width::Fill(1), |row: &v1::MyGrade, _| Line::raw(row.title.clone())).min_width(24),
         Column::new("name", Width::Fixed(10), |row: &v1::MyGrade, _| Line::raw(row.assignment_slug.clone()))
             .drop_order(2),
+        Column::new("", Width::Fixed(10), bar).drop_order(3),
         Column::new("score", Width::Fixed(11), score).right(),
         Column::new("state", Width::Fixed(15), |row: &v1::MyGrade, ctx| Line::from(words::grade_status(row, ctx)))
             .drop_order(1),

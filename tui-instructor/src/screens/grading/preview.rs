@@ -140,7 +140,7 @@ fn score_lines(model: &Model, work_ref: &WorkRef, width: u16, ctx: &RenderContex
         }
         (None, Some(grade)) => {
             lines.push(Line::styled(
-                format!("{} of {}", points(grade.score), points(grade.points_possible)),
+                format!("Score {} of {}", points(grade.score), points(grade.points_possible)),
                 theme.title,
             ));
         }

@@ -16,6 +16,8 @@ use crate::screens::{assignments, charts, words};
 const MIN_DAYS: usize = 7;
 /// The number of days that plain mode lists.
 const PLAIN_DAYS: usize = 4;
+/// A narrower list of failed tests has no bars, which leaves more space for the names.
+const MIN_WIDTH_FOR_BARS: u16 = 26;
 
 /// Draws the charts side by side, or a few sentences in plain mode. `data` is `None` while it is loading.
 pub fn view(
@@ -139,8 +141,11 @@ fn view_tests(activity: &v1::GetActivityResponse, area: Rect, canvas: &mut Canva
     let bar_width = u8::try_from(area.width / 5).unwrap_or(u8::MAX);
     let line = |test: &v1::FailedTest| {
         let mut spans = vec![Span::raw(format!("{:>digits$} ", test.students))];
-        spans.extend(charts::bar(test.students.into(), activity.tested.into(), bar_width, ctx.theme.bad, ctx));
-        spans.push(Span::raw(format!(" {}", text::clean(&test.name))));
+        if area.width >= MIN_WIDTH_FOR_BARS {
+            spans.extend(charts::bar(test.students.into(), activity.tested.into(), bar_width, ctx.theme.bad, ctx));
+            spans.push(Span::raw(" "));
+        }
+        spans.push(Span::raw(text::clean(&test.name)));
         Line::from(spans)
     };
     canvas.lines(below(area), activity.failed_tests.iter().map(line));

@@ -113,11 +113,14 @@ pub fn of_course(
 pub fn table() -> Table<Task> {
     let line = |task: &Task, ctx: &RenderContext| {
         let style = if task.kind < Kind::Grade { ctx.theme.warn } else { ctx.theme.accent };
-        let mut spans = vec![Span::styled(format!("{:<LABEL_WIDTH$}  ", task.label()), style)];
-        if let Some(settings) = task.assignment.as_ref().and_then(|it| it.settings.as_ref()) {
-            spans.push(Span::raw(format!("{}  ", text::clean(&settings.title))));
-        }
-        spans.push(Span::styled(task.course.clone(), ctx.theme.dim));
+        let mut spans = match task.assignment.as_ref().and_then(|it| it.settings.as_ref()) {
+            Some(settings) => vec![
+                Span::styled(format!("{:<LABEL_WIDTH$}  ", task.label()), style),
+                Span::raw(text::clean(&settings.title)),
+            ],
+            None => vec![Span::styled(task.label(), style)],
+        };
+        spans.push(Span::styled(format!(" in {}", task.course), ctx.theme.dim));
         Line::from(spans)
     };
     let columns = vec![Column::new("task", Width::Fill(1), line)];
