@@ -1,25 +1,39 @@
-//! Explains a failed assertion of pytest, unittest or gradescope-utils.
+//! Explains a failed assertion of plain Python, pytest, unittest or gradescope-utils.
+
+use std::collections::BTreeSet;
 
 use crate::errors::locations;
-use crate::program::{Program, to_lines};
-use crate::syntax::names;
-use crate::{Cause, Diagnosis, clip, quote};
+use crate::program::{Program, Statement, to_lines};
+use crate::syntax::{is_name_char, names, number, tokens};
+use crate::{Cause, Diagnosis, clip, quote, suspects};
+
+/// The maximum number of a function's statements that are ranked.
+const MAX_STEPS: usize = 100;
 
 pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis> {
-    let message = output.lines().find_map(assertion_message)?;
-    let sides = message.split_once(" == ").or_else(|| message.split_once(" != "));
+    let message = output.lines().find_map(assertion_message).or_else(|| plain_assertion(output))?;
+    // unittest starts some messages with a label like `Lists differ: `.
+    let compared = message.split_once(" differ: ").map_or(message, |(_, rest)| rest);
+    let is_source = plain_assertion(output) == Some(message);
+    let sides = compared.split_once(" == ").or_else(|| compared.split_once(" != ").filter(|_| !is_source));
     // Search the most specific lines first: pytest's `where` line, and the assertion itself.
     let is_specific = |line: &&str| line.contains("where ") || line.contains("assert");
     let mentioned = output.lines().filter(is_specific).chain(output.lines()).flat_map(names);
     let function = mentioned.take(2_000).find_map(|name| program.function(name));
     let mut lines: Vec<_> = locations(output).iter().rev().filter_map(|it| program.line_at(it)).take(1).collect();
-    let mut explanation = String::new();
+    let (mut explanation, mut suspect) = (String::new(), None);
+    let is_none = sides.is_some_and(|(left, right)| left.trim() == "None" || right.trim() == "None");
     if let Some(head) = function {
         let name = head.defined_function().unwrap_or_default();
         explanation = format!("The test checks the result of {}. ", quote(name));
-        lines.extend(to_lines(program.definitions(name, head)));
+        let (returns, steps) = (program.definitions(name, head), ranked_steps(program, head, sides));
+        let last_return = returns.last().copied().filter(|it| it.is_exit());
+        suspect = last_return.and_then(|it| suspects::find(program, it, &steps));
+        if last_return.is_none() && !is_none {
+            explanation += "That function has no `return`. ";
+        }
+        lines.splice(0..0, to_lines(if is_none || last_return.is_none() { returns } else { steps }));
     }
-    let is_none = sides.is_some_and(|(left, right)| left.trim() == "None" || right.trim() == "None");
     let question = if is_none {
         explanation += "`None` is the result of a function that ends without `return`. Printing isn't returning.";
         "Does the function return its result in every case?"
@@ -30,7 +44,9 @@ pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis>
         "Work the result out by hand for the test's arguments. At which step does your code get something else?"
     };
     let calls = output.lines().filter_map(|line| line.split_once("+  where ")).map(|(_, call)| clip(call));
-    Some(Diagnosis {
+    // A traceback shows the assertion's source, which has the arguments.
+    let calls = calls.chain(output.lines().map(str::trim).filter(|line| line.starts_with("self.assert")).map(clip));
+    let mut found = Diagnosis {
         cause: Cause::Assertion,
         summary: "An assertion failed:".into(),
         evidence: [clip(message)].into_iter().chain(calls.take(1)).collect(),
@@ -38,7 +54,63 @@ pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis>
         lines,
         question: question.into(),
         ..Diagnosis::default()
-    })
+    };
+    if let Some(suspect) = suspect {
+        suspect.add_to(&mut found);
+    }
+    Some(found)
+}
+
+/// Returns a function's statements, the likeliest cause of the difference between `sides` first.
+fn ranked_steps<'s, 'a>(
+    program: &'s Program<'a>,
+    head: &Statement<'a>,
+    sides: Option<(&str, &str)>,
+) -> Vec<&'s Statement<'a>> {
+    let signs = sides.map_or(&[][..], |(left, right)| related_code(left, right));
+    let is_trivial = |it: &Statement<'_>| {
+        it.emptied_variable().is_some() || it.code().mask.chars().all(|c| is_name_char(c) || " =".contains(c))
+    };
+    let mut steps = program.body_with_callees(head);
+    // Docstrings have no names.
+    steps.retain(|it| !matches!(it.keyword(), "" | "else"));
+    steps.truncate(MAX_STEPS);
+    steps.sort_by_cached_key(|it| {
+        let code = it.code().mask.replace(' ', "");
+        (signs.iter().position(|sign| code.contains(sign)).unwrap_or(usize::MAX), is_trivial(it), it.is_loop())
+    });
+    steps
+}
+
+/// Returns pieces of code, without spaces, that often cause this kind of difference. The likeliest comes first.
+fn related_code(left: &str, right: &str) -> &'static [&'static str] {
+    let strings = |side: &str| side.split('\'').skip(1).step_by(2).map(str::to_owned).collect::<BTreeSet<_>>();
+    let has_only_letters = |side: &str| strings(side).iter().all(|it| it.chars().count() == 1);
+    let (mut left_tokens, mut right_tokens) = (tokens(left), tokens(right));
+    left_tokens.sort_unstable();
+    right_tokens.sort_unstable();
+    if number(left).is_some() && number(right).is_some() {
+        &[")-1", "range(1,", "return-1", "if"]
+    } else if left_tokens == right_tokens || (left.starts_with('[') && left_tokens.len() == right_tokens.len()) {
+        &["sort", "reverse"]
+    } else if left.starts_with('[') {
+        &["[:", "[0:", "[1:", "range(", "append(", "return"]
+    } else if left.contains('(') {
+        // This is the source of a call, so its value is unknown.
+        &[")-1", "range(1,", "[1:]", "[:-1]"]
+    } else if strings(left) == strings(right) {
+        &["]=0", "]=", "]+="]
+    } else if has_only_letters(left) == has_only_letters(right) {
+        &["strip(", "replace(", "split("]
+    } else {
+        &["for"]
+    }
+}
+
+/// Returns the condition of a failed `assert` that has no message.
+fn plain_assertion(output: &str) -> Option<&str> {
+    let (traceback, rest) = output.rsplit_once("\nAssertionError")?;
+    traceback.lines().rev().find_map(|line| line.trim().strip_prefix("assert ")).filter(|_| !rest.starts_with(':'))
 }
 
 fn assertion_message(line: &str) -> Option<&str> {

@@ -3,7 +3,7 @@
 use crate::errors::{find_error, locations};
 use crate::program::{Program, Statement, to_lines};
 use crate::syntax::names;
-use crate::{Cause, CodeLine, Diagnosis, MAX_LINES, clip, quote};
+use crate::{Cause, CodeLine, Diagnosis, MAX_LINES, clip, quote, suspects};
 
 /// The maximum number of loops that are checked for being endless.
 const MAX_LOOPS: usize = 100;
@@ -13,17 +13,21 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
     let line = error.locations.iter().find_map(|location| program.line_at(location));
     let mut explanation = error.rule.explanation.to_owned();
     let mut lines: Vec<CodeLine> = line.iter().cloned().collect();
+    let mut suspect = None;
     if let Some(statement) = line.as_ref().and_then(|line| program.statement_at(line)) {
         let origins = program.origins(statement.code().text, statement);
         if let Some((source, reason)) = source_of_wrong_type(error.message, statement, &origins) {
             explanation = format!("{explanation} Line {} {reason}.", source.line);
             lines.insert(0, source.to_line());
+        } else if let Some((condition, assignment)) = skipped_assignment(error.message, program, statement) {
+            explanation = format!("The name only gets a value in line {}, which hasn't run.", assignment.line);
+            lines.splice(0..0, to_lines([condition, assignment]));
         } else if error.message.contains("expected") && error.message.contains(" before ") {
             lines.extend(to_lines(program.previous(statement)));
         } else if error.message.starts_with("IndexError") && statement.mentions("argv") {
             explanation += " `argv` holds the command's arguments, which are not the same as typed input.";
         } else if error.message.starts_with("IndexError") {
-            let head = program.enclosing(statement).into_iter().find(|it| it.is_loop());
+            let head = program.innermost_loop(statement);
             // If the index is used as the loop gives it, the loop goes too far.
             let mut indexes = statement.code().text.split('[').skip(1).filter_map(|rest| rest.split(']').next());
             let is_loop_first = head.is_some_and(|head| indexes.all(|index| head.mentions(index)));
@@ -31,6 +35,8 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
             lines.splice(at..at, to_lines(head));
         } else if error.message.starts_with("ZeroDivisionError") || error.message.contains("NoneType") {
             lines.extend(to_lines(origins));
+        } else if ["TypeError", "AttributeError", "ValueError"].iter().any(|kind| error.message.starts_with(kind)) {
+            suspect = suspects::find_for_error(program, statement);
         }
     } else if let Some((_, rest)) = error.message.split_once("undefined reference to ") {
         let name = names(rest).next().unwrap_or_default();
@@ -44,7 +50,7 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
         Some(line) => format!("There is an error in line {} of {}:", line.number, quote(&line.file)),
         None => "There is an error:".into(),
     };
-    Some(Diagnosis {
+    let mut found = Diagnosis {
         cause: Cause::Error,
         summary,
         evidence: vec![clip(error.message)],
@@ -52,7 +58,24 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
         lines,
         question: error.rule.question.into(),
         ..Diagnosis::default()
-    })
+    };
+    if let Some(suspect) = suspect {
+        suspect.add_to(&mut found);
+    }
+    Some(found)
+}
+
+/// If a name has no value because its only assignment has a condition, returns the condition and the assignment.
+fn skipped_assignment<'s, 'a>(
+    message: &str,
+    program: &'s Program<'a>,
+    user: &Statement<'a>,
+) -> Option<(&'s Statement<'a>, &'s Statement<'a>)> {
+    let rest = message.strip_prefix("NameError").or_else(|| message.strip_prefix("UnboundLocalError"))?;
+    let [assignment] = program.definitions(rest.split('\'').nth(1)?, user)[..] else { return None };
+    let condition = program.enclosing(assignment).into_iter().find(|it| it.is_condition())?;
+    let function = |it| program.enclosing(it).into_iter().find_map(Statement::defined_function);
+    (assignment.line < user.line && function(assignment) == function(user)).then_some((condition, assignment))
 }
 
 /// Finds the statement among `origins` that gave `user` a value of the wrong type. Returns it with the end of a sentence
@@ -108,7 +131,10 @@ pub(crate) fn diagnose_limit(output: &str, program: &Program<'_>) -> Option<Diag
     };
     let with_updates = |head| {
         let is_update = |it: &&Statement<'_>| names(Statement::code(head).mask).any(|name| it.may_change(name));
-        to_lines([head].into_iter().chain(program.body(head).into_iter().filter(is_update)))
+        // A copied value may be the one that the variable already has.
+        let (copies, others): (Vec<_>, Vec<_>) =
+            program.body(head).into_iter().filter(is_update).partition(|it| it.is_copy());
+        to_lines(copies.into_iter().chain([head]).chain(others))
     };
     let (explanation, lines) = if let Some(head) = loops.iter().copied().find(is_endless) {
         (format!("Nothing inside the loop in line {} changes its condition.", head.line), vec![head.to_line()])

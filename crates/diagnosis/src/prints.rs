@@ -66,7 +66,25 @@ pub(crate) fn find_printer<'s, 'a>(
         let prints: Vec<_> = program.statements.iter().filter(|it| is_print(it)).collect();
         (prints.len() == 1).then(|| Printer { statement: prints[0], expressions: Vec::new() })
     };
-    best.map(|(_, printer)| printer).or_else(only_print)
+    let repeated_print = || {
+        program.statements.iter().filter(|it| continues_line(it) && it.indent > 0).find_map(|statement| {
+            let [Part::Value(value)] = &template(statement)[..] else { return None };
+            Some(Printer { statement, expressions: vec![Some(value.clone()); line.len()] })
+        })
+    };
+    best.map(|(_, printer)| printer).or_else(repeated_print).or_else(only_print)
+}
+
+/// Returns true if the statement is a Python `print` with `end`. A loop uses that to print many values in one line.
+pub(crate) fn continues_line(statement: &Statement<'_>) -> bool {
+    let is_end = |it: &Code<'_>| it.mask.split_once('=').is_some_and(|(name, _)| name.trim() == "end");
+    statement.code().arguments("print").is_some_and(|arguments| arguments.iter().any(is_end))
+}
+
+/// Returns true if the statement prints nothing but line breaks.
+pub(crate) fn is_line_break(statement: &Statement<'_>) -> bool {
+    let is_blank = || template(statement).iter().all(|part| *part == Part::Break);
+    statement.keyword() == "print" && !continues_line(statement) && is_blank()
 }
 
 /// Matches a template against a part of `line` that includes `position`. Returns a score and each token's expression.

@@ -2,6 +2,7 @@
 //!
 //! Blocks are recognised by indentation, in C too. Scopes are ignored. So the answers are likely, but not certain.
 
+use std::collections::HashSet;
 use std::path::Path;
 
 use crate::errors::Location;
@@ -66,6 +67,23 @@ impl Statement<'_> {
 
     pub fn is_condition(&self) -> bool {
         matches!(self.keyword(), "if" | "elif" | "else" | "while")
+    }
+
+    pub fn is_exit(&self) -> bool {
+        matches!(self.keyword(), "break" | "return")
+    }
+
+    /// Returns the variable that the statement sets to 0, or to an empty string or collection.
+    pub fn emptied_variable(&self) -> Option<&str> {
+        let (target, source) = self.assignment()?;
+        let is_empty = matches!(source.mask, "0" | "[]" | "{}" | "''" | "\"\"");
+        (is_empty && target.mask == self.keyword()).then_some(target.mask)
+    }
+
+    /// Returns true if the statement assigns one variable's value to another.
+    pub fn is_copy(&self) -> bool {
+        let is_name = |code: Code<'_>| names(code.mask).next() == Some(code.mask);
+        !self.is_loop() && self.assignment().is_some_and(|(target, source)| is_name(target) && is_name(source))
     }
 
     pub fn mentions(&self, name: &str) -> bool {
@@ -199,6 +217,22 @@ impl<'a> Program<'a> {
     pub fn body(&self, head: &Statement<'a>) -> Vec<&Statement<'a>> {
         let is_inside = |it: &&Statement<'a>| it.file == head.file && (it.indent > head.indent || it.mask == "{");
         self.statements[head.index + 1..].iter().take_while(is_inside).collect()
+    }
+
+    /// Returns the head of the nearest loop around a statement.
+    pub fn innermost_loop(&self, statement: &Statement<'a>) -> Option<&Statement<'a>> {
+        self.enclosing(statement).into_iter().find(|it| it.is_loop())
+    }
+
+    /// Returns the statements of a function, followed by those of the functions that it calls directly.
+    pub fn body_with_callees(&self, head: &Statement<'a>) -> Vec<&Statement<'a>> {
+        let mut body = self.body(head);
+        let used: HashSet<&str> = body.iter().copied().flat_map(|it| names(&it.mask)).collect();
+        let is_called = |it: &&Statement<'a>| {
+            it.index != head.index && it.defined_function().is_some_and(|name| used.contains(name))
+        };
+        body.extend(self.statements.iter().filter(is_called).take(MAX_ORIGINS).flat_map(|it| self.body(it)));
+        body
     }
 
     /// Returns how often a name occurs. Strings are searched too, because of f-strings.

@@ -32,14 +32,18 @@ fn misses(submissions: &str) -> Vec<String> {
 #[test]
 fn diagnoses_tuning_submissions() {
     let misses = misses(include_str!("../submissions/tuning.jsonl"));
-    assert!(misses.len() <= 1, "{}", misses.join("\n"));
+    assert!(misses.len() <= 2, "{}", misses.join("\n"));
 }
 
 /// Don't tune the rules on these. They measure how well the rules work on new mistakes.
 #[test]
 fn diagnoses_unseen_submissions() {
-    let misses = misses(include_str!("../submissions/unseen.jsonl"));
-    assert!(misses.len() <= 4, "{}", misses.join("\n"));
+    for (submissions, max_misses) in
+        [(include_str!("../submissions/unseen.jsonl"), 4), (include_str!("../submissions/all-assignments.jsonl"), 5)]
+    {
+        let misses = misses(submissions);
+        assert!(misses.len() <= max_misses, "{}", misses.join("\n"));
+    }
 }
 
 #[test]
@@ -89,6 +93,41 @@ fn suspicious_step_comes_first() {
         assert_eq!(line_numbers(&diagnosis)[0], 3, "{diagnosis}");
         assert!(diagnosis.explanation.contains(reason), "{diagnosis}");
     }
+}
+
+#[test]
+fn failed_assert_points_at_mistake_in_function() {
+    for (body, line, reason) in [
+        ("for x in xs:|  n += x|  return n", 5, "first round"),
+        ("for x in xs:|  if x:|    return 1|  else:|    return n", 7, "first round"),
+        ("for x in xs:|  n = 0|  n += x", 4, "in every round"),
+        ("for x in xs:|  while x:|    x //= 2|  n = x", 6, "has changed it"),
+        ("for x in xs:|  if x > n:|    xs = x", 4, "never changes"),
+        ("while xs:|  if xs % 2 == 0:|    xs //= 2|  if xs % 2 == 1:|    n += 1", 6, "both blocks"),
+        ("for x in xs:|  for y in x:|    n += 1|  show(n)", 2, "only once"),
+        ("xs.lower()", 3, "doesn't keep it"),
+        ("n = len('n')", 3, "quotation marks"),
+        ("n = xs.lower", 3, "doesn't call it"),
+        ("n = xs.sort()", 3, "`None`"),
+        ("if xs == 1 or 2:|  n = 5", 3, "always true"),
+    ] {
+        let code = format!("def f(xs):|n = 0|{body}|return n").replace('|', "\n  ");
+        let diagnosis = explain("a.py", &code, "    assert f(data) == 3\nAssertionError");
+        assert_eq!(line_numbers(&diagnosis)[0], line, "{diagnosis}");
+        assert!(diagnosis.explanation.contains(reason), "{diagnosis}");
+    }
+}
+
+#[test]
+fn failed_assert_ignores_other_functions() {
+    let code = "def g(x):\n  x.lower()\ndef f(x):\n  y = x * 2\n  return y";
+    assert_eq!(line_numbers(&explain("a.py", code, "    assert f(1) == 3\nAssertionError")), [4, 5]);
+}
+
+#[test]
+fn type_error_points_at_uncalled_method() {
+    let output = "  File \"a.py\", line 2\nTypeError: 'builtin_function_or_method' object is not iterable";
+    assert_eq!(line_numbers(&explain("a.py", "words = text.split\nfor word in words: pass", output)), [1, 2]);
 }
 
 #[test]

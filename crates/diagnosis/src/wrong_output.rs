@@ -1,7 +1,7 @@
 //! Explains the first difference between the expected and the actual output, and traces it to the student's code.
 
 use crate::comparison::{Comparison, leading_lines, without_prompts};
-use crate::prints::{Printer, find_printer, is_print, prompts};
+use crate::prints::{Printer, continues_line, find_printer, is_line_break, is_print, prompts};
 use crate::program::{Program, Statement, to_lines};
 use crate::suspects::{self, is_increment, is_plain_guard, may_skip_elements, prints, tested_for_zero};
 use crate::syntax::{is_name_char, makes_float, names, number, tokens};
@@ -55,7 +55,10 @@ pub(crate) fn diagnose(comparison: &Comparison<'_>, program: &Program<'_>) -> Op
     let (expected, mut actual): (Vec<&str>, Vec<&str>) = (expected.lines().collect(), actual.lines().collect());
     let mut skipped = leading_lines(&actual, expected.first()?);
     // If the expected lines are all there, the test failed because of the other ones.
-    if actual[skipped..].starts_with(&expected) && skipped > 0 {
+    let has_all_lines = actual[skipped..].starts_with(&expected);
+    // The rows of a table all look alike, so a later one must not be taken for the first.
+    let is_row = |line: &str| tokens(line).iter().all(|token| number(token).is_some());
+    if has_all_lines || (expected.len() > 1 && is_row(expected[0]) && is_row(actual[0])) {
         skipped = 0;
     }
     actual.drain(..skipped);
@@ -152,7 +155,7 @@ fn unreached_print<'a>(program: &Program<'a>, print: &Statement<'a>) -> Diagnosi
     };
     let main_guards = program.statements.iter().filter(is_wrong_main_guard);
     let block = heads.last().map(|head| program.body(head)).unwrap_or_default();
-    let exits = block.into_iter().filter(|it| it.line < print.line && is_exit(it));
+    let exits = block.into_iter().filter(|it| it.line < print.line && it.is_exit());
     // If the condition looks right, the values in it are more likely to be wrong.
     let guard = heads.first().filter(|head| is_plain_guard(head, print));
     let steps = guard.map(|head| program.origins(head.code().mask, head)).unwrap_or_default();
@@ -164,10 +167,6 @@ fn unreached_print<'a>(program: &Program<'a>, print: &Statement<'a>) -> Diagnosi
         suspect.add_to(&mut found);
     }
     found
-}
-
-fn is_exit(statement: &Statement<'_>) -> bool {
-    matches!(statement.keyword(), "break" | "return")
 }
 
 impl<'s, 'a> Difference<'s, 'a> {
@@ -209,7 +208,11 @@ impl<'s, 'a> Difference<'s, 'a> {
     /// Explains the difference. The arguments are the remaining lines of both outputs.
     fn explain(&self, expected: &[&str], actual: &[&str]) -> Diagnosis {
         let squeeze = |lines: &[&str]| lines.concat().split_whitespace().collect::<String>();
-        if squeeze(expected) == squeeze(actual) || (self.expected == self.actual && !self.actual.is_empty()) {
+        let has_same_text = squeeze(expected) == squeeze(actual);
+        if let Some(found) = self.wrong_row_length(has_same_text) {
+            return found;
+        }
+        if has_same_text || (self.expected == self.actual && !self.actual.is_empty()) {
             let explanation = "Only spaces or line breaks differ, but the test compares them too.";
             return finding(
                 Cause::Spacing,
@@ -235,6 +238,31 @@ impl<'s, 'a> Difference<'s, 'a> {
         }
         let found = self.skipped_print().or_else(|| self.format_mistake()).or_else(|| self.list_mistake(expected));
         found.unwrap_or_else(|| self.wrong_value())
+    }
+
+    /// Recognises a line that a loop prints value by value, and that ends too early or too late. `has_same_text` is true
+    /// if the outputs differ only in spaces and line breaks.
+    fn wrong_row_length(&self, has_same_text: bool) -> Option<Diagnosis> {
+        let print = self.printer.as_ref().map(|it| it.statement).filter(|it| continues_line(it))?;
+        let head = self.program.innermost_loop(print)?;
+        if self.expected == self.actual || self.position < self.expected.len().min(self.actual.len()) {
+            return None;
+        }
+        let when = if self.actual.len() < self.expected.len() { "early" } else { "late" };
+        if !has_same_text {
+            let explanation = format!("The values that line {} prints end too {when}.", print.line);
+            let question = "What is the last value of the loop, and what should it be?";
+            return Some(finding(Cause::Value, explanation, to_lines([head, print]), question));
+        }
+        let line_break = self.program.same_file(head).into_iter().find(|it| it.line > head.line && is_line_break(it));
+        let condition = line_break.and_then(|it| self.program.enclosing(it).into_iter().find(|it| it.is_condition()));
+        let steps = condition.map(|it| self.program.origins(it.code().mask, it)).unwrap_or_default();
+        let mut lines = to_lines(condition.into_iter().chain(steps).chain(line_break).chain([print]));
+        if self.actual.is_empty() {
+            lines.splice(0..0, to_lines(line_break));
+        }
+        let explanation = format!("The values are right, but a line break comes too {when}.");
+        Some(finding(Cause::Spacing, explanation, lines, "After which values should a new line start?"))
     }
 
     /// Recognises that another statement, which has a condition, would have printed the expected text.
@@ -266,7 +294,7 @@ impl<'s, 'a> Difference<'s, 'a> {
     fn reasons_to_skip(&self) -> Vec<CodeLine> {
         let enclosing = self.enclosing();
         let loops = || enclosing.iter().copied().filter(|it| it.is_loop());
-        let exits = loops().flat_map(|head| self.program.body(head)).filter(|it| is_exit(it));
+        let exits = loops().flat_map(|head| self.program.body(head)).filter(|it| it.is_exit());
         // A loop's bounds only affect the start and the end of the output.
         let is_at_edge = self.actual.is_empty() || !self.follows_right_lines;
         let bounds = loops().filter(|it| is_at_edge && may_skip_elements(it));
@@ -422,6 +450,14 @@ impl<'s, 'a> Difference<'s, 'a> {
         }
         // Reading the input is rarely the mistake, so it comes last.
         let (reads, mut steps): (Vec<_>, Vec<_>) = origins.into_iter().partition(|it| it.reads_input());
+        // A search only copies the value that it finds, so the calculation and the condition come before the copy.
+        let copy = steps.first().filter(|step| step.is_copy());
+        if let Some(head) = copy.and_then(|it| self.program.enclosing(it).into_iter().find(|it| it.keyword() == "if")) {
+            steps.push(head);
+            let sets_constant =
+                |it: &Statement<'_>| !is_increment(it) && names(it.code().mask).all(|name| it.assigns(name));
+            steps.sort_by_key(|it| it.is_copy() || it.is_loop() || sets_constant(it));
+        }
         // If several values are wrong, a step that they all depend on is the likeliest mistake.
         for wrong in self.origins_of_other_wrong_values() {
             steps.sort_by_key(|step| !wrong.iter().any(|it| std::ptr::eq(*it, *step)));

@@ -2,6 +2,9 @@
 //!
 //! A wrong value usually depends on several statements. These checks help to decide which one to show first.
 
+mod expressions;
+mod loops;
+
 use crate::program::{Program, Statement};
 use crate::syntax::{is_name_char, names, number};
 use crate::{Diagnosis, quote};
@@ -16,15 +19,20 @@ pub(crate) struct Suspect<'s, 'a> {
     reason: String,
 }
 
-impl Suspect<'_, '_> {
+impl<'s, 'a> Suspect<'s, 'a> {
+    fn never_reset(statement: &'s Statement<'a>, name: &str) -> Self {
+        Self { statement, reason: format!("{} starts at 0 only once, so it includes the earlier rounds.", quote(name)) }
+    }
+
     /// Makes the suspect the first line of a diagnosis, and adds the reason.
     pub fn add_to(self, diagnosis: &mut Diagnosis) {
         diagnosis.lines.insert(0, self.statement.to_line());
-        diagnosis.explanation = format!("{} {}", diagnosis.explanation, self.reason);
+        diagnosis.explanation = format!("{} {}", diagnosis.explanation, self.reason).trim_start().into();
     }
 }
 
-/// Looks for a suspect behind a wrong or missing value. `steps` are the statements that the value depends on.
+/// Looks for a suspect behind a wrong or missing value. `print` prints or returns the value, and `steps` are the
+/// statements that it depends on.
 pub(crate) fn find<'s, 'a>(
     program: &'s Program<'a>,
     print: &'s Statement<'a>,
@@ -34,10 +42,14 @@ pub(crate) fn find<'s, 'a>(
         return None;
     }
     let users = || steps.iter().copied().chain([print]);
-    let file = || program.same_file(print).into_iter().take(MAX_CHECKED);
-    file()
-        .find_map(discarded_result)
-        .or_else(|| file().find_map(reversed_operator))
+    // A returned value only depends on its function and on the functions that it calls.
+    let function = program.enclosing(print).into_iter().find(|it| it.defined_function().is_some() && print.is_exit());
+    let scope = function.map_or_else(|| program.same_file(print), |head| program.body_with_callees(head));
+    let in_scope = || scope.iter().copied().take(MAX_CHECKED);
+    in_scope()
+        .find_map(|it| expressions::check(program, it))
+        .or_else(|| in_scope().find_map(|it| loops::check(program, it)))
+        .or_else(|| loops::variable_after_loop(program, steps.first()?, print))
         .or_else(|| users().find_map(|it| zero_quotient(program, it)))
         .or_else(|| users().find_map(|it| subtracted_quotient(program, it)))
         .or_else(|| users().find_map(rounded_quotient))
@@ -45,24 +57,16 @@ pub(crate) fn find<'s, 'a>(
         .or_else(|| steps.iter().find_map(|it| late_start(program, it)))
         .or_else(|| steps.iter().find_map(|it| strict_comparison(program, it)))
         .or_else(|| steps.iter().find_map(|it| repeated_calculation(program, it)))
-        .or_else(|| file().find_map(|it| unused_variable(program, it, users())))
+        .or_else(|| in_scope().find_map(|it| unused_variable(program, it, users())))
 }
 
-/// Recognises a calculation or comparison that stands alone, as in `a % b`.
-fn discarded_result<'s, 'a>(statement: &'s Statement<'a>) -> Option<Suspect<'s, 'a>> {
-    let after_name = statement.code().mask.strip_prefix(statement.keyword())?.trim_start();
-    let is_discarded = ["%", "/", "-", "+", "*", "=="].iter().any(|sign| after_name.starts_with(sign))
-        && statement.assignment().is_none()
-        && !matches!(statement.keyword(), "" | "return" | "yield" | "if" | "elif" | "while");
-    let reason = format!("Line {} calculates a result, but doesn't keep it.", statement.line);
-    is_discarded.then_some(Suspect { statement, reason })
-}
-
-/// Recognises `a =+ b` and `a =- b`, which are plain assignments.
-fn reversed_operator<'s, 'a>(statement: &'s Statement<'a>) -> Option<Suspect<'s, 'a>> {
-    let is_reversed = [" =+", " =- "].iter().any(|signs| statement.code().mask.contains(signs));
-    let reason = format!("Line {} replaces the old value, because the sign comes after the `=`.", statement.line);
-    is_reversed.then_some(Suspect { statement, reason })
+/// Looks for a suspect behind a value of the wrong type, among the lines up to `user` that share a variable with it.
+pub(crate) fn find_for_error<'s, 'a>(program: &'s Program<'a>, user: &Statement<'a>) -> Option<Suspect<'s, 'a>> {
+    let earlier = program.same_file(user).into_iter().rev().filter(|it| it.line <= user.line).take(MAX_CHECKED);
+    earlier
+        .take_while(|it| it.defined_function().is_none())
+        .filter(|it| names(it.code().mask).any(|name| user.mentions(name)))
+        .find_map(|it| expressions::check(program, it))
 }
 
 /// Recognises a remainder that is divided by a number that it can't reach.
@@ -116,8 +120,7 @@ fn running_total<'s, 'a>(
     let changes: Vec<_> = program.body(head).into_iter().filter(|it| it.assigns(name)).collect();
     let is_index = program.body(head).iter().any(|it| it.code().text.contains(&format!("[{name}]")));
     let only_grows = !changes.is_empty() && changes.iter().all(|it| it.code().mask.contains('+'));
-    let reason = format!("{} starts at 0 only once, so it includes the earlier rounds.", quote(name));
-    (only_grows && !is_index && !head.mentions(name)).then_some(Suspect { statement, reason })
+    (only_grows && !is_index && !head.mentions(name)).then(|| Suspect::never_reset(statement, name))
 }
 
 /// Recognises an index or a count that starts at 1.
@@ -200,7 +203,7 @@ pub(crate) fn may_skip_elements(head: &Statement<'_>) -> bool {
     let code = head.code();
     let is_partial_range = code.arguments("range").is_some_and(|arguments| match arguments[..] {
         [end] => number(end.mask).is_some(),
-        [start, end, ..] => start.mask != "0" || number(end.mask).is_some(),
+        [start, end, ..] => (start.mask != "0" && !end.mask.contains('+')) || number(end.mask).is_some(),
         [] => false,
     });
     let has_slice = code.mask.trim_end_matches(':').contains(':') && !code.mask.contains("[::");
