@@ -176,7 +176,11 @@ fn parts(pages: &[Page], words: &[Word]) -> Vec<Part> {
     let part = |run: &[Word]| {
         let (first, last) = (run.first()?, run.last()?);
         let page = &pages[first.page];
-        Some(Part { page: page.number, text: page.text[first.start..last.end].to_owned() })
+        // Code that continues from the previous page needs its indentation.
+        let is_continued = first.page > words[0].page;
+        let start =
+            if is_continued { page.text[..first.start].trim_end_matches([' ', '\t']).len() } else { first.start };
+        Some(Part { page: page.number, text: page.text[start..last.end].to_owned() })
     };
     runs.filter_map(part).collect()
 }
@@ -230,6 +234,12 @@ mod tests {
         let cut = chunks(&material(pages));
         let pages: Vec<u32> = cut[0].parts.iter().map(|part| part.page).collect();
         assert_eq!((cut.len(), pages), (1, vec![7, 8]));
+    }
+
+    #[test]
+    fn code_keeps_indentation_after_page_break() {
+        let pages = vec![Page { number: 1, text: "if a:".into() }, Page { number: 2, text: "\n    b()".into() }];
+        assert_eq!(chunks(&material(pages))[0].text(), "if a:\n    b()");
     }
 
     #[test]
