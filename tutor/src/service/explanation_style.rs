@@ -93,7 +93,7 @@ impl Adaptation {
         };
         match self.style {
             Style::WorkedExample if has_example => format!("With an example, because {because}."),
-            Style::WorkedExample => "The tutor found no example for this in the course.".into(),
+            Style::WorkedExample => format!("The tutor looked for an example because {because}, but found none."),
             Style::Hints => format!("In full, because {because}."),
             Style::Questions => format!("Short, because {because}."),
         }

@@ -212,7 +212,11 @@ mod tests {
     fn admits_missing_example() {
         let mut found = found(true);
         found.ranking.passages.remove(1);
-        assert!(Opening::new(&found, &by_level(Style::WorkedExample)).text.contains("found no example"));
+        assert!(
+            Opening::new(&found, &by_level(Style::WorkedExample))
+                .text
+                .contains("because you are new to loops, but found none")
+        );
     }
 
     #[test]
