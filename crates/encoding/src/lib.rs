@@ -120,10 +120,13 @@ pub fn decode_names(bytes: &[u8]) -> Decoded<'_> {
     if let Some((text, encoding)) = is_western.then(|| decode_mac_or_dos(bytes)).flatten() {
         return Decoded { text: text.into(), encoding, ..decoded };
     }
-    match repair_double_encoding(&decoded.text) {
-        Some((text, first)) => Decoded { text: text.into(), first_repaired: Some(first), ..decoded },
-        None => decoded,
-    }
+    let Some((text, first)) = repair_double_encoding(&decoded.text) else { return decoded };
+    // Repairs shorten the text and merge non-ASCII characters, so move the offset to the start of such a run.
+    let first_invalid = decoded.first_invalid.map(|offset| {
+        let before = decoded.text[..offset].trim_end_matches(|c: char| !c.is_ascii());
+        repair_double_encoding(before).map_or(before.len(), |(repaired, _)| repaired.len())
+    });
+    Decoded { text: text.into(), first_invalid, first_repaired: Some(first), ..decoded }
 }
 
 fn decode_as<'a>(encoding: &'static Encoding, bytes: &'a [u8]) -> Decoded<'a> {
@@ -301,6 +304,14 @@ mod tests {
     #[test]
     fn strips_dos_eof_marker() {
         assert_eq!(decode(b"10 PRINT \"\xc4pfel\"\r\n\x1a").text, "10 PRINT \"Äpfel\"\r\n");
+    }
+
+    #[test]
+    fn warning_keeps_its_line_after_repairs() {
+        for rest in ["", "\nAl\nBo\n"] {
+            let bytes = ["ZoÃ« MÃ¼ller\nJos".as_bytes(), b"\xe9", rest.as_bytes()].concat();
+            assert_eq!(decode_names(&bytes).warning().map(|warning| warning.line), Some(2));
+        }
     }
 
     proptest! {
