@@ -106,6 +106,9 @@ fn entry(entry: Entry) -> Result<QuizEntry, String> {
         Some(text) => points::parse(text).map_err(|error| format!("points: {error}"))?,
         None => 0,
     };
+    if points < 0 {
+        return Err("points can't be negative".into());
+    }
     match (entry.item, entry.draw) {
         (Some(item), None) => {
             if !entry.topic.is_empty() || entry.difficulty.is_some() || !entry.items.is_empty() {
@@ -197,6 +200,7 @@ points = "2.5"
             ("exam = true\nanswers = \"later\"\n", 2, "none of after_attempt"),
             ("[[entry]]\nitem = 1\n\n[[entry]]\npoints = \"2\"\n", 4, "needs either an `item`"),
             ("[[entry]]\nitem = 1\ntopic = \"loops\"\n", 1, "only work with `draw`"),
+            ("[[entry]]\nitem = 1\npoints = \"-1\"\n", 1, "negative"),
             ("[[entry]]\nitem = -1\n", 2, ""),
         ] {
             let problem = read(text).unwrap_err();
