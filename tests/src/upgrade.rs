@@ -1,7 +1,9 @@
 //! The rolling upgrade drill. Upgrades `lectern-server` one node at a time while a student keeps submitting.
 //!
 //! Afterwards, every acknowledged submission must be stored exactly once, and the cluster must be at the new release's
-//! feature level.
+//! feature level. The new features must work on the old course.
+
+mod new_features;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -76,7 +78,8 @@ struct Writers {
     running: Vec<JoinHandle<()>>,
 }
 
-/// Runs the drill on a new cluster of `nodes` nodes. Panics if a node stops unexpectedly or a step times out.
+/// Runs the drill on a new cluster of `nodes` nodes. Panics if a node stops unexpectedly, a step times out, or a new
+/// feature gives a wrong result.
 pub fn upgrade(nodes: u32, old: &Release, new: &Release) -> UpgradeReport {
     let mut cluster = Cluster::bootstrap_with_program(nodes, old.program.clone());
     (1..=nodes).for_each(|node| set_release(&mut cluster, node, old));
@@ -90,6 +93,7 @@ pub fn upgrade(nodes: u32, old: &Release, new: &Release) -> UpgradeReport {
         Some(feature_level(&client, &runtime)).filter(|it| *it >= old_level)
     });
     class.assignment("hw2", &[]);
+    new_features::prepare(&class);
     let writers = Writers::start(&client, &runtime, 4);
     for (round, node) in upgrade_order(&mut class, nodes).into_iter().enumerate() {
         writers.await_more(50);
@@ -100,7 +104,10 @@ pub fn upgrade(nodes: u32, old: &Release, new: &Release) -> UpgradeReport {
         class.cluster.start_node(node);
         class.cluster.await_caught_up();
         run_everyday_commands(&class, round);
-        assert_states_match(&mut class);
+        // After the last round, the states are compared once the new features have been used.
+        if round + 1 < nodes as usize {
+            assert_states_match(&mut class);
+        }
     }
     let new_level = new.max_level.unwrap_or(before);
     let after = wait::until("the new feature level", TIMEOUT, || {
@@ -113,6 +120,10 @@ pub fn upgrade(nodes: u32, old: &Release, new: &Release) -> UpgradeReport {
     for text in stored.values() {
         *by_text.entry(text).or_default() += 1;
     }
+    if after >= levels::NEWEST {
+        new_features::verify(&class);
+    }
+    assert_states_match(&mut class);
     let downgrade_error = (after > before).then(|| attempt_downgrade(&mut class, old));
     UpgradeReport {
         acknowledged: tally.acknowledged.len(),
