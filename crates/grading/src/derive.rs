@@ -155,6 +155,27 @@ pub struct Outcome {
 
 /// Derives the outcome of each work. `works` must include all of the student's work that can spend from `bank`.
 pub fn derive(works: &[Work], bank: &Bank) -> Vec<Outcome> {
+    spend_until(works, bank, None).outcomes
+}
+
+/// Returns the units of `allowance` that the work at `position` can spend on an attempt submitted at `at_ms`. They
+/// include the units that its earlier attempts hold.
+pub fn units_available(works: &[Work], bank: &Bank, allowance: &str, position: usize, at_ms: i64) -> u32 {
+    let Spending { bank, held, .. } = spend_until(works, bank, Some((at_ms, position)));
+    bank.get(allowance).copied().unwrap_or(0).saturating_add(held[position])
+}
+
+/// The state after some works have spent their units.
+struct Spending {
+    outcomes: Vec<Outcome>,
+    /// The units that are left.
+    bank: Bank,
+    /// The units that each work holds.
+    held: Vec<u32>,
+}
+
+/// Spends units in the order of submission. Stops before `end`, which is a time and a position in `works`.
+fn spend_until(works: &[Work], bank: &Bank, end: Option<(i64, usize)>) -> Spending {
     let mut bank = bank.clone();
     let mut held: Vec<u32> = works.iter().map(Work::reserved_units).collect();
     // Each work has its turn, and before that a claim for each late attempt that it replaced.
@@ -164,6 +185,7 @@ pub fn derive(works: &[Work], bank: &Bank) -> Vec<Outcome> {
         turns.extend(work.earlier_claims().into_iter().map(|(at_ms, units)| (Some(at_ms), at, Some(units))));
         turns.push((work.spends_at_ms(), at, None));
     }
+    turns.retain(|&(at_ms, at, _)| end.is_none_or(|(end_ms, position)| (at_ms, at) < (Some(end_ms), position)));
     turns.sort_by_key(|(at_ms, ..)| *at_ms);
     let mut outcomes = vec![Outcome::default(); works.len()];
     for (_, at, claim) in turns {
@@ -179,7 +201,7 @@ pub fn derive(works: &[Work], bank: &Bank) -> Vec<Outcome> {
         work.spend(&mut bank, units.saturating_sub(held[at]));
         held[at] = held[at].max(units);
     }
-    outcomes
+    Spending { outcomes, bank, held }
 }
 
 /// Returns true if a score falls, both in points and as a share of the points possible. Each score comes with its
@@ -224,7 +246,7 @@ impl Work {
 
     /// Returns true if an attempt that can count would use units. They also decide the price of excused work.
     pub fn wants_units(&self) -> bool {
-        self.candidates().iter().any(|attempt| self.units(attempt, u32::MAX) > 0)
+        self.candidates().iter().any(|attempt| self.units(&Attempt { max_units: None, ..**attempt }, u32::MAX) > 0)
     }
 
     /// Returns the lowest score up to `max` that leaves exactly `points` after the deduction from `score`'s attempt.

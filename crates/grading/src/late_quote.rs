@@ -23,7 +23,7 @@ pub struct Share {
 }
 
 /// Returns the units that a team can spend, if the rule makes all members pay.
-pub fn team_units(rule: &Rule, payers: &[LatePayer]) -> Option<u32> {
+fn team_units(rule: &Rule, payers: &[LatePayer]) -> Option<u32> {
     let fewest = payers.iter().map(|payer| payer.units.unwrap_or(0)).min();
     fewest.filter(|_| rule.settings.all_members_pay && payers.len() > 1)
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use lectern_grading::late_quote::{self, Quote};
 use lectern_grading::late_rule::{self, LATE_DAYS, Rule};
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, SubmissionRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{self, GradingPolicy, LatePayer, LateRule};
 
 use crate::access::actor::CourseAccess;
@@ -80,25 +80,6 @@ pub(crate) fn require_lateness_paid(
         Some(allowance) => refuse(because::lateness_unpaid(&assignment.slug, &allowance)),
         None => Ok(()),
     }
-}
-
-/// Returns the units that every member can spend on a team's late submission, if the rule makes all of them pay.
-pub(crate) fn team_units(
-    store: &dyn Store,
-    assignment: &AssignmentRecord,
-    submission: &SubmissionRecord,
-) -> StoreResult<Option<u32>> {
-    if !submission.late {
-        return Ok(None);
-    }
-    let policy = policy::read(store, &assignment.course_id)?.policy.unwrap_or_default();
-    let settings = late_rules::settings(store, &policy, assignment)?;
-    if !settings.all_members_pay {
-        return Ok(None);
-    }
-    let book = Book::open(store, &assignment.course_id, &policy)?;
-    let payers = payers(store, &book, assignment, &settings, &submission.member_user_ids)?;
-    Ok(late_quote::team_units(&Rule { settings, ..Rule::default() }, &payers))
 }
 
 /// Refuses an attempt at a retake if the student or a teammate can't pay for it.

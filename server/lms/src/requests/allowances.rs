@@ -9,7 +9,7 @@ use crate::access::enrollment;
 use crate::records::allowances::{self, Book};
 use crate::records::late_settings::{self, MAX_UNITS};
 use crate::records::{anonymous, policy};
-use crate::rules::{audit, settle, team_work};
+use crate::rules::{audit, settle};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
@@ -67,8 +67,7 @@ pub(crate) fn give_units(tx: &mut Tx<'_, '_>, request: &v1::GiveUnitsRequest) ->
     record.extra.retain(|extra| extra.name != *name);
     record.extra.extend((after > 0).then(|| Allowance { name: name.clone(), units: after }));
     tx.put(tables::StudentAllowances, key2(course_id, &student.user_id), &record);
-    let affected = team_work::raise_team_units(tx, course_id, &student.user_id)?;
-    settle::late_rules_changed(tx, course_id, Some(&affected))?;
+    settle::late_rules_changed(tx, course_id, Some(&[student.user_id.clone()].into()))?;
 
     let entry = audit::Entry {
         course_id,

@@ -13,10 +13,11 @@
 pub(crate) mod batches;
 mod facts;
 mod student;
+mod team_limits;
 mod write;
 
 use lectern_grading::derive::{self, Score, Work};
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FrozenRecord, GradeRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FrozenRecord, GradeRecord, ScheduledRecalculation};
 use lectern_proto::v1::ScoreStep;
 
 use crate::access::context::{Tx, View};
@@ -27,8 +28,9 @@ use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 pub(crate) use batches::{late_rules_changed, points_changed, rules_changed};
-use facts::Rules;
-use student::{Cause, Student};
+use facts::{Cause, RuleChange, Rules};
+use student::Student;
+use team_limits::TeamLimits;
 use write::Summary;
 pub(crate) use write::{put_grade, remove_grade};
 
@@ -81,7 +83,7 @@ pub(crate) fn rules_changed_now(
     assignment: &AssignmentRecord,
     user_id: &str,
 ) -> Result<()> {
-    settle_one(tx, course, assignment, user_id, &Cause::Rules(student::RuleChange::default()))
+    settle_one(tx, course, assignment, user_id, &Cause::Rules(RuleChange::default()))
 }
 
 fn settle_one(
@@ -92,7 +94,13 @@ fn settle_one(
     cause: &Cause<'_>,
 ) -> Result<()> {
     let rules = Rules::read(&*tx.store, course)?;
-    let student = Student::read(&tx.view(), &rules, user_id, &[assignment], cause)?;
+    let student = Student::read(&tx.view(), &rules, &mut TeamLimits::default(), user_id, &[assignment], cause)?;
+    if student.affects_teammates(assignment) {
+        // `batches::take` adds the teammates.
+        let assignment_ids = vec![assignment.assignment_id.clone()];
+        let job = ScheduledRecalculation { assignment_ids, scores_only: true, ..batches::job(&course.course_id) };
+        batches::queue(tx, job, Some(&[user_id.to_owned()].into()))?;
+    }
     let mut summary = Summary::default();
     write::student(tx, course, student, &mut summary)?;
     summary.finish(tx, course)
@@ -156,7 +164,8 @@ fn try_score(
     record: &GradeRecord,
 ) -> Result<Option<(Work, Score)>> {
     let rules = Rules::read(view.store, course)?;
-    let mut student = Student::read(view, &rules, &record.user_id, &[assignment], &Cause::Given(record))?;
+    let mut student =
+        Student::read(view, &rules, &mut TeamLimits::default(), &record.user_id, &[assignment], &Cause::Given(record))?;
     let outcomes = student.derive();
     let found = student.cells.iter().position(|cell| cell.given.is_some());
     Ok(found.and_then(|at| Some((student.works.swap_remove(at), outcomes[at].score?))))
@@ -170,7 +179,7 @@ pub(crate) fn explain(
     user_id: &str,
 ) -> Result<Vec<Vec<ScoreStep>>> {
     let rules = Rules::read(view.store, course)?;
-    let mut student = Student::read(view, &rules, user_id, assignments, &Cause::Explain)?;
+    let mut student = Student::read(view, &rules, &mut TeamLimits::default(), user_id, assignments, &Cause::Explain)?;
     Ok(assignments.iter().map(|assignment| student.explain(assignment.number)).collect())
 }
 
@@ -180,5 +189,7 @@ mod fixture;
 mod lateness_tests;
 #[cfg(test)]
 mod order_tests;
+#[cfg(test)]
+mod team_tests;
 #[cfg(test)]
 mod tests;

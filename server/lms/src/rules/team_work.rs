@@ -9,11 +9,11 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::team::{self, member_ids, set_of, team_for_assignment};
-use crate::records::{allowances, anonymous, effective_attempt, git_history, grade, late_terms, submission};
+use crate::records::{anonymous, effective_attempt, git_history, grade, submission};
 use crate::rules::{grading, new_attempt, stored_files};
-use crate::store::keys::{key2, key3};
+use crate::store::keys::key2;
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, StoreResult, limits, tables};
+use crate::store::{StoreResult, tables};
 
 /// Adds a submission as the next attempt of the submitter and all their teammates.
 ///
@@ -54,7 +54,6 @@ pub(crate) fn submit_for_recorded_team(
         member_user_ids: members.iter().cloned().collect(),
         ..submission
     };
-    let shared = SubmissionRecord { team_units: late_terms::team_units(&*tx.store, assignment, &shared)?, ..shared };
     let mut submitter_result = None;
     for user_id in &members {
         let before = effective_attempt::of(&*tx.store, id, user_id)?;
@@ -69,33 +68,6 @@ pub(crate) fn submit_for_recorded_team(
         }
     }
     Ok(submitter_result.expect("the submitter is a member"))
-}
-
-/// Lets a student's teams spend more units on late work, after the student was given more. Returns the students whose
-/// grades can change.
-pub(crate) fn raise_team_units(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> StoreResult<BTreeSet<String>> {
-    let mut affected = BTreeSet::from([user_id.to_owned()]);
-    for assignment in allowances::assignments(&*tx.store, course_id)? {
-        let (id, limit) = (&assignment.assignment_id, limits::ATTEMPTS_SCANNED);
-        if set_of(&*tx.store, id)?.is_none() {
-            continue;
-        }
-        let attempts = tx.store.records(tables::Submissions, &key2(id, user_id), None, Order::Descending, limit)?;
-        for (_, attempt) in attempts.into_iter().filter(|(_, attempt)| attempt.team_units.is_some()) {
-            let team_units = late_terms::team_units(&*tx.store, &assignment, &attempt)?;
-            if team_units <= attempt.team_units {
-                continue;
-            }
-            for member in &attempt.member_user_ids {
-                let key = key3(id, member, attempt.attempt);
-                if let Some(copy) = tx.store.record(tables::Submissions, &key)? {
-                    tx.put(tables::Submissions, key, &SubmissionRecord { team_units, ..copy });
-                    affected.insert(member.clone());
-                }
-            }
-        }
-    }
-    Ok(affected)
 }
 
 /// Marks the student's team as having started work, and returns its id and members.

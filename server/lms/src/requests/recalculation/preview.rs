@@ -65,7 +65,7 @@ pub fn preview_rule_changes(
             let lower = apply_change(tx, change)?;
             run_jobs(tx, (&after, last))?;
             let page = batches::next_students(&*tx.store, course_id, &[], &after, PAGE)?;
-            for job in batches::take(tx, lower).iter().filter(|job| job.course_id == *course_id) {
+            for job in batches::take(tx, lower)?.iter().filter(|job| job.course_id == *course_id) {
                 batches::settle_students(tx, job, &page, usize::MAX)?;
             }
             run_jobs(tx, (&after, last))?;

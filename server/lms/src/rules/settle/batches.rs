@@ -16,8 +16,9 @@ use crate::access::enrollment;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, assignment, dates};
 use crate::rules::schedule;
-use crate::rules::settle::facts::Rules;
-use crate::rules::settle::student::{Cause, RuleChange, Student};
+use crate::rules::settle::facts::{Cause, RuleChange, Rules};
+use crate::rules::settle::student::Student;
+use crate::rules::settle::team_limits::{self, TeamLimits};
 use crate::rules::settle::write::{self, Summary};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
@@ -100,16 +101,24 @@ pub(crate) fn queue(
     Ok(())
 }
 
-/// Takes the queued recalculations. `lower` is the command's consent.
-pub(crate) fn take(tx: &mut Tx<'_, '_>, lower: bool) -> Vec<ScheduledRecalculation> {
+/// Takes the queued recalculations, and adds those for teammates. `lower` is the command's consent.
+pub(crate) fn take(tx: &mut Tx<'_, '_>, lower: bool) -> Result<Vec<ScheduledRecalculation>> {
     let index = tx.context.index;
-    tx.recalculations.drain(..).map(|job| ScheduledRecalculation { index, lower, ..job }).collect()
+    let mut jobs: Vec<_> =
+        tx.recalculations.drain(..).map(|job| ScheduledRecalculation { index, lower, ..job }).collect();
+    let mut follow_ups = Vec::new();
+    for job in &jobs {
+        let follow_up = team_limits::follow_up(&*tx.store, job)?.filter(|it| !follow_ups.contains(it));
+        follow_ups.extend(follow_up);
+    }
+    jobs.append(&mut follow_ups);
+    Ok(jobs)
 }
 
 /// Starts the recalculations that the command has queued.
 pub(crate) fn start(tx: &mut Tx<'_, '_>, lower: bool) -> Result<()> {
     let mut work = 0;
-    for job in take(tx, lower) {
+    for job in take(tx, lower)? {
         if !lower && job.user_ids.is_empty() && !job.scores_only {
             withdraw_consent(tx, &job)?;
         }
@@ -239,9 +248,9 @@ fn settle_batch<'a>(
     let lower_since = job.lower.then_some(job.index);
     let change = RuleChange { lower_since, unfreeze: job.unfreeze, former_points: job.former_points };
     let cause = if job.scores_only { Cause::Refresh } else { Cause::Rules(change) };
-    let mut summary = Summary::default();
+    let (mut summary, mut teams) = (Summary::default(), TeamLimits::default());
     for (user_id, targets) in batch {
-        let student = Student::read(&tx.view(), rules, &user_id, &targets, &cause)?;
+        let student = Student::read(&tx.view(), rules, &mut teams, &user_id, &targets, &cause)?;
         write::student(tx, course, student, &mut summary)?;
     }
     summary.finish(tx, course)

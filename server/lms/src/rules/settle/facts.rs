@@ -19,10 +19,38 @@ use crate::records::quizzes::{attempt, quiz, written};
 use crate::records::{audience, dates, grade, late_rules, policy, team_dates};
 use crate::rules::checks::scores;
 use crate::rules::missing::{self, Verdict};
-use crate::rules::settle::student::Cause;
 use crate::store::keys::{key2, key3};
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
+
+/// Why a student's work is settled.
+pub(super) enum Cause<'a> {
+    /// A grader, a rubric or tests gave this score.
+    Given(&'a GradeRecord),
+    /// An attempt, a choice or a quiz result changed, so an automatic score is a new score.
+    Work {
+        /// Whether the automatic score may fall even if it is posted.
+        lower: bool,
+        /// Whether a quiz's score replaces a typed one.
+        replace_person: bool,
+    },
+    /// The rules changed.
+    Rules(RuleChange),
+    /// Time has passed, or other work of the student has changed.
+    Refresh,
+    /// The work is only read.
+    Explain,
+}
+
+/// The terms of a change of rules.
+#[derive(Clone, Copy, Default)]
+pub(super) struct RuleChange {
+    /// If posted grades may fall, the log index of the consent.
+    pub lower_since: Option<u64>,
+    pub unfreeze: bool,
+    /// The points possible before the change, if they changed.
+    pub former_points: Option<i64>,
+}
 
 /// A course's rules, read once for many students.
 pub(super) struct Rules<'a> {
@@ -244,14 +272,12 @@ impl<'a> Facts<'a> {
             work.rule = rules.late_rule(store, self.assignment)?;
         }
         work.grace_ms = i64::from(rules.course.grace_seconds) * 1000;
-        let all_pay = work.rule.settings.all_members_pay;
         work.attempts.extend(self.submissions.values().map(|submission| Attempt {
             number: submission.attempt,
             submitted_ms: submission.submitted_at_ms,
             receipt_due_ms: submission.due_at_ms,
             receipt_late: submission.late,
             due_ms: dates.as_ref().and_then(|dates| dates.for_submission(&submission.team_id).due_at_ms),
-            max_units: submission.team_units.filter(|_| all_pay),
             ..Attempt::default()
         }));
         Ok(())

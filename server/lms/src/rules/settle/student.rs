@@ -2,43 +2,15 @@
 
 use lectern_grading::derive::{self, Bank, Outcome, Score, Source, Work};
 use lectern_grading::points;
-use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
+use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{ScoreStep, ScoreStepKind};
 
 use crate::access::context::View;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::retention;
-use crate::rules::settle::facts::{Facts, Rules};
+use crate::rules::settle::facts::{Cause, Facts, RuleChange, Rules};
+use crate::rules::settle::team_limits::TeamLimits;
 use crate::store::refusal::Result;
-
-/// Why a student's work is settled.
-pub(super) enum Cause<'a> {
-    /// A grader, a rubric or tests gave this score.
-    Given(&'a GradeRecord),
-    /// An attempt, a choice or a quiz result changed, so an automatic score is a new score.
-    Work {
-        /// Whether the automatic score may fall even if it is posted.
-        lower: bool,
-        /// Whether a quiz's score replaces a typed one.
-        replace_person: bool,
-    },
-    /// The rules changed.
-    Rules(RuleChange),
-    /// Time has passed, or other work of the student has changed.
-    Refresh,
-    /// The work is only read.
-    Explain,
-}
-
-/// The terms of a change of rules.
-#[derive(Clone, Copy, Default)]
-pub(super) struct RuleChange {
-    /// If posted grades may fall, the log index of the consent.
-    pub lower_since: Option<u64>,
-    pub unfreeze: bool,
-    /// The points possible before the change, if they changed.
-    pub former_points: Option<i64>,
-}
 
 /// How far a stored grade may move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,6 +45,7 @@ impl<'a> Student<'a> {
     pub(super) fn read(
         view: &View<'_>,
         rules: &'a Rules<'_>,
+        teams: &mut TeamLimits,
         user_id: &str,
         targets: &[&'a AssignmentRecord],
         cause: &Cause<'_>,
@@ -103,6 +76,9 @@ impl<'a> Student<'a> {
                     let (facts, work) = Facts::read(view, rules, cell, user_id, &Cause::Refresh)?;
                     all.push((facts, work, false));
                 }
+            }
+            for (facts, work, _) in &mut all {
+                teams.apply(view, rules, facts, work)?;
             }
         }
         all.sort_by_key(|(facts, ..)| facts.assignment.number);
@@ -157,6 +133,18 @@ impl<'a> Student<'a> {
                 self.works[at].frozen = self.frozen_score(at);
             }
         }
+    }
+
+    /// Returns true if the units spent on `changed` can move the limit of one of the student's teams.
+    pub(super) fn affects_teammates(&self, changed: &AssignmentRecord) -> bool {
+        let Some(at) = self.cells.iter().position(|facts| facts.assignment.number == changed.number) else {
+            return false;
+        };
+        // Retakes are paid before all late work.
+        let is_retake = changed.settings.as_ref().is_some_and(|settings| settings.retake.is_some());
+        let since_ms = self.works[at].attempts.iter().map(|it| it.submitted_ms).min().filter(|_| !is_retake);
+        let others = self.works[..at].iter().chain(&self.works[at + 1..]);
+        others.flat_map(|work| &work.attempts).any(|it| it.max_units.is_some() && Some(it.submitted_ms) >= since_ms)
     }
 
     /// Returns true if the grade at this position is from below feature level 10 and must stay untouched.

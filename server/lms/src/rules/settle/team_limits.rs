@@ -1,0 +1,187 @@
+//! Limits the units that a team spends on late work, if the late rule makes all members pay.
+//!
+//! The limit is the fewest units that any member had left at the submission time, by the current rules. That depends
+//! on the members' earlier work, and so on their earlier teams. Stored deductions and frozen grades are ignored, so the
+//! limit doesn't depend on which students are settled first.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lectern_grading::derive::{self, Bank, Work};
+use lectern_proto::internal::v1::ScheduledRecalculation;
+
+use crate::access::context::View;
+use crate::records::gradebook_rows::Row;
+use crate::records::{assignment, late_rules, policy, team};
+use crate::rules::settle::facts::{Cause, Facts, Rules};
+use crate::store::keys::{key1, key2};
+use crate::store::refusal::Result;
+use crate::store::{Order, Store, StoreExt, limits, tables};
+
+/// A late attempt that all members of a team pay for. Attempts sort in the order of spending.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct TeamAttempt {
+    submitted_ms: i64,
+    assignment_number: u32,
+    number: u32,
+    member_ids: Vec<String>,
+    allowance: String,
+}
+
+impl TeamAttempt {
+    fn list(facts: &Facts<'_>, work: &Work) -> Vec<Self> {
+        let Some(allowance) = work.rule.allowance().filter(|_| work.rule.settings.all_members_pay) else {
+            return Vec::new();
+        };
+        let shared = facts.submissions.values().filter(|it| it.late && it.member_user_ids.len() > 1);
+        let attempts = shared.map(|submission| Self {
+            submitted_ms: submission.submitted_at_ms,
+            assignment_number: facts.assignment.number,
+            number: submission.attempt,
+            member_ids: submission.member_user_ids.clone(),
+            allowance: allowance.into(),
+        });
+        attempts.collect()
+    }
+
+    fn set_limit(&self, work: &mut Work, units: u32) {
+        if let Some(attempt) = work.attempts.iter_mut().find(|attempt| attempt.number == self.number) {
+            attempt.max_units = Some(units);
+        }
+    }
+}
+
+/// A team member's allowances and late work.
+struct Member {
+    bank: Bank,
+    /// The late work, by assignment number.
+    works: BTreeMap<u32, Work>,
+    team_attempts: BTreeSet<TeamAttempt>,
+}
+
+impl Member {
+    fn read(view: &View<'_>, rules: &Rules<'_>, user_id: &str) -> Result<Self> {
+        let row = Row::read(view.store, &rules.course.course_id, user_id)?;
+        let (mut works, mut team_attempts) = (BTreeMap::new(), BTreeSet::new());
+        // The row's late marks are out of date if this member is waiting for a batch.
+        for assignment in rules.assignments(view.store)?.iter().filter(|it| row.cell(it.number).attempts > 0) {
+            let cell = (assignment, row.cell(assignment.number));
+            let (facts, work) = Facts::read(view, rules, cell, user_id, &Cause::Refresh)?;
+            if work.wants_units() {
+                team_attempts.extend(TeamAttempt::list(&facts, &work));
+                works.insert(assignment.number, work);
+            }
+        }
+        Ok(Self { bank: rules.bank(view.store, user_id)?, works, team_attempts })
+    }
+
+    /// Returns the units that the member can spend on `attempt`. `limits` must cover their earlier team attempts.
+    fn units_for(&self, attempt: &TeamAttempt, limits: &BTreeMap<TeamAttempt, u32>) -> u32 {
+        let mut works = self.works.clone();
+        for earlier in self.team_attempts.range(..attempt) {
+            earlier.set_limit(works.entry(earlier.assignment_number).or_default(), limits[earlier]);
+        }
+        // While a team submits, some members don't have their copy of the attempt yet.
+        works.entry(attempt.assignment_number).or_default();
+        let position = works.range(..attempt.assignment_number).count();
+        let works: Vec<Work> = works.into_values().collect();
+        derive::units_available(&works, &self.bank, &attempt.allowance, position, attempt.submitted_ms)
+    }
+}
+
+/// Calculates the limits of teams, and caches them for one batch.
+#[derive(Default)]
+pub(super) struct TeamLimits {
+    members: BTreeMap<String, Member>,
+    limits: BTreeMap<TeamAttempt, u32>,
+}
+
+impl TeamLimits {
+    /// Sets the limit of each attempt in `work` that all members pay for.
+    pub(super) fn apply(
+        &mut self,
+        view: &View<'_>,
+        rules: &Rules<'_>,
+        facts: &Facts<'_>,
+        work: &mut Work,
+    ) -> Result<()> {
+        for attempt in TeamAttempt::list(facts, work) {
+            self.calculate(view, rules, &attempt)?;
+            attempt.set_limit(work, self.limits[&attempt]);
+        }
+        Ok(())
+    }
+
+    /// Calculates the limit of `target`, after those of the earlier attempts that it depends on.
+    fn calculate(&mut self, view: &View<'_>, rules: &Rules<'_>, target: &TeamAttempt) -> Result<()> {
+        let (mut pending, mut latest_first) = (BTreeSet::from([target.clone()]), Vec::new());
+        while let Some(attempt) = pending.pop_last() {
+            if self.limits.contains_key(&attempt) {
+                continue;
+            }
+            for user_id in &attempt.member_ids {
+                if !self.members.contains_key(user_id) {
+                    self.members.insert(user_id.clone(), Member::read(view, rules, user_id)?);
+                }
+                pending.extend(self.members[user_id].team_attempts.range(..&attempt).cloned());
+            }
+            latest_first.push(attempt);
+        }
+        for attempt in latest_first.into_iter().rev() {
+            let fewest = attempt.member_ids.iter().map(|id| self.members[id].units_for(&attempt, &self.limits)).min();
+            self.limits.insert(attempt, fewest.unwrap_or(0));
+        }
+        Ok(())
+    }
+}
+
+/// Returns a recalculation of the team work whose limits `job` can change, unless `job` covers it already.
+pub(super) fn follow_up(store: &dyn Store, job: &ScheduledRecalculation) -> Result<Option<ScheduledRecalculation>> {
+    let covers_course = job.user_ids.is_empty() && job.assignment_ids.is_empty();
+    if covers_course || store.records(tables::TeamSets, &key1(&job.course_id), None, Order::Ascending, 1)?.is_empty() {
+        return Ok(None);
+    }
+    let policy = policy::read(store, &job.course_id)?.policy.unwrap_or_default();
+    let mut assignment_ids = Vec::new();
+    for assignment in assignment::published_assignments(store, &job.course_id)? {
+        if team::set_of(store, &assignment.assignment_id)?.is_some()
+            && late_rules::settings(store, &policy, &assignment)?.all_members_pay
+        {
+            assignment_ids.push(assignment.assignment_id);
+        }
+    }
+    if assignment_ids.is_empty() {
+        return Ok(None);
+    }
+    Ok(Some(ScheduledRecalculation {
+        user_ids: affected_students(store, &assignment_ids, &job.user_ids)?,
+        assignment_ids,
+        skip_on_time: true,
+        unfreeze: false,
+        former_points: None,
+        ..job.clone()
+    }))
+}
+
+/// Returns `user_ids`, their teammates in late work, the later teammates of those, and so on. An empty list stands for
+/// the whole course.
+fn affected_students(store: &dyn Store, assignment_ids: &[String], user_ids: &[String]) -> Result<Vec<String>> {
+    let mut pending: BTreeSet<(i64, String)> = user_ids.iter().map(|id| (i64::MIN, id.clone())).collect();
+    let mut affected = BTreeSet::new();
+    while let Some((since_ms, user_id)) = pending.pop_first() {
+        if !affected.insert(user_id.clone()) {
+            continue;
+        }
+        if affected.len() > limits::MAX_PAGE_ROWS {
+            return Ok(Vec::new());
+        }
+        for assignment_id in assignment_ids {
+            let (prefix, limit) = (key2(assignment_id, &user_id), limits::ATTEMPTS_SCANNED);
+            for (_, attempt) in store.records(tables::Submissions, &prefix, None, Order::Descending, limit)? {
+                if attempt.late && attempt.submitted_at_ms >= since_ms {
+                    pending.extend(attempt.member_user_ids.into_iter().map(|id| (attempt.submitted_at_ms, id)));
+                }
+            }
+        }
+    }
+    Ok(affected.into_iter().collect())
+}
