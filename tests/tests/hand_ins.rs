@@ -110,6 +110,17 @@ fn late_attempt_counts_only_if_chosen() {
     class.student.run(&["submission", "choose", "cs101/hw1", "0"]).ok();
     let mine = class.student.run(&["submission", "list", "cs101/hw1"]).json();
     assert_eq!(mine["counted"]["attempt"], 1);
+    let page = class.student.text_output(&["assignment", "show", "cs101/hw1"]);
+    assert!(page.contains("Your latest attempt doesn't count. Attempt 1 counts"), "{page}");
+    let list = class.instructor.text_output(&["submission", "list", "cs101/hw1"]);
+    assert!(list.contains("1 of 2"), "{list}");
+
+    // An empty allowance must not be reported as a closed assignment.
+    for (closes, reason) in [("never", "more late days than you can spend"), ("1d", "is closed")] {
+        class.instructor.run(&["late", "set", "cs101", "--when-empty", "refuse", "--closes", closes]).ok();
+        let error = class.student.run_without_json(&["submit", "cs101/hw1", &work]).stderr;
+        assert!(error.contains(reason), "{error}");
+    }
 }
 
 /// The receipt still says that the work was late, and stays valid.

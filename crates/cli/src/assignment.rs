@@ -7,7 +7,7 @@ use lectern_proto::v1;
 use crate::args::{AssignmentRef, CourseArg};
 use crate::section::SectionArg;
 use crate::table::{cut, keep, spare};
-use crate::{Result, Session, check, json, late_rule, offline, output, pages, rubric, team, text, tutor};
+use crate::{Result, Session, check, json, late_rule, offline, output, pages, rubric, submission, team, text, tutor};
 
 /// Commands for viewing assignments.
 #[derive(Subcommand, Debug)]
@@ -113,10 +113,21 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
         }
         response => response?,
     };
-    let now_ms = response.now_ms;
-    let assignment = response.assignment.unwrap_or_default();
-    let group = group_slug(&assignment, session).await;
-    session.show(json::assignment(&assignment), || describe(&assignment, &group, now_ms))
+    let found = response.assignment.unwrap_or_default();
+    let mut blocks = vec![describe(&found, &group_slug(&found, session).await, response.now_ms)];
+    blocks.extend(uncounted_attempt_note(assignment, &found, session).await);
+    session.show(json::assignment(&found), || blocks.join("\n\n"))
+}
+
+/// If the student's latest attempt doesn't count, says which one does.
+async fn uncounted_attempt_note(name: &AssignmentRef, found: &v1::Assignment, session: &Session) -> Option<String> {
+    if found.mine?.attempts_used < 2 || session.is_json() {
+        return None;
+    }
+    let AssignmentRef { course, assignment } = name.clone();
+    let response = session.call(v1::GetSubmissionRequest { course, assignment, ..Default::default() }).await.ok()?;
+    let counted = response.counted.filter(|counted| counted.attempt < response.attempts)?;
+    Some(format!("Your latest attempt doesn't count. {}", submission::explain_counted_attempt(&counted, "you")))
 }
 
 /// Prints an assignment that was just created or changed, without its description.
@@ -194,8 +205,8 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
         ("Attached", Some(value))
     });
     let rows = rows.into_iter().chain(attached).filter_map(|(label, value)| Some(format!("{label:8} {}", value?)));
-    let (title, points) = (text::clean(&settings.title), text::points(settings.points_possible));
-    let title = format!("{}/{} – {title} ({points} points)", assignment.course_slug, assignment.slug);
+    let (title, points) = (text::clean(&settings.title), text::with_points(settings.points_possible));
+    let title = format!("{}/{} – {title} ({points})", assignment.course_slug, assignment.slug);
     std::iter::once(title).chain(rows).collect()
 }
 

@@ -101,7 +101,7 @@ pub fn is_quiz(assignment: &v1::Assignment) -> bool {
 pub fn describe(quiz: &v1::Quiz, due_at_ms: Option<i64>, attempts: &[v1::QuizAttempt], now_ms: i64) -> String {
     let title = text::clean(&quiz.title);
     let mut lines =
-        vec![format!("{}/{} – {title} ({} points)", quiz.course_slug, quiz.slug, text::points(quiz.points_possible))];
+        vec![format!("{}/{} – {title} ({})", quiz.course_slug, quiz.slug, text::with_points(quiz.points_possible))];
     lines.extend(due_at_ms.map(|at| format!("due {} ({})", text::time(at), text::relative_time(at, now_ms))));
     lines.extend(describe_rules(quiz));
     for attempt in attempts {

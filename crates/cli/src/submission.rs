@@ -115,6 +115,14 @@ fn find_file<'a>(files: &'a [v1::FileRef], name: Option<&str>) -> Result<&'a v1:
     })
 }
 
+/// Formats the number of attempts for a list. If an earlier attempt counts, returns a text such as `1 of 2`.
+pub fn attempts_label(row: &v1::SubmissionSummary) -> String {
+    match row.counted.filter(|counted| (1..row.attempts).contains(&counted.attempt)) {
+        Some(counted) => format!("{} of {}", counted.attempt, row.attempts),
+        None => row.attempts.to_string(),
+    }
+}
+
 /// Explains to a student why an earlier attempt still counts for the grade, instead of the new `submission`.
 pub fn explain_still_counts(submission: &v1::Submission, counted: &v1::Counted) -> String {
     let reason = match counted.because() {

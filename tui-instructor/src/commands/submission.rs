@@ -112,7 +112,7 @@ async fn list(assignment: &AssignmentRef, needs_grading: bool, section: &Section
                 person.username,
                 person.name,
                 json::enum_name(row.state().as_str_name(), "WORKFLOW_STATE"),
-                row.attempts.to_string(),
+                submission::attempts_label(row),
                 text::optional_time(row.submitted_at_ms),
                 timing.to_owned(),
                 row.grade.as_ref().map_or_else(|| "–".into(), |grade| text::points(grade.score)),

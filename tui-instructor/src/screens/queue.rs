@@ -1,6 +1,7 @@
 //! The grading queue, which lists each student's submission and grade for one assignment.
 
 use lectern_cli::section::InSection;
+use lectern_cli::submission::attempts_label;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::confirmed_change::ConfirmedChange;
@@ -535,9 +536,7 @@ fn columns(is_on_paper: bool) -> Vec<Column<v1::SubmissionSummary>> {
         Column::new("when", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.optional_time(row.submitted_at_ms)))
             .drop_order(2)
             .sorted_by(|a, b| a.submitted_at_ms.cmp(&b.submitted_at_ms)),
-        Column::new("attempts", Width::Fixed(8), |row: &Row, _| Line::raw(row.attempts.to_string()))
-            .right()
-            .drop_order(3),
+        Column::new("attempts", Width::Fixed(8), |row: &Row, _| Line::raw(attempts_label(row))).right().drop_order(3),
         Column::new("score", Width::Fixed(7), |row: &Row, ctx| words::grade(row.grade.as_ref(), ctx))
             .right()
             .sorted_by(|a, b| {

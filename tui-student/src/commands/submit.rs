@@ -143,7 +143,8 @@ async fn report(
             if session.is_json() {
                 session.show(json!({ "extension_request": json::extension_request(&request) }), String::new)?;
             }
-            Err(closed_error(assignment, &request))
+            let found = fetch_assignment(assignment, session).await.ok().and_then(|details| details.assignment);
+            Err(late_work_error(assignment, found.as_ref(), &request))
         }
         (None, None) => Err(Error::refused(
             Code::Internal,
@@ -381,11 +382,20 @@ fn digest_lines(submission: &v1::Submission) -> Vec<String> {
     lines
 }
 
-fn closed_error(assignment: &AssignmentRef, request: &v1::ExtensionRequest) -> Error {
+/// Says why work became a late-work request: the assignment is closed, or the allowance can't pay.
+fn late_work_error(
+    assignment: &AssignmentRef,
+    found: Option<&v1::Assignment>,
+    request: &v1::ExtensionRequest,
+) -> Error {
+    let at_ms = request.offered_at_ms;
+    let open = found.filter(|found| found.mine.and_then(|mine| mine.lock_at_ms).is_none_or(|lock_ms| at_ms <= lock_ms));
+    let unpaid = open.and_then(|found| late_rule::cost_at(found, at_ms, "this late work"));
+    let reason = unpaid.unwrap_or_else(|| format!("{assignment} is closed."));
     Error::PastLockDate {
         message: format!(
-            "NOT submitted: {assignment} is closed.\nYour work is kept as late-work request {}. Your instructor \
-             decides whether to accept it.",
+            "NOT submitted: {reason}\nYour work is kept as late-work request {}. Your instructor decides whether to \
+             accept it.",
             request.request_id
         ),
     }
