@@ -17,7 +17,11 @@ pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
         CourseCommand::Complete { course } => {
             final_grades::wait(&course, session).await?;
             final_grades::warn(&course, session).await?;
-            set_state(&course, v1::CourseState::Completed, session).await
+            set_state(&course, v1::CourseState::Completed, session).await?;
+            if !session.is_json() {
+                output::note(&format!("To change or post grades, reopen it: course publish {course}"));
+            }
+            Ok(())
         }
         CourseCommand::Delete { course, with_work, preview, yes } => {
             delete(&course, DeleteOptions { with_work, preview, yes }, session).await
