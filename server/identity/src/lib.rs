@@ -20,7 +20,7 @@ mod trust;
 
 pub use access_token::{AccessTokenSettings, AccessTokenSource};
 pub use ldap::{Candidate, Directory};
-pub use oidc::{FinishError, FinishOutcome, OpenIdProvider, SealingKey, StartedSignIn};
+pub use oidc::{FinishError, FinishOutcome, OpenIdProvider, SealingKey, StartedSignIn, id_token, redirect};
 pub use settings::{Attributes, ClaimNames, LdapSettings, OidcSettings, SettingsError, SignInSettings, UnknownPeople};
 
 /// The identity providers configured on a node.

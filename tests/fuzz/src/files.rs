@@ -10,7 +10,8 @@ use lectern_cli::archive::tree;
 use lectern_cli::zip_file::decode_entry_name;
 use lectern_extract::Notebook;
 use lectern_items::{
-    Format, Imported, read_items, read_question_bytes, read_quiz, read_rubric, write_items, write_quiz, write_rubric,
+    Format, Head, Imported, Page, html_to_text, read_items, read_question_bytes, read_quiz, read_rubric, write_items,
+    write_quiz, write_rubric,
 };
 use lectern_proto::v1::ItemContent;
 use lectern_receipt::Receipt;
@@ -86,6 +87,21 @@ pub(crate) fn qti(bytes: &[u8]) {
 
 fn contents(imported: &Imported) -> Vec<ItemContent> {
     imported.questions.iter().map(|question| question.content.clone()).collect()
+}
+
+/// Splits a text into files. Blank lines separate the files, and the first line of each file is its name.
+pub(crate) fn split_files(text: &str) -> Vec<(&str, &[u8])> {
+    text.split("\n\n").filter_map(|file| file.split_once('\n')).map(|(name, text)| (name, text.as_bytes())).collect()
+}
+
+/// Converts an HTML page to Markdown. The input must not swallow the paragraph before it.
+pub(crate) fn html(bytes: &[u8]) {
+    let html = String::from_utf8_lossy(bytes);
+    Head::read(&html);
+    html_to_text(&html, true);
+    let page =
+        Page::convert(&format!("<p>kept</p>{html}"), &mut |address| address.contains('/').then(|| address.into()));
+    assert!(page.markdown.contains("kept"), "{page:?}");
 }
 
 /// Builds a zip file. Returns `None` if a file name is invalid or duplicated.
@@ -167,15 +183,13 @@ pub(crate) fn packed(bytes: &[u8]) {
 
 /// Checks that a course archive round-trips.
 ///
-/// If the input isn't a zip file, an archive is built from the input. In that case, blank lines separate the archive's
-/// files, and the first line of each file is its name.
+/// If the input isn't a zip file, an archive is built from the input. See [`split_files`].
 pub(crate) fn course(bytes: &[u8]) {
     if bytes.starts_with(b"PK") {
         return assert_course_round_trip(bytes);
     }
     let Ok(text) = str::from_utf8(bytes) else { return };
-    let named = text.split("\n\n").filter_map(|file| file.split_once('\n'));
-    let mut files: Vec<(&str, &[u8])> = named.map(|(name, text)| (name, text.as_bytes())).collect();
+    let mut files = split_files(text);
     let entry = |(name, bytes): &(&str, &[u8])| {
         let digest = blake3::hash(bytes).to_hex().to_string();
         json!({"path": name, "size": bytes.len(), "digest": digest})
@@ -197,9 +211,7 @@ pub(crate) fn canvas(bytes: &[u8]) {
         bytes.to_vec()
     } else {
         let text = String::from_utf8_lossy(bytes);
-        let named = text.split("\n\n").filter_map(|file| file.split_once('\n'));
-        let files: Vec<(&str, &[u8])> = named.map(|(name, text)| (name, text.as_bytes())).collect();
-        let Some(export) = zipped(&files) else { return };
+        let Some(export) = zipped(&split_files(&text)) else { return };
         export
     };
     let Ok(mut converted) = lectern_archive::canvas::convert(Cursor::new(export)) else { return };

@@ -1,14 +1,16 @@
 //! Fuzz targets for Lectern's parsers and state machine.
 //!
 //! Each target takes untrusted bytes, and panics if the code under test panics or violates a property, such as a round
-//! trip. Start reading at `TARGETS`, which lists all targets. The targets are implemented in `domain` (commands and
-//! imports), `files` (file formats) and `texts` (typed and displayed text).
+//! trip. Start reading at `TARGETS`, which lists all targets.
 //!
 //! `scripts/fuzz` runs the targets under libFuzzer, using the binaries in `libfuzzer/`. `tests/seeds.rs` runs them as
 //! ordinary tests, on the files in `seeds/` and on random mutations of those files.
 
+mod checkers;
+mod credentials;
 mod domain;
 mod files;
+mod folders;
 mod round_trip;
 mod texts;
 
@@ -16,21 +18,28 @@ mod texts;
 pub type Target = fn(&[u8]);
 
 /// All fuzz targets, sorted by name.
-pub const TARGETS: [(&str, Target); 32] = [
+pub const TARGETS: [(&str, Target); 42] = [
     ("answer", texts::answer),
     ("apply", domain::apply),
+    ("bundle", checkers::bundle),
     ("canvas", files::canvas),
+    ("citations", texts::citations),
     ("code", texts::code),
     ("course", files::course),
+    ("credential", credentials::credential),
     ("dates", texts::dates),
     ("decode", texts::decoded),
     ("diagnosis", texts::diagnosis),
     ("draft", texts::draft),
+    ("folder", folders::folder),
     ("formula", texts::formula),
     ("gift", files::gift),
     ("grades", domain::grades),
+    ("html", files::html),
+    ("id_token", credentials::id_token),
     ("items", files::items),
     ("join_token", texts::join_token),
+    ("late_rule", texts::late_rule),
     ("latex", texts::latex),
     ("listing", files::listing),
     ("markdown", texts::markdown),
@@ -46,9 +55,12 @@ pub const TARGETS: [(&str, Target); 32] = [
     ("receipt", files::receipt),
     ("roster", domain::roster),
     ("rubric", files::rubric),
+    ("ssh_key", credentials::ssh_key),
     ("table", files::table),
     ("teams", domain::teams),
+    ("test_report", checkers::test_report),
     ("typed", texts::typed),
+    ("workflow", texts::workflow),
 ];
 
 /// Returns the target with the given name.

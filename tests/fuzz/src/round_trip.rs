@@ -1,6 +1,7 @@
 //! Round-trip assertions: formatting a value and parsing the result must give the same value.
 
-use std::fmt::Debug;
+use std::fmt::{Debug, Display};
+use std::str::FromStr;
 
 /// Asserts that writing `value` and reading it back gives an equal value.
 pub(crate) fn assert_round_trip<T: Debug + PartialEq>(
@@ -21,4 +22,9 @@ pub(crate) fn assert_round_trip_if_valid<T: Debug + PartialEq>(
     if let Some(value) = read(text) {
         assert_round_trip(&value, read, write);
     }
+}
+
+/// If `text` parses as a `T`, asserts that the value round-trips through `Display`.
+pub(crate) fn assert_display_round_trip<T: Debug + Display + FromStr + PartialEq>(text: &str) {
+    assert_round_trip_if_valid(text, |text| text.parse::<T>().ok(), T::to_string);
 }

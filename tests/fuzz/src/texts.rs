@@ -3,25 +3,30 @@
 use std::ops::Range;
 
 use jiff::tz::TimeZone;
-use lectern_cli::args::AssignmentRef;
+use lectern_cli::args::{AssignmentRef, CourseArg, NumberedArg};
+use lectern_cli::dates::{parse, parse_past, parse_start};
 use lectern_client::ClusterAddress;
 use lectern_extract::{LINES_PER_PAGE, decode, paginate_text, sanitise};
 use lectern_fingerprint::{Fingerprint, numbers, words};
 use lectern_grading::contract::{self, AssignmentInfo};
 use lectern_grading::decimal::Decimal;
+use lectern_grading::late_rule::Rule;
 use lectern_grading::results::{self, CourseRules};
 use lectern_grading::{Level, Mark, Percent, Scheme, late_text, points};
 use lectern_items::{format_span, parse_span};
 use lectern_proto::{POINT, v1};
+use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::code;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::theme::ThemeName;
 use lectern_tui_kit::widgets::markdown;
+use lectern_tutor::citations::Sources;
+use lectern_tutor::code::CodeTracker;
 use lectern_tutor::fences::strip_invisible;
 use lectern_tutor::stream::Reader;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::round_trip::assert_round_trip_if_valid;
+use crate::round_trip::{assert_display_round_trip, assert_round_trip_if_valid};
 
 /// 2026-10-25T00:30:00Z, half an hour before daylight saving time ends in Europe.
 const NOW_MS: i64 = 1_792_888_200_000;
@@ -30,15 +35,16 @@ const NOW_MS: i64 = 1_792_888_200_000;
 pub(crate) fn dates(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
     let zone = TimeZone::get("Europe/Stockholm").unwrap_or(TimeZone::UTC);
-    if let Ok(ms) = lectern_cli::dates::parse(text, &zone, NOW_MS)
-        && let Ok(time) = jiff::Timestamp::from_millisecond(ms)
-    {
-        let again = lectern_cli::dates::parse(&time.to_string(), &zone, NOW_MS);
+    let future = [parse(text, &zone, NOW_MS), parse_start(text, &zone, NOW_MS)];
+    let past = [false, true].map(|is_start| parse_past(text, &zone, NOW_MS, is_start));
+    for ms in future.into_iter().chain(past).flatten() {
+        let Ok(time) = jiff::Timestamp::from_millisecond(ms) else { continue };
+        let again = parse(&time.to_string(), &zone, NOW_MS);
         assert_eq!(again, Ok(ms), "`{text}` is {time}");
     }
 }
 
-/// Checks round trips for values that users type: numbers, durations, grading schemes, assignment names and cluster
+/// Checks round trips for values that users type: numbers, durations, grading schemes, names, keys and cluster
 /// addresses.
 pub(crate) fn typed(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
@@ -46,17 +52,44 @@ pub(crate) fn typed(bytes: &[u8]) {
     assert_round_trip_if_valid(text, |text| Percent::parse(text).ok(), ToString::to_string);
     assert_round_trip_if_valid(text, Decimal::parse, ToString::to_string);
     assert_round_trip_if_valid(text, |text| parse_span(text).ok(), |seconds| format_span(*seconds));
-    assert_round_trip_if_valid(text, |text| text.parse::<AssignmentRef>().ok(), ToString::to_string);
-    assert_round_trip_if_valid(text, |text| text.parse::<ClusterAddress>().ok(), ToString::to_string);
+    assert_display_round_trip::<AssignmentRef>(text);
+    assert_display_round_trip::<CourseArg>(text);
+    assert_display_round_trip::<NumberedArg>(text);
+    assert_display_round_trip::<Chord>(text);
+    assert_display_round_trip::<ClusterAddress>(text);
+    drop(lectern_cli::args::duration(text));
     assert_round_trip_if_valid(text, |text| late_text::parse_duration(text).ok(), |it| late_text::format_duration(*it));
-    let steps = |text: &str| {
-        let mut rule = lectern_proto::v1::LateRule::default();
-        late_text::set_option(&mut rule, "steps", text).ok().map(|()| rule)
-    };
-    assert_round_trip_if_valid(text, steps, |rule| late_text::options(rule).swap_remove(0).1);
     let level = |level: &Level| format!("{}={}", level.name, level.from);
     let levels = |scheme: &Scheme| scheme.levels().iter().map(level).collect::<Vec<_>>().join(" ");
     assert_round_trip_if_valid(text, |text| Scheme::parse(text).ok(), levels);
+}
+
+/// Parses a late rule, with a line `name value` for each option. The rule must round-trip, and must never deduct more
+/// than the score or spend more units than there are.
+pub(crate) fn late_rule(bytes: &[u8]) {
+    let mut rule = Rule::default();
+    for (name, value) in String::from_utf8_lossy(bytes).lines().filter_map(|line| line.split_once(' ')) {
+        // Skip invalid options, so that the others are still tested.
+        let _ = late_text::set_option(&mut rule.settings, name, value);
+    }
+    let mut again = v1::LateRule::default();
+    for (name, value) in late_text::options(&rule.settings) {
+        late_text::set_option(&mut again, name, &value).unwrap_or_else(|error| panic!("{name}: {error}"));
+    }
+    assert_eq!(again, rule.settings);
+    for hours in [0, 1, 49, 1_000] {
+        let late_ms = rule.late_ms(NOW_MS, NOW_MS + hours * 3_600_000);
+        let units = rule.units_spent(late_ms, 10 * POINT, 2);
+        let price = rule.price(7 * POINT, 10 * POINT, late_ms, units);
+        assert!(units <= 2 && (0..=7 * POINT).contains(&price.deducted), "{units} units, {price:?}");
+    }
+}
+
+/// Removes the citation marks from a model's sentence. None may be left for a second pass.
+pub(crate) fn citations(bytes: &[u8]) {
+    let strip = |text: &str| Sources::default().check(text, &mut CodeTracker::default()).text;
+    let stripped = strip(&String::from_utf8_lossy(bytes));
+    assert_eq!(strip(&stripped), stripped);
 }
 
 /// Compiles and explains a course's formulas. A line `name = formula` is a column, and any other line a result row.
@@ -213,5 +246,14 @@ pub(crate) fn pages(bytes: &[u8]) {
 pub(crate) fn join_token(bytes: &[u8]) {
     if let Ok(token) = String::from_utf8_lossy(bytes).parse::<lectern_setup::JoinTokenText>() {
         assert_eq!(token.to_string().parse(), Ok(token));
+    }
+}
+
+/// Reads a text as a GitHub Classroom workflow, and as the condition and the script of a step.
+pub(crate) fn workflow(bytes: &[u8]) {
+    let text = String::from_utf8_lossy(bytes);
+    let steps = serde_json::json!([{"if": text, "run": "true"}, {"run": text}, {"uses": "education/autograding@v1"}]);
+    for workflow in [&*text, &serde_json::json!({"jobs": {"a": {"steps": steps}}}).to_string()] {
+        assert!(lectern_runner::contracts::workflow_refusals(workflow).iter().all(|reason| !reason.is_empty()));
     }
 }

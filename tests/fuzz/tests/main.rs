@@ -1,3 +1,4 @@
 //! Integration tests of this crate.
 
+mod mutation;
 mod seeds;

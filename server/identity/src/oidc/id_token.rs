@@ -13,7 +13,7 @@ const LEEWAY_SECONDS: f64 = 120.0;
 
 /// The provider's public keys (RFC 7517).
 #[derive(Debug, Deserialize)]
-pub(super) struct KeySet {
+pub struct KeySet {
     keys: Vec<Key>,
 }
 
@@ -39,16 +39,19 @@ struct Header {
 }
 
 /// The values that a token's claims are checked against.
-pub(super) struct Expected<'a> {
-    pub(super) issuer: &'a str,
-    pub(super) client_id: &'a str,
+pub struct Expected<'a> {
+    /// The provider's issuer URL.
+    pub issuer: &'a str,
+    /// Lectern's client id at the provider.
+    pub client_id: &'a str,
     /// `None` for a device-code sign-in, which has no nonce.
-    pub(super) nonce: Option<&'a str>,
-    pub(super) now_ms: i64,
+    pub nonce: Option<&'a str>,
+    /// The current time, in Unix milliseconds.
+    pub now_ms: i64,
 }
 
 /// Verifies a token and returns its claims, or a message that explains why it is invalid.
-pub(super) fn verify(token: &str, keys: &KeySet, expected: &Expected<'_>) -> Result<Map<String, Value>, String> {
+pub fn verify(token: &str, keys: &KeySet, expected: &Expected<'_>) -> Result<Map<String, Value>, String> {
     let malformed = || "it is not a signed JSON Web Token; turn off the encryption of ID tokens".to_owned();
     let (signed, signature) = token.rsplit_once('.').ok_or_else(malformed)?;
     let (header, payload) = signed.split_once('.').ok_or_else(malformed)?;

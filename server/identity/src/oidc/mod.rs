@@ -6,9 +6,9 @@
 
 mod claims;
 pub(crate) mod endpoints;
-mod id_token;
+pub mod id_token;
 mod pending;
-mod redirect;
+pub mod redirect;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

@@ -8,7 +8,7 @@ use super::FinishError;
 
 /// Extracts the authorization code from a redirect URL that the browser opened or the user pasted. A code without a URL
 /// is also accepted, because PKCE ties the code to this sign-in.
-pub(super) fn extract_code(pasted: &str, state: &str, issuer: &str) -> Result<String, FinishError> {
+pub fn extract_code(pasted: &str, state: &str, issuer: &str) -> Result<String, FinishError> {
     // Remove whitespace, since terminals and mail clients wrap long lines.
     let pasted: String = pasted.split_whitespace().collect();
     let pasted = pasted.trim_matches(['"', '\'', '<', '>']);
