@@ -38,6 +38,12 @@ impl Fences {
         Fences { nonce: lectern_client::to_hex(random) }
     }
 
+    /// Creates short fences that are the same in every request, so that Ollama can reuse a prompt that it has read.
+    /// Use them only for the assignment and the asker's own text, because a known fence is easier to imitate.
+    pub fn fixed() -> Fences {
+        Fences { nonce: "¤".into() }
+    }
+
     /// Wraps untrusted `text` in fences labelled `name`. The name must be trusted.
     pub fn wrap(&self, name: &str, text: &str) -> String {
         let Fences { nonce } = self;

@@ -6,15 +6,12 @@
 use lectern_client::v1;
 use lectern_diagnosis::TestQuestion;
 use lectern_fingerprint::Fingerprint;
-use tonic::Status;
 
 use super::asker::QuestionContext;
 use super::compose::Composer;
 use super::question::{EventSender, Shared, forward_event, report_cut_prompt};
-use super::refusal::internal_error;
 use crate::answer::Outcome;
 use crate::citations::Sources;
-use crate::fences::Fences;
 use crate::leaks::{Guard, Subject};
 use crate::policy::Level;
 use crate::queue::Ticket;
@@ -24,6 +21,9 @@ use crate::test_prompt::TestPrompt;
 
 /// Ends an answer that only rules gave.
 const RULES_NOTE: &str = "*This comes from fixed rules, not from the AI tutor.*";
+/// Starts the answer to a follow-up question, if the course is searched because no model has answered.
+pub(super) const FOLLOW_UP_NOTE: &str =
+    "The tutor can't say more about your code without its language model, so it searched the course for your words.";
 
 /// The part of a thread that is about its latest failed test.
 #[derive(Debug, PartialEq)]
@@ -58,7 +58,7 @@ impl TestThread {
         (level, fingerprint): (Level, Fingerprint),
         ticket: &mut Ticket,
         out: &EventSender,
-    ) -> Result<Option<(String, v1::TutorAnswer)>, Status> {
+    ) -> Option<(String, v1::TutorAnswer)> {
         let by_rules = if self.history.is_empty() { format!("{}\n\n", self.test.diagnose()) } else { String::new() };
         if !by_rules.is_empty() {
             let piece = v1::ask_event::Event::Piece(v1::AnswerPiece { text: by_rules.clone(), unverified: false });
@@ -68,12 +68,10 @@ impl TestThread {
         let assignment = asked.assignment_text().unwrap_or_default();
         let (history, message) = (&self.history, &self.message);
         let prompt = TestPrompt { level, assignment: &assignment, test: &self.test, history, message };
-        let mut nonce = [0; 8];
-        getrandom::fill(&mut nonce).map_err(|error| internal_error(&error))?;
         let mut composer = Composer::default();
         // Don't stream an answer that the staff must approve first.
         let show_text = asked.mode != v1::TutorMode::Review;
-        let outcome = match prompt.build(&shared.config.model(), &shared.tutor.estimate(), &Fences::new(nonce)) {
+        let outcome = match prompt.build(&shared.config.model(), &shared.tutor.estimate()) {
             Some(request) => {
                 let release = Release::new(guard(&prompt, fingerprint), Sources::default());
                 let mut show = |event| forward_event(&mut composer, event, show_text, out);
@@ -87,14 +85,14 @@ impl TestThread {
                 let (model, template_digest) = (shared.config.ollama.model.clone(), prompt.template_digest());
                 (text, v1::TutorAnswer { model, template_digest, ..answer })
             }
-            None if by_rules.is_empty() => return Ok(None),
+            None if by_rules.is_empty() => return None,
             None => {
                 let (end, style) = (v1::TutorEnd::Quoted.into(), lectern_diagnosis::RULES_STYLE.into());
                 (RULES_NOTE.into(), v1::TutorAnswer { end, style, ..v1::TutorAnswer::default() })
             }
         };
         let answer = v1::TutorAnswer { level: level.name().into(), attempts: asked.attempts(), ..answer };
-        Ok(Some((by_rules + &text, answer)))
+        Some((by_rules + &text, answer))
     }
 }
 

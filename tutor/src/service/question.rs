@@ -13,7 +13,7 @@ use super::asker::QuestionContext;
 use super::compose::Composer;
 use super::config::Config;
 use super::explanation_style::Adaptation;
-use super::failed_test::TestThread;
+use super::failed_test::{FOLLOW_UP_NOTE, TestThread};
 use super::guarded::{GuardedAnswers, wait_for_exam_start};
 use super::material_index::{Assignments, MaterialIndex};
 use super::opening::Opening;
@@ -112,9 +112,10 @@ async fn answer(
         return Ok(ready_answer.map(|(body, answer)| FinishedAnswer { asked, body, answer, ticket }));
     };
     asked.assignment = stricter.or(asked.assignment.take());
-    if let Some(thread) = TestThread::find(&asked) {
+    let test_thread = TestThread::find(&asked);
+    if let Some(thread) = &test_thread {
         let answered = tokio::select! {
-            answered = thread.answer(shared, &asked, (level, fingerprint.clone()), &mut ticket, out) => answered?,
+            answered = thread.answer(shared, &asked, (level, fingerprint.clone()), &mut ticket, out) => answered,
             refused = wait_for_exam_start(&shared.tutor_client, &asked) => return Err(refused),
         };
         ticket.release_model();
@@ -138,8 +139,8 @@ async fn answer(
     };
     let mut nonce = [0; 8];
     getrandom::fill(&mut nonce).map_err(|error| internal_error(&error))?;
-    let mut composer =
-        Composer::new(found.materials, opening).with_preface(error.map(|it| format!("**The error:** {it}")));
+    let preface = error.map(|it| format!("**The error:** {it}")).or(test_thread.map(|_| FOLLOW_UP_NOTE.into()));
+    let mut composer = Composer::new(found.materials, opening).with_preface(preface);
     // Don't stream an answer that the staff must approve first.
     let show_text = asked.mode != v1::TutorMode::Review;
     let show = |event| forward_event(&mut composer, event, show_text, out);
@@ -287,7 +288,7 @@ pub(super) fn report_cut_prompt(lost: PromptTruncated) {
 fn describe_outcome(outcome: &Outcome) -> String {
     match outcome {
         Outcome::Answered(end) => format!("answered: {}", describe_end(end)),
-        Outcome::FellBack(None) => "quoted: the model failed recently and is paused".into(),
+        Outcome::FellBack(None) => "quoted: the model is paused or not allowed to answer".into(),
         Outcome::FellBack(Some(end)) => format!("quoted: {}", describe_end(end)),
         Outcome::NothingFound => "found nothing".into(),
         Outcome::Abandoned => "the asker left".into(),
