@@ -2,7 +2,7 @@ use lectern_grading::late_rule::LATE_DAYS;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, GradingPolicy, rule_change::Request};
 
-use super::fixture::{apply, caches, extend, new_policy, recalculate, score, set_grade, update};
+use super::fixture::{apply, caches, daily, extend, new_policy, recalculate, score, set_grade, update};
 use crate::fixture::{Class, HOUR_MS};
 use crate::fixture_late::rule;
 
@@ -11,7 +11,7 @@ fn policy(team: &str, allowance: &str, late_days: u32) -> GradingPolicy {
     let options =
         [("steps", "deduct=20,every=1d"), ("team", team), ("allowance", allowance), ("latest-counts", "true")];
     let allowances = vec![v1::Allowance { name: "tokens".into(), units: 1 }];
-    GradingPolicy { late_rule: Some(rule(&options)), late_days, allowances, ..GradingPolicy::default() }
+    GradingPolicy { late_rule: Some(rule(&options)), allowances, ..daily(20, late_days) }
 }
 
 /// Creates a class in which Ada is late with `hw1`, and then with the `lab` that she shares with Bob.
