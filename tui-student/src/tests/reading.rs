@@ -1,20 +1,28 @@
 //! Tests the pictures and links of the reader.
 
 use lectern_proto::v1;
+use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::KitWork;
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::material::{self, ReaderScreen};
-use lectern_tui_kit::testkit::Harness;
+use lectern_tui_kit::testkit::{Harness, check_picture};
+use lectern_tui_kit::theme::ThemeName;
 
 use super::fixtures::library;
 use super::flows::settle;
-use super::open;
+use super::pictures::model;
+use super::{NOW_MS, docs, open};
 use crate::effects::{Effect, Message};
 use crate::program::Student;
 
 /// Opens a Markdown material whose pages are `pages`.
 fn read(pages: &[&str]) -> Harness<Student> {
-    let mut harness = open(ReaderScreen::new("cs101", library().materials.remove(1)));
+    read_with(pages, RenderContext::new(ThemeName::Dark, false))
+}
+
+fn read_with(pages: &[&str], ctx: RenderContext) -> Harness<Student> {
+    let notes = v1::Material { title: "Lecture notes".into(), ..library().materials.remove(1) };
+    let mut harness = Harness::with_render_context(model(), ReaderScreen::new("cs101", notes), NOW_MS, ctx);
     let is_read =
         |effect: &Effect| matches!(effect, Effect::Shared(shared::Effect::Material(material::Effect::Pages { .. })));
     let issued = harness.take(is_read).expect("the text is requested");
@@ -107,4 +115,25 @@ fn preview_catches_up_with_selection() {
     harness.settle(|effect| answer(effect, true));
     harness.assert_shows("Answer 2");
     assert!(matches!(&requested[..], [first, second] if first != second), "{requested:?}");
+}
+
+#[test]
+fn guide_shows_reader() {
+    let notes = r"# Merge sort
+## Cost
+A list of $n = 2^k$ items is halved $k$ times, so sorting it takes at most $n \cdot k$ comparisons.
+## Code
+```python
+def sort(items):
+    if len(items) <= 1:
+        return items
+    half = len(items) // 2
+    return merge(sort(items[:half]), sort(items[half:]))
+```
+The proof is in [the slides](sorting.pdf#page=2).";
+    check_picture(docs(), "reader", |ctx| {
+        let mut harness = read_with(&[notes], ctx);
+        harness.size = (116, 22);
+        harness
+    });
 }
