@@ -20,7 +20,7 @@ use tonic_types::StatusExt as _;
 use crate::network::Addresses;
 use crate::service::{Answer, Refusal};
 
-/// The timeout for one attempt.
+/// The default timeout for one attempt.
 const CALL_TIMEOUT: Duration = Duration::from_millis(1_500);
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 /// The interval and timeout of HTTP/2 pings, which detect nodes that are paused or partitioned.
@@ -35,6 +35,7 @@ pub struct Nodes {
     addresses: Addresses,
     /// One channel per slot (see `Addresses`).
     channels: Vec<Channel>,
+    timeout: Duration,
 }
 
 impl Nodes {
@@ -54,7 +55,13 @@ impl Nodes {
             })
         };
         let channels = (1..=addresses.slot_count()).map(channel).collect::<Result<_, _>>()?;
-        Ok(Self { addresses: addresses.clone(), channels })
+        Ok(Self { addresses: addresses.clone(), channels, timeout: CALL_TIMEOUT })
+    }
+
+    /// Sets the timeout for one attempt.
+    #[must_use]
+    pub fn with_timeout(self, timeout: Duration) -> Self {
+        Self { timeout, ..self }
     }
 
     /// Returns the number of nodes. Nodes are numbered from 1.
@@ -88,9 +95,9 @@ impl Nodes {
                 Err(status) => classify(&status),
             }
         };
-        tokio::time::timeout(CALL_TIMEOUT, attempt)
+        tokio::time::timeout(self.timeout, attempt)
             .await
-            .unwrap_or_else(|_| Answer::Unknown(format!("no answer in {CALL_TIMEOUT:?}")))
+            .unwrap_or_else(|_| Answer::Unknown(format!("no answer in {:?}", self.timeout)))
     }
 
     /// Returns the cluster status as `node` sees it, or `None` if the request fails.

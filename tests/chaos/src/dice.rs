@@ -30,6 +30,11 @@ impl Dice {
         u32::try_from(self.below(u64::from(limit))).unwrap_or(0)
     }
 
+    /// Returns an index into a list of `len` items, or 0 if `len` is 0.
+    pub fn index(&mut self, len: usize) -> usize {
+        usize::try_from(self.below(len as u64)).unwrap_or(0)
+    }
+
     /// Returns a number in `[min, max]`.
     pub fn between(&mut self, min: u64, max: u64) -> u64 {
         min + self.below(max.saturating_sub(min) + 1)
@@ -48,8 +53,7 @@ impl Dice {
     /// Shuffles `items` in place.
     pub fn shuffle<T>(&mut self, items: &mut [T]) {
         for index in (1..items.len()).rev() {
-            let other = self.below(u64::try_from(index).unwrap_or(0) + 1);
-            items.swap(index, usize::try_from(other).unwrap_or(0));
+            items.swap(index, self.index(index + 1));
         }
     }
 }

@@ -8,6 +8,7 @@
 //! * [`workload`] runs the clients, and [`round`] holds the short-lived keys that they share.
 //! * [`plan`] generates faults from a seed, and [`nemesis`] injects them into the [`cluster`] and its [`network`].
 //! * [`checking`] runs a second course, whose submissions are checked by [`runners`] that get killed and paused.
+//! * [`coursework`] grades work, changes rules, applies a course folder and pushes with git.
 //! * [`run`] ties these modules together. [`supervise`] starts a run in its own namespaces and cleans up afterwards.
 
 pub mod availability;
@@ -15,6 +16,7 @@ pub mod call;
 pub mod check;
 pub mod checking;
 pub mod cluster;
+pub mod coursework;
 pub mod dice;
 pub mod isolation;
 pub mod nemesis;
@@ -22,6 +24,7 @@ pub mod network;
 pub mod options;
 pub mod plan;
 pub mod report;
+pub mod retry;
 pub mod round;
 pub mod run;
 pub mod runners;

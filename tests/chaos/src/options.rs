@@ -12,15 +12,20 @@ use crate::plan::Kind;
 /// Runs three or five nodes, each in its own network namespace if the system allows it. Nodes are killed, paused and
 /// partitioned, and their clocks are changed, while clients record their requests and responses. Registers, drafts and
 /// lists must be linearizable. Each idempotency key must have one effect and one response. Runners are killed and
-/// paused too, and each submission must get one correct outcome per checker version.
+/// paused too, and each submission must get one correct outcome per checker version. Grades must follow from the
+/// current rules, and no commit pushed with git may be lost.
 ///
 /// Exit codes: 0 success, 1 violation found, 2 the test could not run, 130 interrupted.
 #[derive(Clone, Debug, Parser)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 #[command(name = "lectern-chaos", version)]
 pub struct Options {
     /// How long to inject faults
     #[arg(long, value_name = "N", default_value_t = 60, value_parser = clap::value_parser!(u64).range(5..=86_400))]
     pub seconds: u64,
+    /// Run longer if needed, until this many node faults were tried
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    pub min_faults: usize,
     /// Seed for the fault plan, to repeat an earlier plan; random by default
     #[arg(long, value_name = "S")]
     pub seed: Option<u64>,
@@ -36,6 +41,9 @@ pub struct Options {
     /// Number of runners, which check submissions and get killed and paused; 0 for none
     #[arg(long, value_name = "N", default_value_t = 2, value_parser = clap::value_parser!(u8).range(0..=16))]
     pub runners: u8,
+    /// Don't grade, apply a course folder or push with git
+    #[arg(long)]
+    pub no_coursework: bool,
     /// Inject only these node faults, such as `kill_leader,delay`
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     pub faults: Vec<Kind>,
@@ -49,7 +57,7 @@ pub struct Options {
     /// Use TLS between nodes and for clients
     #[arg(long)]
     pub tls: bool,
-    /// Folder that contains lectern-server and lectern-runner; defaults to this program's folder
+    /// Folder that contains Lectern's programs; defaults to this program's folder
     #[arg(long, value_name = "DIR", env = "LECTERN_TEST_BIN")]
     pub bin: Option<PathBuf>,
 }

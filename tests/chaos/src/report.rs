@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use crate::availability::Pause;
 use crate::checking::CheckStats;
+use crate::coursework::Counts;
 use crate::nemesis::FaultCounts;
 
 /// The results and statistics of a run.
@@ -30,8 +31,10 @@ pub struct Report {
     pub keys: u64,
     /// The faults that were injected, and those that could not be.
     pub faults: FaultCounts,
-    /// Statistics about checks, if the run had runners.
+    /// Statistics about checks, if the run had runners and didn't end early.
     pub checks: Option<CheckStats>,
+    /// Statistics about grades, course folders and pushes. Empty with `--no-coursework`.
+    pub coursework: Counts,
     /// The number of violations.
     pub violations: u64,
     /// The number of keys for which the linearizability search gave up.
@@ -64,6 +67,7 @@ impl Report {
             "operations": self.operations,
             "faults": self.faults.injected,
             "checks": checks,
+            "coursework": self.coursework,
             "violations": self.violations,
             "longest_pause_ms": millis(self.longest_pause.duration),
             "longest_pause_at_s": self.longest_pause.start.as_secs(),
@@ -125,6 +129,10 @@ impl fmt::Display for Report {
                 faults.concat()
             )?;
         }
+        if !self.coursework.is_empty() {
+            let counts: Vec<String> = self.coursework.iter().map(|(kind, count)| format!("{kind} {count}")).collect();
+            writeln!(f, "coursework: {}", counts.join(", "))?;
+        }
         if self.undecided > 0 {
             writeln!(f, "for {} keys the search was given up", self.undecided)?;
         }
@@ -151,6 +159,7 @@ mod tests {
             keys: 50,
             faults: FaultCounts::default(),
             checks: None,
+            coursework: [("pushes", 4)].into(),
             violations: 0,
             undecided: 0,
             longest_pause: Pause { duration: Duration::from_millis(1_234), start: Duration::from_secs(5) },
@@ -174,6 +183,7 @@ mod tests {
             "1234 ms (from 5.0 s), 700 ms while a majority could work (from 40.0 s)",
             "1000 a second",
             "kill_leader 3",
+            "coursework: pushes 4",
             "2 times: packet_loss: no nft",
             "no violation",
         ] {

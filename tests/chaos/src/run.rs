@@ -8,12 +8,13 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use tokio::sync::oneshot;
-use tokio::task::JoinSet;
+use tokio::task::{JoinHandle, JoinSet};
 
 use crate::call::Nodes;
 use crate::check::Finding;
 use crate::checking::CheckWorkload;
 use crate::cluster::Cluster;
+use crate::coursework::{Counts, Coursework, Installation};
 use crate::nemesis::Nemesis;
 use crate::network::kernel::Kernel;
 use crate::network::{Addresses, Network};
@@ -127,12 +128,14 @@ struct Harness {
     nemesis: Nemesis<School>,
     /// Exercises the runners. `None` if the run has no runners.
     checking: Option<Arc<CheckWorkload>>,
+    /// Grades, applies a course folder and pushes. `None` with `--no-coursework`.
+    coursework: Option<JoinHandle<Counts>>,
     isolated: bool,
 }
 
 async fn execute(options: &Options, seed: u64, isolated: bool) -> Result<Report, String> {
     let home = ClusterDir::open(options.dir.as_deref())?;
-    let mut harness = bootstrap(options, home.path(), isolated).await?;
+    let mut harness = bootstrap(options, home.path(), seed, isolated).await?;
     eprintln!(
         "seed {seed}: {} nodes, {} clients, {}",
         options.nodes,
@@ -161,8 +164,8 @@ fn print_report(report: &Report, json: bool) {
     }
 }
 
-/// Creates and starts the cluster, sets up the course and the runners, and opens the first round.
-async fn bootstrap(options: &Options, home: &Path, isolated: bool) -> Result<Harness, String> {
+/// Creates and starts the cluster, sets up the courses and the runners, and opens the first round.
+async fn bootstrap(options: &Options, home: &Path, seed: u64, isolated: bool) -> Result<Harness, String> {
     let addresses = addresses(options.nodes, isolated);
     let kernel = if isolated {
         let kernel = Kernel::build(&addresses)?;
@@ -177,7 +180,8 @@ async fn bootstrap(options: &Options, home: &Path, isolated: bool) -> Result<Har
         None
     };
     let network = Network::open(&addresses, kernel).await.map_err(|error| error.to_string())?;
-    let server = program_path(options, "lectern-server")?;
+    let bin = bin_dir(options)?;
+    let server = bin.join("lectern-server");
     let cluster = Arc::new(Mutex::new(Cluster::bootstrap(home, &server, &addresses, (isolated, options.tls))?));
     for node in 1..=options.nodes {
         lock(&cluster).start(node)?;
@@ -195,27 +199,35 @@ async fn bootstrap(options: &Options, home: &Path, isolated: bool) -> Result<Har
     let world = Arc::new(World::new(School::bootstrap(&addresses, &trust, nodes.clone(), &code).await?));
     world.next_round().await?;
     let mut nemesis = Nemesis::new(Arc::clone(&world), Arc::clone(&cluster), network, nodes.clone(), addresses.clone());
+    let ca = lock(&cluster).ca();
     let mut checking = None;
     if options.runners > 0 {
-        let runners = Runners::new(program_path(options, "lectern-runner")?, home, options.runners.into())?;
+        let runners = Runners::new(bin.join("lectern-runner"), home, options.runners.into())?;
         if let Some(why) = runners.missing_requirement()? {
             eprintln!("note: no runners ({why})");
             nemesis.fault_counts.failed.insert(format!("faults of runners: {why}"), 1);
         } else {
-            let ca = lock(&cluster).ca();
             runners.configure(&addresses, ca.as_deref(), &world.service.create_runner_account().await?)?;
             checking = Some(Arc::new(CheckWorkload::begin(Arc::clone(&world), nodes.clone(), runners, home).await?));
         }
     }
-    Ok(Harness { world, cluster, nodes, nemesis, checking, isolated })
+    let mut coursework = None;
+    if !options.no_coursework {
+        let installation = Installation::new(bin, &addresses, ca)?;
+        let workload = Box::pin(Coursework::begin(&world.service, nodes.clone(), &installation, home, seed)).await?;
+        let world = Arc::clone(&world);
+        coursework = Some(tokio::spawn(async move { Box::pin(workload.run(&world)).await }));
+    }
+    Ok(Harness { world, cluster, nodes, nemesis, checking, coursework, isolated })
 }
 
-fn program_path(options: &Options, name: &str) -> Result<PathBuf, String> {
+/// Returns the absolute path of the folder with Lectern's programs.
+fn bin_dir(options: &Options) -> Result<PathBuf, String> {
     if let Some(bin) = &options.bin {
-        return Ok(bin.join(name));
+        return std::path::absolute(bin).map_err(|error| error.to_string());
     }
     let current_exe = std::env::current_exe().map_err(|error| error.to_string())?;
-    current_exe.parent().map(|bin| bin.join(name)).ok_or_else(|| "this program is in no folder".into())
+    current_exe.parent().map(Path::to_owned).ok_or_else(|| "this program is in no folder".into())
 }
 
 /// Runs the clients and injects faults for the requested duration. Returns how long the clients ran, and how long the
@@ -240,11 +252,13 @@ async fn run_workload(harness: &mut Harness, options: &Options, seed: u64) -> (D
     };
     let nemesis = &mut harness.nemesis;
     let faults = async {
+        let mut tried = 0;
         for episode in Plan::new(seed, length, &options.faults) {
-            if started.elapsed() >= length || !lock(&world.findings).is_empty() {
+            if (started.elapsed() >= length && tried >= options.min_faults) || !lock(&world.findings).is_empty() {
                 break;
             }
             nemesis.run_episode(&episode).await;
+            tried += episode.faults.len();
         }
     };
     tokio::select! {
@@ -352,13 +366,23 @@ async fn conclude(
     let world = &harness.world;
     eprintln!("reading everything on every node …");
     read_all_keys(world).await;
-    let checks = match &harness.checking {
+    // After a violation, don't wait minutes for the leases of killed runners to expire.
+    let has_failed = !lock(&world.findings).is_empty();
+    let checks = match harness.checking.as_ref().filter(|_| !has_failed) {
         Some(checking) => {
             eprintln!("waiting for the runners, and reading every check on every node …");
             Some(checking.finish().await)
         }
         None => None,
     };
+    let mut coursework = Counts::new();
+    if let Some(task) = harness.coursework {
+        eprintln!("comparing the grades on every node, and cloning …");
+        match task.await {
+            Ok(counts) => coursework = counts,
+            Err(error) => world.add_finding(Finding::new("the coursework", error.to_string(), Vec::new())),
+        }
+    }
     for (node, line) in lock(&harness.cluster).panics() {
         world.add_finding(Finding::new(&format!("node {node}"), format!("it panicked: {line}"), Vec::new()));
     }
@@ -390,6 +414,7 @@ async fn conclude(
         keys: checked.keys,
         faults: harness.nemesis.fault_counts.clone(),
         checks,
+        coursework,
         violations: u64::try_from(findings.len()).unwrap_or(u64::MAX),
         undecided: checked.undecided,
         longest_pause,

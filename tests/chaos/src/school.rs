@@ -13,8 +13,11 @@ use crate::service::{Answer, Change, Query, ReadResult, Refusal, Service, WriteR
 
 /// The number of students in the course.
 const STUDENTS: u32 = 4;
-const COURSE: &str = "chaos";
+/// The slug of the course.
+pub const COURSE: &str = "chaos";
 const RUNNER: &str = "runner";
+/// The feature level that the workloads need.
+const FEATURE_LEVEL: u32 = 10;
 /// How long to wait for a new cluster to reach its feature level.
 const FEATURE_LEVEL_TIMEOUT: Duration = Duration::from_secs(30);
 /// How many times to try a setup call whose response keeps getting lost.
@@ -53,6 +56,7 @@ impl School {
         let admin = connect()?;
         let admin_token = activate(&admin, "admin", admin_code.trim()).await?;
         admin.set_token(Some(Secret::new(admin_token.clone())));
+        await_feature_level(&admin).await?;
         let request = v1::CreateCourseRequest {
             slug: COURSE.into(),
             code: COURSE.into(),
@@ -107,23 +111,29 @@ impl School {
         let rights = Some(v1::AccountRights { runner: true, ..Default::default() });
         let request =
             v1::CreateUserRequest { username: RUNNER.into(), name: "Runner".into(), rights, ..Default::default() };
-        let started = Instant::now();
-        // This request is refused until every node has told the leader that the node supports runners.
-        while let Err(error) = self.admin.call(request.clone()).await {
-            if !error.is_refused_for("WRONG_STATE") || started.elapsed() > FEATURE_LEVEL_TIMEOUT {
-                return Err(error_message(&error));
-            }
-            tokio::time::sleep(Duration::from_millis(100)).await;
-        }
+        self.admin.call(request).await.map_err(|error| error_message(&error))?;
         let code = issue_code(&self.admin, RUNNER).await?;
         let anonymous =
             Client::connect(self.admin.options().clone().with_token(None)).map_err(|error| error_message(&error))?;
         activate(&anonymous, RUNNER, &code).await
     }
 
-    fn student(&self, student: u32) -> &str {
+    /// Returns a student's token.
+    pub fn student(&self, student: u32) -> &str {
         &self.student_tokens[student as usize]
     }
+}
+
+/// Waits for `FEATURE_LEVEL`. A new cluster raises its level once every node has connected to the leader.
+async fn await_feature_level(client: &Client) -> Result<(), String> {
+    let started = Instant::now();
+    while !client.status().await.is_ok_and(|status| status.feature_level >= FEATURE_LEVEL) {
+        if started.elapsed() > FEATURE_LEVEL_TIMEOUT {
+            return Err(format!("the cluster is below feature level {FEATURE_LEVEL} after {FEATURE_LEVEL_TIMEOUT:?}"));
+        }
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+    Ok(())
 }
 
 /// Issues a one-time code for an account.

@@ -50,17 +50,20 @@ fn count_servers_in(dir: &Path) -> usize {
 }
 
 #[test]
-fn one_minute_run_has_no_violations() {
-    let (report, stderr) = run_chaos(&["--seconds", "60", "--seed", "1", "--json"]);
+fn short_run_has_no_violations() {
+    let (report, stderr) = run_chaos(&["--seconds", "40", "--min-faults", "7", "--seed", "1", "--json"]);
     assert_eq!(report["violations"], 0, "{report}");
     assert_eq!(report["undecided"], 0, "{report}");
-    assert!(report["operations"].as_u64() > Some(1_000), "{report}\n{stderr}");
+    assert!(report["operations"].as_u64() > Some(500), "{report}\n{stderr}");
     let kinds = report["faults"].as_object().map_or(0, serde_json::Map::len);
     assert!(kinds >= 6, "too few kinds of faults were injected: {report}\n{stderr}");
     assert!(report["longest_pause_ms"].is_u64(), "{report}");
     let checks = &report["checks"];
     assert!(checks["results"].as_u64() > Some(10) && checks["versions"].as_u64() > Some(1), "{report}\n{stderr}");
     assert!(checks["faults"]["kill_runner"].is_u64() && checks["faults"]["pause_runner"].is_u64(), "{report}");
+    for kind in ["grades", "policies", "folders", "compared_grades", "pushes"] {
+        assert!(report["coursework"][kind].as_u64() > Some(0), "no {kind}: {report}");
+    }
 }
 
 /// A wrapper around bubblewrap that overwrites the submission before the checker reads it.
@@ -76,7 +79,8 @@ fn detects_runner_that_checks_the_wrong_submission() {
     let (bwrap, real) = (dir.path().join("bwrap"), std::env::var("LECTERN_BWRAP").unwrap_or_else(|_| "bwrap".into()));
     fs::write(&bwrap, TAMPERING_BWRAP.replace("BWRAP", &real)).expect("the folder is writable");
     fs::set_permissions(&bwrap, Permissions::from_mode(0o755)).expect("it was written");
-    let mut run = chaos(&["--seconds", "5", "--seed", "1", "--clients", "1", "--faults", "delay"]);
+    // The run ends at the first violation.
+    let mut run = chaos(&["--seconds", "240", "--seed", "1", "--clients", "1", "--faults", "delay", "--no-coursework"]);
     let output =
         run.arg("--dir").arg(dir.path().join("run")).env("LECTERN_BWRAP", bwrap).output().expect("the program starts");
     let stderr = String::from_utf8_lossy(&output.stderr);
@@ -90,11 +94,16 @@ fn run_without_namespaces_uses_proxies() {
     let faults = "isolate_leader,partition_one_way,delay,packet_loss,disk_full";
     let (report, stderr) = run_chaos(&[
         "--seconds",
-        "15",
+        "5",
+        "--min-faults",
+        "5",
         "--seed",
         "2",
         "--json",
         "--no-namespaces",
+        "--no-coursework",
+        "--clients",
+        "4",
         "--runners",
         "0",
         "--faults",

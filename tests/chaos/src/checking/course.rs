@@ -3,21 +3,18 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::time::{Duration, Instant};
 
 use lectern_client::v1::{self, RerunAction};
-use lectern_client::{Call, Client, ClientError, LocalFile, new_key, upload_files};
+use lectern_client::{Client, ClientError, LocalFile, upload_files};
 
 use super::POINT;
 use crate::check::outcomes::{Work, program};
 use crate::dice::Dice;
+use crate::retry::{call_with_retries, until_ok};
 use crate::school::School;
 use crate::service::Service as _;
 
 const COURSE: &str = "checked";
-/// How long a write is retried. This is longer than any fault lasts.
-const RETRY_TIMEOUT: Duration = Duration::from_mins(5);
-const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
 /// An acknowledged submission.
 #[derive(Clone, Copy, Debug)]
@@ -53,19 +50,6 @@ pub struct Course {
 
 fn slug(assignment: u32) -> String {
     format!("tested{assignment}")
-}
-
-/// Sends a write, retrying transient errors with the same idempotency key for up to `RETRY_TIMEOUT`.
-async fn call_with_retries<Q: Call>(client: &Client, request: Q) -> Result<Q::Response, ClientError> {
-    let (key, begun) = (new_key(), Instant::now());
-    loop {
-        match client.call_with_key(&key, request.clone()).await {
-            Err(error) if error.is_transient() && begun.elapsed() < RETRY_TIMEOUT => {
-                tokio::time::sleep(RETRY_INTERVAL).await;
-            }
-            result => return result,
-        }
-    }
 }
 
 impl Course {
@@ -112,14 +96,8 @@ impl Course {
             ..Default::default()
         };
         call_with_retries(&self.instructor, request).await?;
-        let begun = Instant::now();
         // Retry, because uploads are refused while disks are full.
-        let request = loop {
-            match self.upload_next_version(assignment, 0).await {
-                Err(_) if begun.elapsed() < RETRY_TIMEOUT => tokio::time::sleep(RETRY_INTERVAL).await,
-                result => break result?,
-            }
-        };
+        let request = until_ok(|| self.upload_next_version(assignment, 0)).await?;
         call_with_retries(&self.instructor, request).await?;
         self.assignments.store(assignment + 1, Ordering::Relaxed);
         Ok(())
