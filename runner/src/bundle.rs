@@ -32,7 +32,7 @@ pub struct Bundle {
     pub digest: String,
     /// The autograder format, which defines how to run the tests and read their scores.
     pub contract: Contract,
-    /// The contents of the bundle's `setup.sh`, if it has one.
+    /// The contents of the bundle's `setup.sh`, if it has one that the tests don't run themselves.
     pub setup: Option<String>,
     /// True if the bundle's files indicate that students' code can't read the tests or write the result.
     pub is_protected: bool,
@@ -94,6 +94,7 @@ impl Bundle {
         let mut uses_lectern_check = false;
         hash_folder(&open, "", &mut digest, &mut uses_lectern_check).map_err(|error| Error::io(path, error))?;
         let setup = open.read("setup.sh", MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join("setup.sh"), error))?;
+        let setup = setup.filter(|_| !contract.runs_setup_script());
         let hints = open.read(HINTS_FILE, MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join(HINTS_FILE), error))?;
         Ok(Self {
             hints: Hints::parse(&String::from_utf8_lossy(&hints.unwrap_or_default())).map_err(Error::local_file)?,

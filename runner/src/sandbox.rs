@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 
 /// The size of each tmpfs mount in a sandbox, in bytes (64 MiB).
 const TMPFS_BYTES: &str = "67108864";
+/// Only the host's root can list this folder. A sandbox gets an empty one, so that `find /` doesn't fail.
+const UNREADABLE_FOLDER: &str = "/proc/tty/driver";
 
 /// A folder or file that is visible in a sandbox.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,6 +82,9 @@ impl Sandbox {
             add(&["--cap-add", &format!("CAP_{capability}")]);
         }
         add(&["--proc", "/proc", "--dev", "/dev", "--remount-ro", "/dev"]);
+        if Path::new(UNREADABLE_FOLDER).is_dir() {
+            add(&["--tmpfs", UNREADABLE_FOLDER, "--remount-ro", UNREADABLE_FOLDER]);
+        }
         for folder in ["/dev/shm", "/run"] {
             add(&["--perms", "1777", "--size", TMPFS_BYTES, "--tmpfs", folder]);
         }

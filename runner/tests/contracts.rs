@@ -332,3 +332,21 @@ fn all_junit_reports_count() {
     let run = fixture.check(&[]);
     assert_eq!((run.score(), &run.outcome["max_score"], &*legacy_score(&fixture)), ("2", &json!("3"), "1"));
 }
+
+#[test]
+fn autolab_accepts_plain_makefile() {
+    assert_eq!(Fixture::new().lab("Makefile", "echo '{scores: {Sum: 3}}'").check(&[]).score(), "3");
+}
+
+#[test]
+fn repository_runs_its_own_setup_script() {
+    let workflow = workflow(&json!([{"run": "./setup.sh"}]), "test -e built");
+    let fixture = Fixture::new().bundle(".github/workflows/classroom.yml", &workflow).bundle("setup.sh", "cp a built");
+    assert_eq!(fixture.submission("a", "").check(&[]).score(), "4");
+}
+
+/// Scripts that restrict permissions run `find /`, and stop if it fails.
+#[test]
+fn find_succeeds_in_proc() {
+    assert_eq!(Fixture::new().autograder(&format!("find /proc -maxdepth 3 && {FULL_SCORE}")).check(&[]).score(), "5");
+}

@@ -52,6 +52,12 @@ fn reports_missing_tool_in_autolab_bundle() {
 }
 
 #[test]
+fn reports_missing_tool_in_autolab_archive() {
+    let driver = "[ -s answer ] && no-such-tool answer\necho '{scores: {Sum: 0}}'";
+    assert_fails(&Fixture::new().lab("autograde-Makefile", driver).submission("answer", "42"), "no `no-such-tool`");
+}
+
+#[test]
 fn reports_failed_download() {
     let fixture = classroom("git clone -q https://example.invalid/tests 2>/dev/null", "sh hello.sh");
     assert_fails(&fixture, "download failed: `git clone");

@@ -32,7 +32,8 @@ const MANIFESTS: [&str; 10] = [
     "setup.py",
 ];
 /// The files that start the tests.
-const ENTRY_POINTS: [&str; 4] = ["run_autograder", "autograde-Makefile", "autograding.json", "classroom.yml"];
+const ENTRY_POINTS: [&str; 5] =
+    ["run_autograder", "autograde-Makefile", "Makefile", "autograding.json", "classroom.yml"];
 
 /// A file in a zip file.
 #[derive(Debug)]

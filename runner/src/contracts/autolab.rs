@@ -22,9 +22,9 @@ use crate::state::remove;
 use crate::{Outcome, Report, Status, Test, Visibility, parse_points};
 
 /// The makefile that identifies a folder as an Autolab bundle.
-pub const MAKEFILE: &str = "autograde-Makefile";
+const MAKEFILE: &str = "autograde-Makefile";
 /// The archive of tests that the makefile unpacks.
-const ARCHIVE: &str = "autograde.tar";
+pub const ARCHIVE: &str = "autograde.tar";
 /// The folder in which Autolab's driver runs `make`.
 pub const DIRECTORY: &str = "/home/autograde/autolab";
 /// The methods of a lab's Ruby file that change its input or its scores. Only Autolab can run them.
@@ -48,6 +48,8 @@ static BARE_KEY: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"([a-zA-Z0-9]+):
 /// The settings of an Autolab lab.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Lab {
+    /// The name of the makefile that runs the tests.
+    pub(crate) makefile: &'static str,
     /// The name that the tests expect the submitted file to have.
     file: Option<String>,
     /// The name and maximum score of each problem.
@@ -63,7 +65,10 @@ pub struct Lab {
 impl Lab {
     /// Loads the lab's settings from `folder`. Returns `None` if the folder is not an Autolab bundle.
     pub fn find(folder: &Folder, is_legacy: bool) -> Result<Option<Self>> {
-        if folder.open_file(MAKEFILE).is_err() {
+        let has = |name: &str| folder.open_file(name).is_ok();
+        // Autolab accepts a makefile of any name, so some labs call theirs `Makefile`.
+        let makefile = if has(MAKEFILE) || !has(ARCHIVE) { MAKEFILE } else { "Makefile" };
+        if !has(makefile) {
             return Ok(None);
         }
         let mut lab = None;
@@ -92,9 +97,9 @@ impl Lab {
         }
         let lab = lab.unwrap_or_default();
         Ok(Some(if is_legacy {
-            Self { file: lab.file, problems: lab.problems, is_legacy, ..Self::default() }
+            Self { makefile, file: lab.file, problems: lab.problems, is_legacy, ..Self::default() }
         } else {
-            lab
+            Self { makefile, ..lab }
         }))
     }
 
@@ -128,7 +133,7 @@ impl Lab {
             problems: problems.collect(),
             timeout: lab["autograder"]["autograde_timeout"].as_u64().filter(|it| *it > 0).map(Duration::from_secs),
             visibility: if is_withheld { Visibility::AfterPublished } else { Visibility::Visible },
-            is_legacy: false,
+            ..Self::default()
         })
     }
 
@@ -153,7 +158,7 @@ impl Lab {
                 workspace.state().copy(&handin, &submission, true, &[])?;
             }
         }
-        for (from, to) in [(MAKEFILE, "Makefile"), (ARCHIVE, ARCHIVE)] {
+        for (from, to) in [(self.makefile, "Makefile"), (ARCHIVE, ARCHIVE)] {
             // The student may have submitted something with this name, so remove it first.
             remove(&submission.join(to)).map_err(io_error)?;
             let content = match Folder::open(workspace.bundle.folder()).and_then(|bundle| bundle.open_file(from)) {
@@ -167,7 +172,8 @@ impl Lab {
 
     /// Runs `make` and parses the scores from its output.
     pub fn check(&self, workspace: &Workspace) -> Result<Outcome> {
-        let mut command = shell(PACK_AND_MAKE);
+        // Autolab's user isn't root. As root, tar would fail to restore an owner whose ID the sandbox lacks.
+        let mut command = shell(format!("export TAR_OPTIONS=--no-same-owner\n{PACK_AND_MAKE}"));
         command.extend(self.archive().map(Into::into));
         let ended = workspace.run(Step {
             command,

@@ -1,7 +1,7 @@
 //! The supported autograder formats, called contracts: Gradescope, GitHub Classroom and Autolab. Each follows the
 //! documentation of the original system.
 
-mod autolab;
+pub(crate) mod autolab;
 mod classroom;
 pub(crate) mod formats;
 mod gradescope;
@@ -73,8 +73,13 @@ impl Contract {
         match self {
             Self::Gradescope => vec![format!("./{}", gradescope::PROGRAM)],
             Self::Classroom(tests) => tests.commands(),
-            Self::Autolab(_) => vec![format!("make -f {}", autolab::MAKEFILE)],
+            Self::Autolab(lab) => vec![format!("make -f {}", lab.makefile)],
         }
+    }
+
+    /// Returns true if the tests run `setup.sh` themselves, so that the runner must not.
+    pub(crate) fn runs_setup_script(&self) -> bool {
+        matches!(self, Self::Classroom(tests) if tests.runs_setup_script())
     }
 
     /// Returns the differences from the original system that an instructor should know about, such as skipped steps.

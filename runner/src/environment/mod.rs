@@ -23,13 +23,13 @@ use crate::{Bundle, Limits, Runner, StateDir, System, truncate_middle};
 pub(crate) use caches::{OFFLINE_APT, SHARED_FOLDER};
 pub use correction::Correction;
 
-/// Updates the apt package lists, as other autograders' images have them. Then runs `setup.sh`, and installs the
+/// Updates the apt package lists, as other autograders' images have them. Then runs the script `$0`, and installs the
 /// packages in the arguments. A package that fails shows as a failed download when the tests ask for it.
 ///
 /// Scripts that restrict permissions expect the folder `/gradescope`.
 const SETUP_COMMAND: &str = r#"if command -v apt-get >/dev/null; then apt-get -q update; fi
 mkdir -p /gradescope 2>/dev/null
-if [ -e /autograder/source/setup.sh ]; then bash /autograder/source/setup.sh || exit; fi
+bash "$0" || exit
 for package; do dpkg -s "$package" >/dev/null 2>&1 || apt-get -qy install "$package"; done
 exit 0"#;
 /// The folders of an environment's layers, lowest first.
@@ -125,7 +125,7 @@ impl Environment {
         }
         sandbox.mounts.push(Mount::Writable { from: self.autograder(), at: "/autograder".into() });
         let mut command = shell(SETUP_COMMAND);
-        command.push("setup".into());
+        command.push(if bundle.setup.is_some() { "/autograder/source/setup.sh" } else { "/dev/null" }.into());
         command.extend(packages.iter().map(|package| package.as_str().into()));
         let watch = correction::UseWatch::start(self, bundle)?;
         let ended = Program {
@@ -144,7 +144,13 @@ impl Environment {
         }
         if ended.code != 0 {
             let can_install = rustix::process::getuid().is_root() || matches!(self.system, System::Image(_));
-            let hint = if can_install { "" } else { "\nOnly root can install system packages without an image" };
+            let hint = if !can_install {
+                "\nOnly root can install system packages without an image"
+            } else if output.contains("Unable to locate package") || output.contains("has no installation candidate") {
+                "\nThis system lacks the package. Install another version, or name an --image that has it"
+            } else {
+                ""
+            };
             return Err(Error::local_file(format!("setup.sh failed with exit code {}:\n{output}{hint}", ended.code)));
         }
         watch.save(self)?;

@@ -1,7 +1,8 @@
 //! Finds the programs that a checker's own scripts start.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
+use std::fs::File;
+use std::io::{self, Read};
 use std::path::Path;
 use std::sync::LazyLock;
 
@@ -9,11 +10,13 @@ use fancy_regex::Regex;
 use rustix::fs::FileType;
 
 use super::shell;
-use crate::contracts::Contract;
+use crate::contracts::{Contract, autolab};
 use crate::safe_folder::Folder;
 
 /// The size of the largest script that is read.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
+/// The folders whose scripts aren't the checker's own.
+const SKIPPED_FOLDERS: [&str; 3] = [".git", "node_modules", "site-packages"];
 /// Words that can come before a command's name. They may be followed by options and numbers.
 const PREFIXES: [&str; 18] = [
     "if", "then", "elif", "else", "while", "until", "do", "!", "{", "time", "exec", "command", "env", "timeout",
@@ -67,7 +70,7 @@ const KNOWN_TOOLS: &[&str] = &[
     "yarn",
 ];
 /// Python packages that tests use. Any other missing module may be one that students have to write.
-pub const PYTHON_PACKAGES: [&str; 20] = [
+pub const PYTHON_PACKAGES: [&str; 21] = [
     "black",
     "check50",
     "coverage",
@@ -88,6 +91,7 @@ pub const PYTHON_PACKAGES: [&str; 20] = [
     "scipy",
     "sklearn",
     "timeout_decorator",
+    "yaml",
 ];
 
 /// Matches a Python call that starts a program or looks for one. Captures the function's name and its first string
@@ -126,9 +130,19 @@ impl Needs {
     /// Scans the contract's commands, the bundle scripts that those commands mention, and the bundle's Python files.
     pub fn of(contract: &Contract, bundle: &Path) -> io::Result<Self> {
         let mut files = BTreeMap::new();
-        read_scripts(&Folder::open(bundle)?, &mut files)?;
-        let is_overlaid = matches!(contract, Contract::Classroom(_));
-        Ok(Self::scan(contract.commands(), &files, is_overlaid))
+        let folder = Folder::open(bundle)?;
+        read_scripts(&folder, &mut files)?;
+        let Contract::Autolab(lab) = contract else {
+            return Ok(Self::scan(contract.commands(), &files, matches!(contract, Contract::Classroom(_))));
+        };
+        // Scan the makefile alone first. The lab often has a sample with the name of the file that students submit.
+        let makefile = files.get_key_value(lab.makefile).map(|(name, text)| (name.clone(), text.clone()));
+        let submitted_files = Self::scan(contract.commands(), &makefile.into_iter().collect(), false).submitted_files;
+        // If the archive is missing or damaged, the makefile's own `tar` reports that.
+        drop(folder.open_file(autolab::ARCHIVE).and_then(|archive| read_archived_scripts(archive, &mut files)));
+        let mut needs = Self::scan(contract.commands(), &files, false);
+        needs.submitted_files.extend(submitted_files);
+        Ok(needs)
     }
 
     /// Returns true if students might be expected to define this command in their submission.
@@ -156,22 +170,40 @@ fn read_scripts(folder: &Folder, files: &mut BTreeMap<String, String>) -> io::Re
     for entry in folder.entries()? {
         let name = entry.name.to_string_lossy().into_owned();
         match entry.kind {
-            FileType::Directory if !matches!(&*name, ".git" | "node_modules" | "site-packages") => {
+            FileType::Directory if !SKIPPED_FOLDERS.contains(&&*name) => {
                 read_scripts(&folder.open_folder(&entry.name)?, files)?;
             }
             FileType::RegularFile => {
-                let may_be_script = matches!(extension(&name), "" | "sh" | "bash" | "py");
-                let bytes = may_be_script.then(|| folder.read(&entry.name, MAX_SCRIPT_BYTES).ok().flatten()).flatten();
-                let text = bytes.and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default();
-                let known = files.entry(name).or_default();
-                if !text.is_empty() {
-                    known.extend([&*text, "\n"]);
-                }
+                add_file(files, name, folder.open_file(&entry.name)?);
             }
             _ => {}
         }
     }
     Ok(())
+}
+
+/// Collects the text of the scripts in an uncompressed tar archive, keyed by file name.
+fn read_archived_scripts(archive: File, files: &mut BTreeMap<String, String>) -> io::Result<()> {
+    for entry in tar::Archive::new(archive).entries_with_seek()? {
+        let entry = entry?;
+        let path = entry.path()?.to_string_lossy().into_owned();
+        if entry.header().entry_type().is_file() && !path.split('/').any(|part| SKIPPED_FOLDERS.contains(&part)) {
+            add_file(files, file_name(&path).into(), entry);
+        }
+    }
+    Ok(())
+}
+
+/// Records a file's name, and its text if it may be a script. The texts of files with the same name are joined.
+fn add_file(files: &mut BTreeMap<String, String>, name: String, content: impl Read) {
+    let may_be_script = matches!(extension(&name), "" | "sh" | "bash" | "py");
+    let known = files.entry(name).or_default();
+    if may_be_script
+        && let Ok(text) = io::read_to_string(content.take(MAX_SCRIPT_BYTES + 1))
+        && (1..=MAX_SCRIPT_BYTES).contains(&(text.len() as u64))
+    {
+        known.extend([&*text, "\n"]);
+    }
 }
 
 struct Scan<'a> {

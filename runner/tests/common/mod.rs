@@ -52,6 +52,14 @@ impl Fixture {
         self.bundle("run_autograder", &format!("#!/bin/bash\n{script}\n"))
     }
 
+    /// Writes an Autolab lab whose `autograde.tar` holds `driver`, with an owner that no sandbox has.
+    pub fn lab(self, makefile: &str, driver: &str) -> Self {
+        let lab = self.bundle(makefile, "all:\n\t@tar xf autograde.tar\n\t@sh driver.sh\n").bundle("driver.sh", driver);
+        let arguments = ["-cf", "autograde.tar", "--owner=ada:2000000", "--remove-files", "driver.sh"];
+        assert!(Command::new("tar").args(arguments).current_dir(lab.path("bundle")).status().unwrap().success());
+        lab
+    }
+
     /// Builds the `lectern-runner try` command for the bundle and submission.
     pub fn command(&self, options: &[&str]) -> Command {
         fs::create_dir_all(self.path("submission")).unwrap();

@@ -123,6 +123,14 @@ impl Tests {
         commands
     }
 
+    /// Returns true if the bundle is a repository whose own commands run its `setup.sh`.
+    pub fn runs_setup_script(&self) -> bool {
+        let runs_script = |command: &String| {
+            command.split([' ', '\n', ';', '&']).any(|word| matches!(word, "setup.sh" | "./setup.sh"))
+        };
+        self.is_repository && !self.is_legacy && self.commands().iter().any(runs_script)
+    }
+
     /// Returns the differences from GitHub that an instructor should know about.
     pub fn notes(&self) -> Vec<String> {
         let mut notes = self.workflow.notes.clone();
@@ -148,7 +156,8 @@ impl Tests {
     /// code.
     pub fn prepare(&self, workspace: &Workspace) -> Result<()> {
         let submission = workspace.autograder().join("submission");
-        let exclude = [LISTS, WORKFLOWS, ["setup.sh", HINTS_FILE]].concat();
+        let mut exclude = [&LISTS[..], &WORKFLOWS, &[HINTS_FILE]].concat();
+        exclude.extend((!self.runs_setup_script()).then_some("setup.sh"));
         workspace.state().copy(workspace.bundle.folder(), &submission, !self.is_repository, &exclude)
     }
 
