@@ -132,6 +132,7 @@ fn trial_names_missing_tool() {
     let trial = fixture.await_trial();
     assert!(trial["problems"].to_string().contains("no `no-such-tool`"), "{trial}");
     assert!(trial["notes"].to_string().contains("could forge the result"), "{trial}");
+    assert!(trial["notes"].to_string().contains("needs over 1024 MiB"), "{trial}");
 }
 
 #[test]

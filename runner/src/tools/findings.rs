@@ -77,6 +77,12 @@ impl Runner {
             findings.notes.extend(missing.iter().filter(|_| solution.is_none()).take(5).map(|name| {
                 format!("The scripts name `{name}`, which the runner lacks. If they use it, install it in a setup.sh.")
             }));
+            if solution.is_none() {
+                findings.notes.push(format!(
+                    "Correct work can get 0 if it needs over {} MiB or too much time. Check the limits with --solution.",
+                    limits.memory >> 20
+                ));
+            }
             if let (Some(command), None) = (bundle.downloads().first(), sample) {
                 findings.notes.push(format!(
                     "`{command}` gets only the packages that the bundle names. For others, give --solution or --starter."
