@@ -52,6 +52,12 @@ fn reports_missing_tool_in_autolab_bundle() {
 }
 
 #[test]
+fn reports_missing_tool_in_autolab_archive() {
+    let driver = "[ -s answer ] && no-such-tool answer\necho '{scores: {Sum: 0}}'";
+    assert_fails(&Fixture::new().lab("autograde-Makefile", driver).submission("answer", "42"), "no `no-such-tool`");
+}
+
+#[test]
 fn reports_failed_download() {
     let fixture = classroom("git clone -q https://example.invalid/tests 2>/dev/null", "sh hello.sh");
     assert_fails(&fixture, "download failed: `git clone");
@@ -100,4 +106,11 @@ fn missing_path_or_module_is_ignored_if_unused() {
 fn reports_missing_python_module() {
     let script = format!("grep -q Hello submission/hello.sh && python3 -m check50 2>/dev/null\n{ZERO}");
     assert_fails(&Fixture::new().autograder(&script).submission("hello.sh", "echo Hello"), "no `check50`");
+}
+
+/// Empty files never reach this download.
+#[test]
+fn reports_download_after_working_code() {
+    let fixture = classroom("grep -q Hello hello.sh && ./pip install six", "sh hello.sh");
+    assert_fails(&fixture.bundle("pip", "#!/bin/sh\necho No matching distribution found; exit 1"), "download failed");
 }

@@ -22,9 +22,8 @@ pub struct Share {
     pub deducted: i64,
 }
 
-/// Returns the allowance units of the team member who has the fewest, which limits what the team can spend. Returns
-/// `None` for a single student, or if the rule doesn't require every member to spend units.
-pub fn team_units(rule: &Rule, payers: &[LatePayer]) -> Option<u32> {
+/// Returns the units that a team can spend, if the rule makes all members pay.
+fn team_units(rule: &Rule, payers: &[LatePayer]) -> Option<u32> {
     let fewest = payers.iter().map(|payer| payer.units.unwrap_or(0)).min();
     fewest.filter(|_| rule.settings.all_members_pay && payers.len() > 1)
 }
