@@ -156,7 +156,7 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
     };
     loop {
         let node = client.nodes().pick(raw.kind != Kind::Read, &state.avoid);
-        let time_limit = next_attempt_timeout(client, raw.kind, &state);
+        let time_limit = next_attempt_timeout(client, raw, &state);
         let failure = match attempt(client, &node, raw, key_value.as_ref(), time_limit).await {
             Ok(response) => return Ok(response),
             Err(failure) => failure,
@@ -191,13 +191,20 @@ fn first_contact_timeout(client: &Client) -> Duration {
 
 /// Returns the timeout for the next attempt. The timeout grows with each attempt, so that a slow cluster isn't sent the
 /// same call over and over.
-fn next_attempt_timeout(client: &Client, kind: Kind, state: &RetryState) -> Duration {
+fn next_attempt_timeout(client: &Client, raw: &RawRequest, state: &RetryState) -> Duration {
     let remaining = state.deadline.saturating_duration_since(Instant::now());
-    if kind == Kind::Secret {
+    if raw.kind == Kind::Secret {
         remaining
     } else {
-        remaining.min(client.options().attempt_timeout * 2u32.pow(state.attempt.min(4)))
+        remaining.min(client.options().attempt_timeout * timeout_factor(raw.path, state.attempt))
     }
+}
+
+/// Returns the factor by which to multiply the configured timeout for this attempt.
+fn timeout_factor(path: &str, attempt: u32) -> u32 {
+    // Drawing a PDF page can take seconds. An early retry would only make another node start the same work.
+    let extra_doublings = if path == crate::v1::RenderPageRequest::PATH { 3 } else { 0 };
+    2u32.pow((attempt + extra_doublings).min(4))
 }
 
 /// Counts a failed attempt. Returns the error that ends the call, or `None` if the call should be retried.
@@ -450,4 +457,17 @@ pub(crate) fn root_cause(error: &(dyn Error + 'static)) -> String {
         cause = source;
     }
     cause.to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::v1;
+
+    #[test]
+    fn page_rendering_starts_with_longer_timeout() {
+        let factors = |path| [0, 1, 9].map(|attempt| timeout_factor(path, attempt));
+        assert_eq!(factors(v1::WhoAmIRequest::PATH), [1, 2, 16]);
+        assert_eq!(factors(v1::RenderPageRequest::PATH), [8, 16, 16]);
+    }
 }
