@@ -5,7 +5,7 @@
 
 PASSWORD='correct horse battery'
 # Linux allows these names. Windows refuses them, or reads them as another path.
-AWKWARD_NAMES=('why?.txt' 'sub/c:outside.txt' '.git./config' 'aux.txt' 'dot.' 'Docs' 'docs/x')
+AWKWARD_NAMES=('why?.txt' 'sub/c:outside.txt' '.git./config' 'aux.txt' 'dot.')
 
 cluster() { QUIET=1 LECTERN_SKIP_BUILD=1 "$ROOT/scripts/cluster" "$@" --dir "$WORK/cluster"; }
 
@@ -148,6 +148,18 @@ story_fetch() {
   check 'the queued work arrived unchanged' diff -r -x '.*' hw1 "$(dirname "$(find class -name main.py)")"
 }
 
+# The server refuses names that differ only in case, but a zip file can hold them.
+story_similar_names() {
+  mkdir -p similar/docs
+  echo 'the file' >similar/Docs
+  echo 'in the folder' >similar/docs/x
+  python3 -m zipfile --create similar.zip similar/Docs similar/docs
+  expect 0 . instructor assignment create "$COURSE/hw2" --title Names --points 10 --type directory --attach similar.zip --published true
+  expect 0 hw2 student start "$COURSE/hw2"
+  expect 0 '^hw2/' grep -rlxF 'the file' hw2
+  expect 0 '^hw2/' grep -rlxF 'in the folder' hw2
+}
+
 story_grade() {
   expect 0 '8\.5' instructor grade set "$HOMEWORK" "$COURSE-ada" 8.5 --attempt 2 --feedback 'Schön'
   expect 0 . instructor grade post "$HOMEWORK"
@@ -161,7 +173,7 @@ story_git() {
   cp -r clone other-clone
   echo 'print("pushed")' >clone/main.py
   student_git -C clone commit --quiet --all --message 'Change the output'
-  expect 0 'Submitted .* attempt 3' student_git -C clone push
+  expect 0 'submitted, on time' student_git -C clone push
   expect 0 'main\.py' student_git -C other-clone pull --ff-only
   check 'the pull brought the pushed commit' test "$(git -C other-clone rev-parse HEAD)" = "$(git -C clone rev-parse HEAD)"
 }
@@ -184,4 +196,5 @@ run_story() {
   story_fetch
   story_grade
   story_git
+  story_similar_names
 }
