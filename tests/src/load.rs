@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::time::Duration;
 
 use lectern_client::{Client, ClientOptions, Secret, v1};
 use tokio::runtime::Runtime;
@@ -10,6 +11,9 @@ use tokio::task::{JoinHandle, JoinSet};
 
 use crate::cluster::TIMEOUT;
 use crate::{Class, Person, wait};
+
+/// A writer's pause between submissions. Without it, one test's load would take the processors from all other tests.
+const PAUSE: Duration = Duration::from_millis(50);
 
 /// The outcomes of one writer's submissions.
 #[derive(Default)]
@@ -133,6 +137,7 @@ impl Writer {
     async fn write(self) -> Outcomes {
         let mut outcomes = Outcomes::default();
         for round in 0_u64.. {
+            tokio::time::sleep(PAUSE).await;
             if self.stop.load(Ordering::Relaxed) {
                 break;
             }

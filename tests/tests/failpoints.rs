@@ -136,7 +136,7 @@ fn tests_cover_every_failpoint() {
 
 #[test]
 fn crash_in_normal_operation_loses_no_data() {
-    let mut fixture = Fixture::new("log_keep_entries = 300");
+    let mut fixture = Fixture::new("log_keep_entries = 100");
     for (failpoint, times) in NORMAL_OPERATION {
         for role in 0..2 {
             let node = fixture.roles()[role];
@@ -172,7 +172,7 @@ fn crash_in_normal_operation_loses_no_data() {
 
 #[test]
 fn crash_during_snapshot_loses_no_data() {
-    let mut fixture = Fixture::new("log_keep_entries = 300\nsnapshot_mib_per_second = 2");
+    let mut fixture = Fixture::new("log_keep_entries = 100\nsnapshot_mib_per_second = 2");
     for failpoint in SNAPSHOT_INSTALL {
         let [_, behind, _] = fixture.roles();
         fixture.kill_until_snapshot_needed(behind);
