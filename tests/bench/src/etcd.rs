@@ -1,5 +1,5 @@
-//! A three-node etcd cluster on loopback, using Debian's package. All settings except the database size limit have
-//! their default values, so each write is synced before it is acknowledged.
+//! A three-node etcd cluster on loopback. All settings except the database size limit have their default values, so
+//! each write is synced before it is acknowledged.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -79,6 +79,12 @@ impl Etcd {
         let (_, node) = members.iter().find(|(member, _)| *member == leader)?;
         leaders.iter().all(|other| *other == leader).then_some(*node)
     }
+}
+
+/// Returns the first line of `etcd --version`, such as `etcd Version: 3.7.4`.
+pub fn version(program: &Path) -> BenchResult<String> {
+    let output = Command::new(program).arg("--version").output()?;
+    Ok(String::from_utf8(output.stdout)?.lines().next().ok_or("etcd printed no version")?.to_owned())
 }
 
 /// Writes one large value for each number, retrying each write until it succeeds or times out.

@@ -119,8 +119,9 @@ fn compare(runtime: &Runtime, args: &Args) -> BenchResult<bool> {
         return Ok(true);
     }
     let etcd = args.etcd.exists().then_some(args.etcd.as_path());
-    if etcd.is_none() {
-        eprintln!("There is no etcd at {}: its column stays empty.", args.etcd.display());
+    match etcd {
+        Some(program) => print_line(&etcd::version(program)?),
+        None => eprintln!("There is no etcd at {}: its column stays empty.", args.etcd.display()),
     }
     let extent = if args.quick { RunSize::QUICK } else { RunSize::FULL };
     let comparisons = match args.only.as_deref() {

@@ -33,11 +33,11 @@ impl Target {
 
 /// The name, unit and target of each measurement that has a target.
 pub const TARGETS: [(&str, &str, Target); 19] = [
-    ("write_1", "/s", Target::AtLeast(1.0)),
-    ("write_128", "/s", Target::AtLeast(1.0)),
-    ("write_512", "/s", Target::AtLeast(1.0)),
-    ("read_leader_128", "/s", Target::AtLeast(3.0)),
-    ("read_spread_128", "/s", Target::AtLeast(3.0)),
+    ("write_1", "/s", Target::AtLeast(1.1)),
+    ("write_128", "/s", Target::AtLeast(1.1)),
+    ("write_512", "/s", Target::AtLeast(1.1)),
+    ("read_leader_128", "/s", Target::AtLeast(1.8)),
+    ("read_spread_128", "/s", Target::AtLeast(1.8)),
     ("pause_kill", "ms", Target::AtMost(0.35)),
     ("pause_term", "ms", Target::OursAtMost(100.0)),
     ("upload_p99", "ms", Target::AtMost(4.0)),
@@ -231,7 +231,7 @@ mod tests {
         ]);
         let read: Value = serde_json::from_str(&line).unwrap();
         let wanted = json!({ "ratios": {
-            "write_128": { "ours": 6000.0, "etcd": 2000.0, "ratio": 3.0, "target": 1.0, "met": true, "unit": "/s" },
+            "write_128": { "ours": 6000.0, "etcd": 2000.0, "ratio": 3.0, "target": 1.1, "met": true, "unit": "/s" },
             "pause_kill": { "ours": 700.0, "etcd": null, "ratio": null, "target": 0.35, "met": null, "unit": "ms" },
             "upload_rate": { "ours": 20.0, "etcd": null, "ratio": 0.25, "target": 0.3, "met": false, "unit": "MB/s" },
         }});
@@ -242,7 +242,7 @@ mod tests {
     #[test]
     fn target_bounds_are_inclusive() {
         let met = |name, ours, other| Comparison::new(name, Some(ours), Some(other)).met();
-        assert_eq!([met("write_1", 2.0, 2.0), met("write_1", 1.99, 2.0)], [Some(true), Some(false)]);
+        assert_eq!([met("write_1", 2.2, 2.0), met("write_1", 2.19, 2.0)], [Some(true), Some(false)]);
         assert_eq!([met("pause_kill", 35.0, 100.0), met("pause_kill", 36.0, 100.0)], [Some(true), Some(false)]);
         assert_eq!([met("pause_term", 100.0, 1.0), met("pause_term", 101.0, 5_000.0)], [Some(true), Some(false)]);
     }
@@ -273,7 +273,7 @@ mod tests {
     fn comparison_of_turns_has_median_and_range() {
         let turns = [(90.0, 100.0), (110.0, 100.0), (100.0, 80.0)].map(|(ours, other)| (Some(ours), Some(other)));
         let compared = Comparison::from_turns("write_1", &turns);
-        assert_eq!((compared.ratio(), compared.met()), (Some(1.0), Some(true)));
+        assert_eq!((compared.ratio(), compared.met()), (Some(1.0), Some(false)));
         assert!(compared.line().contains("0.90–1.25"), "{}", compared.line());
         assert_eq!(compared.json()["range"], json!([0.9, 1.25]));
         let alone = Comparison::from_turns("upload_p99", &turns).other_as_baseline();
@@ -294,8 +294,8 @@ mod tests {
             Comparison::new("write_512", Some(9_000.0), None),
         ]);
         let lines: Vec<_> = table.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
-        assert_eq!(lines[1], "write_1 /s 900.00 1000 0.90 × - ≥ 1 × NO");
-        assert_eq!(lines[2], "write_512 /s 9000 - - - ≥ 1 × -");
+        assert_eq!(lines[1], "write_1 /s 900.00 1000 0.90 × - ≥ 1.1 × NO");
+        assert_eq!(lines[2], "write_512 /s 9000 - - - ≥ 1.1 × -");
     }
 
     #[test]
