@@ -85,9 +85,7 @@ impl Book {
             let units = size.saturating_add(extra);
             AllowanceBalance { name: name.clone(), units, extra, left: units.saturating_sub(paid) }
         };
-        // Waived lateness is free, unless a newer attempt is waiting for a grade.
-        let spends = |cell: &Cell| cell.late_days > 0 && !cell.excused && (!cell.late_waived || cell.needs_grading);
-        let late = row.cells().filter(|(_, cell)| spends(cell)).map(|(number, cell)| {
+        let late = row.cells().filter(|(_, cell)| cell.spends_late_days()).map(|(number, cell)| {
             (number, self.late_allowances.get(&number).map_or(LATE_DAYS, String::as_str).to_owned(), cell.late_days)
         });
         Ok(Account { balances: self.sizes.iter().map(balance).collect(), late: late.collect(), taken })

@@ -53,6 +53,12 @@ pub(crate) struct Cell {
 }
 
 impl Cell {
+    /// Returns true if `late_days` count against an allowance. Waived lateness is free, unless a newer attempt is
+    /// waiting for a grade.
+    pub(crate) fn spends_late_days(&self) -> bool {
+        self.late_days > 0 && !self.excused && (!self.late_waived || self.needs_grading)
+    }
+
     /// Returns what the cell contributes to the course grade. With `posted_only`, a hidden score is left out.
     pub(crate) fn mark(&self, posted_only: bool) -> Mark {
         let score = self.score.filter(|_| self.posted || !posted_only);

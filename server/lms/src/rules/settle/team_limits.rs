@@ -62,16 +62,21 @@ impl Member {
     fn read(view: &View<'_>, rules: &Rules<'_>, user_id: &str) -> Result<Self> {
         let row = Row::read(view.store, &rules.course.course_id, user_id)?;
         let (mut works, mut team_attempts) = (BTreeMap::new(), BTreeSet::new());
+        let mut bank = rules.bank(view.store, user_id)?;
         // The row's late marks are out of date if this member is waiting for a batch.
         for assignment in rules.assignments(view.store)?.iter().filter(|it| row.cell(it.number).attempts > 0) {
             let cell = (assignment, row.cell(assignment.number));
             let (facts, work) = Facts::read(view, rules, cell, user_id, &Cause::Refresh)?;
-            if work.wants_units() {
+            if facts.submissions.is_empty() && facts.cell.spends_late_days() {
+                // The work was deleted, but its units stay spent.
+                let allowance = late_rules::settings(view.store, &rules.policy, assignment)?.allowance;
+                bank.entry(allowance).and_modify(|units| *units = units.saturating_sub(facts.cell.late_days));
+            } else if work.wants_units() {
                 team_attempts.extend(TeamAttempt::list(&facts, &work));
                 works.insert(assignment.number, work);
             }
         }
-        Ok(Self { bank: rules.bank(view.store, user_id)?, works, team_attempts })
+        Ok(Self { bank, works, team_attempts })
     }
 
     /// Returns the units that the member can spend on `attempt`. `limits` must cover their earlier team attempts.

@@ -78,6 +78,18 @@ fn refunded_day_reaches_teammate() {
 }
 
 #[test]
+fn erasure_keeps_teammate_grade() {
+    for (late_days, expected) in [(1, 8), (2, 10)] {
+        let mut class = late_team(policy("all", LATE_DAYS, late_days));
+        let request = v1::EraseUserRequest { user: "ada".into(), reason: "asked for it".into(), with_work: true };
+        class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
+        class.advance(1_000);
+        apply(&mut class, |_| recalculate(true));
+        assert_eq!(score(&class, "lab", "bob"), Some((expected, false)));
+    }
+}
+
+#[test]
 fn resubmission_keeps_team_days() {
     let mut class = late_team(policy("all", LATE_DAYS, 2));
     submit_late(&mut class, "bob", "lab", 3);
