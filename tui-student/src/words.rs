@@ -11,8 +11,9 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::style::Style;
 use ratatui::text::Span;
 
-/// Explains that work sent after the assignment closed has become a late-work request.
-pub const KEPT_AS_REQUEST: &str = "it is closed. Your work is kept, and your instructor decides whether to accept it.";
+/// Explains that work has become a late-work request, because the assignment is closed or the allowance can't pay.
+pub const KEPT_AS_REQUEST: &str =
+    "it is too late. Your work is kept, and your instructor decides whether to accept it.";
 
 /// Explains that work stays in the outbox until the cluster is reachable. This text is shown after the assignment's
 /// name.

@@ -33,7 +33,7 @@ pub fn progress_callback(bar: &Bar, as_json: bool) -> impl Fn(Stage<'_>) + Send 
         Stage::Pledged(pledge) => {
             bar.set_label("Uploading");
             if pledge.after_lock && !as_json {
-                output::note("This assignment is closed. Your work will be sent as a late-work request.");
+                output::note("It is too late to submit. Your work will be sent as a late-work request.");
             }
         }
         Stage::Uploading(progress) => bar.update(progress),

@@ -71,7 +71,8 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
         }
         (None, Some(request)) => Err(Error::PastLockDate {
             message: format!(
-                "{assignment} is closed. Your work is kept as late-work request {}, and your instructor decides on it.",
+                "it is too late for {assignment}. Your work is kept as late-work request {}, and your instructor \
+                 decides on it.",
                 request.request_id
             ),
         }),

@@ -222,8 +222,7 @@ fn sent_message(item: &Queued, outcome: &SubmitOutcome) -> String {
             }
         }
         (None, request) => format!(
-            "{label} from the queue arrived after the assignment closed. It is NOT submitted. It is kept as late-work \
-             request {}.",
+            "{label} from the queue arrived too late. It is NOT submitted. It is kept as late-work request {}.",
             request.as_ref().map(|request| text::clean(&request.request_id)).unwrap_or_default()
         ),
     }

@@ -610,7 +610,7 @@ fn late_work_message(request: &v1::ExtensionRequest) -> String {
         v1::ExtensionState::Accepted => format!("Your late work was accepted{suffix}"),
         v1::ExtensionState::Declined => format!("Your late work was declined{suffix}"),
         v1::ExtensionState::Pending | v1::ExtensionState::Unspecified => {
-            "Your work came after closing. Your instructor has not decided yet.".into()
+            "Your work came too late. Your instructor has not decided yet.".into()
         }
     }
 }

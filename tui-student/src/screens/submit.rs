@@ -447,7 +447,9 @@ fn progress_lines(progress: &Progress, width: u16, canvas: &Canvas<'_>) -> Vec<L
         Progress::Pledged { at_ms, after_lock: false } => {
             (format!("Your submission time is {}.", canvas.ctx.time(*at_ms)), theme.info)
         }
-        Progress::Pledged { after_lock: true, .. } => (CLOSED_NOTICE.into(), theme.warn),
+        Progress::Pledged { after_lock: true, .. } => {
+            ("It is too late. Your instructor decides whether to accept your work.".into(), theme.warn)
+        }
         Progress::Uploading { .. } => ("Uploading. Your submission time is already set.".into(), theme.info),
         Progress::Submitting => ("Waiting for the servers to store it …".into(), theme.info),
         Progress::Waiting { failure, queued: false } => {

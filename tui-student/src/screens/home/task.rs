@@ -96,7 +96,7 @@ impl Task {
             return Some("Queued on this machine, NOT submitted. It is sent as soon as the server answers.".into());
         }
         if self.item.late_work_waits {
-            return Some("Your work came after closing. Your instructor decides whether to accept it.".into());
+            return Some("Your work came too late. Your instructor decides whether to accept it.".into());
         }
         if self.is_failing() {
             return Some("Your latest attempt is submitted, but fails tests. Press t to see them.".into());
